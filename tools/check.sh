@@ -15,7 +15,7 @@ check() {
   checks+=($!)
 }
 
-check lint "linting" "npx eslint --fix ." eslint --max-warnings 0 .
+check lint "linting" "npx oxlint --fix" oxlint
 check format "checking the format" "npx prettier --write ." prettier --check --log-level warn \
   --cache --cache-strategy content --cache-location .tools/cache/prettier .
 check types "checking types" "npx tsc --noEmit" tsc --noEmit --incremental --tsBuildInfoFile .tools/cache/tsc.json

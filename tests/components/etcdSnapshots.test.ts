@@ -69,7 +69,7 @@ describe("EtcdSnapshots", () => {
 
   it("encrypts for each recipient, deletes the plain file, then renames the encrypted one", () => {
     const [, seal] = containers();
-    const [, , script = ""] = seal?.command as readonly string[];
+    const [, , script = ""] = (seal?.command ?? []) as readonly string[];
     for (const recipient of recipients) expect(script).toContain(`-r ${recipient}`);
     const steps = ["age --encrypt", "rm etcd.snapshot", "mv sealed.part"];
     const positions = steps.map((step) => script.indexOf(step));
@@ -79,7 +79,7 @@ describe("EtcdSnapshots", () => {
 
   it("deletes expired snapshots only after the upload", () => {
     const [, , upload] = containers();
-    const [, , script = ""] = upload?.command as readonly string[];
+    const [, , script = ""] = (upload?.command ?? []) as readonly string[];
     expect(script).toContain("set -eu");
     expect(script.indexOf("rclone copy")).toBeLessThan(script.indexOf("rclone delete"));
     expect(script).toContain("--include '*.snapshot.age' --min-age 30d store:backups/etcd");

@@ -311,7 +311,7 @@ describe("initialization job", () => {
     const { oidc } = allOptions;
     const podTemplate = async (vaultOidcClientSecret?: string): Promise<unknown> => {
       const [job] = ofKind("Job", await recordVault({ oidc }, { vaultOidcClientSecret }));
-      return (job?.inputs["spec"] as { readonly template: unknown }).template;
+      return (job?.inputs["spec"] as { readonly template: unknown } | undefined)?.template;
     };
     const original = await podTemplate();
     expect(await podTemplate()).toEqual(original);

@@ -1,4 +1,4 @@
-// eslint-disable-next-line no-restricted-imports -- this is where it is set up
+// oxlint-disable-next-line no-restricted-imports -- this is where it is set up
 import fc from "fast-check";
 
 /**

@@ -37,7 +37,7 @@ esac
         textAt(variable, "value"),
       ]),
     );
-    const [shell = "", ...args] = container?.["command"] as unknown as readonly string[];
+    const [shell = "", ...args] = (container?.["command"] ?? []) as unknown as readonly string[];
     const { status } = spawnSync(shell, args, {
       env: { ...env, PATH: `${directory}:/usr/bin:/bin` },
       stdio: "ignore",

@@ -1,0 +1,108 @@
+import { defineConfig, type OxlintOverride } from "oxlint";
+
+/** The other folders that each layer may import. No layer imports the lab. */
+const layers: Readonly<Record<string, readonly string[]>> = {
+  catalog: [],
+  config: ["catalog"],
+  components: ["catalog", "config"],
+  policies: ["catalog", "config"],
+  simulation: ["catalog", "config"],
+  cli: ["catalog", "config", "components", "policies", "simulation"],
+  tests: ["catalog", "config", "components", "policies", "simulation", "cli"],
+};
+const folders = [...Object.keys(layers), "lab"];
+
+const forbidImports = (
+  files: string,
+  pattern: { regex?: string; group?: string[]; message: string },
+  paths: { name: string; message: string }[] = [],
+): OxlintOverride => ({
+  files: [files],
+  rules: { "no-restricted-imports": ["error", { patterns: [pattern], paths }] },
+});
+
+const fastCheck = {
+  name: "fast-check",
+  message: "Use tests/support/properties: its cases are repeatable.",
+};
+
+const layerRules = Object.entries(layers).map(([layer, allowed]) => {
+  const forbidden = folders.filter((one) => one !== layer && !allowed.includes(one));
+  const regex = `^(\\.\\./)+(${forbidden.join("|")})(/|$)`;
+  const message = `'${layer}' may import ${allowed.join(", ") || "no other folder"} only.`;
+  return forbidImports(`${layer}/**`, { regex, message }, layer === "tests" ? [fastCheck] : []);
+});
+
+const errors = (plugin: string, names: string): Record<string, "error"> =>
+  Object.fromEntries(
+    names
+      .trim()
+      .split(/\s+/)
+      .map((name) => [`${plugin}/${name}`, "error"]),
+  );
+
+// With the category `correctness`, these are ESLint's recommended rules and typescript-eslint's presets
+// `strictTypeChecked` and `stylisticTypeChecked`.
+const generalRules = `
+  no-array-constructor no-case-declarations no-empty no-empty-function no-fallthrough no-prototype-builtins
+  no-regex-spaces no-useless-assignment no-useless-constructor no-var prefer-const prefer-rest-params
+  prefer-spread preserve-caught-error`;
+const typeScriptRules = `
+  adjacent-overload-signatures array-type ban-tslint-comment class-literal-property-style
+  consistent-generic-constructors consistent-indexed-object-style consistent-type-assertions
+  consistent-type-definitions no-confusing-non-null-assertion no-confusing-void-expression no-deprecated
+  no-dynamic-delete no-empty-object-type no-explicit-any no-extraneous-class no-generated-empty-object-type
+  no-inferrable-types no-invalid-void-type no-misused-promises no-mixed-enums no-namespace
+  no-non-null-asserted-nullish-coalescing no-non-null-assertion no-require-imports
+  no-unnecessary-boolean-literal-compare no-unnecessary-condition no-unnecessary-template-expression
+  no-unnecessary-type-arguments no-unnecessary-type-assertion no-unnecessary-type-constraint
+  no-unnecessary-type-conversion no-unnecessary-type-parameters no-unsafe-argument no-unsafe-assignment
+  no-unsafe-call no-unsafe-class-instance-assignment no-unsafe-enum-assignment no-unsafe-enum-comparison
+  no-unsafe-function-type no-unsafe-member-access no-unsafe-return non-nullable-type-assertion-style
+  only-throw-error prefer-find prefer-for-of prefer-function-type prefer-includes prefer-literal-enum-member
+  prefer-nullish-coalescing prefer-optional-chain prefer-promise-reject-errors prefer-reduce-type-parameter
+  prefer-regexp-exec prefer-return-this-type prefer-string-starts-ends-with related-getter-setter-pairs
+  require-await unified-signatures use-unknown-in-catch-callback-variable`;
+
+export default defineConfig({
+  ignorePatterns: ["bin/", "dist/", "node_modules/", "/.tools/", "/.lab/", "/custom/"],
+  plugins: ["typescript"],
+  options: { typeAware: true },
+  categories: { correctness: "error" },
+  rules: { ...errors("eslint", generalRules), "typescript/require-array-sort-compare": "off" },
+  overrides: [
+    {
+      files: ["**/*.{ts,mts}"],
+      rules: {
+        ...errors("typescript", typeScriptRules),
+        "typescript/ban-ts-comment": ["error", { minimumDescriptionLength: 10 }],
+        "typescript/restrict-plus-operands": [
+          "error",
+          {
+            allowAny: false,
+            allowBoolean: false,
+            allowNullish: false,
+            allowNumberAndString: false,
+            allowRegExp: false,
+          },
+        ],
+        // Numbers are safe in messages. Outputs and other objects are not.
+        "typescript/restrict-template-expressions": ["error", { allowNumber: true }],
+        "typescript/return-await": ["error", "error-handling-correctness-only"],
+      },
+    },
+    { files: ["**/*.js"], rules: { "typescript/unbound-method": "off" } },
+    ...layerRules,
+    forbidImports("./index.ts", {
+      regex: "^\\./(lab|tests)(/|$)",
+      message: "The program may not import lab or tests.",
+    }),
+    {
+      ...forbidImports("lab/**", {
+        group: ["**/tests/**", "!**/tests/support/**"],
+        message: "Of the tests, the lab may import only tests/support.",
+      }),
+      excludeFiles: ["lab/tests/**"],
+    },
+  ],
+});
