@@ -45,19 +45,20 @@ endif
 # The user's PATH, without the tools of this project.
 OWN_PATH := $(PATH)
 export PATH := $(CURDIR)/$(BIN):$(CURDIR)/node_modules/.bin:$(PATH)
-export GO_TAGS := osusergo,grpcnotrace
+# The last tag leaves out the gRPC transport of Google Cloud Storage. Pulumi uses HTTP.
+export GO_TAGS := osusergo,grpcnotrace,disable_grpc_modules
 # Without VCS information, a clone and an archive build the same binary.
-# Without inlining and debug information, the tools compile much faster.
-export GOFLAGS := -buildvcs=false '-gcflags=all=-l -dwarf=false'
+# Without inlining and debug information, the tools compile much faster. The standard library keeps inlining:
+# most of the run time is spent there.
+export GOFLAGS := -buildvcs=false '-gcflags=all=-l -dwarf=false' -gcflags=std=-dwarf=false
 
 STEP := tools/step.sh
 # $(RELEASE) <tool> <version> $@ -- <build command, used if the release cannot be downloaded>
 RELEASE := tools/release.sh
 AGAIN = make $(or $(MAKECMDGOALS),$@)
 
-# $(call go_build,<module directory>,<arguments>) replaces the file atomically: the tool may be running.
-go_build = bash -c 'cd $(1) && CGO_ENABLED=0 GOGC=400 go build -trimpath -tags $(GO_TAGS) \
-	-o "$(CURDIR)/$@.new" $(2) && mv "$(CURDIR)/$@.new" "$(CURDIR)/$@"'
+# $(call go_build,<module directory>,<arguments>)
+go_build = tools/goBuild.sh $(1) "$(CURDIR)/$@" $(2)
 KUBERNETES_VERSIONS := k8s.io/component-base/version
 SET_KUBERNETES_VERSION := -X $(KUBERNETES_VERSIONS).gitVersion=v$(KUBERNETES_VERSION) \
 	-X $(KUBERNETES_VERSIONS).gitMajor=$(word 1,$(subst ., ,$(KUBERNETES_VERSION))) \
@@ -97,8 +98,10 @@ preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the po
 plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/plan-guard.md)
 	@node start.js cli/planGuard/main.ts $(OPTIONS) '$(or $(PLAN),$(error PLAN: missing. Fix: pulumi preview --json --show-sames > plan.json && make plan-guard PLAN=plan.json))'
 
+# With two jobs, downloads run while a tool compiles.
 .PHONY: lab
-lab: build $(PULUMI) $(LAB_TOOLS) ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos
+lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos
+	@$(MAKE) --jobs=2 --silent --no-print-directory AGAIN='make lab' $(PULUMI) build $(LAB_TOOLS)
 	@node start.js lab/makeLab.ts
 
 .PHONY: lab-down

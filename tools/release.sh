@@ -69,7 +69,8 @@ build() {
 # Prints the reason once for all tools, and records the host so that it is skipped.
 build_without() { # build_without <host or program> <reason> <build command …>
   mkdir -p "${unreachable%/*}"
-  [[ -s $unreachable ]] || echo "$2: building tools from their Go modules instead"
+  # Of two parallel downloads, only one can create the file.
+  (set -o noclobber && : >"$unreachable") 2>/dev/null && echo "$2: building tools from their Go modules instead"
   echo "$1" >>"$unreachable"
   build "${@:3}"
 }
@@ -78,7 +79,7 @@ build_without() { # build_without <host or program> <reason> <build command …>
 if [[ -n $(find "$unreachable" -mmin -60 2>/dev/null) ]]; then
   ! grep -qxF -e "$host" -e curl "$unreachable" || build "$@"
 else
-  rm -f "$unreachable"
+  find "$unreachable" ! -mmin -60 -delete 2>/dev/null
 fi
 command -v curl >/dev/null || build_without curl "curl: not found" "$@"
 [[ $file != *.zip ]] || command -v unzip >/dev/null || build "$@"

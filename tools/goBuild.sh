@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# goBuild.sh <module directory> <absolute target> <arguments of go build …>
+#
+# Builds a tool from its Go module.
+set -eu
+module=$1 target=$2
+shift 2
+lock=$PWD/.tools/go-build.lock
+export CGO_ENABLED=0 GOGC=400
+cd "$module"
+
+# Downloads run at any time. Builds take turns, or each would compile the packages that they share.
+go list -deps -tags "$GO_TAGS" "$@" >/dev/null
+if command -v flock >/dev/null; then
+  exec 9>"$lock"
+  flock 9
+fi
+go build -trimpath -tags "$GO_TAGS" -o "$target.new" "$@"
+# Replace the file atomically: the tool may be running.
+mv "$target.new" "$target"
