@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import { RunError } from "@pulumi/pulumi/errors";
 import { printedFix } from "./printedFix";
 import type { Problem } from "./problem";
 import { withRenamedKeys } from "./renamedKeys";
@@ -9,7 +9,7 @@ export const formatProblem = (problem: Problem, stack?: string, file?: ParsedSta
   `${problem.label ?? `hybrid:${problem.path}`}: ${problem.message}\n    fix: ${printedFix(problem, stack, file)}`;
 
 /** All problems of a stack file in one message. Pulumi prints a RunError without a stack trace. */
-export class ConfigError extends pulumi.RunError {
+export class ConfigError extends RunError {
   public readonly problems: readonly Problem[];
 
   /**

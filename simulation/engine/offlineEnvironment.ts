@@ -10,7 +10,7 @@ export interface OfflineDirectories {
 /** Offline stacks contain no real secrets. */
 export const offlinePassphrase = "offline";
 
-const compileCache = require.resolve("../../tools/compileCache.js");
+const preload = require.resolve("./preload.js");
 
 /** Variables that configure real accounts, clusters or stacks. */
 const isExcluded = (name: string): boolean =>
@@ -46,8 +46,7 @@ export function offlineEnvironment(
     // Engine, program and plugins connect to each other on this machine.
     NO_PROXY: noProxy,
     no_proxy: noProxy,
-    // Also caches the modules that the SDK loads before the program starts.
-    NODE_OPTIONS: `${inherited["NODE_OPTIONS"] ?? ""} --require ${JSON.stringify(compileCache)}`,
+    NODE_OPTIONS: `${inherited["NODE_OPTIONS"] ?? ""} --require ${JSON.stringify(preload)}`,
     // The engine collects garbage less often.
     GOGC: "400",
     PULUMI_HOME: home,

@@ -5,6 +5,7 @@ import {
   readFileSync,
   realpathSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { homedir } from "node:os";
@@ -39,6 +40,16 @@ const shellQuoted = (word: string): string => `'${word.replaceAll("'", String.ra
 function nodeProgram(): string {
   const own = path.join(root, "node_modules", ".bin", "node");
   return existsSync(own) ? realpathSync(own) : process.execPath;
+}
+
+/**
+ * The engine writes a debug log of every command, which takes a large part of its time. It has no setting for
+ * this, but runs without the log if it cannot create the directory.
+ */
+function disableDebugLogs(home: string): void {
+  const logs = path.join(home, "logs");
+  if (statSync(logs, { throwIfNoEntry: false })?.isDirectory()) rmSync(logs, { recursive: true });
+  writeFileSync(logs, "");
 }
 
 export interface Installation {
@@ -76,5 +87,6 @@ export function installPlugins({
     writeFileSync(executable, `#!/bin/sh\nexec ${words.map(shellQuoted).join(" ")} "$@"\n`);
     chmodSync(executable, 0o755);
   }
+  disableDebugLogs(home);
   return world;
 }

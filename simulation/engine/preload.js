@@ -1,0 +1,36 @@
+"use strict";
+/*
+ * Node loads this file first in every process of an offline engine. It leaves out what Pulumi's runners prepare
+ * before the program starts, and what an offline run does not use. Runs against real accounts do not load it.
+ */
+const Module = require("node:module");
+const path = require("node:path");
+
+const runners = "/@pulumi/pulumi/cmd/";
+
+function shortenRunner() {
+  // The process ends before V8's slowest compiler has saved the time that it takes.
+  require("node:v8").setFlagsFromString("--no-turbofan");
+  const isTraced = process.argv.includes("--tracing");
+  const isOwnPack = process.argv.includes(path.join(__dirname, "..", "..", "policies"));
+
+  const load = Module.prototype.require;
+  Module.prototype.require = function (name) {
+    const file = this.filename?.split(runners)[1];
+    if (file === undefined) return load.call(this, name);
+    // Our sources have no source maps.
+    if (name === "source-map-support/register") return {};
+    if (file === "run/tracing.js" && /^@opentelemetry\/(?!api$)/.test(name) && !isTraced) return {};
+    const loaded = load.call(this, name);
+    // An attached debugger slows all code. The SDK attaches it later, if it serializes a function.
+    if (name.endsWith("/v8Hooks")) return { ...loaded, isInitializedAsync: async () => undefined };
+    // The runner ignores `typescript: false` in PulumiPolicy.yaml.
+    if (name === "./run" && isOwnPack) {
+      return { ...loaded, run: (options) => loaded.run({ ...options, typeScript: false }) };
+    }
+    return loaded;
+  };
+}
+
+if (process.argv[1]?.includes(runners)) shortenRunner();
+require("../../tools/compileCache.js");
