@@ -6,6 +6,14 @@ const quickExitSeconds = 10;
 const quickExitsAllowed = 5;
 const stopSeconds = 5;
 
+/** Not the user's environment: the API server would send webhook calls to a proxy. */
+const env = {
+  // Fewer garbage collections, for more memory.
+  GOGC: "200",
+  // With more threads, an idle program spends most of its time on waking them.
+  GOMAXPROCS: "1",
+};
+
 /** A program of the control plane, restarted unless it exits soon after each start. */
 export class ControlPlaneProcess {
   #child: ChildProcess | undefined;
@@ -37,8 +45,7 @@ export class ControlPlaneProcess {
       );
     }
     const log = openSync(this.logFile, "a", 0o600);
-    // With the user's environment, the API server would send webhook calls to a proxy.
-    const child = spawn(this.file, this.args, { env: {}, stdio: ["ignore", log, log] });
+    const child = spawn(this.file, this.args, { env, stdio: ["ignore", log, log] });
     closeSync(log);
     this.#child = child;
     this.#startedAt = performance.now();

@@ -58,6 +58,8 @@ function etcd({ pki, ports, etcdDirectory }: ProgramPlan): Flags {
     "data-dir": etcdDirectory,
     // Writes must survive a crash of etcd, but not a power failure.
     "unsafe-no-fsync": true,
+    // Half as many timer events. A single member needs no heartbeats.
+    "heartbeat-interval": 200,
     "listen-client-urls": clientUrl,
     "advertise-client-urls": clientUrl,
     "listen-peer-urls": peerUrl,
@@ -109,6 +111,11 @@ function apiServer({ pki, ports, timing, serviceCidr, serviceAccountIssuer }: Pr
     "allow-privileged": true,
     "enable-bootstrap-token-auth": true,
     profiling: false,
+    // These protect and measure a large cluster, and poll etcd while the lab is idle.
+    "enable-priority-and-fairness": false,
+    "etcd-count-metric-poll-period": 0,
+    "etcd-db-metric-poll-interval": 0,
+    "feature-gates": "SizeBasedListCostEstimate=false,DetectCacheInconsistency=false",
     "default-not-ready-toleration-seconds": timing.unreachableTolerationSeconds,
     "default-unreachable-toleration-seconds": timing.unreachableTolerationSeconds,
   };
@@ -119,7 +126,8 @@ function controllerManager({ pki, timing, serviceCidr, podCidr }: ProgramPlan): 
     kubeconfig: pki.kubeconfig("controller-manager"),
     "leader-elect": false,
     "secure-port": 0,
-    controllers: "*,token-cleaner-controller",
+    // Simulated nodes attach no volumes, and that controller wakes up ten times a second.
+    controllers: "*,token-cleaner-controller,-persistentvolume-attach-detach-controller",
     "use-service-account-credentials": true,
     "root-ca-file": pki.file("k8s-ca.crt"),
     "service-account-private-key-file": pki.file("service-account.key"),
