@@ -1,11 +1,16 @@
 /** Packages that have only ES modules. Jest must transform them. */
 const modules = "age-encryption|@noble|@scure";
 
+/** Jest's sandbox looks up global names slowly. Modules get these as arguments. */
+const frequentGlobals =
+  "Array JSON Math Number Object Proxy Reflect String Uint8Array parseInt".split(" ");
+
 /** A jest project: one layer of the test pyramid. */
 const layer = (name, testMatch, extra = {}) => ({
   displayName: name,
   testMatch,
   testEnvironment: "node",
+  sandboxInjectedGlobals: frequentGlobals,
   setupFiles: ["<rootDir>/tests/quickStart.js"],
   transform: {
     "^.+\\.ts$": ["@swc/jest", { jsc: { target: "es2023", parser: { syntax: "typescript" } } }],

@@ -123,6 +123,16 @@ export class EngineProject {
     writeFileSync(path.join(this.#programDirectory, `Pulumi.${stack}.yaml`), text);
   }
 
+  /** Creates a stack of the project's own program, as an earlier deployment left it in the backend. */
+  public writeState(stack: string, deployment: object): void {
+    const backend = path.join(this.stateDirectory, ".pulumi");
+    const stacks = path.join(backend, "stacks", "hybrid");
+    mkdirSync(stacks, { recursive: true });
+    writeFileSync(path.join(backend, "meta.yaml"), "version: 1\n");
+    const checkpoint = { stack: `organization/hybrid/${stack}`, latest: deployment };
+    writeFileSync(path.join(stacks, `${stack}.json`), JSON.stringify({ version: 3, checkpoint }));
+  }
+
   /** Sets the configuration and the encrypted secrets of an existing stack. */
   public configure(
     stack: string,

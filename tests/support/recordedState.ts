@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { isProperties, type Properties, type Value } from "../../simulation/plugins/values";
@@ -99,12 +99,7 @@ export async function previewRecorded(
 ): Promise<RecordedPreview> {
   const project = EngineProject.ofProgram();
   const temporary = mkdtempSync(path.join(tmpdir(), "hybrid-recorded-"));
-  const stateFile = path.join(temporary, "state.json");
   const log = path.join(temporary, "events.json");
-  const pulumi = async (...args: readonly string[]): Promise<Finished> => {
-    const variables = { ...passphrase, PULUMI_DEBUG_COMMANDS: "true" };
-    return project.pulumi([...args, "--stack", stack], variables);
-  };
   try {
     const state = JSON.parse(textOf(release, "state.json")) as RecordedState;
     const { resources } = state.deployment;
@@ -117,17 +112,12 @@ export async function previewRecorded(
       }),
     }));
     const deployment = { ...state.deployment, resources: unprotected };
-    writeFileSync(stateFile, JSON.stringify({ ...state, deployment }));
-
+    project.writeState(stack, deployment);
     project.writeStackFile(stack, edit(textOf(release, `Pulumi.${stack}.yaml`)));
-    for (const args of [
-      ["stack", "init"],
-      ["stack", "import", "--file", stateFile],
-    ]) {
-      const { code, stderr } = await pulumi(...args);
-      if (code !== 0) throw new Error(stderr);
-    }
-    const finished = await pulumi("preview", "--event-log", log);
+    const finished = await project.pulumi(["preview", "--stack", stack, "--event-log", log], {
+      ...passphrase,
+      PULUMI_DEBUG_COMMANDS: "true",
+    });
     const events = eventsOf(log);
     const outputs = events.flatMap(({ resOutputsEvent }) => resOutputsEvent?.metadata ?? []);
     return {

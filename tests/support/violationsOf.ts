@@ -93,39 +93,41 @@ const configuration =
   () =>
     config as never;
 
-const common = (subject: Subject, config: object) => ({
+const stackTags: ReadonlyMap<string, string> = new Map();
+
+const common = (subject: Subject, config: object, props: object) => ({
+  props,
   type: subject.type,
   name: subject.name,
   urn: urnOf(subject),
   opts: policyOptions(subject),
-  stackTags: new Map<string, string>(),
+  stackTags,
   isType: () => false,
   asType: () => undefined,
   getConfig: configuration(config),
   notApplicable,
 });
 
-const seenProperties = new WeakMap<object, object>();
-const noProperties = {};
+type Side = "inputs" | "outputs";
 
-/** Cached, because thousands of mutated programs share most of their resources. */
-function withoutNullsOnce(properties: object = noProperties): object {
-  const seen = seenProperties.get(properties) ?? withoutNulls({ ...properties });
-  seenProperties.set(properties, seen);
-  return seen;
-}
+/** Cached as in the pack, because thousands of mutated programs share most of their resources. */
+const shown = { inputs: new WeakMap<Subject, object>(), outputs: new WeakMap<Subject, object>() };
+
+const propertiesOf = ({ inputs, outputs = inputs }: Subject, side: Side): object =>
+  withoutNulls({ ...(side === "outputs" ? outputs : inputs) });
 
 /** Properties as a rule sees them. */
-function shownProps(subject: Subject, side: "inputs" | "outputs", watch?: Watch) {
-  const properties = side === "outputs" ? (subject.outputs ?? subject.inputs) : subject.inputs;
-  const props = withoutNullsOnce(properties);
-  const seen =
-    watch === undefined
-      ? props
-      : watched(props, (path) => {
-          watch({ subject, side, path });
-        });
-  return unknownCheckingProxy(seen);
+function shownProps(subject: Subject, side: Side, watch?: Watch): object {
+  if (watch !== undefined) {
+    return unknownCheckingProxy(
+      watched(propertiesOf(subject, side), (path) => {
+        watch({ subject, side, path });
+      }),
+    );
+  }
+  const props = shown[side].get(subject) ?? unknownCheckingProxy(propertiesOf(subject, side));
+  shown[side].set(subject, props);
+  return props;
 }
 
 function policyResources(
@@ -134,8 +136,7 @@ function policyResources(
   watch?: Watch,
 ): PolicyResource[] {
   const resources = subjects.map((subject): PolicyResource => ({
-    ...common(subject, config),
-    props: shownProps(subject, "outputs", watch),
+    ...common(subject, config, shownProps(subject, "outputs", watch)),
     dependencies: [],
     propertyDependencies: {},
   }));
@@ -183,16 +184,14 @@ export async function violationsOf(
     }
   };
 
-  const shownAs = (subject: Subject) => ({
-    ...common(subject, config),
-    props: shownProps(subject, "inputs", watch),
-  });
+  const shownAs = (subject: Subject) =>
+    common(subject, config, shownProps(subject, "inputs", watch));
   const seen = [{ type: "pulumi:pulumi:Stack", name: "hybrid-test" }, ...subjects];
   if ("validateStack" in rule) {
     for (const subject of seen) programInputs.note(shownAs(subject));
     const stack = {
       resources: policyResources(subjects, config, watch),
-      stackTags: new Map<string, string>(),
+      stackTags,
       getConfig: configuration(config),
       notApplicable,
     };
