@@ -215,11 +215,11 @@ test: build $(LAB_PACKAGES) $(PULUMI) $(TALOSCTL) ## test the program, the polic
 	@tools/test.sh program
 
 .PHONY: test-lab
-test-lab: build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(MESH_TOOLS) $(ACME_TOOLS) $(STATE_TOOLS) $(RESTIC) ## test the lab, and run the drills of single services
+test-lab: setup ## test the lab, and run every drill once; long drills in their short form
 	@tools/test.sh lab
 
 .PHONY: test-clusters
-test-clusters: setup ## run the longest drills: Vault, and losses, replacements and killed runs on whole clusters
+test-clusters: setup ## run the drills of whole clusters in their long form, and the Vault drill
 	@tools/test.sh clusters
 
 .PHONY: clean

@@ -47,7 +47,7 @@ module.exports = {
     }),
     layer("mesh", ["<rootDir>/lab/tests/mesh/**/*.test.ts"]),
     layer("drills", ["<rootDir>/lab/tests/services/**/!(vault).test.ts"]),
-    // `make test-clusters`
+    // Also `make test-clusters`
     layer("clusters", [
       "<rootDir>/lab/tests/drills/{changes,faults,interrupted,maintenance,upgrade}.test.ts",
       "<rootDir>/lab/tests/services/vault.test.ts",

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # test.sh program|lab|clusters [jest options]
 #
-# Runs one group of tests: the program with the policy pack and the commands, the lab with its drills, or the
-# longest drills on complete clusters. Continues after a failure. The last line counts all results.
+# Runs one group of tests: the program with the policy pack and the commands, the lab with every drill, or the
+# long form of the cluster drills. Continues after a failure. The last line counts all results.
 set -u
 group=$1
 shift
@@ -37,7 +37,8 @@ lab)
   vet talos-config "the Talos configuration tool"
   echo "testing the language host …"
   go_module pulumi test -json >"$log/go-test.json" 2>"$log/go-test.log" || cat "$log/go-test.log"
-  projects=(simulation lab mesh drills)
+  export SHORT_DRILLS=1
+  projects=(simulation lab mesh drills clusters)
   ;;
 clusters)
   tools/packages.sh lab

@@ -10,7 +10,9 @@ import type { Bench } from "./bench";
 /** Different from the networks of `make lab`, which may run at the same time. */
 const networks = { publicPrefix: "127.58.0", homePrefix: "127.58.1" };
 
-const idleSeconds = 30;
+/** The controller manager discovers new CRDs every 30 seconds, and then starts to watch them. */
+const settlingSeconds = 30;
+const idleSeconds = 60;
 const ticksPerSecond = 100;
 
 /** Processor time of the processes of a lab since their start. */
@@ -43,11 +45,14 @@ export const labTimes: Bench = {
     try {
       await time("`make lab`, the first time", bringUp, 40);
       await time("`make lab` without a change", bringUp, 10);
-      say(`idle for ${idleSeconds} s …`);
+      say(`idle for ${settlingSeconds + idleSeconds} s …`);
+      await sleep(settlingSeconds * 1_000);
       const before = processorSeconds(directory);
       await sleep(idleSeconds * 1_000);
       const percent = (100 * (processorSeconds(directory) - before)) / idleSeconds;
-      rows.push(`| idle for ${idleSeconds} s | ${percent.toFixed(1)} % of a core | 5 % |`);
+      rows.push(
+        `| idle for ${idleSeconds} s, from ${settlingSeconds} s later | ${percent.toFixed(1)} % of a core | 5 % |`,
+      );
     } finally {
       await time("`make lab-down`", takeDown, 10);
     }

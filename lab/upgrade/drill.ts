@@ -87,7 +87,8 @@ async function run(context: DrillContext): Promise<void> {
     deployOldCluster(context),
   );
   const seed = Number(process.env["SEED"] ?? 1);
-  const moments = interruptions(seed, process.env["SOAK"] === "1" ? 2 * stepCount : 4);
+  const count = stage.options.isShort ? 2 : 4;
+  const moments = interruptions(seed, process.env["SOAK"] === "1" ? 2 * stepCount : count);
   let output = "";
 
   await context.step(

@@ -9,9 +9,10 @@ import { withHetznerApi } from "../../runbooks/hetznerApi";
 import type { Variables } from "../../runbooks/runCommands";
 import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
+import type { DrillCase } from "../stage";
 import { Terminal } from "../terminal";
 
-interface Replacement {
+interface Replacement extends DrillCase {
   readonly node: string;
   /** What happens before the command that succeeds. */
   readonly prepare?: (context: DrillContext, terminal: Terminal, cluster: Cluster) => Promise<void>;
@@ -35,7 +36,7 @@ function checkFailure(context: DrillContext, what: string, output: string, messa
 const [firstVps, secondVps] = ["lab-vps-cp-0", "lab-vps-cp-1"] as const;
 
 const healthyVps: Replacement = { node: firstVps };
-const homeControlPlane: Replacement = { node: "lab-pve-cp-0" };
+const homeControlPlane: Replacement = { node: "lab-pve-cp-0", isLong: true };
 const worker: Replacement = {
   node: "lab-pve-worker-0",
   prepare: async (context, terminal) => {
@@ -83,6 +84,7 @@ const deadVps: Replacement = {
 };
 const deletedVps: Replacement = {
   node: secondVps,
+  isLong: true,
   prepare: async (context, _, cluster) => {
     const cloud = new HetznerCloud(context.stage.lab.world);
     const id = cloud.all("server").find(({ name }) => name === secondVps)?.id ?? 0;
@@ -141,7 +143,7 @@ const drillOf = (
   ...{ name, description },
   run: async (context) => {
     const cluster = await context.step("every pod is ready", () => context.stage.cluster());
-    for (const replacement of replacements) {
+    for (const replacement of context.stage.cases(replacements)) {
       await context.step(`replace ${replacement.node}`, () =>
         replace(context, cluster, replacement),
       );

@@ -7,6 +7,9 @@ import { drillNamed } from "../../drills/registry";
 import { Stage } from "../../drills/stage";
 import { describeWithKubectl } from "../kubernetes/liveCluster";
 
+/** Set by `make test-lab`. */
+const isShort = process.env["SHORT_DRILLS"] === "1";
+
 export const labDirectory = (): string => mkdtempSync(path.join(tmpdir(), "hybrid-drill-"));
 
 /** Runs drills on one lab, because its deployment takes longer than most of them. */
@@ -19,7 +22,12 @@ export function describeDrills(
     let stage: Stage;
     beforeAll(async () => {
       const directory = labDirectory();
-      stage = await Stage.open({ root, directory, ...(stackFile !== undefined && { stackFile }) });
+      stage = await Stage.open({
+        root,
+        directory,
+        isShort,
+        ...(stackFile !== undefined && { stackFile }),
+      });
     });
     afterAll(() => stage.close());
     test.each(names)("make drill NAME=%s", async (name) => {
