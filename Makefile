@@ -25,7 +25,7 @@ BIN := .tools/bin
 PULUMI := $(if $(INSTALLED_PULUMI),,$(BIN)/pulumi $(BIN)/pulumi-language-nodejs)
 TALOSCTL := $(BIN)/talosctl
 # The lab's control plane, and the tool that generates its machine configs.
-LAB_TOOLS := $(addprefix $(BIN)/,talos-config etcd kube-apiserver kube-controller-manager kube-scheduler)
+LAB_TOOLS := $(addprefix $(BIN)/,kube-apiserver talos-config etcd kube-controller-manager kube-scheduler)
 # Command-line clients that the drills run.
 HAND_TOOLS := $(TALOSCTL) $(addprefix $(BIN)/,kubectl helm etcdctl etcdutl)
 MESH_TOOLS := $(addprefix $(BIN)/,wireguard-go wan)
@@ -252,7 +252,7 @@ $(GUARD): Makefile
 
 $(BIN)/pulumi: tools/pulumi/go.mod tools/pulumi/go.sum | requirements
 	@$(RELEASE) pulumi $(PULUMI_VERSION) $@ -- \
-		$(STEP) pulumi "building the Pulumi CLI $(PULUMI_VERSION) (about three minutes, once)" "$(AGAIN)" \
+		$(STEP) pulumi "building the Pulumi CLI $(PULUMI_VERSION) (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/pulumi,-ldflags "-s -w $(SET_PULUMI_VERSION)" github.com/pulumi/pulumi/pkg/v3/cmd/pulumi)
 
 # The engine expects the language host in its own directory. Ours is built if the official one is unavailable.
@@ -290,7 +290,7 @@ $(BIN)/vault: tools/vault/go.mod tools/vault/go.sum | requirements
 
 $(BIN)/etcd: tools/etcd/go.mod tools/etcd/go.sum | requirements
 	@$(RELEASE) etcd $(ETCD_VERSION) $@ -- \
-		$(STEP) etcd "building etcd (20 seconds, once)" "$(AGAIN)" \
+		$(STEP) etcd "building etcd (half a minute, once)" "$(AGAIN)" \
 		$(call go_build,tools/etcd,-ldflags "-s -w" go.etcd.io/etcd/server/v3)
 
 $(BIN)/etcdctl $(BIN)/etcdutl: $(BIN)/etcd%: tools/etcd/go.mod tools/etcd/go.sum | requirements

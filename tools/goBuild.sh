@@ -5,14 +5,14 @@
 set -eu
 module=$1 target=$2
 shift 2
-lock=$PWD/.tools/go-build.lock
-export CGO_ENABLED=0 GOGC=400
+# Most runs of the compiler end before they need to collect garbage.
+export CGO_ENABLED=0 GOGC=1600 GOMEMLIMIT=2GiB
 cd "$module"
 
-# Downloads run at any time. Builds take turns, or each would compile the packages that they share.
+# Downloads run at any time. Builds of one module take turns, or each would compile the same packages.
 go list -deps -tags "$GO_TAGS" "$@" >/dev/null
 if command -v flock >/dev/null; then
-  exec 9>"$lock"
+  exec 9<.
   flock 9
 fi
 go build -trimpath -tags "$GO_TAGS" -o "$target.new" "$@"
