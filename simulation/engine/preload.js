@@ -3,16 +3,19 @@
  * Node loads this file first in every process of an offline engine. It leaves out what Pulumi's runners prepare
  * before the program starts, and what an offline run does not use. Runs against real accounts do not load it.
  */
+const { existsSync, readFileSync } = require("node:fs");
 const Module = require("node:module");
-const path = require("node:path");
 
 const runners = "/@pulumi/pulumi/cmd/";
+
+/** The runner ignores this option of a policy pack, and loads the compiler anyway. */
+const disablesTypeScript = (manifest = "PulumiPolicy.yaml") =>
+  existsSync(manifest) && /^[^#\n]*\btypescript: false\b/m.test(readFileSync(manifest, "utf8"));
 
 function shortenRunner() {
   // The process ends before V8's slowest compiler has saved the time that it takes.
   require("node:v8").setFlagsFromString("--no-turbofan");
   const isTraced = process.argv.includes("--tracing");
-  const isOwnPack = process.argv.includes(path.join(__dirname, "..", "..", "policies"));
 
   const load = Module.prototype.require;
   Module.prototype.require = function (name) {
@@ -24,8 +27,7 @@ function shortenRunner() {
     const loaded = load.call(this, name);
     // An attached debugger slows all code. The SDK attaches it later, if it serializes a function.
     if (name.endsWith("/v8Hooks")) return { ...loaded, isInitializedAsync: async () => undefined };
-    // The runner ignores `typescript: false` in PulumiPolicy.yaml.
-    if (name === "./run" && isOwnPack) {
+    if (file === "run-policy-pack/index.js" && name === "./run" && disablesTypeScript()) {
       return { ...loaded, run: (options) => loaded.run({ ...options, typeScript: false }) };
     }
     return loaded;
