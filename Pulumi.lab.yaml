@@ -8,7 +8,7 @@ config:
     kubernetesVersion: v1.36.3
     # Short timeouts, because simulated nodes do not reboot.
     gate:
-      timeoutSeconds: 60
+      timeoutSeconds: 300
       pollSeconds: 0.2
       settleSeconds: 0.2
 

@@ -31,7 +31,7 @@ module.exports = {
   maxWorkers: 4,
   testSequencer: "<rootDir>/tests/slowestFirst.js",
   // Long enough for a busy machine: it only stops tests that hang.
-  testTimeout: 30 * 60_000,
+  testTimeout: 60 * 60_000,
   projects: [
     // `make test`
     layer("unit", ["<rootDir>/tests/{catalog,cli,components,config,sdks,tools}/**/*.test.ts"]),

@@ -20,12 +20,12 @@ export const timings = {
   },
   fast: {
     // On a busy machine, the lab may renew leases seconds late.
-    nodeMonitorGraceSeconds: 8,
+    nodeMonitorGraceSeconds: 20,
     nodeMonitorPeriodSeconds: 1,
-    nodeStartupGraceSeconds: 10,
+    nodeStartupGraceSeconds: 20,
     unreachableTolerationSeconds: 3,
     nodeEvictionsPerSecond: 10,
-    leaseRenewSeconds: 1,
+    leaseRenewSeconds: 2,
   },
 } as const satisfies Record<string, Timing>;
 

@@ -47,7 +47,9 @@ export const answers: Drill<DnsStage> = {
       (await fetch(`http://${address}:${ports.web}/api/v1/servers`)).status;
     for (const { address } of servers) {
       for (const [name, type, expected] of queries) {
-        context.check(`${address}: ${name} ${type}`, await query(address, name, type), expected);
+        await context.eventually(`${address}: ${name} ${type}`, expected, () =>
+          query(address, name, type),
+        );
       }
       for (const [promise, args, expected] of digChecks) {
         const { stdout } = await attempt("dig", [`@${address}`, "-p", `${ports.dns}`, ...args]);

@@ -101,9 +101,10 @@ export const primaryLost: Drill<DnsStage> = {
     context.check("the killed node is still the primary", isPrimary(failing), false);
     await galera.allSynced();
     for (const { address } of servers) {
-      const found = await Promise.all(acknowledged.map((name) => query(address, name)));
-      const missing = acknowledged.filter((_, index) => found[index] !== "192.0.2.30");
-      context.check(`${address}: records that are not served`, missing, []);
+      await context.eventually(`${address}: records that are not served`, [], async () => {
+        const found = await Promise.all(acknowledged.map((name) => query(address, name)));
+        return acknowledged.filter((_, index) => found[index] !== "192.0.2.30");
+      });
     }
   },
 };

@@ -13,7 +13,7 @@ export interface GaleraSettings {
 }
 
 /**
- * The settings of production with a quarter of the timeouts, because there is no latency, and with
+ * The settings of production with half of the timeouts, because there is no latency, and with
  * less memory, because all Galera nodes share one machine.
  *
  * @param version of the installed server
@@ -24,9 +24,9 @@ export function drillSettings(version: string): GaleraSettings {
     wan: {
       ...dns.galera,
       keepaliveSeconds: 0.5,
-      suspectSeconds: 4,
-      inactiveSeconds: 8,
-      installSeconds: 8,
+      suspectSeconds: 8,
+      inactiveSeconds: 15,
+      installSeconds: 15,
       gcacheMiB: 32,
     },
     server: { ...serverSettings(dns), version, bufferPoolMiB: 64 },

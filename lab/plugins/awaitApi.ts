@@ -3,7 +3,7 @@ import { VendorError } from "../../simulation/plugins/model";
 import type { RetryOptions } from "../../simulation/plugins/providers/talos/request";
 import { readStatus } from "../supervisor/status";
 
-const defaultTimeoutSeconds = 120;
+const defaultTimeoutSeconds = 600;
 
 /**
  * Waits until the API server answers at the address of a control plane. Without a supervisor, or without a

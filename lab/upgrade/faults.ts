@@ -6,6 +6,7 @@ import { parseSettings } from "../../config/stackSettings";
 import { Outages } from "../../simulation/outages";
 import { type TalosFaultKind, TalosFaults } from "../../simulation/talos/faults";
 import { recordsOf } from "../../simulation/talos/records";
+import { readyTimeoutSeconds } from "../daemons/timeouts";
 import type { Cluster } from "../drills/cluster";
 import type { Drill, DrillContext } from "../drills/drill";
 import type { Finished } from "../lab";
@@ -72,10 +73,15 @@ async function runInto(
   configure(context, { timeoutSeconds: "10" });
   faults.inject({ kind, machine, times: 1 });
   let finished: Finished = { code: 0, output: "" };
-  await context.eventually(`the upgrade reaches ${machine}`, true, async () => {
-    finished = await runUpgrade(context.stage);
-    return !faults.isPending(kind, machine) || finished.output;
-  });
+  await context.eventually(
+    `the upgrade reaches ${machine}`,
+    true,
+    async () => {
+      finished = await runUpgrade(context.stage);
+      return !faults.isPending(kind, machine) || finished.output;
+    },
+    readyTimeoutSeconds,
+  );
   return finished;
 }
 

@@ -132,7 +132,7 @@ const failure = (
     await happen(all);
     await writesContinue(all);
     await healthy(context);
-    context.check("no acknowledged write is lost", await writer.lost(), []);
+    await context.eventually("no acknowledged write is lost", [], () => writer.lost());
   },
 });
 

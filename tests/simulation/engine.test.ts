@@ -72,7 +72,7 @@ it.each([
   "forwards interrupts to a command unless isUninterrupted is set: %j",
   async ({ isUninterrupted, ...expected }) => {
     let output = "";
-    const script = "trap 'exit 7' INT; echo ready; sleep 1 & wait; echo done";
+    const script = `sleep ${isUninterrupted ? 1 : 600} & trap 'kill $!; exit 7' INT; echo ready; wait; echo done`;
     const code = await run("sh", ["-c", script], {
       ...{ cwd: "/", env: process.env, isUninterrupted },
       output: (text) => {

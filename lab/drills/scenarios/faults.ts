@@ -60,8 +60,9 @@ export const faults: Drill = {
     await lab.start();
     for (const fault of temporary) new Faults(lab.world).inject({ ...fault, times: 2 });
     // The gate waits for a member that never becomes healthy.
-    lab.configure(stackFile.replace(/timeoutSeconds: \d+/, "timeoutSeconds: 10"));
+    const withShortGate = stackFile.replace(/timeoutSeconds: \d+/, "timeoutSeconds: 10");
     for (const [name, one] of Object.entries(permanent)) {
+      lab.configure(one.fault.kind === "etcdUnhealthy" ? withShortGate : stackFile);
       await context.step(name, () => fail(context, one));
     }
     lab.configure(stackFile);

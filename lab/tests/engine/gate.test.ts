@@ -17,14 +17,16 @@ interface Change {
   readonly serverType?: string;
   /** Short where the test expects the gate to stay closed. */
   readonly timeoutSeconds?: number;
+  /** Long where the test breaks a node before the gate opens. */
+  readonly settleSeconds?: number;
 }
 
 /** Deploys a change of the machine configs. Kubernetes objects pass no gate. */
 function up(
   allowDownPeerBypass: boolean,
-  { serverType = "cpx31", timeoutSeconds = 60 }: Change = {},
+  { serverType = "cpx31", timeoutSeconds = 600, settleSeconds = 0.5 }: Change = {},
 ): Promise<Finished> {
-  const gate = { timeoutSeconds, pollSeconds: 0.1, settleSeconds: 0.5 };
+  const gate = { timeoutSeconds, pollSeconds: 0.1, settleSeconds };
   const stackFile = labStackFile({ cluster: { allowDownPeerBypass, gate } });
   lab.configure(stackFile.replaceAll("cpx31", serverType));
   return lab.upAgain("--exclude", "**kubernetes:**");
@@ -98,7 +100,10 @@ it("stops at a control plane that a change breaks, and prints the command that r
     while (changed().includes(second)) await sleep(20);
     new Outages(lab.world).begin(outage(second));
   };
-  const [broken] = await Promise.all([up(false, { timeoutSeconds: 4 }), breakSecond()]);
+  const [broken] = await Promise.all([
+    up(false, { timeoutSeconds: 15, settleSeconds: 6 }),
+    breakSecond(),
+  ]);
   expect(broken.code).not.toBe(0);
   expect(broken.output).toContain(`${second}: control planes not ready (after-change)`);
   expect(changed()).toContain(third);

@@ -34,8 +34,9 @@ const app = (name: string, component?: string): string =>
 
 describeWithKubectl("the Kubernetes resources of the program, on a real API server", () => {
   beforeAll(async () => {
+    const { resources } = await recordGraph();
     await cluster.start();
-    await deploy((await recordGraph()).resources);
+    await deploy(resources);
   });
   afterAll(() => cluster.stop());
 

@@ -103,7 +103,11 @@ describeWithKubectl("the Kubernetes provider", () => {
   });
 
   it("keeps an object that does not become ready, and reports why", async () => {
-    const failed = create(deploymentType, deployment("lost", "nowhere"), 2);
+    const attempt = (): Promise<Item> => create(deploymentType, deployment("lost", "nowhere"), 2);
+    await until("the event of the scheduler", () =>
+      attempt().catch((error: unknown) => /FailedScheduling/.exec(String(error)) ?? undefined),
+    );
+    const failed = attempt();
     await expect(failed).rejects.toThrow(
       /Deployment default\/lost: timed out after 2 s, waiting for ready pods.*FailedScheduling/s,
     );

@@ -13,7 +13,7 @@ import (
 
 // gracePeriod is the time that a child has to exit after a stop request. It must be below five seconds, after
 // which the engine kills the host.
-const gracePeriod = 2 * time.Second
+var gracePeriod = 2 * time.Second
 
 // childContext is cancelled when the call ends or the host stops its children.
 func (h *host) childContext(call context.Context) (context.Context, context.CancelFunc) {

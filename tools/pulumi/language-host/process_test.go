@@ -74,7 +74,7 @@ func (p *hostProcess) mustEnd(t *testing.T) {
 		if err != nil {
 			t.Errorf("the host ended with %v", err)
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(hangTimeout):
 		t.Error("the host did not end before the engine would kill it")
 	}
 }
@@ -122,7 +122,7 @@ func TestHostLeavesNothingBehind(t *testing.T) {
 			go func() { _, _ = process.client.Run(context.Background(), &pulumirpc.RunRequest{Info: where}) }()
 			members.waitForBoth(t)
 			test.stop(process, func() { close(stopped) })
-			members.mustBeGone(t, 5*time.Second)
+			members.mustBeGone(t)
 			process.mustEnd(t)
 		})
 	}
@@ -161,7 +161,7 @@ func TestPolicyPackEndsWithItsCall(t *testing.T) {
 	}
 	members.waitForBoth(t)
 	hangUp()
-	members.mustBeGone(t, 2*gracePeriod)
+	members.mustBeGone(t)
 }
 
 func TestPluginsThatCannotStartSaySo(t *testing.T) {

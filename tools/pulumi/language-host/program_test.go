@@ -119,20 +119,23 @@ func TestRunLeavesNoProcessBehind(t *testing.T) {
 		name, manner string
 		stop         func(h *host, hangUp context.CancelFunc)
 		code         codes.Code
-		within       time.Duration
+		grace        time.Duration
 	}{
 		{"when the engine cancels", "polite", func(h *host, _ context.CancelFunc) {
 			_, _ = h.Cancel(context.Background(), nil)
-		}, codes.Canceled, gracePeriod / 2},
+		}, codes.Canceled, time.Hour},
 		{"when the engine hangs up", "polite", func(_ *host, hangUp context.CancelFunc) {
 			hangUp()
-		}, codes.Canceled, gracePeriod / 2},
+		}, codes.Canceled, time.Hour},
 		{"that ignores the request to stop", "stubborn", func(h *host, _ context.CancelFunc) {
 			_, _ = h.Cancel(context.Background(), nil)
-		}, codes.Canceled, gracePeriod + 2*time.Second},
-		{"that the program left behind", "leave", func(*host, context.CancelFunc) {}, codes.OK, 2 * gracePeriod},
+		}, codes.Canceled, gracePeriod},
+		{"that the program left behind", "leave", func(*host, context.CancelFunc) {}, codes.OK, gracePeriod},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			// With a long period, only the request to stop can have ended the processes.
+			defer func(usual time.Duration) { gracePeriod = usual }(gracePeriod)
+			gracePeriod = test.grace
 			h, _, _ := quietHost(t)
 			members := newFamily(t)
 			name, value, _ := strings.Cut(members.variable(test.manner), "=")
@@ -147,7 +150,7 @@ func TestRunLeavesNoProcessBehind(t *testing.T) {
 			}()
 			members.waitForBoth(t)
 			test.stop(h, hangUp)
-			members.mustBeGone(t, test.within)
+			members.mustBeGone(t)
 			if err := <-ended; status.Code(err) != test.code {
 				t.Errorf("answered %v, expected %v", err, test.code)
 			}

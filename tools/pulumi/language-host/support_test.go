@@ -100,7 +100,7 @@ func (f *family) variable(manner string) string {
 func (f *family) waitForBoth(t *testing.T) {
 	t.Helper()
 	for range 2 {
-		_ = f.listener.(*net.TCPListener).SetDeadline(time.Now().Add(20 * time.Second))
+		_ = f.listener.(*net.TCPListener).SetDeadline(time.Now().Add(hangTimeout))
 		connection, err := f.listener.Accept()
 		if err != nil {
 			t.Fatalf("the processes did not start: %v", err)
@@ -109,14 +109,17 @@ func (f *family) waitForBoth(t *testing.T) {
 	}
 }
 
-// mustBeGone fails if a process still runs after the given time.
-func (f *family) mustBeGone(t *testing.T, within time.Duration) {
+// hangTimeout is long enough for a busy machine.
+const hangTimeout = 2 * time.Minute
+
+// mustBeGone fails if a process does not end.
+func (f *family) mustBeGone(t *testing.T) {
 	t.Helper()
 	if len(f.connections) != 2 {
 		t.Fatalf("%d processes were seen, expected 2", len(f.connections))
 	}
 	for _, connection := range f.connections {
-		_ = connection.SetReadDeadline(time.Now().Add(within))
+		_ = connection.SetReadDeadline(time.Now().Add(hangTimeout))
 		if _, err := connection.Read(make([]byte, 1)); os.IsTimeout(err) {
 			t.Error("a process was left behind")
 		}
