@@ -134,7 +134,14 @@ export class Connection {
       request.destroy();
       throw apiError(response.statusCode ?? 0, "");
     }
-    yield* createInterface(response);
+    const lines = createInterface(response);
+    try {
+      yield* lines;
+    } finally {
+      // The caller may stop before the response ends.
+      lines.close();
+      response.destroy();
+    }
   }
 
   /** Closes all connections. Otherwise they keep the process running. */

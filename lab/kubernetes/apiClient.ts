@@ -96,6 +96,19 @@ export class ApiClient {
     }
   }
 
+  /** Watches an object until it has changed or is deleted, for at most a second. */
+  public async awaitChange(known: ApiObject): Promise<void> {
+    const { apiVersion, kind, namespace, name } = referenceTo(known);
+    const events = this.connection.lines(await this.pathOf(apiVersion, kind, namespace), {
+      watch: "true",
+      fieldSelector: `metadata.name=${name}`,
+      resourceVersion: textAt(known, "metadata", "resourceVersion"),
+      timeoutSeconds: "1",
+    });
+    await events.next();
+    await events.return(undefined);
+  }
+
   /** Undefined if the object or its kind does not exist. */
   public async get(reference: ObjectReference): Promise<ApiObject | undefined> {
     try {

@@ -29,7 +29,8 @@ export interface Waiting {
 }
 
 const defaultTimeoutSeconds = 600;
-const pollMilliseconds = 100;
+/** Changes within this time cause one request. */
+const debounceMilliseconds = 100;
 
 /** Whether the status describes the present spec. */
 const isObserved = (object: ApiObject): boolean =>
@@ -127,8 +128,8 @@ async function warningsAbout(client: ApiClient, reference: ObjectReference): Pro
   return [...new Set(messages)].slice(-5).join("");
 }
 
-/** Polls an object until no condition is pending. */
-async function poll(
+/** Watches an object until no condition is pending. */
+async function watch(
   client: ApiClient,
   reference: ObjectReference,
   { timeoutSeconds = defaultTimeoutSeconds, signal }: Waiting,
@@ -138,6 +139,7 @@ async function poll(
   for (;;) {
     const isCancelled = signal?.aborted === true;
     const isLate = isCancelled || Date.now() > deadline;
+    const debounce = sleep(debounceMilliseconds);
     try {
       const object = await client.get(reference);
       const reason = await reasonToWait(object);
@@ -147,11 +149,14 @@ async function poll(
         const warnings = await warningsAbout(client, reference);
         throw new NotReadyError(`${described(reference)}: ${end}, ${reason}${warnings}`);
       }
+      // A Service becomes ready without a change of its own. The next request reports a failed connection.
+      if (object && object.kind !== "Service")
+        await client.awaitChange(object).catch(() => undefined);
     } catch (error) {
       // The API server may be down for a while.
       if (isLate || !(error instanceof UnreachableError)) throw error;
     }
-    await sleep(pollMilliseconds, undefined, { ...(signal && { signal }) }).catch(() => undefined);
+    await debounce;
   }
 }
 
@@ -167,7 +172,7 @@ export async function untilReady(
 ): Promise<ApiObject> {
   const isAwaited = annotationOf(applied, "pulumi.com/skipAwait") !== "true";
   if (!isAwaited || (await missing(applied, client)) === "") return applied;
-  const ready = await poll(client, referenceTo(applied), waiting, async (object) => {
+  const ready = await watch(client, referenceTo(applied), waiting, async (object) => {
     if (object === undefined) return "it was deleted";
     const lacking = await missing(object, client);
     return lacking === "" ? "" : `waiting for ${lacking}`;
@@ -185,7 +190,7 @@ export async function remove(
   if (existing === undefined) return;
   await client.delete(reference);
   const uid = textAt(existing, "metadata", "uid");
-  await poll(client, reference, waiting, (object) =>
+  await watch(client, reference, waiting, (object) =>
     object === undefined || textAt(object, "metadata", "uid") !== uid
       ? ""
       : `deletion waits for finalizers ${templateText(object.metadata["finalizers"])}`,
