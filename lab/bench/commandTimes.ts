@@ -5,15 +5,26 @@ import { type Bench, median, rounds } from "./bench";
 
 const header = ["| command | measured | limit |", "| --- | ---: | ---: |"];
 
-/** Runs a target of the Makefile. @returns its duration in seconds */
-async function timeTarget(target: string, say: (text: string) => void): Promise<number> {
+/** Runs a target of the Makefile. @returns its duration and its output */
+export async function timeTarget(
+  target: string,
+  say: (text: string) => void,
+  { cwd = root, env = process.env } = {},
+): Promise<{ readonly seconds: number; readonly text: string }> {
   say(`make ${target} …`);
   const start = performance.now();
-  // Without the variables of `make bench`.
-  const env = { ...process.env, MAKEFLAGS: "", NAME: undefined, ROUNDS: undefined };
-  const code = await run("make", [target], { cwd: root, env, output: () => undefined });
-  if (code !== 0) throw new LabError(`'make ${target}' failed. Fix: run it to see the errors`);
-  return (performance.now() - start) / 1_000;
+  let text = "";
+  const code = await run("make", [target], {
+    cwd,
+    // Without the variables of `make bench`.
+    env: { ...env, MAKEFLAGS: "", MAKELEVEL: undefined, NAME: undefined, ROUNDS: undefined },
+    output: (more) => (text += more),
+  });
+  if (code !== 0) {
+    const end = text.split("\n").slice(-40).join("\n");
+    throw new LabError(`${end}'make ${target}' failed. Fix: run it to see all errors`);
+  }
+  return { seconds: (performance.now() - start) / 1_000, text };
 }
 
 /** The duration of `make preview`, after one run that fills the caches. */
@@ -22,7 +33,7 @@ export const preview: Bench = {
   title: "Preview",
   run: async (_directory, say) => {
     const seconds: number[] = [];
-    while (seconds.length <= rounds) seconds.push(await timeTarget("preview", say));
+    while (seconds.length <= rounds) seconds.push((await timeTarget("preview", say)).seconds);
     const measured = median(seconds.slice(1)).toFixed(1);
     return [...header, `| \`make preview\`, median of ${rounds} | ${measured} s | 6 s |`].join(
       "\n",
@@ -37,7 +48,7 @@ export const tests: Bench = {
   run: async (_directory, say) => {
     const rows = [...header];
     for (const [target, limitMinutes] of Object.entries({ test: 4, "test-lab": 25 })) {
-      const minutes = (await timeTarget(target, say)) / 60;
+      const minutes = (await timeTarget(target, say)).seconds / 60;
       rows.push(`| \`make ${target}\` | ${minutes.toFixed(1)} min | ${limitMinutes} min |`);
     }
     return rows.join("\n");

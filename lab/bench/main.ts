@@ -7,12 +7,13 @@ import { LabError } from "../lab";
 import { exclusively } from "../supervisor/supervisorSocket";
 import type { Bench } from "./bench";
 import { preview, tests } from "./commandTimes";
+import { firstRuns } from "./firstRuns";
 import { labTimes } from "./labTimes";
 import { policyPack } from "./policyPack";
 
 /* `make bench`: runs every benchmark, or the one in the arguments, and updates docs/benchmarks.md. */
 
-const benches: readonly Bench[] = [preview, labTimes, policyPack, tests];
+const benches: readonly Bench[] = [preview, labTimes, policyPack, tests, ...firstRuns];
 
 /** Replaces a section of a document, or appends it. */
 function withSection(document: string, title: string, text: string): string {

@@ -1,0 +1,80 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { root } from "../../config/root";
+import { stopSupervisor } from "../supervisor/control";
+import type { Bench } from "./bench";
+import { timeTarget } from "./commandTimes";
+
+/** The targets of each clone, with their limits in minutes since the clone. */
+const clones = [{ preview: 5, test: 12 }, { lab: 9 }] as const;
+
+const output = (command: string, ...args: readonly string[]): string =>
+  execFileSync(command, args, { cwd: root, encoding: "utf8" }).trim();
+
+/** No cache and no tool of this checkout. Only the user's settings of npm and Go stay, for their registries. */
+function environment(home: string): NodeJS.ProcessEnv {
+  const { PATH = "", HOME = "", XDG_CONFIG_HOME = path.join(HOME, ".config") } = process.env;
+  const isCache = (name: string): boolean => /cache|^GOPATH$/i.test(name);
+  return {
+    npm_config_userconfig: path.join(HOME, ".npmrc"),
+    GOENV: path.join(XDG_CONFIG_HOME, "go", "env"),
+    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !isCache(name))),
+    HOME: home,
+    PATH: PATH.split(path.delimiter)
+      .filter((directory) => !directory.startsWith(root))
+      .join(path.delimiter),
+  };
+}
+
+/** The installation steps in the output of make, with their durations. */
+const phasesIn = (text: string): string =>
+  [...text.matchAll(/^((?:building|downloading|installing) .*): ([\d.]+) s$/gm)]
+    .map(([, phase = "", seconds]) => `${phase}: ${Number(seconds).toFixed(0)} s`)
+    .join("; ");
+
+async function measureClone(
+  limits: Readonly<Record<string, number>>,
+  releases: string,
+  say: (text: string) => void,
+): Promise<readonly string[]> {
+  // Outside of this checkout, whose packages Node would find.
+  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-first-run-"));
+  const [cwd, home] = [path.join(directory, "hybrid"), path.join(directory, "home")];
+  try {
+    mkdirSync(home);
+    output("git", "clone", "--quiet", root, cwd);
+    const env = { ...environment(home), RELEASES: releases };
+    const rows: string[] = [];
+    let minutes = 0;
+    for (const [target, limit] of Object.entries(limits)) {
+      const { seconds, text } = await timeTarget(target, say, { cwd, env });
+      minutes += seconds / 60;
+      const command = `${rows.length === 0 ? "" : "then "}\`make ${target}\``;
+      rows.push(`| ${command} | ${minutes.toFixed(1)} min | ${limit} min | ${phasesIn(text)} |`);
+    }
+    return rows;
+  } finally {
+    await stopSupervisor(path.join(cwd, ".lab", "lab"));
+    // Go makes its modules read-only.
+    output("chmod", "-R", "u+w", directory);
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+const firstRun = (name: string, title: string, releases: "on" | "off"): Bench => ({
+  ...{ name, title },
+  run: async (_directory, say) => {
+    const rows = ["| command | since the clone | limit | phases |", "| --- | ---: | ---: | --- |"];
+    for (const limits of clones) rows.push(...(await measureClone(limits, releases, say)));
+    const isMirrored = releases === "on" && process.env["RELEASE_MIRROR"] !== undefined;
+    return [...rows, ...(isMirrored ? ["\nThe tools came from `RELEASE_MIRROR`."] : [])].join("\n");
+  },
+});
+
+/** The duration of the first commands in a new clone with an empty home directory. */
+export const firstRuns: readonly Bench[] = [
+  firstRun("first-run", "First run", "on"),
+  firstRun("from-source", "First run from source", "off"),
+];
