@@ -47,9 +47,13 @@ export const answers: Drill<DnsStage> = {
       (await fetch(`http://${address}:${ports.web}/api/v1/servers`)).status;
     for (const { address } of servers) {
       for (const [name, type, expected] of queries) {
-        await context.eventually(`${address}: ${name} ${type}`, expected, () =>
-          query(address, name, type),
-        );
+        // The Galera node of this server may not have applied the new record yet.
+        if (name === `large.${zone}`) {
+          await context.eventually(`${address}: the new record`, expected, () =>
+            query(address, name, type),
+          );
+        }
+        context.check(`${address}: ${name} ${type}`, await query(address, name, type), expected);
       }
       for (const [promise, args, expected] of digChecks) {
         const { stdout } = await attempt("dig", [`@${address}`, "-p", `${ports.dns}`, ...args]);

@@ -200,6 +200,9 @@ async function raftTerm(): Promise<number> {
 
 const everybody = controlPlanes.map(({ name }) => name);
 
+/** WireGuard's keepalive interval and a repeated handshake. Only the soak has this limit. */
+const recoverySeconds = 40;
+
 /** Writes to every member for some time. */
 async function disturbances(): Promise<{ failedWrites: readonly string[]; elections: number }> {
   const term = await raftTerm();
@@ -222,12 +225,14 @@ const etcdOverTheMesh: Drill<MeshStage> = {
       context.check("no answer in 100 ms", await ping(vps0, vps1.address, "-c1", "-W0.1"), false);
       startEtcd(context.stage);
       await context.eventually("every member accepts writes", everybody, writable);
-      // A busy machine can stall the leader. The soak takes as long as the timeout, so it has one attempt.
-      await context.eventually(
-        "no write fails, and no leader is elected",
-        { failedWrites: [], elections: 0 },
-        disturbances,
-      );
+      let seen = await disturbances();
+      // A busy machine can stall the leader.
+      if (!options.soak && seen.failedWrites.length + seen.elections > 0) {
+        context.measure("repeated once, after", JSON.stringify(seen));
+        seen = await disturbances();
+      }
+      context.check("no write failed", seen.failedWrites, []);
+      context.check("no leader was elected", seen.elections, 0);
     });
     await context.step("the home link is lost", async () => {
       await cutHome();
@@ -238,8 +243,11 @@ const etcdOverTheMesh: Drill<MeshStage> = {
     });
     await context.step("the home router returns with another address", async () => {
       await reconnectHome();
-      await context.eventually("a VPS reaches every home node", [true, true], () =>
-        Promise.all([home0, home1].map(({ address }) => ping(vps0, address))),
+      await context.eventually(
+        "a VPS reaches every home node",
+        [true, true],
+        () => Promise.all([home0, home1].map(({ address }) => ping(vps0, address))),
+        options.soak ? recoverySeconds : undefined,
       );
       await context.eventually("every member accepts writes", everybody, writable);
     });

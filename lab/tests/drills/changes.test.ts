@@ -1,16 +1,8 @@
 import { describeDrills } from "./describeDrills";
 import { stackFileWithOlderOrder, testPlanGuard } from "./planGuard";
+import { sequences } from "./sequences";
 
-const names = [
-  // The first, because it watches the deployment.
-  "secrets",
-  "again",
-  "renew",
-  ...["lose-vps", "lose-both-vps", "lose-home", "lose-home-control-plane", "cut-link"],
-  ...["replace-worker", "replace-control-plane", "replace-control-planes", "replace-lost-vps"],
-];
-
-describeDrills("a deployed cluster", names, {
+describeDrills("a deployed cluster", sequences.changes, {
   stackFile: stackFileWithOlderOrder,
   more: testPlanGuard,
 });

@@ -2,10 +2,12 @@ import { existsSync } from "node:fs";
 import { root } from "../../../config/root";
 import { CannotRunError, problemsOf, runDrill, type DrillContext } from "../../drills/drill";
 import { drillNamed, drillNames, drills } from "../../drills/registry";
+import { serviceDrills } from "../../drills/services";
 import { Stage } from "../../drills/stage";
 import { labProcesses } from "../../supervisor/labProcesses";
 import { describeWithControlPlane } from "../supervisor/testLab";
 import { labDirectory } from "./describeDrills";
+import { sequences } from "./sequences";
 
 const stage = { signal: new AbortController().signal };
 type TestContext = DrillContext<typeof stage>;
@@ -97,6 +99,12 @@ describeWithControlPlane("an interrupted drill", () => {
 describe("the list of drills", () => {
   it("has each name once", () => {
     expect(new Set(drillNames).size).toBe(drillNames.length);
+  });
+
+  it("has no cluster drill that the tests leave out, except the long forms of grow and interrupted", () => {
+    const tested = [...Object.values(sequences).flat().map(drillNamed), ...serviceDrills];
+    const untested = drills.filter((drill) => !tested.includes(drill));
+    expect(untested.map(({ name }) => name)).toEqual(["scale", "interrupted-soak"]);
   });
 
   it("finds a drill by its name, by an alias, and suggests a similar name", () => {

@@ -1,4 +1,4 @@
 import { describeDrills } from "./describeDrills";
+import { sequences } from "./sequences";
 
-// `grow` is the last, because its nodes stay.
-describeDrills("a cluster with faults", ["faults", "identity", "grow"]);
+describeDrills("a cluster with faults", sequences.faults);

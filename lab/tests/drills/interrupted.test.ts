@@ -1,3 +1,4 @@
 import { describeDrills } from "./describeDrills";
+import { sequences } from "./sequences";
 
-describeDrills("killed runs", ["interrupted"]);
+describeDrills("killed runs", sequences.interrupted);

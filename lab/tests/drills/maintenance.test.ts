@@ -1,5 +1,5 @@
 import { describeDrills } from "./describeDrills";
+import { sequences } from "./sequences";
 
-describeDrills("a cluster whose charts change", ["charts"]);
-// `leave` is the last, because it destroys the cluster.
-describeDrills("a cluster whose secrets change", ["rotate-secrets", "leave"]);
+describeDrills("a cluster whose charts change", sequences.charts);
+describeDrills("a cluster whose secrets change", sequences.secrets);

@@ -1,4 +1,4 @@
 import { describeDrills } from "./describeDrills";
+import { sequences } from "./sequences";
 
-// `upgrade` is the first, because it deploys older versions.
-describeDrills("a cluster that is upgraded", ["upgrade", "upgrade-faults"]);
+describeDrills("a cluster that is upgraded", sequences.upgrade);

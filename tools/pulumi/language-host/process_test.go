@@ -75,7 +75,7 @@ func (p *hostProcess) mustEnd(t *testing.T) {
 			t.Errorf("the host ended with %v", err)
 		}
 	case <-time.After(hangTimeout):
-		t.Error("the host did not end before the engine would kill it")
+		t.Error("the host did not end")
 	}
 }
 
@@ -224,5 +224,11 @@ func received(
 		stdout += string(message.GetStdout())
 		stderr += string(message.GetStderr())
 		code += message.GetExitcode()
+	}
+}
+
+func TestGracePeriodEndsBeforeTheEngineKillsTheHost(t *testing.T) {
+	if gracePeriod >= 5*time.Second {
+		t.Errorf("got %v, expected less than five seconds", gracePeriod)
 	}
 }
