@@ -25,8 +25,10 @@ function shortenRunner() {
     if (name === "source-map-support/register") return {};
     if (file === "run/tracing.js" && /^@opentelemetry\/(?!api$)/.test(name) && !isTraced) return {};
     const loaded = load.call(this, name);
-    // An attached debugger slows all code. The SDK attaches it later, if it serializes a function.
-    if (name.endsWith("/v8Hooks")) return { ...loaded, isInitializedAsync: async () => undefined };
+    // An attached debugger slows all code. The SDK needs it this early only to locate functions that it
+    // cannot serialize, and our program serializes none.
+    if (name.endsWith("/v8Hooks") && !existsSync("custom/index.ts"))
+      return { ...loaded, isInitializedAsync: async () => undefined };
     if (file === "run-policy-pack/index.js" && name === "./run" && disablesTypeScript()) {
       return { ...loaded, run: (options) => loaded.run({ ...options, typeScript: false }) };
     }

@@ -69,10 +69,15 @@ it("runs the current sources of program and policy pack without a build", async 
   const before = await preview();
   expect(before.stdout).toContain('"before"');
   expect(before.stdout).toContain("found before");
-  writeFileSync(at("own.ts"), 'export const text: string = "after";\n');
+  // This needs the debugger, which an offline engine attaches late.
+  const serialized = 'require("@pulumi/pulumi").runtime.serializeFunction(() => "after")';
+  writeFileSync(
+    at("own.ts"),
+    `export const text = ${serialized}.then(({ text }) => /"(after)"/.exec(text)[1]);`,
+  );
   writeFileSync(at("policies/index.ts"), rule("found after"));
   const after = await preview();
-  expect(after.stdout).toContain('"after"');
+  expect(after.stdout).toContain('text: "after"');
   expect(after.stdout).toContain("found after");
 });
 
