@@ -337,7 +337,7 @@ $(BIN)/gofakes3: tools/object-store/go.mod tools/object-store/go.sum | go
 $(RESTIC):
 	@tools/restic.sh $@
 
-$(CHART): tools/gateway-api/go.mod tools/gateway-api/go.sum tools/gateway-api/chart.js tools/gateway-api/manifests.sha256 | requirements
+$(CHART): tools/gateway-api/go.mod tools/gateway-api/go.sum tools/gateway-api/chart.js tools/gateway-api/manifests.sha256 | $(PACKAGES)
 	@$(RELEASE) gateway-api $(GATEWAY_API_VERSION) .tools/gateway-api -- \
 		$(STEP) gateway-api "fetching the Gateway API $(GATEWAY_API_VERSION)" "$(AGAIN)" bash -c 'cd tools/gateway-api && \
 		go mod download sigs.k8s.io/gateway-api && rm -rf "$(CURDIR)/.tools/gateway-api" && \
