@@ -18,8 +18,8 @@ type Pack = (typeof packs)[number];
 
 interface Measured {
   readonly resources: number;
-  /** Of the engine and every process that it started. */
-  readonly cpuSeconds: Readonly<Record<Pack, number>>;
+  /** Of the engine and every process that it started, in each round. */
+  readonly cpuSeconds: Readonly<Record<Pack, readonly number[]>>;
 }
 
 function writeProject(directory: string, files: Readonly<Record<string, string>>): string {
@@ -85,8 +85,7 @@ async function measure(directory: string, stack: string, stackFile: string): Pro
       resources = Number(/\+ (\d+) to create/.exec(output)?.[1] ?? 0);
     }
   }
-  const { none, one, ours } = cpuSeconds;
-  return { resources, cpuSeconds: { none: median(none), one: median(one), ours: median(ours) } };
+  return { resources, cpuSeconds };
 }
 
 /** The processor time that the policy pack adds to a preview. */
@@ -105,9 +104,13 @@ export const policyPack: Bench = {
     for (const [stack, text] of Object.entries(stackFiles)) {
       say(`previews of the ${stack} stack …`);
       const { resources, cpuSeconds } = await measure(path.join(directory, stack), stack, text);
-      const cells = packs.map((name) => `${cpuSeconds[name].toFixed(2)} s`).join(" | ");
-      const percent = Math.round(100 * (cpuSeconds.ours / cpuSeconds.one - 1));
-      rows.push(`| ${stack} stack, ${resources} resources | ${cells} | ${percent} % | 10 % |`);
+      const cells = packs.map((name) => `${median(cpuSeconds[name]).toFixed(2)} s`).join(" | ");
+      // The speed of the machine changes less within a round than between rounds.
+      const percents = cpuSeconds.ours.map((ours, round) =>
+        Math.round(100 * (ours / (cpuSeconds.one[round] ?? Number.NaN) - 1)),
+      );
+      const overhead = `${median(percents)} % (${Math.min(...percents)} to ${Math.max(...percents)})`;
+      rows.push(`| ${stack} stack, ${resources} resources | ${cells} | ${overhead} | 10 % |`);
     }
     return rows.join("\n");
   },
