@@ -284,7 +284,7 @@ $(BIN)/talosctl $(BIN)/talos-config:
 endif
 
 $(BIN)/vault: tools/vault/go.mod tools/vault/go.sum | requirements
-	@$(RELEASE) vault $(VAULT_VERSION) $@ -- \
+	@$(RELEASE) vault $(VAULT_VERSION) $@ -- tools/condaForge.sh vault $(VAULT_VERSION) $@ -- \
 		$(STEP) vault "building Vault $(VAULT_VERSION) (one to six minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/vault,-ldflags "-s -w" github.com/hashicorp/vault)
 
