@@ -59,7 +59,9 @@ const install = (
   const target = `.tools/bin/${tool}`;
   const build = ["bash", "-c", `mkdir -p .tools/bin && echo built > ${target}`];
   const args = [tool, version, target, "--", ...build];
-  const inherited = Object.entries(process.env).filter(([name]) => !/proxy$/i.test(name));
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/proxy$|^RELEASES$/i.test(name),
+  );
   const env = {
     ...Object.fromEntries(inherited),
     ...{ RELEASE_MIRROR: mirror, XDG_CACHE_HOME: path.join(directory, "cache"), ...environment },
