@@ -211,7 +211,7 @@ check: build $(LAB_PACKAGES) ## check format, lint and types
 	@tools/check.sh
 
 .PHONY: test
-test: build $(LAB_PACKAGES) $(PULUMI) $(TALOSCTL) ## test the program, the policy pack and the operator's commands
+test: build $(LAB_PACKAGES) $(PULUMI) $(BIN)/talos-config ## test the program, the policy pack and the operator's commands
 	@tools/test.sh program
 
 .PHONY: test-lab

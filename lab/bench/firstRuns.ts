@@ -7,8 +7,13 @@ import { stopSupervisor } from "../supervisor/control";
 import type { Bench } from "./bench";
 import { timeTarget } from "./commandTimes";
 
-/** The targets of each clone, with their limits in minutes since the clone. */
-const clones = [{ preview: 5, test: 12 }, { lab: 9 }] as const;
+type Limits = Readonly<Record<string, number>>;
+
+/** By the value of RELEASES: the targets of each clone, with their limits in minutes since the clone. */
+const clones: Readonly<Record<"on" | "off", readonly Limits[]>> = {
+  on: [{ preview: 5 }, { lab: 9 }],
+  off: [{ preview: 5, test: 12 }, { lab: 9 }],
+};
 
 const output = (command: string, ...args: readonly string[]): string =>
   execFileSync(command, args, { cwd: root, encoding: "utf8" }).trim();
@@ -35,7 +40,7 @@ const phasesIn = (text: string): string =>
     .join("; ");
 
 async function measureClone(
-  limits: Readonly<Record<string, number>>,
+  limits: Limits,
   releases: string,
   say: (text: string) => void,
 ): Promise<readonly string[]> {
@@ -51,6 +56,7 @@ async function measureClone(
     for (const [target, limit] of Object.entries(limits)) {
       const { seconds, text } = await timeTarget(target, say, { cwd, env });
       minutes += seconds / 60;
+      say(`make ${target}: ${minutes.toFixed(1)} min since the clone`);
       const command = `${rows.length === 0 ? "" : "then "}\`make ${target}\``;
       rows.push(`| ${command} | ${minutes.toFixed(1)} min | ${limit} min | ${phasesIn(text)} |`);
     }
@@ -67,7 +73,8 @@ const firstRun = (name: string, title: string, releases: "on" | "off"): Bench =>
   ...{ name, title },
   run: async (_directory, say) => {
     const rows = ["| command | since the clone | limit | phases |", "| --- | ---: | ---: | --- |"];
-    for (const limits of clones) rows.push(...(await measureClone(limits, releases, say)));
+    for (const limits of clones[releases])
+      rows.push(...(await measureClone(limits, releases, say)));
     const isMirrored = releases === "on" && process.env["RELEASE_MIRROR"] !== undefined;
     return [...rows, ...(isMirrored ? ["\nThe tools came from `RELEASE_MIRROR`."] : [])].join("\n");
   },

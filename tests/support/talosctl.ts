@@ -6,10 +6,15 @@ import { promisify } from "node:util";
 import type { ClientCredentials } from "../../components/certificates/clientCertificate";
 import { kubePrismUrl } from "../../components/talos/cluster";
 
-const built = path.join(__dirname, "../../.tools/bin/talosctl");
-const talosctl = existsSync(built) ? built : "talosctl";
+function tool(name: string): string {
+  const built = path.join(__dirname, "../../.tools/bin", name);
+  return existsSync(built) ? built : "talosctl";
+}
 
-/** The real `talosctl` in a directory of its own, with the secrets of one cluster. */
+/** The release of talosctl or, from source, its configuration commands alone. */
+const talosConfig = tool("talos-config");
+
+/** Talos's own generator and validation in a directory of its own, with the secrets of one cluster. */
 export class Talosctl {
   readonly #directory = mkdtempSync(path.join(tmpdir(), "talosctl-"));
   readonly #secrets = path.join(this.#directory, "secrets.yaml");
@@ -18,7 +23,8 @@ export class Talosctl {
   /** @throws Error that names `make setup` when there is no talosctl. */
   public constructor() {
     try {
-      execFileSync(talosctl, ["gen", "secrets", "--output-file", this.#secrets], { stdio: "pipe" });
+      const args = ["gen", "secrets", "--output-file", "-"];
+      writeFileSync(this.#secrets, execFileSync(talosConfig, args, { stdio: "pipe" }));
     } catch (error) {
       throw new Error("no working talosctl in .tools/bin or on PATH: run 'make setup'", {
         cause: error,
@@ -63,7 +69,7 @@ export class Talosctl {
   }
 
   #run(parameters: readonly string[]): { status: number | null; stdout: string; stderr: string } {
-    return spawnSync(talosctl, parameters, { encoding: "utf8", timeout: 60_000 });
+    return spawnSync(talosConfig, parameters, { encoding: "utf8", timeout: 60_000 });
   }
 }
 
@@ -80,7 +86,7 @@ export async function etcdMembersSeenByTalosctl(
   writeFileSync(file, JSON.stringify({ context: "test", contexts }));
   try {
     const args = ["--talosconfig", file, "etcd", "members"];
-    return (await promisify(execFile)(talosctl, args, { timeout: 60_000 })).stdout;
+    return (await promisify(execFile)(tool("talosctl"), args, { timeout: 60_000 })).stdout;
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

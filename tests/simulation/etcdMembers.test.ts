@@ -1,14 +1,14 @@
-import { clientCertificate } from "../../../components/certificates/clientCertificate";
-import { validFor } from "../../../components/certificates/validity";
-import { listEtcdMembers } from "../../../components/gate/etcdMembers";
+import { clientCertificate } from "../../components/certificates/clientCertificate";
+import { validFor } from "../../components/certificates/validity";
+import { listEtcdMembers } from "../../components/gate/etcdMembers";
 import {
   type Authorities,
   certificateAuthority,
   ed25519,
   type SimulatedControlPlane,
   startControlPlane,
-} from "../../support/controlPlanes";
-import { etcdMembersSeenByTalosctl } from "../../support/talosctl";
+} from "../support/controlPlanes";
+import { etcdMembersSeenByTalosctl } from "../support/talosctl";
 
 const address = "127.61.0.2";
 const members = [
