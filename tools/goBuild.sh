@@ -5,8 +5,7 @@
 set -eu
 module=$1 target=$2
 shift 2
-# Most runs of the compiler end before they need to collect garbage.
-export CGO_ENABLED=0 GOGC=1600 GOMEMLIMIT=2GiB
+export CGO_ENABLED=0 GOGC=400
 cd "$module"
 
 # Downloads run at any time. Builds of one module take turns, or each would compile the same packages.
