@@ -1,10 +1,12 @@
 import { PolicyPack } from "@pulumi/policy";
 import { readPropertiesOnce } from "./readOnce";
 import { rules } from "./rules";
+import { skipRemediation } from "./skipRemediation";
 import { stackConfiguration } from "./stackConfiguration";
 import { suppressUnknownWarnings } from "./suppressUnknownWarnings";
 
 readPropertiesOnce();
+skipRemediation(rules);
 
 new PolicyPack(
   "hybrid-cluster",

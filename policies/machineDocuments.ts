@@ -48,20 +48,31 @@ interface MachineDocuments {
   readonly requireAll: () => void;
 }
 
-const parsed = new Map<string, readonly unknown[]>();
+interface Patch {
+  readonly documents: readonly Document[];
+  /** Number of documents that are not YAML maps. */
+  readonly unreadableCount: number;
+}
+
+const parsed = new Map<string, Patch>();
 const maximumCacheEntries = 10_000;
 
-/** Documents of a text, parsed once for all rules; undefined for invalid YAML. */
-function documentsOf(text: string): readonly unknown[] {
+/** Parses a text once for all rules and nodes. */
+function parsePatch(text: string): Patch {
   const before = parsed.get(text);
   if (before !== undefined) return before;
-  const values = parseAllDocuments(text).map((document) => {
-    const value: unknown = document.errors.length > 0 ? undefined : document.toJS();
-    return value;
-  });
+  const values = parseAllDocuments(text).map((document) =>
+    document.errors.length > 0 ? undefined : (document.toJS() as unknown),
+  );
+  const maps = values.filter(isRecord);
+  const patch = {
+    // Talos applies the deletions of a text first.
+    documents: [...maps.flatMap(deletionsIn), ...maps.flatMap(settingsIn)],
+    unreadableCount: values.length - maps.length,
+  };
   if (parsed.size >= maximumCacheEntries) parsed.clear();
-  parsed.set(text, values);
-  return values;
+  parsed.set(text, patch);
+  return patch;
 }
 
 function readDocuments({ props }: ResourceValidationArgs): MachineDocuments {
@@ -70,13 +81,9 @@ function readDocuments({ props }: ResourceValidationArgs): MachineDocuments {
   let missing: (() => void) | undefined;
 
   const read = (patch: () => unknown, index: number) => () => {
-    const values = documentsOf(String(patch()));
-    const own = values.filter(isRecord);
-    // Talos applies the deletions of a text first.
-    documents.push(...own.flatMap(deletionsIn), ...own.flatMap(settingsIn));
-    for (const value of values) {
-      if (!isRecord(value)) unreadable.push(`patch ${index}`);
-    }
+    const own = parsePatch(String(patch()));
+    documents.push(...own.documents);
+    unreadable.push(...Array<string>(own.unreadableCount).fill(`patch ${index}`));
   };
   try {
     collectUnknowns(elementReaders(props["configPatches"]).map(read));
@@ -101,9 +108,12 @@ export function ofKind(
 
 /** Whether a document deletes a path or a block around it. */
 function deletes(document: Document, path: readonly string[]): boolean {
-  return [...path, undefined].some(
-    (_, depth) => valueAt(document, ...path.slice(0, depth), "$patch") === "delete",
-  );
+  let block: unknown = document;
+  for (const key of path) {
+    if (!isRecord(block) || isDeletion(block)) break;
+    block = block[key];
+  }
+  return isDeletion(block);
 }
 
 /** Value at a path. The last document with the path wins; null when it deletes the path. */
