@@ -91,7 +91,7 @@ export const interrupted: Drill = {
 
 export const interruptedSoak: Drill = {
   name: "interrupted-soak",
-  description: "the same for hours: make soak ROUNDS=<number> SEED=<number>",
+  description: "killed runs for hours: make soak ROUNDS=<number> SEED=<number>",
   run: (context) =>
     rounds(context, Number(process.env["ROUNDS"] ?? 100), Number(process.env["SEED"] ?? 1)),
 };
