@@ -5,7 +5,7 @@ import { manifest } from "../subjects";
 
 /** A project of an owner, with values in its sources. */
 jest.mock("../../../config/root", () => {
-  const { mkdirSync, mkdtempSync, writeFileSync } =
+  const { mkdirSync, mkdtempSync, rmSync, writeFileSync } =
     jest.requireActual<typeof import("node:fs")>("node:fs");
   const { tmpdir } = jest.requireActual<typeof import("node:os")>("node:os");
   const root = mkdtempSync(`${tmpdir()}/hybrid-owner-`);
@@ -13,6 +13,9 @@ jest.mock("../../../config/root", () => {
   writeFileSync(`${root}/apps/mine.ts`, 'export const typed = "typed in the source";\n');
   writeFileSync(`${root}/Pulumi.prod.yaml`, "config:\n  hybrid:mine: typed in the stack file\n");
   writeFileSync(`${root}/tests/mine.test.ts`, 'export const typed = "only in a test";\n');
+  afterAll(() => {
+    rmSync(root, { recursive: true });
+  });
   return { root };
 });
 
