@@ -119,14 +119,15 @@ export class Connection {
     }
   }
 
-  /** The lines of a streamed response, until the server or `close` ends it. */
+  /** The lines of a streamed response, until the server, `close` or the signal ends it. */
   public async *lines(
     path: string,
     query: Readonly<Record<string, string>>,
+    signal?: AbortSignal,
   ): AsyncGenerator<string> {
     const url = new URL(path, this.server);
     url.search = new URLSearchParams(query).toString();
-    const request = https.get(url, { agent: this.#streamAgent });
+    const request = https.get(url, { agent: this.#streamAgent, signal });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     // A connection reset ends the response. Without this handler it would end the process.
     request.on("error", () => undefined);

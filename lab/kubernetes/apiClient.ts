@@ -99,12 +99,15 @@ export class ApiClient {
   /** Watches an object until it has changed or is deleted, for at most a second. */
   public async awaitChange(known: ApiObject): Promise<void> {
     const { apiVersion, kind, namespace, name } = referenceTo(known);
-    const events = this.connection.lines(await this.pathOf(apiVersion, kind, namespace), {
+    const path = await this.pathOf(apiVersion, kind, namespace);
+    const query = {
       watch: "true",
       fieldSelector: `metadata.name=${name}`,
       resourceVersion: textAt(known, "metadata", "resourceVersion"),
       timeoutSeconds: "1",
-    });
+    };
+    // A frozen server does not end the watch.
+    const events = this.connection.lines(path, query, AbortSignal.timeout(5_000));
     await events.next();
     await events.return(undefined);
   }
