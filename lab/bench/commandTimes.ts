@@ -16,6 +16,7 @@ export async function timeTarget(
   let text = "";
   const code = await run("make", [target], {
     cwd,
+    signalsGroup: true,
     // Without the variables of `make bench`.
     env: { ...env, MAKEFLAGS: "", MAKELEVEL: undefined, NAME: undefined, ROUNDS: undefined },
     output: (more) => (text += more),

@@ -25,11 +25,17 @@ function withSection(document: string, title: string, text: string): string {
   return document.slice(0, start) + section + (next < 0 ? "" : document.slice(next));
 }
 
-async function measure({ name, title, run }: Bench, directory: string): Promise<void> {
+async function measure(
+  { name, title, run }: Bench,
+  directory: string,
+  interruption: AbortSignal,
+): Promise<void> {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   try {
     const text = await run(directory, (line) => {
+      // Each step starts with a line.
+      interruption.throwIfAborted();
       process.stderr.write(`${name}: ${line}\n`);
     });
     const day = new Date().toISOString().slice(0, 10);
@@ -38,12 +44,14 @@ async function measure({ name, title, run }: Bench, directory: string): Promise<
     process.stdout.write(`${section}\n`);
     const file = path.join(root, "docs", "benchmarks.md");
     writeFileSync(file, withSection(readFileSync(file, "utf8"), title, section));
+  } catch (error) {
+    throw interruption.aborted ? new LabError(`${name}: interrupted`) : error;
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-command(async () => {
+command(async (interruption) => {
   const [chosen] = process.argv.slice(2);
   const found = benches.filter(({ name }) => chosen === undefined || name === chosen);
   if (found.length === 0) {
@@ -52,7 +60,7 @@ command(async () => {
   }
   const directory = path.join(root, ".lab", "bench");
   await exclusively(directory, "make bench", async () => {
-    for (const bench of found) await measure(bench, path.join(directory, bench.name));
+    for (const bench of found) await measure(bench, path.join(directory, bench.name), interruption);
   });
   return 0;
 });

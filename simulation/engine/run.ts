@@ -10,6 +10,8 @@ export interface RunOptions {
   readonly input?: string | undefined;
   /** Set for short commands that must not be interrupted. */
   readonly isUninterrupted?: boolean;
+  /** Sends signals to the command's children too, like a terminal. make does not forward them. */
+  readonly signalsGroup?: boolean;
 }
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -21,7 +23,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export function run(
   command: string,
   args: readonly string[],
-  { cwd, env, output, input, isUninterrupted = false }: RunOptions,
+  { cwd, env, output, input, isUninterrupted = false, signalsGroup = false }: RunOptions,
 ): Promise<number> {
   const isPiped = typeof output === "function";
   return new Promise((resolve, reject) => {
@@ -41,7 +43,14 @@ export function run(
       child.stderr?.setEncoding("utf8").on("data", output);
     }
     const forwarded = isUninterrupted ? [] : signals;
-    const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
+    const forward = (signal: NodeJS.Signals): void => {
+      try {
+        if (signalsGroup && child.pid !== undefined) process.kill(-child.pid, signal);
+        else child.kill(signal);
+      } catch {
+        // The group has already ended.
+      }
+    };
     for (const signal of forwarded) process.on(signal, forward);
     const finish = (): void => {
       for (const signal of forwarded) process.off(signal, forward);

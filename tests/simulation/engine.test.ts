@@ -83,3 +83,15 @@ it.each([
     expect({ code, output }).toEqual(expected);
   },
 );
+
+it("forwards interrupts to the children of a command with signalsGroup", async () => {
+  let output = "";
+  await run("sh", ["-c", "trap : INT; node -e 'console.log(); setTimeout(Date, 30000)'; echo $?"], {
+    ...{ cwd: "/", env: process.env, signalsGroup: true },
+    output: (text) => {
+      if (output === "") process.emit("SIGINT", "SIGINT");
+      output += text;
+    },
+  });
+  expect(output.trim()).toBe("130");
+});
