@@ -108,19 +108,26 @@ lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and 
 lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 	@node start.js lab/makeLabDown.ts
 
-# Additional tools by drill.
-DRILL_mesh := $(MESH_TOOLS)
+# The tools of each drill of a single service. All other drills deploy a cluster.
+DRILL_mesh := $(MESH_TOOLS) $(BIN)/etcd $(BIN)/etcdctl
+DRILL_galera :=
+DRILL_dns :=
+DRILL_records :=
 DRILL_acme := $(ACME_TOOLS)
-DRILL_vault := $(VAULT_TOOLS)
-DRILL_state := $(STATE_TOOLS)
-DRILL_volumes := $(STATE_TOOLS) $(RESTIC)
+DRILL_etcd := $(TALOSCTL) $(addprefix $(BIN)/,etcd etcdctl etcdutl kube-apiserver)
+DRILL_proxy :=
+DRILL_vault := $(VAULT_TOOLS) $(LAB_TOOLS) $(BIN)/kubectl
+DRILL_state := $(STATE_TOOLS) $(PULUMI)
+DRILL_registry :=
+DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
+DRILL_TOOLS := $(if $(filter file,$(origin DRILL_$(NAME))),$(DRILL_$(NAME)),$(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS))
 
 .PHONY: conformance
 conformance: $(PACKAGES) ## compare the official plugins in ~/.pulumi/plugins with the simulated ones
 	@PATH='$(OWN_PATH)' '$(CURDIR)/node_modules/.bin/node' start.js lab/conformance/main.ts
 
 .PHONY: drill
-drill: build $(LAB_PACKAGES) $(if $(NAME),$(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(DRILL_$(NAME))) ## list the drills, or run one: NAME=<name>
+drill: build $(LAB_PACKAGES) $(if $(NAME),$(DRILL_TOOLS)) ## list the drills, or run one: NAME=<name>
 	@node start.js lab/drills/main.ts $(NAME)
 
 .PHONY: soak
@@ -284,7 +291,7 @@ $(BIN)/talosctl $(BIN)/talos-config:
 endif
 
 $(BIN)/vault: tools/vault/go.mod tools/vault/go.sum | requirements
-	@$(RELEASE) vault $(VAULT_VERSION) $@ -- tools/condaForge.sh vault $(VAULT_VERSION) $@ -- \
+	@$(RELEASE) vault $(VAULT_VERSION) $@ -- \
 		$(STEP) vault "building Vault $(VAULT_VERSION) (one to six minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/vault,-ldflags "-s -w" github.com/hashicorp/vault)
 

@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
-# condaForge.sh <tool> <version> <target> -- <build command …>
+# condaForge.sh <tool> <version> <target>
 #
-# Installs the conda-forge package of a tool whose build takes long. Runs the build command without micromamba,
-# with RELEASES=off, or if the installation fails.
-set -u
+# Installs the conda-forge package of a tool. Fails without micromamba.
+set -eu
 tool=$1 version=$2 target=$3
-shift 4
+command -v micromamba >/dev/null
 
-[[ ${RELEASES:-on} != off ]] && command -v micromamba >/dev/null &&
-  tools/step.sh "$tool-package" "installing $tool $version from conda-forge" "it is built from source now" \
-    micromamba create --yes --prefix "$PWD/.tools/$tool" --channel conda-forge "$tool=$version" ||
-  exec "$@"
+prefix=$PWD/.tools/$tool
+trap 'rm -rf "$prefix"' EXIT
+trap 'exit 130' INT TERM
+tools/step.sh "$tool-package" "installing $tool $version from conda-forge instead of building it" \
+  "it is built from source now" \
+  micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge "$tool=$version"
 mkdir -p "${target%/*}"
 # A copy, because make compares its time with that of the pinned version.
-cp ".tools/$tool/bin/$tool" "$target.new" && mv "$target.new" "$target" && rm -rf ".tools/$tool"
+cp "$prefix/bin/$tool" "$target.new"
+mv "$target.new" "$target"

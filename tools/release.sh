@@ -9,6 +9,7 @@
 set -u
 tool=$1 version=$2 target=$3
 shift 4
+trap 'exit 130' INT TERM
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/hybrid/releases
 # Hosts that did not respond. They are skipped for one hour, or until `make clean`.
@@ -62,6 +63,10 @@ host=${release%%/*}
 
 build() {
   [[ -z $work ]] || rm -rf "$work"
+  # Vault's build takes minutes.
+  if [[ $tool == vault && ${RELEASES:-on} != off ]] && tools/condaForge.sh "$tool" "$version" "$target"; then
+    exit 0
+  fi
   tools/requirements.sh go || exit 1
   exec "$@"
 }
@@ -88,7 +93,6 @@ kept=$cache/$release/$file
 mkdir -p "${kept%/*}" "${target%/*}"
 work=$(mktemp -d "$cache/.new-XXXXXX") || exit 1
 trap 'rm -rf "$work"' EXIT
-trap 'exit 130' INT TERM
 
 download() { # download <file name of the release> <destination>
   local url=https://$release/$1

@@ -44,7 +44,7 @@ function tarball(member: string): Buffer {
 /** A checkout that contains only the scripts. */
 function checkout(): string {
   const directory = mkdtempSync(path.join(temporary, "checkout-"));
-  for (const script of ["release.sh", "requirements.sh"]) {
+  for (const script of ["release.sh", "requirements.sh", "condaForge.sh", "step.sh"]) {
     cpSync(path.join(root, "tools", script), path.join(directory, "tools", script));
   }
   cpSync(path.join(root, "tools/pulumi/go.mod"), path.join(directory, "tools/pulumi/go.mod"));
@@ -222,5 +222,38 @@ describe("a tool is built instead", () => {
     await install(directory, ["kubectl", "1.2.3"], { RELEASES: "off" });
     expect(installed(directory, "kubectl")).toBe("built");
     expect(asked).toEqual([]);
+  });
+});
+
+describe("Vault without its release", () => {
+  /** @param end last command of a micromamba that has unpacked the package */
+  async function installVault(end: string, { hasGo = true, releases = "on" } = {}) {
+    const directory = checkout();
+    const bin = mkdtempSync(path.join(temporary, "bin-"));
+    const scripts = {
+      micromamba: `mkdir -p "$4/bin"; echo "$5 $6 $7 $8" > "$4/bin/vault"; ${end}`,
+      go: String(hasGo),
+    };
+    for (const [name, text] of Object.entries(scripts)) {
+      writeFileSync(path.join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+    }
+    const PATH = `${bin}:${process.env["PATH"] ?? ""}`;
+    await install(directory, ["vault", "1.2.3"], { PATH, RELEASES: releases });
+    expect(existsSync(path.join(directory, ".tools/vault"))).toBe(false);
+    return installed(directory, "vault");
+  }
+
+  it("comes from conda-forge alone, and needs no Go", async () => {
+    expect(await installVault("exit 0", { hasGo: false })).toBe(
+      "--override-channels --channel conda-forge vault=1.2.3",
+    );
+  });
+
+  it("is built if the package fails", async () => {
+    expect(await installVault("exit 1")).toBe("built");
+  });
+
+  it("is built with RELEASES=off", async () => {
+    expect(await installVault("exit 0", { releases: "off" })).toBe("built");
   });
 });
