@@ -15,9 +15,9 @@ if command -v flock >/dev/null; then
   exec 9<.
   flock 9
 fi
-# Few cores are busy with one compiler each. Threads and early garbage collection would add a tenth.
+# Few cores are busy with one compiler each. Threads would only add processor time.
 cores=${GOMAXPROCS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}
-((cores > 2)) || export GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1500MiB
+((cores > 2)) || export GOMAXPROCS=1
 go build -p "$cores" -trimpath -tags "$GO_TAGS" -o "$target.new" "$@"
 # Replace the file atomically: the tool may be running.
 mv "$target.new" "$target"
