@@ -9,15 +9,11 @@ export CGO_ENABLED=0 GOGC=400
 cd "$module"
 
 # Downloads run at any time. Builds of one module take turns, or each would compile the same packages.
-# GOMAXPROCS also limits the number of parallel downloads.
-GOMAXPROCS=16 go list -deps -tags "$GO_TAGS" "$@" >/dev/null
+go list -deps -tags "$GO_TAGS" "$@" >/dev/null
 if command -v flock >/dev/null; then
   exec 9<.
   flock 9
 fi
-# Few cores are busy with one compiler each. Threads would only add processor time.
-cores=${GOMAXPROCS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}
-((cores > 2)) || export GOMAXPROCS=1
-go build -p "$cores" -trimpath -tags "$GO_TAGS" -o "$target.new" "$@"
+go build -trimpath -tags "$GO_TAGS" -o "$target.new" "$@"
 # Replace the file atomically: the tool may be running.
 mv "$target.new" "$target"
