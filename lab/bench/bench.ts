@@ -8,7 +8,11 @@ export interface Bench {
    * @param directory empty, and removed afterwards
    * @returns the text of the section, in Markdown
    */
-  readonly run: (directory: string, say: (text: string) => void) => Promise<string>;
+  readonly run: (
+    directory: string,
+    say: (text: string) => void,
+    interruption: AbortSignal,
+  ) => Promise<string>;
 }
 
 /** Number of measurements for each median. */

@@ -71,10 +71,12 @@ async function measureClone(
 
 const firstRun = (name: string, title: string, releases: "on" | "off"): Bench => ({
   ...{ name, title },
-  run: async (_directory, say) => {
+  run: async (_directory, say, interruption) => {
     const rows = ["| command | since the clone | limit | phases |", "| --- | ---: | ---: | --- |"];
-    for (const limits of clones[releases])
+    for (const limits of clones[releases]) {
+      interruption.throwIfAborted();
       rows.push(...(await measureClone(limits, releases, say)));
+    }
     const isMirrored = releases === "on" && process.env["RELEASE_MIRROR"] !== undefined;
     return [...rows, ...(isMirrored ? ["\nThe tools came from `RELEASE_MIRROR`."] : [])].join("\n");
   },

@@ -33,11 +33,9 @@ async function measure(
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   try {
-    const text = await run(directory, (line) => {
-      // Each step starts with a line.
-      interruption.throwIfAborted();
-      process.stderr.write(`${name}: ${line}\n`);
-    });
+    const say = (line: string): void => void process.stderr.write(`${name}: ${line}\n`);
+    const text = await run(directory, say, interruption);
+    interruption.throwIfAborted();
     const day = new Date().toISOString().slice(0, 10);
     const machine = `Node ${process.version}, ${availableParallelism()} cores`;
     const section = `Measured on ${day}, ${machine}.\n\n${text}`;
