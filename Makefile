@@ -257,7 +257,7 @@ $(GUARD): Makefile
 	@mkdir -p $(@D)
 	@printf 'require("../../../%s");\n' tools/typescript.js cli/planGuard/main.ts >$@
 
-$(BIN)/pulumi: tools/pulumi/go.mod tools/pulumi/go.sum | requirements
+$(BIN)/pulumi: tools/pulumi/go.mod tools/pulumi/go.sum tools/pulumi/trim.sh | requirements
 	@$(RELEASE) pulumi $(PULUMI_VERSION) $@ -- \
 		$(STEP) pulumi "building the Pulumi CLI $(PULUMI_VERSION) (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/pulumi,-ldflags "-s -w $(SET_PULUMI_VERSION)" github.com/pulumi/pulumi/pkg/v3/cmd/pulumi)
@@ -305,12 +305,12 @@ $(BIN)/etcdctl $(BIN)/etcdutl: $(BIN)/etcd%: tools/etcd/go.mod tools/etcd/go.sum
 		$(STEP) etcd$* "building etcd$* (seconds, once)" "$(AGAIN)" \
 		$(call go_build,tools/etcd,-ldflags "-s -w" go.etcd.io/etcd/etcd$*/v3)
 
-$(BIN)/kube-%: tools/kubernetes/go.mod tools/kubernetes/go.sum | requirements
+$(BIN)/kube-%: tools/kubernetes/go.mod tools/kubernetes/go.sum tools/kubernetes/trim.sh | requirements
 	@$(RELEASE) kube-$* $(KUBERNETES_VERSION) $@ -- \
 		$(STEP) kube-$* "building kube-$* $(KUBERNETES_VERSION) (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/kubernetes,-ldflags "-s -w $(SET_KUBERNETES_VERSION)" k8s.io/kubernetes/cmd/kube-$*)
 
-$(BIN)/kubectl: tools/kubernetes/go.mod tools/kubernetes/go.sum | requirements
+$(BIN)/kubectl: tools/kubernetes/go.mod tools/kubernetes/go.sum tools/kubernetes/trim.sh | requirements
 	@$(RELEASE) kubectl $(KUBERNETES_VERSION) $@ -- \
 		$(STEP) kubectl "building kubectl $(KUBERNETES_VERSION) (a minute, once)" "$(AGAIN)" \
 		$(call go_build,tools/kubernetes,-ldflags "-s -w $(SET_KUBERNETES_VERSION)" k8s.io/kubernetes/cmd/kubectl)
