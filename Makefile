@@ -108,26 +108,35 @@ lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and 
 lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 	@node start.js lab/makeLabDown.ts
 
-# The tools of each drill of a single service. All other drills deploy a cluster.
+# The lab renders only the owner's charts with Helm.
+OWN_CHARTS := $(shell grep -rliE --include='*.ts' 'helm|chart' custom 2>/dev/null)
+CLUSTER_TOOLS := build $(PULUMI) $(LAB_TOOLS) $(if $(OWN_CHARTS),$(BIN)/helm)
+# DRILL_<name> lists the tools of a drill. $(call cluster_drills,<clients>,<names>) sets it for drills that deploy a cluster.
+cluster_drills = $(foreach name,$(2),$(eval DRILL_$(name) := $(CLUSTER_TOOLS) $(addprefix $(BIN)/,$(1))))
+$(call cluster_drills,,again charts faults grow scale secrets interrupted interrupted-soak)
+$(call cluster_drills,,cut-link lose-home-control-plane identity bootstrap-twice lost-state old-data)
+$(call cluster_drills,kubectl,rotate-secrets)
+$(call cluster_drills,kubectl talosctl,lose-vps lose-both-vps lose-home renew leave replace-worker)
+$(call cluster_drills,kubectl talosctl etcdctl,replace-control-plane replace-control-planes replace-lost-vps)
+$(call cluster_drills,kubectl talosctl etcdctl,upgrade upgrade-faults)
 DRILL_mesh := $(MESH_TOOLS) $(BIN)/etcd $(BIN)/etcdctl
 DRILL_galera :=
 DRILL_dns :=
 DRILL_records :=
 DRILL_acme := $(ACME_TOOLS)
 DRILL_etcd := $(TALOSCTL) $(addprefix $(BIN)/,etcd etcdctl etcdutl kube-apiserver)
-DRILL_proxy :=
+DRILL_proxy := $(LAB_PACKAGES)
 DRILL_vault := $(VAULT_TOOLS) $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_state := $(STATE_TOOLS) $(PULUMI)
 DRILL_registry :=
 DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
-DRILL_TOOLS := $(if $(filter file,$(origin DRILL_$(NAME))),$(DRILL_$(NAME)),$(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS))
 
 .PHONY: conformance
 conformance: $(PACKAGES) ## compare the official plugins in ~/.pulumi/plugins with the simulated ones
 	@PATH='$(OWN_PATH)' '$(CURDIR)/node_modules/.bin/node' start.js lab/conformance/main.ts
 
 .PHONY: drill
-drill: build $(LAB_PACKAGES) $(if $(NAME),$(DRILL_TOOLS)) ## list the drills, or run one: NAME=<name>
+drill: $(PACKAGES) $(DRILL_$(NAME)) ## list the drills, or run one: NAME=<name>
 	@node start.js lab/drills/main.ts $(NAME)
 
 .PHONY: soak
@@ -150,7 +159,7 @@ soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS
 	@node start.js lab/drills/main.ts interrupted-soak
 
 .PHONY: bench
-bench: build $(LAB_PACKAGES) $(PULUMI) $(if $(filter lab,$(or $(NAME),lab)),$(LAB_TOOLS)) ## measure, and write docs/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
+bench: build $(PULUMI) $(if $(filter lab,$(or $(NAME),lab)),$(LAB_TOOLS)) ## measure, and write docs/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
 	@ROUNDS=$(or $(ROUNDS),3) node start.js lab/bench/main.ts $(NAME)
 
 .PHONY: recover

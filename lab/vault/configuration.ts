@@ -13,7 +13,7 @@ import { runCommands, type Variables } from "../runbooks/runCommands";
 export const vaultNeeds: Needs = {
   commands: { nsenter: "util-linux", openssl: "openssl" },
   files: { [systemCaFile]: "ca-certificates" },
-  programs: ["vault", "kubectl", ...programNames],
+  programs: ["vault", "kubectl", "talos-config", ...programNames],
 };
 
 /** OpenBao cannot be built from its Go module. */

@@ -19,16 +19,3 @@ it.each(targets)("make %s has a rule for each prerequisite", (target) => {
   });
   expect([status, stderr]).toEqual([0, ""]);
 });
-
-it.each([
-  ["proxy", []],
-  ["mesh", ["etcd", "etcdctl"]],
-  ["again", expect.arrayContaining(["etcd", "kube-apiserver", "kubectl"])],
-])("make drill NAME=%s downloads only its own tools", (name, tools) => {
-  const { stdout } = spawnSync("make", ["-n", "--always-make", "drill", `NAME=${name}`], {
-    cwd: root,
-    encoding: "utf8",
-  });
-  const releases = [...stdout.matchAll(/release\.sh (\S+) \S+ \.tools\/bin/g)];
-  expect(releases.map(([, tool]) => tool)).toEqual(tools);
-});

@@ -1,0 +1,58 @@
+import { execFileSync } from "node:child_process";
+import { root } from "../../../config/root";
+import { needs as acmeNeeds } from "../../acme/drills";
+import { programNames } from "../../controlPlane/programs";
+import { drills } from "../../drills/registry";
+import { serviceDrills } from "../../drills/services";
+import { etcdNeeds } from "../../etcd/drills";
+import { meshNeeds } from "../../mesh/drills";
+import { stepOf, stepsLeftTo } from "../../runbooks/page";
+import { stateNeeds } from "../../state/drills";
+import { vaultNeeds } from "../../vault/configuration";
+import { volumeNeeds } from "../../volumes/drills";
+
+/** What `make drill` installs in a new checkout, without the project's packages and Pulumi. */
+function installedFor(name: string): readonly string[] {
+  const trace = execFileSync(
+    "make",
+    ["-n", "--always-make", "--trace", "drill", `NAME=${name}`, "OWN_CHARTS="],
+    {
+      cwd: root,
+      encoding: "utf8",
+      env: { ...process.env, LC_ALL: "C" },
+    },
+  );
+  return [...trace.matchAll(/target '(?:\.tools\/\S*bin\/([\w-]+)|(lab\/node_modules)\S+)'/g)]
+    .map(([, tool, packages = ""]) => tool ?? packages)
+    .filter((tool) => !tool.startsWith("pulumi"))
+    .toSorted();
+}
+
+it.each<[string, readonly string[] | undefined]>([
+  ["", []],
+  ["no-such-drill", []],
+  ["galera", []],
+  ["proxy", ["lab/node_modules"]],
+  ["again", [...programNames, "talos-config"]],
+  ["acme", acmeNeeds.programs],
+  ["etcd", etcdNeeds.programs],
+  ["mesh", meshNeeds.programs],
+  ["state", stateNeeds.programs],
+  ["vault", vaultNeeds.programs],
+  ["volumes", volumeNeeds.programs],
+])("make drill NAME=%s installs exactly the programs of the drill", (name, programs) => {
+  expect(installedFor(name)).toEqual(
+    programs?.map((one) => one.replace(/.*\/bin\//, "")).toSorted(),
+  );
+});
+
+it.each(drills.filter((drill) => !serviceDrills.includes(drill)))(
+  "make drill NAME=$name installs a control plane and the clients of its runbook steps",
+  ({ name, aliases = [] }) => {
+    const commands = [name, ...aliases].flatMap(stepsLeftTo).map(stepOf).join("\n");
+    const clients = commands.match(/\b(kubectl|talosctl|helm|etcdctl|etcdutl)\b/g) ?? [];
+    const installed = installedFor(name);
+    expect(installed).toEqual(expect.arrayContaining([...programNames, ...clients]));
+    for (const alias of aliases) expect(installedFor(alias)).toEqual(installed);
+  },
+);
