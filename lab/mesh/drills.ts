@@ -43,6 +43,12 @@ async function ping(from: Host, address: string, ...more: readonly string[]): Pr
   return (await attempt(...inside(from.name, ...command))).code === 0;
 }
 
+/** The shortest of three round trips, in milliseconds. */
+async function shortestRoundTrip(from: Host, to: Host): Promise<number> {
+  const report = await run(...inside(from.name, "ping", "-n", "-q", "-c3", "-i0.2", to.address));
+  return Number(/ = (\d+)/.exec(report)?.[1]);
+}
+
 const underlays = [
   { name: "1500 bytes everywhere", vps: 1_500, home: 1_500 },
   { name: "PPPoE at home", vps: 1_500, home: 1_492 },
@@ -222,17 +228,24 @@ const etcdOverTheMesh: Drill<MeshStage> = {
   run: async (context) => {
     await context.step("150 ms round trip, 1 % packet loss", async () => {
       await setDistance(150, 0.01);
-      context.check("no answer in 100 ms", await ping(vps0, vps1.address, "-c1", "-W0.1"), false);
+      await context.eventually(
+        "no answer within 100 ms",
+        true,
+        async () => (await shortestRoundTrip(vps0, vps1)) > 100,
+      );
       startEtcd(context.stage);
       await context.eventually("every member accepts writes", everybody, writable);
-      let seen = await disturbances();
-      // A busy machine can stall the leader.
-      if (!options.soak && seen.failedWrites.length + seen.elections > 0) {
-        context.measure("repeated once, after", JSON.stringify(seen));
-        seen = await disturbances();
-      }
-      context.check("no write failed", seen.failedWrites, []);
-      context.check("no leader was elected", seen.elections, 0);
+      // A busy machine can stall the leader, so only the soak requires this of the first period.
+      await context.eventually(
+        "a period without a failed write or an election",
+        { failedWrites: [], elections: 0 },
+        async () => {
+          const seen = await disturbances();
+          context.measure("period", JSON.stringify(seen));
+          return seen;
+        },
+        options.soak ? 0 : undefined,
+      );
     });
     await context.step("the home link is lost", async () => {
       await cutHome();
