@@ -25,9 +25,8 @@ const processorSeconds = (directory: string): number =>
 export const labTimes: Bench = {
   name: "lab",
   title: "The lab",
-  run: async (benchDirectory, say) => {
+  run: async (benchDirectory, say, interruption) => {
     const directory = path.join(benchDirectory, "lab");
-    const interruption = new AbortController().signal;
     const options = { root, directory, networks, interruption, say: () => undefined };
     const rows: string[] = [];
     const time = async (
@@ -46,9 +45,9 @@ export const labTimes: Bench = {
       await time("`make lab`, the first time", bringUp, 40);
       await time("`make lab` without a change", bringUp, 10);
       say(`idle for ${settlingSeconds + idleSeconds} s …`);
-      await sleep(settlingSeconds * 1_000);
+      await sleep(settlingSeconds * 1_000, undefined, { signal: interruption });
       const before = processorSeconds(directory);
-      await sleep(idleSeconds * 1_000);
+      await sleep(idleSeconds * 1_000, undefined, { signal: interruption });
       const percent = (100 * (processorSeconds(directory) - before)) / idleSeconds;
       rows.push(
         `| idle for ${idleSeconds} s, from ${settlingSeconds} s later | ${percent.toFixed(1)} % of a core | 5 % |`,

@@ -51,7 +51,7 @@ async function measure(directory: string, stack: string, stackFile: string): Pro
     // The shell prints the processor time of the processes that it has waited for.
     const script = 'pulumi "$@" && times';
     const code = await run("sh", ["-c", script, "sh", ...args], {
-      ...{ cwd: directory, env },
+      ...{ cwd: directory, env, signalsGroup: true },
       output: (text) => (output += text),
     });
     if (code !== 0) throw new Error(`'pulumi ${args.join(" ")}' failed:\n${output}`);
