@@ -1,10 +1,9 @@
 import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { decryptSettings } from "../config/encryptedSettings";
 import { readStackFile } from "../config/stackFile";
 import { parseSettings, printWarning } from "../config/stackSettings";
-import { ApiClient } from "./kubernetes/apiClient";
+import { WatchedClient } from "./kubernetes/watchedClient";
 import { Lab, LabError, type LabOptions } from "./lab";
 import { recoverKilled } from "./recover/recoverLab";
 import { type ClusterView, clusterView, isSettled } from "./summary/clusterView";
@@ -22,13 +21,16 @@ export interface LabCommand extends LabOptions {
 
 /** Waits until every pod is ready, but not longer than two minutes. */
 async function settledView(kubeconfig: string, signal: AbortSignal): Promise<ClusterView> {
-  const client = ApiClient.fromKubeconfig(kubeconfig);
+  const client = WatchedClient.fromKubeconfig(kubeconfig);
   const deadline = performance.now() + settlingSeconds * 1_000;
   try {
     for (;;) {
+      const { revision } = client;
       const view = await clusterView(client);
-      if (isSettled(view) || performance.now() > deadline) return view;
-      await sleep(500, undefined, { signal });
+      const remaining = Math.ceil(deadline - performance.now());
+      if (isSettled(view) || remaining <= 0) return view;
+      await client.change(revision, remaining, signal);
+      signal.throwIfAborted();
     }
   } finally {
     client.close();

@@ -19,7 +19,8 @@ export function readDesired(directory: string, vendorsOf = machineVendors): Read
   const vendors = vendorsOf(store);
   let cached: { readonly version: string; readonly desired: DesiredLab } | undefined;
   return () => {
-    const { version } = store;
+    // A commit is in the write-ahead log before it is visible. The transaction waits for it.
+    const version = store.transaction(() => store.version);
     if (cached?.version !== version) cached = { version, desired: desiredOf(store, vendors) };
     return cached.desired;
   };

@@ -28,5 +28,5 @@ export interface DesiredLab {
   readonly nodes: readonly SimulatedNode[];
 }
 
-/** Reads the desired state; called several times a second. */
+/** Reads the desired state; called after each change. */
 export type ReadDesired = () => DesiredLab;

@@ -21,6 +21,11 @@ function pause(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMilliseconds);
 }
 
+const fileName = "world.sqlite";
+
+/** The file that each commit to a store writes to. */
+export const writeAheadLog = (directory: string): string => path.join(directory, `${fileName}-wal`);
+
 /** Objects of one kind by id, stored as JSON. */
 export interface Collection<T> {
   get(id: string): T | undefined;
@@ -44,7 +49,7 @@ export class Store {
   /** @param directory created if it does not exist, with access for the user only */
   public constructor(public readonly directory: string) {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
-    const file = path.join(directory, "world.sqlite");
+    const file = path.join(directory, fileName);
     this.#database = new DatabaseSync(file, { timeout: busyTimeoutMilliseconds });
     chmodSync(file, 0o600);
     try {

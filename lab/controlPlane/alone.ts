@@ -10,7 +10,7 @@ export async function startAlone(directory: string): Promise<ControlPlane> {
       ...{ serviceCidr: "10.96.0.0/12", podCidr: "10.244.0.0/16" },
       ...{ etcdHasQuorum: true, bootstrapId: "drill" },
     },
-    { directory, timing: timings.fast, say: () => undefined },
+    { directory, timing: timings.fast, onExit: () => undefined },
   );
   await controlPlane.becomeReady();
   return controlPlane;

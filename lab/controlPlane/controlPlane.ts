@@ -22,7 +22,8 @@ export interface ControlPlaneOptions {
   /** Holds keys, logs and the data of etcd. */
   readonly directory: string;
   readonly timing: Timing;
-  readonly say: (event: string) => void;
+  /** Called with a message when a program has exited. */
+  readonly onExit: (event: string) => void;
 }
 
 /** Differs for each bootstrap of each cluster. */
@@ -55,7 +56,7 @@ export class ControlPlane {
   /** Prepares keys, data directory and command lines; `becomeReady` starts the programs. */
   public static async start(
     cluster: DesiredCluster,
-    { directory, timing, say }: ControlPlaneOptions,
+    { directory, timing, onExit }: ControlPlaneOptions,
   ): Promise<ControlPlane> {
     const id = idOf(cluster);
     const etcdDirectory = path.join(directory, "etcd", id);
@@ -75,7 +76,7 @@ export class ControlPlane {
     const processes = programNames.map((name) => {
       const logFile = path.join(directory, "log", `${name}.log`);
       const file = path.join(toolDirectory, name);
-      return new ControlPlaneProcess(name, file, args[name], logFile, say);
+      return new ControlPlaneProcess(name, file, args[name], logFile, onExit);
     });
     return new ControlPlane(id, ports, pki, processes);
   }

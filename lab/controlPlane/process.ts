@@ -25,7 +25,7 @@ export class ControlPlaneProcess {
     private readonly file: string,
     private readonly args: readonly string[],
     private readonly logFile: string,
-    private readonly say: (event: string) => void,
+    private readonly onExit: (event: string) => void,
   ) {}
 
   public get pid(): number | undefined {
@@ -61,7 +61,7 @@ export class ControlPlaneProcess {
     this.#child = undefined;
     const isQuick = performance.now() - this.#startedAt < quickExitSeconds * 1_000;
     this.#quickExits = isQuick ? this.#quickExits + 1 : 1;
-    this.say(`${this.name} ${reason}`);
+    this.onExit(`${this.name} ${reason}`);
   }
 
   /** Sends SIGTERM, then SIGKILL to a program that does not end. */

@@ -97,19 +97,29 @@ export class ApiClient {
   }
 
   /** Watches an object until it has changed or is deleted, for at most a second. */
-  public async awaitChange(known: ApiObject): Promise<void> {
+  public awaitChange(known: ApiObject): Promise<void> {
     const { apiVersion, kind, namespace, name } = referenceTo(known);
+    const resourceVersion = textAt(known, "metadata", "resourceVersion");
+    const filter = { namespace, resourceVersion, fieldSelector: `metadata.name=${name}` };
+    return this.awaitMatch(apiVersion, kind, filter, () => true);
+  }
+
+  /**
+   * Watches objects until one matches, for at most a second.
+   * @param filter without `resourceVersion`, the watch starts with the existing objects
+   */
+  public async awaitMatch(
+    apiVersion: string,
+    kind: string,
+    { namespace, ...filter }: ListFilter & { readonly resourceVersion?: string },
+    matches: (object: ApiObject) => boolean,
+  ): Promise<void> {
     const path = await this.pathOf(apiVersion, kind, namespace);
-    const query = {
-      watch: "true",
-      fieldSelector: `metadata.name=${name}`,
-      resourceVersion: textAt(known, "metadata", "resourceVersion"),
-      timeoutSeconds: "1",
-    };
+    const query = { ...filter, watch: "true", timeoutSeconds: "1" };
     // A frozen server does not end the watch.
-    const events = this.connection.lines(path, query, AbortSignal.timeout(5_000));
-    await events.next();
-    await events.return(undefined);
+    for await (const line of this.connection.lines(path, query, AbortSignal.timeout(5_000))) {
+      if (matches((JSON.parse(line) as { readonly object: ApiObject }).object)) return;
+    }
   }
 
   /** Undefined if the object or its kind does not exist. */

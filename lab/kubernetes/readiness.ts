@@ -9,7 +9,7 @@ import {
   textAt,
   valueAt,
 } from "../../config/json";
-import type { ApiClient, ApiReader } from "./apiClient";
+import type { ApiClient, ApiReader, ListFilter } from "./apiClient";
 import {
   annotationOf,
   type ApiObject,
@@ -68,17 +68,25 @@ export function isRolledOut(object: ApiObject): boolean {
   return rule === undefined || (isObserved(object) && rule(object));
 }
 
+const endpointSlicesOf = ({ metadata }: ApiObject): [string, string, ListFilter] => [
+  "discovery.k8s.io/v1",
+  "EndpointSlice",
+  {
+    namespace: textAt(metadata, "namespace"),
+    labelSelector: `kubernetes.io/service-name=${metadata.name}`,
+  },
+];
+
+const hasReadyEndpoint = (slice: ApiObject): boolean =>
+  objectsAt(slice, "endpoints").some(
+    ({ conditions }) => isObject(conditions) && conditions["ready"] === true,
+  );
+
 /** Like the official provider, waits until a Service with a selector has a ready endpoint. */
 async function isServed(object: ApiObject, client: ApiReader): Promise<boolean> {
   const hasSelector = Object.keys(objectAt(object, "spec", "selector")).length > 0;
   if (!hasSelector || textAt(object, "spec", "clusterIP") === "None") return true;
-  const slices = await client.list("discovery.k8s.io/v1", "EndpointSlice", {
-    namespace: textAt(object, "metadata", "namespace"),
-    labelSelector: `kubernetes.io/service-name=${object.metadata.name}`,
-  });
-  return slices
-    .flatMap((slice) => objectsAt(slice, "endpoints"))
-    .some(({ conditions }) => isObject(conditions) && conditions["ready"] === true);
+  return (await client.list(...endpointSlicesOf(object))).some(hasReadyEndpoint);
 }
 
 /** An expression of `pulumi.com/waitFor`: `condition=Ready` or `jsonpath={.status.phase}=Running`. */
@@ -128,6 +136,14 @@ async function warningsAbout(client: ApiClient, reference: ObjectReference): Pro
   return [...new Set(messages)].slice(-5).join("");
 }
 
+/** A Service becomes ready without a change of its own. */
+function awaitProgress(client: ApiClient, object: ApiObject): Promise<void> {
+  const isDeleted = "deletionTimestamp" in object.metadata;
+  return object.kind === "Service" && !isDeleted && expressionsOf(object).length === 0
+    ? client.awaitMatch(...endpointSlicesOf(object), hasReadyEndpoint)
+    : client.awaitChange(object);
+}
+
 /** Watches an object until no condition is pending. */
 async function watch(
   client: ApiClient,
@@ -149,9 +165,8 @@ async function watch(
         const warnings = await warningsAbout(client, reference);
         throw new NotReadyError(`${described(reference)}: ${end}, ${reason}${warnings}`);
       }
-      // A Service becomes ready without a change of its own. The next request reports a failed connection.
-      if (object && object.kind !== "Service")
-        await client.awaitChange(object).catch(() => undefined);
+      // The next request reports a failed connection.
+      if (object) await awaitProgress(client, object).catch(() => undefined);
     } catch (error) {
       // The API server may be down for a while.
       if (isLate || !(error instanceof UnreachableError)) throw error;

@@ -18,6 +18,11 @@ export class Kubelets {
     private readonly timing: Timing,
   ) {}
 
+  /** When `reconcile` must run again to renew the leases. */
+  public get millisecondsUntilRenewal(): number {
+    return this.#renewedAt + this.timing.leaseRenewSeconds * 1_000 - performance.now();
+  }
+
   /** Writes only what has changed since the last call. */
   public async reconcile(nodes: readonly SimulatedNode[]): Promise<void> {
     const isWritten = (node: SimulatedNode): boolean =>
@@ -53,7 +58,7 @@ export class Kubelets {
 
   async #renewLeases(nodes: readonly SimulatedNode[]): Promise<void> {
     const { leaseRenewSeconds } = this.timing;
-    if (performance.now() - this.#renewedAt < leaseRenewSeconds * 1_000) return;
+    if (this.millisecondsUntilRenewal > 0) return;
     const renewTime = new Date().toISOString().replace("Z", "000Z");
     const living = nodes.filter(({ isAlive }) => isAlive);
     await Promise.all(

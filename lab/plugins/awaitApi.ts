@@ -1,9 +1,11 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { VendorError } from "../../simulation/plugins/model";
 import type { RetryOptions } from "../../simulation/plugins/providers/talos/request";
-import { readStatus } from "../supervisor/status";
+import { Changes } from "../supervisor/changes";
+import { readStatus, statusFile } from "../supervisor/status";
 
 const defaultTimeoutSeconds = 600;
+/** A killed supervisor does not change its status file. */
+const resyncMilliseconds = 2_000;
 
 /**
  * Waits until the API server answers at the address of a control plane. Without a supervisor, or without a
@@ -17,20 +19,26 @@ export async function awaitApi(
   { timeoutSeconds = defaultTimeoutSeconds, signal }: RetryOptions,
 ): Promise<void> {
   const deadline = performance.now() + timeoutSeconds * 1_000;
-  for (;;) {
-    const status = readStatus(directory);
-    if (status === undefined || status.phase === "noQuorum") return;
-    const { phase, problems } = status;
-    const forwarder = status.forwarders.find((one) => one.address === address);
-    if (phase === "ready" && forwarder?.isOpen === true) return;
-    const fail = (...reasons: readonly string[]): VendorError =>
-      new VendorError(
-        `the lab's Kubernetes API does not answer on ${address}: ${reasons.join("; ")}`,
-      );
-    if (forwarder?.problem !== undefined) throw fail(forwarder.problem);
-    const state = [`phase '${phase}'`, ...problems];
-    if (signal.aborted) throw fail("the run was cancelled", ...state);
-    if (phase === "failed" || performance.now() > deadline) throw fail(...state);
-    await sleep(50, undefined, { signal }).catch(() => undefined);
+  const changes = new Changes();
+  const endWatch = changes.watchFile(statusFile(directory));
+  try {
+    for (;;) {
+      const status = readStatus(directory);
+      if (status === undefined || status.phase === "noQuorum") return;
+      const { phase, problems } = status;
+      const forwarder = status.forwarders.find((one) => one.address === address);
+      if (phase === "ready" && forwarder?.isOpen === true) return;
+      const fail = (...reasons: readonly string[]): VendorError =>
+        new VendorError(
+          `the lab's Kubernetes API does not answer on ${address}: ${reasons.join("; ")}`,
+        );
+      if (forwarder?.problem !== undefined) throw fail(forwarder.problem);
+      const state = [`phase '${phase}'`, ...problems];
+      if (signal.aborted) throw fail("the run was cancelled", ...state);
+      if (phase === "failed" || performance.now() > deadline) throw fail(...state);
+      await changes.next(resyncMilliseconds, signal);
+    }
+  } finally {
+    endWatch();
   }
 }

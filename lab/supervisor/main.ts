@@ -1,8 +1,10 @@
 import { command } from "../../cli/command";
 import { readDesired } from "../../simulation/desired";
 import { machineOperations } from "../../simulation/machineOperations";
+import { writeAheadLog } from "../../simulation/store";
 import type { TimingProfile } from "../controlPlane/timing";
 import { simulateOperators } from "../kubernetes/operators";
+import { Changes } from "./changes";
 import { killControlPlane } from "./control";
 import { Supervisor } from "./supervisor";
 
@@ -15,12 +17,14 @@ const say = (event: string): void => {
 command(async (interruption) => {
   const [directory = "", timingProfile] = process.argv.slice(2);
   await killControlPlane(directory);
+  const changes = new Changes();
   const supervisor = new Supervisor({
-    ...{ directory, say, timingProfile: timingProfile as TimingProfile },
+    ...{ directory, say, changes, timingProfile: timingProfile as TimingProfile },
     readDesired: readDesired(directory),
     machineOperations: machineOperations(directory),
     runOperators: (client, signal) => simulateOperators(client, { signal, say }),
   });
-  await supervisor.run(interruption);
+  const endWatch = changes.watchFile(writeAheadLog(directory));
+  await supervisor.run(interruption).finally(endWatch);
   return 0;
 });

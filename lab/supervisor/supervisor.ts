@@ -13,19 +13,23 @@ import { runControllers } from "../kubernetes/controllers";
 import { WatchedClient } from "../kubernetes/watchedClient";
 import { Kubelets } from "../nodes/kubelets";
 import { simulatedPods } from "../nodes/simulatedPods";
+import type { Changes } from "./changes";
 import { type LabStatus, statusFile } from "./status";
 
 export interface SupervisorOptions {
   readonly directory: string;
   readonly timingProfile: TimingProfile;
   readonly readDesired: ReadDesired;
+  /** Changes of the desired state. */
+  readonly changes: Changes;
   readonly say: (event: string) => void;
   /** Replaces the operators, whose pods are simulated, while the control plane runs. */
   readonly runOperators?: (client: WatchedClient, signal: AbortSignal) => Promise<void>;
   readonly machineOperations?: Partial<MachineOperations>;
 }
 
-const pollMilliseconds = 250;
+/** Changes within this time cause one reconciliation. Also the delay of a retry. */
+const debounceMilliseconds = 250;
 
 /** A control plane that is ready, and what works on it. */
 interface Running {
@@ -56,12 +60,16 @@ export class Supervisor {
 
   /** Works until the signal, or until the directory of the lab is removed; then it ends every process. */
   public async run(signal: AbortSignal): Promise<void> {
-    const { directory } = this.#options;
+    const { directory, changes, timingProfile } = this.#options;
+    const leaseMilliseconds = timings[timingProfile].leaseRenewSeconds * 1_000;
     try {
       this.#writeStatus([]);
       while (!signal.aborted && existsSync(directory)) {
-        this.#writeStatus(await this.#reconcile(signal));
-        await sleep(pollMilliseconds, undefined, { signal }).catch(() => undefined);
+        const problems = await this.#reconcile(signal);
+        this.#writeStatus(problems);
+        await sleep(debounceMilliseconds, undefined, { signal }).catch(() => undefined);
+        const untilRenewal = this.#running?.kubelets.millisecondsUntilRenewal ?? leaseMilliseconds;
+        if (problems.length === 0) await changes.next(untilRenewal, signal);
       }
     } finally {
       await this.#machineApis.closeAll();
@@ -95,7 +103,7 @@ export class Supervisor {
     if (this.#controlPlane && !isSameCluster(this.#controlPlane, cluster)) {
       await this.#stopControlPlane();
     }
-    const { directory, say, timingProfile, runOperators } = this.#options;
+    const { directory, say, timingProfile, runOperators, changes } = this.#options;
     const timing = timings[timingProfile];
     try {
       if (this.#controlPlane !== undefined) {
@@ -103,7 +111,11 @@ export class Supervisor {
         return;
       }
       this.#phase = "starting";
-      this.#controlPlane = await ControlPlane.start(cluster, { directory, timing, say });
+      const onExit = (event: string): void => {
+        say(event);
+        changes.notify();
+      };
+      this.#controlPlane = await ControlPlane.start(cluster, { directory, timing, onExit });
       this.#writeStatus([]);
       await this.#controlPlane.becomeReady(signal);
     } catch (error) {

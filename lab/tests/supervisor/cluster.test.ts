@@ -9,6 +9,7 @@ import { ApiClient as PathClient } from "../../controlPlane/apiClient";
 import { programNames } from "../../controlPlane/programs";
 import { ApiClient } from "../../kubernetes/apiClient";
 import { type ApiObject, conditionsOf, isReady } from "../../kubernetes/apiObject";
+import { untilReady } from "../../kubernetes/readiness";
 import {
   TestLab,
   describeWithControlPlane,
@@ -130,6 +131,19 @@ describeWithControlPlane("the control plane of the lab", () => {
       const pods = await client.list("v1", "Pod", { labelSelector: "app=once" });
       return pods.length === 0 ? true : undefined;
     });
+  });
+
+  it("watches the endpoints of a Service until a pod is ready", async () => {
+    const service = await create({
+      ...{ apiVersion: "v1", kind: "Service", metadata: { name: "late" } },
+      spec: { selector: { app: "late" }, ports: [{ port: 80 }] },
+    });
+    const reads = jest.spyOn(client, "get");
+    await expect(untilReady(client, service, { timeoutSeconds: 2 })).rejects.toThrow("a ready pod");
+    // One read after each watch, which lasts a second.
+    expect(reads.mock.calls.length).toBeLessThanOrEqual(4);
+    reads.mockRestore();
+    await Promise.all([untilReady(client, service), deploy("late", 1)]);
   });
 
   it("enforces Pod Security and encrypts Secrets, as Talos configures it", async () => {

@@ -8,6 +8,7 @@ import { toolDirectory } from "../../../simulation/installation";
 import type { SimulatedNode } from "../../../simulation/simulatedNode";
 import { controlPlaneSecrets } from "../../controlPlane/newSecrets";
 import { programNames } from "../../controlPlane/programs";
+import { Changes } from "../../supervisor/changes";
 import { type LabStatus, readStatus } from "../../supervisor/status";
 import { Supervisor } from "../../supervisor/supervisor";
 
@@ -48,11 +49,13 @@ export class TestLab {
   public readonly directory = mkdtempSync(path.join(tmpdir(), "lab-"));
   public readonly events: string[] = [];
   public desired: DesiredLab = { apiAddresses: [], nodes: [] };
+  readonly #changes = new Changes();
   readonly #end = new AbortController();
   #running: Promise<void> | undefined;
 
   public setDesired(desired: DesiredLab): void {
     this.desired = desired;
+    this.#changes.notify();
   }
 
   public change(name: string, overrides: Partial<SimulatedNode>): void {
@@ -72,6 +75,7 @@ export class TestLab {
   public start(): void {
     const supervisor = new Supervisor({
       ...{ directory: this.directory, timingProfile: "fast" },
+      changes: this.#changes,
       readDesired: () => this.desired,
       say: (event) => this.events.push(event),
     });

@@ -1,0 +1,77 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { writeAtomically } from "../../../cli/atomicFile";
+import { readDesired } from "../../../simulation/desired";
+import { Store, writeAheadLog } from "../../../simulation/store";
+import { Changes } from "../../supervisor/changes";
+
+const hour = 3_600_000;
+let directory: string;
+let changes: Changes;
+let endWatch: (() => void) | undefined;
+
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), "hybrid-changes-"));
+  changes = new Changes();
+});
+afterEach(() => {
+  endWatch?.();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function isNotified(withinMilliseconds = 60_000): Promise<boolean> {
+  const signal = AbortSignal.timeout(withinMilliseconds);
+  await changes.next(hour, signal);
+  return !signal.aborted;
+}
+
+it("reports a change before the wait once", async () => {
+  changes.notify();
+  expect([await isNotified(), await isNotified(50)]).toEqual([true, false]);
+});
+
+it("reports each replacement of a file", async () => {
+  const file = path.join(directory, "status.json");
+  endWatch = changes.watchFile(file);
+  for (const text of ["first", "second"]) {
+    writeAtomically(file, text);
+    expect(await isNotified()).toBe(true);
+  }
+});
+
+it("polls if a file cannot be watched", async () => {
+  endWatch = changes.watchFile(path.join(directory, "missing", "file"));
+  expect(await isNotified()).toBe(true);
+});
+
+it("reports a commit to the store, but not a read of the desired state", async () => {
+  const store = new Store(directory);
+  const read = readDesired(directory);
+  read();
+  endWatch = changes.watchFile(writeAheadLog(directory));
+  read();
+  expect(await isNotified(500)).toBe(false);
+  store.next("test");
+  expect(await isNotified()).toBe(true);
+  store.close();
+});
+
+it("reads the desired state only after the commit of another process", async () => {
+  const store = new Store(directory);
+  const read = readDesired(directory);
+  read();
+  const script = `
+    const database = new (require("node:sqlite").DatabaseSync)("world.sqlite");
+    database.exec("BEGIN IMMEDIATE; INSERT INTO objects (kind, id, json) VALUES ('test', 'a', '1')");
+    console.log("written");
+    setTimeout(() => database.exec("COMMIT"), 500);`;
+  const writer = spawn(process.execPath, ["-e", script], { cwd: directory });
+  await once(writer.stdout, "data");
+  read();
+  const seen = store.collection("test").get("a");
+  store.close();
+  expect(seen).toBe(1);
+});
