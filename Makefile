@@ -98,24 +98,25 @@ preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the po
 plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/plan-guard.md)
 	@node start.js cli/planGuard/main.ts $(OPTIONS) '$(or $(PLAN),$(error PLAN: missing. Fix: pulumi preview --json --show-sames > plan.json && make plan-guard PLAN=plan.json))'
 
+# The lab renders only the owner's charts with Helm.
+OWN_CHARTS := $(shell grep -rliE --include='*.ts' 'helm|chart' custom 2>/dev/null)
+CLUSTER_TOOLS := $(PULUMI) build $(LAB_TOOLS) $(if $(OWN_CHARTS),$(BIN)/helm)
+
 # With two jobs, downloads run while a tool compiles.
 .PHONY: lab
 lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos
-	@$(MAKE) --jobs=2 --silent --no-print-directory AGAIN='make lab' $(PULUMI) build $(LAB_TOOLS)
+	@$(MAKE) --jobs=2 --silent --no-print-directory AGAIN='make lab' $(CLUSTER_TOOLS)
 	@node start.js lab/makeLab.ts
 
 .PHONY: lab-down
 lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 	@node start.js lab/makeLabDown.ts
 
-# The lab renders only the owner's charts with Helm.
-OWN_CHARTS := $(shell grep -rliE --include='*.ts' 'helm|chart' custom 2>/dev/null)
-CLUSTER_TOOLS := build $(PULUMI) $(LAB_TOOLS) $(if $(OWN_CHARTS),$(BIN)/helm)
 # DRILL_<name> lists the tools of a drill. $(call cluster_drills,<clients>,<names>) sets it for drills that deploy a cluster.
 cluster_drills = $(foreach name,$(2),$(eval DRILL_$(name) := $(CLUSTER_TOOLS) $(addprefix $(BIN)/,$(1))))
 $(call cluster_drills,,again charts faults grow scale secrets interrupted interrupted-soak)
-$(call cluster_drills,,cut-link lose-home-control-plane identity bootstrap-twice lost-state old-data)
-$(call cluster_drills,kubectl,rotate-secrets)
+$(call cluster_drills,,cut-link lose-home-control-plane)
+$(call cluster_drills,kubectl,rotate-secrets identity bootstrap-twice lost-state old-data)
 $(call cluster_drills,kubectl talosctl,lose-vps lose-both-vps lose-home renew leave replace-worker)
 $(call cluster_drills,kubectl talosctl etcdctl,replace-control-plane replace-control-planes replace-lost-vps)
 $(call cluster_drills,kubectl talosctl etcdctl,upgrade upgrade-faults)
@@ -124,7 +125,7 @@ DRILL_galera :=
 DRILL_dns :=
 DRILL_records :=
 DRILL_acme := $(ACME_TOOLS)
-DRILL_etcd := $(TALOSCTL) $(addprefix $(BIN)/,etcd etcdctl etcdutl kube-apiserver)
+DRILL_etcd := $(addprefix $(BIN)/,talos-config etcd etcdctl etcdutl kube-apiserver)
 DRILL_proxy := $(LAB_PACKAGES)
 DRILL_vault := $(VAULT_TOOLS) $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_state := $(STATE_TOOLS) $(PULUMI)

@@ -14,7 +14,7 @@ import { etcdDirectory, type EtcdStage } from "./stage";
 
 export const etcdNeeds: Needs = {
   commands: { rclone: "rclone", age: "age", "age-keygen": "age" },
-  programs: ["etcd", "etcdctl", "etcdutl", "kube-apiserver", "talosctl"],
+  programs: ["etcd", "etcdctl", "etcdutl", "kube-apiserver", "talos-config"],
 };
 
 const temporaryDirectory = (): string => mkdtempSync(`${etcdDirectory}/work-`);

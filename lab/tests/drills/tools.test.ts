@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { root } from "../../../config/root";
 import { needs as acmeNeeds } from "../../acme/drills";
 import { programNames } from "../../controlPlane/programs";
-import { drills } from "../../drills/registry";
+import { drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
 import { etcdNeeds } from "../../etcd/drills";
 import { meshNeeds } from "../../mesh/drills";
@@ -12,10 +12,10 @@ import { vaultNeeds } from "../../vault/configuration";
 import { volumeNeeds } from "../../volumes/drills";
 
 /** What `make drill` installs in a new checkout, without the project's packages and Pulumi. */
-function installedFor(name: string): readonly string[] {
+function installedFor(name: string, ownCharts = ""): readonly string[] {
   const trace = execFileSync(
     "make",
-    ["-n", "--always-make", "--trace", "drill", `NAME=${name}`, "OWN_CHARTS="],
+    ["-n", "--always-make", "--trace", "drill", `NAME=${name}`, `OWN_CHARTS=${ownCharts}`],
     {
       cwd: root,
       encoding: "utf8",
@@ -34,6 +34,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["galera", []],
   ["proxy", ["lab/node_modules"]],
   ["again", [...programNames, "talos-config"]],
+  ["identity", [...programNames, "talos-config", "kubectl"]],
   ["acme", acmeNeeds.programs],
   ["etcd", etcdNeeds.programs],
   ["mesh", meshNeeds.programs],
@@ -56,3 +57,14 @@ it.each(drills.filter((drill) => !serviceDrills.includes(drill)))(
     for (const alias of aliases) expect(installedFor(alias)).toEqual(installed);
   },
 );
+
+it.each(drillNames.filter((name) => /^(replace-|upgrade)/.test(name)))(
+  "make drill NAME=%s installs the clients that drain and reset a node",
+  (name) => {
+    expect(installedFor(name)).toEqual(expect.arrayContaining(["kubectl", "talosctl"]));
+  },
+);
+
+it("installs Helm for the owner's charts", () => {
+  expect(installedFor("again", "custom/index.ts")).toContain("helm");
+});
