@@ -1,10 +1,11 @@
+import { monitorEventLoopDelay } from "node:perf_hooks";
 import { mtuChain } from "../../config/planning/mtuChain";
 import type { Settings } from "../../config/schema";
 import { attempt, inside, run, seconds } from "../daemons/command";
 import { type Needs, programOf } from "../daemons/prerequisites";
 import { type DaemonStage, options } from "../daemons/run";
 import { Daemon, type Host } from "../daemons/segment";
-import type { Drill } from "../drills/drill";
+import type { Drill, DrillContext } from "../drills/drill";
 import { bypass, podAddress, setMtus } from "./kubeSpan";
 import {
   administrator,
@@ -209,8 +210,13 @@ const everybody = controlPlanes.map(({ name }) => name);
 /** WireGuard's keepalive interval and a repeated handshake. Only the soak has this limit. */
 const recoverySeconds = 40;
 
+interface Disturbances {
+  readonly failedWrites: readonly string[];
+  readonly elections: number;
+}
+
 /** Writes to every member for some time. */
-async function disturbances(): Promise<{ failedWrites: readonly string[]; elections: number }> {
+async function disturbances(): Promise<Disturbances> {
   const term = await raftTerm();
   const failedWrites: string[] = [];
   const end = performance.now() + (options.soak ? 300_000 : 30_000);
@@ -220,6 +226,25 @@ async function disturbances(): Promise<{ failedWrites: readonly string[]; electi
     await seconds(0.1);
   }
   return { failedWrites, elections: (await raftTerm()) - term };
+}
+
+const maximumPeriods = 20;
+
+/**
+ * A busy machine can stall the leader. A disturbed period is therefore repeated once, and again whenever this
+ * process was stalled for a heartbeat. The soak repeats nothing.
+ */
+async function representativePeriod(context: DrillContext<MeshStage>): Promise<Disturbances> {
+  for (let period = 1; ; period += 1) {
+    const delays = monitorEventLoopDelay();
+    delays.enable();
+    const seen = await disturbances().finally(() => delays.disable());
+    const stallMilliseconds = Math.round(delays.max / 1e6);
+    const isDisturbed = seen.failedWrites.length + seen.elections > 0;
+    const isExcused = period === 1 || stallMilliseconds > context.stage.etcd.heartbeatMilliseconds;
+    if (options.soak || !isDisturbed || !isExcused || period === maximumPeriods) return seen;
+    context.measure("repeated after", JSON.stringify({ ...seen, stallMilliseconds }));
+  }
 }
 
 const etcdOverTheMesh: Drill<MeshStage> = {
@@ -235,17 +260,9 @@ const etcdOverTheMesh: Drill<MeshStage> = {
       );
       startEtcd(context.stage);
       await context.eventually("every member accepts writes", everybody, writable);
-      // A busy machine can stall the leader, so only the soak requires this of the first period.
-      await context.eventually(
-        "a period without a failed write or an election",
-        { failedWrites: [], elections: 0 },
-        async () => {
-          const seen = await disturbances();
-          context.measure("period", JSON.stringify(seen));
-          return seen;
-        },
-        options.soak ? 0 : undefined,
-      );
+      const seen = await representativePeriod(context);
+      context.check("no write failed", seen.failedWrites, []);
+      context.check("no leader was elected", seen.elections, 0);
     });
     await context.step("the home link is lost", async () => {
       await cutHome();
