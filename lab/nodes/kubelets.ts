@@ -18,7 +18,7 @@ export class Kubelets {
     private readonly timing: Timing,
   ) {}
 
-  /** When `reconcile` must run again to renew the leases. */
+  /** Time until `reconcile` must renew the leases. */
   public get millisecondsUntilRenewal(): number {
     return this.#renewedAt + this.timing.leaseRenewSeconds * 1_000 - performance.now();
   }

@@ -1,7 +1,7 @@
 import { watch } from "node:fs";
 import path from "node:path";
 
-/** Only where the system has no file watches left. */
+/** Poll interval if the file cannot be watched. */
 const pollMilliseconds = 250;
 
 /** Wakes one waiting loop. A change between two waits is not lost. */

@@ -65,7 +65,9 @@ export class Supervisor {
     try {
       this.#writeStatus([]);
       while (!signal.aborted && existsSync(directory)) {
-        const problems = await this.#reconcile(signal);
+        const problems = await this.#reconcile(signal).catch((error: unknown) => [
+          messageOf(error),
+        ]);
         this.#writeStatus(problems);
         await sleep(debounceMilliseconds, undefined, { signal }).catch(() => undefined);
         const untilRenewal = this.#running?.kubelets.millisecondsUntilRenewal ?? leaseMilliseconds;

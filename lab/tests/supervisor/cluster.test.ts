@@ -138,12 +138,22 @@ describeWithControlPlane("the control plane of the lab", () => {
       ...{ apiVersion: "v1", kind: "Service", metadata: { name: "late" } },
       spec: { selector: { app: "late" }, ports: [{ port: 80 }] },
     });
+    const watches = jest.spyOn(client, "awaitMatch");
     const reads = jest.spyOn(client, "get");
     await expect(untilReady(client, service, { timeoutSeconds: 2 })).rejects.toThrow("a ready pod");
     // One read after each watch, which lasts a second.
     expect(reads.mock.calls.length).toBeLessThanOrEqual(4);
     reads.mockRestore();
     await Promise.all([untilReady(client, service), deploy("late", 1)]);
+    const [[apiVersion, kind, filter, matches]] = watches.mock.calls as [
+      Parameters<ApiClient["awaitMatch"]>,
+    ];
+    watches.mockRestore();
+    const matcher = jest.fn(matches);
+    await until("an event that ends the same watch", async () => {
+      await client.awaitMatch(apiVersion, kind, filter, matcher);
+      return matcher.mock.results.find(({ value }) => value === true);
+    });
   });
 
   it("enforces Pod Security and encrypts Secrets, as Talos configures it", async () => {
@@ -194,6 +204,19 @@ describeWithControlPlane("the control plane of the lab", () => {
     await until("no node", async () =>
       (await client.get(reference)) === undefined ? true : undefined,
     );
+  });
+
+  it("keeps the control plane while the desired state cannot be read", async () => {
+    const before = lab.status?.processes;
+    lab.readError = new Error("database is locked");
+    await until("the problem", () =>
+      Promise.resolve(lab.status?.problems.find((one) => one.includes("locked"))),
+    );
+    lab.readError = undefined;
+    await until("no problem", () =>
+      Promise.resolve(lab.status?.problems.length === 0 || undefined),
+    );
+    expect(lab.status?.processes).toEqual(before);
   });
 
   it("restarts every program that is killed", async () => {

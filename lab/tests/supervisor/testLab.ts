@@ -49,6 +49,7 @@ export class TestLab {
   public readonly directory = mkdtempSync(path.join(tmpdir(), "lab-"));
   public readonly events: string[] = [];
   public desired: DesiredLab = { apiAddresses: [], nodes: [] };
+  public readError: Error | undefined;
   readonly #changes = new Changes();
   readonly #end = new AbortController();
   #running: Promise<void> | undefined;
@@ -76,7 +77,10 @@ export class TestLab {
     const supervisor = new Supervisor({
       ...{ directory: this.directory, timingProfile: "fast" },
       changes: this.#changes,
-      readDesired: () => this.desired,
+      readDesired: () => {
+        if (this.readError) throw this.readError;
+        return this.desired;
+      },
       say: (event) => this.events.push(event),
     });
     this.#running = supervisor.run(this.#end.signal);
