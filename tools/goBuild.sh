@@ -4,7 +4,7 @@
 # Builds a tool from its Go module. If the module has a trim.sh, that script first removes unused code from
 # temporary copies of some packages.
 set -eu
-module=$(cd "$1" && pwd) target=$2
+module=$(CDPATH= cd "$1" && pwd) target=$2
 shift 2
 export CGO_ENABLED=0 GOGC=400
 cd "$module"
