@@ -252,6 +252,8 @@ const etcdOverTheMesh: Drill<MeshStage> = {
   description: "etcd keeps its leader despite latency, and survives the loss of the home link",
   run: async (context) => {
     await context.step("150 ms round trip, 1 % packet loss", async () => {
+      // With `--only`, no earlier scenario has brought the tunnels up.
+      await setMtus(mtuChain([Math.min(...underlays.flatMap(({ vps, home }) => [vps, home]))]));
       await setDistance(150, 0.01);
       await context.eventually(
         "no answer within 100 ms",
