@@ -46,7 +46,7 @@ case $tool in
     file=helm-v$version-linux-$arch.tar.gz sums=$file.sha256sum member=linux-$arch/helm
     ;;
   gateway-api)
-    # The sources contain the CustomResourceDefinitions. chart.js checks their checksum.
+    # The sources contain the CustomResourceDefinitions. They have no published checksum.
     release=github.com/kubernetes-sigs/gateway-api/archive/refs/tags
     file=v$version.tar.gz sums=
     ;;
@@ -99,7 +99,7 @@ download() { # download <file name of the release> <destination>
   [[ -z ${RELEASE_MIRROR:-} ]] || url=${RELEASE_MIRROR%/}/${url#https://}
   # Stop a stalled transfer, but not a slow one.
   curl --fail --silent --show-error --location --connect-timeout 5 --speed-limit 1 --speed-time 20 \
-    --output "$2" "$url" 2>"$work/error"
+    --write-out '%{http_code}' --output "$2" "$url" >"$work/status" 2>"$work/error"
 }
 
 # A list contains checksums with file names, or one checksum alone.
@@ -107,23 +107,34 @@ published_sum() {
   awk -v file="$file" 'NF == 1 || $2 == file || $2 == "*" file || $2 == "./" file { print $1; exit }' "$1"
 }
 
+# The checksum of the Gateway API's manifests in an archive, as chart.js computes it.
+manifests_sum() (
+  export LC_ALL=C
+  mkdir "$work/sources" && tar -xzf "$1" -C "$work/sources" --strip-components=1
+  cat "$work"/sources/config/crd/standard/*.yaml | sha256sum
+) 2>/dev/null
+
 if [[ ! -e $kept ]]; then
   start=$EPOCHREALTIME
   printf 'downloading %s %s …\n' "$tool" "$version"
   { [[ -z $sums ]] || download "$sums" "$work/sums"; } && download "$file" "$work/$file" || {
-    code=$?
     reason="https://$release/$file: $(tail -n 1 "$work/error")"
     # The host responds, but the file does not exist.
-    if ((code == 22)); then
+    if [[ $(<"$work/status") == 404 ]]; then
       echo "$reason: building $tool from its Go module instead"
       build "$@"
     fi
     build_without "$host" "$reason" "$@"
   }
-  found=$(sha256sum "$work/$file") found=${found%% *}
-  published=$([[ -z $sums ]] && echo "$found" || published_sum "$work/sums")
-  if [[ $found != "$published" ]]; then
-    echo "https://$release/$file: its SHA-256 is not the published one, got $found, expected ${published:-one in $sums}." \
+  if [[ $tool == gateway-api ]]; then
+    problem="the SHA-256 of its manifests is not the pinned one"
+    found=$(manifests_sum "$work/$file") expected=$(<tools/gateway-api/manifests.sha256)
+  else
+    problem="its SHA-256 is not the published one"
+    found=$(sha256sum "$work/$file") expected=$(published_sum "$work/sums")
+  fi
+  if [[ ${found%% *} != "$expected" ]]; then
+    echo "https://$release/$file: $problem, got ${found%% *}, expected ${expected:-one in $sums}." \
       "Fix: run the command again. If the error persists, build from source with RELEASES=off" >&2
     exit 1
   fi

@@ -22,7 +22,10 @@ const sha256 = (data: Buffer): string => createHash("sha256").update(data).diges
 const temporary = mkdtempSync(path.join(tmpdir(), "hybrid-release-"));
 
 /** Files of the release hosts by `<host>/<path>`. With `isCut`, the transfer ends early. */
-let served: Record<string, { readonly body: Buffer; readonly isCut?: boolean }> = {};
+let served: Record<
+  string,
+  { readonly body: Buffer; readonly isCut?: boolean; readonly status?: number }
+> = {};
 let asked: string[] = [];
 let hosts: Server;
 let mirror: string;
@@ -34,10 +37,10 @@ async function listening(server: Server): Promise<string> {
   return `http://127.0.0.1:${address.port}`;
 }
 
-function tarball(member: string): Buffer {
+function tarball(member: string, content: Buffer = program): Buffer {
   const directory = mkdtempSync(path.join(temporary, "tar-"));
   mkdirSync(path.join(directory, path.dirname(member)), { recursive: true });
-  writeFileSync(path.join(directory, member), program);
+  writeFileSync(path.join(directory, member), content);
   return execFileSync("tar", ["-cz", "-C", directory, member]);
 }
 
@@ -87,8 +90,8 @@ beforeAll(async () => {
       response.writeHead(404).end();
       return;
     }
-    const { body, isCut = false } = file;
-    response.writeHead(200, { "content-length": body.length });
+    const { body, isCut = false, status = 200 } = file;
+    response.writeHead(status, { "content-length": body.length });
     if (isCut) response.write(body.subarray(0, 5), () => response.destroy());
     else response.end(body);
   });
@@ -164,6 +167,28 @@ describe("an official release", () => {
     expect(left.filter((entry) => entry.isFile())).toEqual([]);
   });
 
+  it("is cached for the Gateway API only if its manifests are the pinned ones", async () => {
+    const directory = checkout();
+    const manifest = "config/crd/standard/gateways.yaml";
+    mkdirSync(path.join(directory, "tools/gateway-api"));
+    writeFileSync(
+      path.join(directory, "tools/gateway-api/manifests.sha256"),
+      `${sha256(program)}\n`,
+    );
+    const installWith = (content: Buffer): Promise<Finished> => {
+      const body = tarball(`gateway-api-1.2.3/${manifest}`, content);
+      served = {
+        "github.com/kubernetes-sigs/gateway-api/archive/refs/tags/v1.2.3.tar.gz": { body },
+      };
+      return install(directory, ["gateway-api", "1.2.3"]);
+    };
+    const wrong = await installWith(Buffer.from("something else"));
+    expect(wrong.code).toBe(1);
+    expect(wrong.stderr).toContain("the SHA-256 of its manifests is not the pinned one");
+    expect(await installWith(program)).toMatchObject({ code: 0, stderr: "" });
+    expect(installed(directory, `gateway-api/${manifest}`)).toContain("echo released");
+  });
+
   it("is downloaded through the user's proxy", async () => {
     served = kubectlRelease;
     const through: string[] = [];
@@ -188,9 +213,11 @@ describe("an official release", () => {
 describe("a tool is built instead", () => {
   const missing: typeof served = {};
   const cut = { ...kubectlRelease, [kubectl]: { body: program, isCut: true } };
+  const unavailable = { ...kubectlRelease, [kubectl]: { body: program, status: 503 } };
 
   it.each([
     ["when the release lacks the file", missing, /building kubectl from its Go module instead/],
+    ["when the host returns an error", unavailable, /building tools from their Go modules instead/],
     ["when the transfer ends early", cut, /building tools from their Go modules instead/],
   ])("%s", async (_, files, message) => {
     served = files;
