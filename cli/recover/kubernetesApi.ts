@@ -2,10 +2,11 @@ import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
 const apiPort = 6_443;
-const timeoutMilliseconds = 3_000;
+const connectMilliseconds = 3_000;
+const handshakeMilliseconds = 30_000;
 
-/** The Kubernetes API of a control plane: not running, of this cluster, or of another one. */
-type KubernetesApi = "none" | "own" | "foreign";
+/** The Kubernetes API of a control plane: not running, of this cluster, of another one, or without a handshake. */
+type KubernetesApi = "none" | "own" | "foreign" | "unresponsive";
 
 /** Whether a connection succeeds: `event` occurs before an error or the timeout. */
 const succeeds = (socket: Socket, event: "connect" | "secureConnect"): Promise<boolean> =>
@@ -23,10 +24,18 @@ const succeeds = (socket: Socket, event: "connect" | "secureConnect"): Promise<b
  * @param authorityPem Kubernetes authority in the state; undefined if the state has none
  */
 export async function kubernetesApi(node: string, authorityPem?: string): Promise<KubernetesApi> {
-  const options = { host: node, port: apiPort, timeout: timeoutMilliseconds };
+  const options = { host: node, port: apiPort, timeout: connectMilliseconds };
   if (!(await succeeds(connect(options), "connect"))) return "none";
   if (authorityPem === undefined) return "foreign";
-  // Only the authority matters, not the host name in the certificate.
-  const tls = { ...options, ca: authorityPem, checkServerIdentity: () => undefined };
-  return (await succeeds(connectTls(tls), "secureConnect")) ? "own" : "foreign";
+  const socket = connectTls({
+    ...options,
+    timeout: handshakeMilliseconds,
+    ca: authorityPem,
+    // Only the authority matters, not the host name in the certificate.
+    checkServerIdentity: () => undefined,
+    // No data is sent. The result of the verification is the answer.
+    rejectUnauthorized: false,
+  });
+  if (!(await succeeds(socket, "secureConnect"))) return "unresponsive";
+  return socket.authorized ? "own" : "foreign";
 }

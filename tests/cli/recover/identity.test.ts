@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { createServer } from "node:net";
 import type { Candidate } from "../../../cli/recover/candidates";
 import { findId } from "../../../cli/recover/findId";
 import {
@@ -10,6 +12,7 @@ import {
 
 const address = `127.63.${process.pid % 250}.1`;
 const unusedAddress = `127.63.${process.pid % 250}.2`;
+const startingAddress = `127.63.${process.pid % 250}.3`;
 
 const bootstrapOf = (node: string): Candidate => ({
   ...{ urn: "urn", type: "talos:machine/bootstrap:Bootstrap", name: "lab" },
@@ -41,6 +44,16 @@ describe("the bootstrap of a cluster", () => {
   it("does not exist if no Kubernetes API runs", async () => {
     expect(await findId(bootstrapOf(unusedAddress), findNothing, otherAuthority)).toBeUndefined();
     expect(await findId(bootstrapOf(unusedAddress), findNothing, undefined)).toBeUndefined();
+  });
+
+  it("is not attributed to another cluster if the handshake fails", async () => {
+    const server = createServer((socket) => socket.destroy());
+    await once(server.listen(6_443, startingAddress), "listening");
+    const own = authorities.kubernetes.certificatePem;
+    const found = findId(bootstrapOf(startingAddress), findNothing, own);
+    await expect(found.finally(() => server.close())).rejects.toThrow(
+      `${startingAddress}: the Kubernetes API accepts connections, but completes no TLS handshake`,
+    );
   });
 
   it.each([
