@@ -11,12 +11,16 @@ import { updateRecords } from "./talos/updateRecords";
 const apiServerPort = 6_443;
 const machineApiPort = 50_000;
 
+/** The supervisor serves nothing while it waits for the store. */
+const lockWaitMilliseconds = 200;
+
 const emptyLab: DesiredLab = { apiAddresses: [], nodes: [] };
 
 /** Returns a function that reads the desired state of the real control plane from a simulated world. */
 export function readDesired(directory: string, vendorsOf = machineVendors): ReadDesired {
   const store = new Store(directory);
   const vendors = vendorsOf(store);
+  store.limitLockWait(lockWaitMilliseconds);
   let cached: { readonly version: string; readonly desired: DesiredLab } | undefined;
   return () => {
     // A commit is in the write-ahead log before it is visible. The transaction waits for it.

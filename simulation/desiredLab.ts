@@ -28,5 +28,8 @@ export interface DesiredLab {
   readonly nodes: readonly SimulatedNode[];
 }
 
-/** Reads the desired state; called after each change. */
+/**
+ * Reads the desired state; called after each change.
+ * @throws Error with SQLITE_BUSY while another process locks the store
+ */
 export type ReadDesired = () => DesiredLab;

@@ -12,7 +12,8 @@ const storeVersion = 2;
 /** SQLITE_BUSY */
 const busyCode = 5;
 
-const isBusy = (error: unknown): boolean =>
+/** Whether another process held the write lock for too long. */
+export const isBusy = (error: unknown): boolean =>
   error instanceof Error && "errcode" in error && error.errcode === busyCode;
 
 const pauseMilliseconds = 5;
@@ -99,6 +100,11 @@ export class Store {
         pause();
       }
     }
+  }
+
+  /** Sets how long a transaction waits for the write lock. The wait blocks the event loop. */
+  public limitLockWait(milliseconds: number): void {
+    this.#database.exec(`PRAGMA busy_timeout = ${milliseconds}`);
   }
 
   /** Rolls all changes back if `work` throws. A nested transaction is part of the outer one. */

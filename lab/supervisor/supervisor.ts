@@ -6,6 +6,7 @@ import { messageOf } from "../../config/messageOf";
 import type { DesiredLab, ReadDesired } from "../../simulation/desiredLab";
 import { MachineApis } from "../../simulation/machineApi/machineApis";
 import type { MachineOperations } from "../../simulation/machineApi/operations";
+import { isBusy } from "../../simulation/store";
 import { ControlPlane, isSameCluster } from "../controlPlane/controlPlane";
 import { Forwarders } from "../controlPlane/forwarders";
 import { type TimingProfile, timings } from "../controlPlane/timing";
@@ -46,7 +47,7 @@ export class Supervisor {
   #controlPlane: ControlPlane | undefined;
   #running: Running | undefined;
   #phase: LabStatus["phase"] = "idle";
-  #nodes: DesiredLab["nodes"] = [];
+  #desired: DesiredLab = { apiAddresses: [], nodes: [] };
   #written = "";
 
   public constructor(options: SupervisorOptions) {
@@ -65,9 +66,7 @@ export class Supervisor {
     try {
       this.#writeStatus([]);
       while (!signal.aborted && existsSync(directory)) {
-        const problems = await this.#reconcile(signal).catch((error: unknown) => [
-          messageOf(error),
-        ]);
+        const problems = await this.#reconcile(signal);
         this.#writeStatus(problems);
         await sleep(debounceMilliseconds, undefined, { signal }).catch(() => undefined);
         const untilRenewal = this.#running?.kubelets.millisecondsUntilRenewal ?? leaseMilliseconds;
@@ -79,12 +78,23 @@ export class Supervisor {
     }
   }
 
+  /** While the store is locked, the last desired state applies, so that leases are still renewed. */
+  #readDesired(): DesiredLab {
+    try {
+      this.#desired = this.#options.readDesired();
+    } catch (error) {
+      if (!isBusy(error)) throw error;
+      // The release of a lock is no event.
+      this.#options.changes.notify();
+    }
+    return this.#desired;
+  }
+
   /** @returns the problems that it found */
   async #reconcile(signal: AbortSignal): Promise<readonly string[]> {
     const problems: string[] = [];
     const note = (error: unknown): void => void problems.push(messageOf(error));
-    const { cluster, apiAddresses, machineApis = [], nodes } = this.#options.readDesired();
-    this.#nodes = nodes;
+    const { cluster, apiAddresses, machineApis = [], nodes } = this.#readDesired();
     await this.#machineApis.reconcile(machineApis, cluster?.talosAuthority).catch(note);
     await this.#reconcileControlPlane(cluster, signal).catch(note);
     const [controlPlane, running] = [this.#controlPlane, this.#running];
@@ -108,17 +118,18 @@ export class Supervisor {
     const { directory, say, timingProfile, runOperators, changes } = this.#options;
     const timing = timings[timingProfile];
     try {
-      if (this.#controlPlane !== undefined) {
+      if (this.#controlPlane === undefined) {
+        this.#phase = "starting";
+        const onExit = (event: string): void => {
+          say(event);
+          changes.notify();
+        };
+        this.#controlPlane = await ControlPlane.start(cluster, { directory, timing, onExit });
+        this.#writeStatus([]);
+      } else if (this.#running !== undefined) {
         this.#controlPlane.restartExited();
         return;
       }
-      this.#phase = "starting";
-      const onExit = (event: string): void => {
-        say(event);
-        changes.notify();
-      };
-      this.#controlPlane = await ControlPlane.start(cluster, { directory, timing, onExit });
-      this.#writeStatus([]);
       await this.#controlPlane.becomeReady(signal);
     } catch (error) {
       this.#phase = "failed";
@@ -159,8 +170,8 @@ export class Supervisor {
       ...(this.#controlPlane && { adminKubeconfig: this.#controlPlane.adminKubeconfig }),
       forwarders: this.#forwarders.status,
       nodes: {
-        known: this.#nodes.length,
-        alive: this.#nodes.filter(({ isAlive }) => isAlive).length,
+        known: this.#desired.nodes.length,
+        alive: this.#desired.nodes.filter(({ isAlive }) => isAlive).length,
       },
       problems,
     };

@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -59,19 +57,14 @@ it("reports a commit to the store, but not a read of the desired state", async (
   store.close();
 });
 
-it("reads the desired state only after the commit of another process", async () => {
+it("does not read the desired state during the transaction of another connection", () => {
   const store = new Store(directory);
   const read = readDesired(directory);
-  read();
-  const script = `
-    const database = new (require("node:sqlite").DatabaseSync)("world.sqlite");
-    database.exec("BEGIN IMMEDIATE; INSERT INTO objects (kind, id, json) VALUES ('test', 'a', '1')");
-    console.log("written");
-    setTimeout(() => database.exec("COMMIT"), 500);`;
-  const writer = spawn(process.execPath, ["-e", script], { cwd: directory });
-  await once(writer.stdout, "data");
-  read();
-  const seen = store.collection("test").get("a");
+  const before = read();
+  store.transaction(() => {
+    store.next("test");
+    expect(read).toThrow("database is locked");
+  });
   store.close();
-  expect(seen).toBe(1);
+  expect(read()).toEqual(before);
 });

@@ -6,6 +6,7 @@ import { Connection } from "../../../cli/kubernetes/connection";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import type { DesiredCluster } from "../../../simulation/desiredLab";
 import { ApiClient as PathClient } from "../../controlPlane/apiClient";
+import { ControlPlane } from "../../controlPlane/controlPlane";
 import { programNames } from "../../controlPlane/programs";
 import { ApiClient } from "../../kubernetes/apiClient";
 import { type ApiObject, conditionsOf, isReady } from "../../kubernetes/apiObject";
@@ -206,17 +207,23 @@ describeWithControlPlane("the control plane of the lab", () => {
     );
   });
 
-  it("keeps the control plane while the desired state cannot be read", async () => {
-    const before = lab.status?.processes;
-    lab.readError = new Error("database is locked");
-    await until("the problem", () =>
-      Promise.resolve(lab.status?.problems.find((one) => one.includes("locked"))),
-    );
+  it("renews leases while the store is locked, and applies changes afterwards", async () => {
+    const lease = {
+      apiVersion: "coordination.k8s.io/v1",
+      kind: "Lease",
+      namespace: "kube-node-lease",
+      name: "a",
+    };
+    const renewals = new Set<string>();
+    lab.readError = Object.assign(new Error("database is locked"), { errcode: 5 });
+    lab.change("a", { labels: { written: "under-lock" } });
+    // One renewal may have started before the lock.
+    await until("two renewals", async () => {
+      renewals.add(textAt(await client.get(lease), "spec", "renewTime"));
+      return renewals.size > 2 || undefined;
+    });
     lab.readError = undefined;
-    await until("no problem", () =>
-      Promise.resolve(lab.status?.problems.length === 0 || undefined),
-    );
-    expect(lab.status?.processes).toEqual(before);
+    await until("the label", async () => valueAt(await node("a"), "metadata", "labels", "written"));
   });
 
   it("restarts every program that is killed", async () => {
@@ -256,5 +263,14 @@ describeWithControlPlane("the control plane of the lab", () => {
       Promise.resolve(lab.status?.phase === "starting" ? true : undefined),
     );
     expect(await webIn()).toBe(false);
+  });
+
+  it("becomes ready after a start that exceeded its time limit", async () => {
+    const starts = jest.spyOn(ControlPlane.prototype, "becomeReady");
+    starts.mockRejectedValueOnce(new Error("the API server is not ready"));
+    lab.setDesired({ ...lab.desired, cluster });
+    await until("a second wait", () => Promise.resolve(starts.mock.calls[1]));
+    starts.mockRestore();
+    await lab.phase("ready");
   });
 });
