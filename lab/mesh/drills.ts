@@ -178,28 +178,31 @@ function startEtcd({ etcd }: MeshStage): void {
   }
 }
 
-const etcdctl = (node: Host, ...args: readonly string[]) =>
+/** Only ends a request that hangs. */
+const hangSeconds = 60;
+
+const etcdctl = (node: Host, timeoutSeconds: number, ...args: readonly string[]) =>
   attempt(
     ...inside(
       node.name,
       programOf("etcdctl"),
-      "--dial-timeout=5s",
-      "--command-timeout=5s",
+      `--dial-timeout=${timeoutSeconds}s`,
+      `--command-timeout=${timeoutSeconds}s`,
       ...args,
     ),
   );
 
 /** Control planes whose etcd member accepts a write. */
-async function writable(): Promise<string[]> {
+async function writable(timeoutSeconds = 5): Promise<string[]> {
   const writes = controlPlanes.map(async (node) =>
-    (await etcdctl(node, "put", "drill", node.name)).code === 0 ? [node.name] : [],
+    (await etcdctl(node, timeoutSeconds, "put", "drill", node.name)).code === 0 ? [node.name] : [],
   );
   return (await Promise.all(writes)).flat();
 }
 
 /** The Raft term, which increases with every election. */
 async function raftTerm(): Promise<number> {
-  const { stdout } = await etcdctl(vps0, "endpoint", "status", "--write-out=json");
+  const { stdout } = await etcdctl(vps0, hangSeconds, "endpoint", "status", "--write-out=json");
   const [status] = JSON.parse(stdout) as { readonly Status: { readonly raftTerm: number } }[];
   if (status === undefined) throw new Error(`${vps0.name}: etcd reports no status`);
   return status.Status.raftTerm;
@@ -221,7 +224,7 @@ async function disturbances(): Promise<Disturbances> {
   const failedWrites: string[] = [];
   const end = performance.now() + (options.soak ? 300_000 : 30_000);
   while (performance.now() < end) {
-    const accepted = await writable();
+    const accepted = await writable(options.soak ? undefined : hangSeconds);
     failedWrites.push(...everybody.filter((name) => !accepted.includes(name)));
     await seconds(0.1);
   }

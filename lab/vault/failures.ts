@@ -13,6 +13,8 @@ const pauseMilliseconds = 10;
 /** Writes numbered secrets, one after the other, until it stops. */
 class Writer {
   public readonly acknowledged: number[] = [];
+  /** The number of the last write that was sent. */
+  public sent = 0;
   private isStopping = false;
   private readonly finished: Promise<void>;
 
@@ -36,7 +38,8 @@ class Writer {
   }
 
   private async write(): Promise<void> {
-    for (let number = 1; !this.isStopping; number++) {
+    while (!this.isStopping) {
+      const number = ++this.sent;
       const response = await this.client
         .request("POST", `${this.target}/${number}`, { data: { number } })
         .catch(() => undefined);
@@ -88,10 +91,10 @@ async function loseTwoDisks(failure: Failure): Promise<void> {
   const [remaining, other] = standbys;
   await Promise.all([active.stop("SIGKILL"), other.stop("SIGKILL")]);
   // Requests that were sent before may still be acknowledged.
-  await sleep(1_000);
-  const count = writer.acknowledged.length;
+  const { sent } = writer;
   await sleep(electionMilliseconds);
-  context.check("no write is acknowledged", writer.acknowledged.length, count);
+  const later = writer.acknowledged.filter((number) => number > sent);
+  context.check("no write is acknowledged", later, []);
   await runStep(vaultPodLost.decide, { DATA: remaining.data, POD: remaining.pod });
   await remaining.restart();
   await writesContinue(failure);
