@@ -55,8 +55,10 @@ export async function runDrills<On extends DaemonStage>(
     const { checkCount, isSkipped, seconds } = result;
     const problems = problemsOf(result);
     outcomes.push({ name: drill.name, problems });
-    const outcome = isSkipped ? "SKIPPED" : problems.length === 0 ? "passed" : "FAILED";
-    const line = `${drill.name}: ${outcome}, ${checkCount} checks, ${seconds.toFixed(0)} s`;
+    const failed = stage.signal.aborted ? "INTERRUPTED" : "FAILED";
+    const outcome = isSkipped ? "SKIPPED" : problems.length === 0 ? "passed" : failed;
+    const checks = checkCount === 1 ? "1 check" : `${checkCount} checks`;
+    const line = `${drill.name}: ${outcome}, ${checks}, ${seconds.toFixed(0)} s`;
     console.log(["", ...problems, line].join("\n"));
     if (isSkipped) return cannotRun;
     // Later drills depend on the steps that this drill did not complete.

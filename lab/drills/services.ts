@@ -33,7 +33,7 @@ export const serviceDrills: readonly Drill[] = Object.entries(services).map(
       const [code] = (await once(child, "close")) as [number | null];
       context.stage.signal.removeEventListener("abort", end);
       if (code === cannotRun) throw new CannotRunError("cannot run here, for the reasons above");
-      context.check(`exit code of lab/${name}/main.ts`, code, 0);
+      context.check("exit code of the scenarios above", code, 0);
       // The program runs the steps of the runbooks itself.
       for (const step of stepsLeftTo(name)) context.runSteps.add(step);
     },

@@ -56,11 +56,11 @@ export function summary(
     table([
       [
         `export KUBECONFIG=$PWD/${kubeconfigFile}`,
-        "use kubectl; 'make tools' installs it in .tools/bin",
+        "# use kubectl; 'make tools' installs .tools/bin/kubectl",
       ],
-      ["make drill", "list the failure drills"],
-      ["edit Pulumi.lab.yaml, then make lab", "change the cluster"],
-      ["make lab-down", "remove everything"],
+      ["make drill", "# list the failure drills"],
+      ["edit Pulumi.lab.yaml, then make lab", "# change the cluster"],
+      ["make lab-down", "# remove everything"],
     ]),
   ].join("\n");
 }
