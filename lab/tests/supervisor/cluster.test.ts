@@ -268,7 +268,7 @@ describeWithControlPlane("the control plane of the lab", () => {
   it("becomes ready after a start that exceeded its time limit", async () => {
     const starts = jest.spyOn(ControlPlane.prototype, "becomeReady");
     starts.mockRejectedValueOnce(new Error("the API server is not ready"));
-    lab.setDesired({ ...lab.desired, cluster });
+    lab.setDesired({ ...lab.desired, cluster: { ...cluster, bootstrapId: "slow" } });
     await until("a second wait", () => Promise.resolve(starts.mock.calls[1]));
     starts.mockRestore();
     await lab.phase("ready");
