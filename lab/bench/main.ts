@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { availableParallelism, cpus } from "node:os";
 import path from "node:path";
 import { command } from "../../cli/command";
 import { root } from "../../config/root";
@@ -37,7 +37,8 @@ async function measure(
     const text = await run(directory, say, interruption);
     interruption.throwIfAborted();
     const day = new Date().toISOString().slice(0, 10);
-    const machine = `Node ${process.version}, ${availableParallelism()} cores`;
+    const processor = cpus()[0]?.model ?? "an unknown processor";
+    const machine = `Node ${process.version}, ${availableParallelism()} cores of ${processor}`;
     const section = `Measured on ${day}, ${machine}.\n\n${text}`;
     process.stdout.write(`${section}\n`);
     const file = path.join(root, "docs", "benchmarks.md");
