@@ -214,6 +214,7 @@ describeWithControlPlane("the control plane of the lab", () => {
       namespace: "kube-node-lease",
       name: "a",
     };
+    const before = lab.status?.processes;
     const renewals = new Set<string>();
     lab.readError = Object.assign(new Error("database is locked"), { errcode: 5 });
     lab.change("a", { labels: { written: "under-lock" } });
@@ -224,6 +225,10 @@ describeWithControlPlane("the control plane of the lab", () => {
     });
     lab.readError = undefined;
     await until("the label", async () => valueAt(await node("a"), "metadata", "labels", "written"));
+    await until("no problem", () =>
+      Promise.resolve(lab.status?.problems.length === 0 || undefined),
+    );
+    expect(lab.status?.processes).toEqual(before);
   });
 
   it("restarts every program that is killed", async () => {
