@@ -1,5 +1,5 @@
 import type { DesiredMachineApi } from "./machineApi/machineApis";
-import type { DesiredLab, ReadDesired } from "./desiredLab";
+import { type DesiredLab, emptyLab, type ReadDesired } from "./desiredLab";
 import type { Machine, MachineVendor } from "./machine";
 import { machineVendors } from "./machineVendors";
 import { type Network, readNetwork } from "./network/network";
@@ -13,8 +13,6 @@ const machineApiPort = 50_000;
 
 /** The supervisor serves nothing while it waits for the store. */
 const lockWaitMilliseconds = 200;
-
-const emptyLab: DesiredLab = { apiAddresses: [], nodes: [] };
 
 /** Returns a function that reads the desired state of the real control plane from a simulated world. */
 export function readDesired(directory: string, vendorsOf = machineVendors): ReadDesired {

@@ -28,6 +28,8 @@ export interface DesiredLab {
   readonly nodes: readonly SimulatedNode[];
 }
 
+export const emptyLab: DesiredLab = { apiAddresses: [], nodes: [] };
+
 /**
  * Reads the desired state; called after each change.
  * @throws Error with SQLITE_BUSY while another process locks the store

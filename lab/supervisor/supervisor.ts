@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { writeAtomically } from "../../cli/atomicFile";
 import { identityOf } from "../../cli/recover/processIdentity";
 import { messageOf } from "../../config/messageOf";
-import type { DesiredLab, ReadDesired } from "../../simulation/desiredLab";
+import { type DesiredLab, emptyLab, type ReadDesired } from "../../simulation/desiredLab";
 import { MachineApis } from "../../simulation/machineApi/machineApis";
 import type { MachineOperations } from "../../simulation/machineApi/operations";
 import { isBusy } from "../../simulation/store";
@@ -47,7 +47,7 @@ export class Supervisor {
   #controlPlane: ControlPlane | undefined;
   #running: Running | undefined;
   #phase: LabStatus["phase"] = "idle";
-  #desired: DesiredLab = { apiAddresses: [], nodes: [] };
+  #desired = emptyLab;
   #written = "";
 
   public constructor(options: SupervisorOptions) {

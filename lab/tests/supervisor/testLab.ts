@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { DesiredCluster, DesiredLab } from "../../../simulation/desiredLab";
+import { type DesiredCluster, type DesiredLab, emptyLab } from "../../../simulation/desiredLab";
 import { toolDirectory } from "../../../simulation/installation";
 import type { SimulatedNode } from "../../../simulation/simulatedNode";
 import { controlPlaneSecrets } from "../../controlPlane/newSecrets";
@@ -48,7 +48,7 @@ export const simulatedNode = (
 export class TestLab {
   public readonly directory = mkdtempSync(path.join(tmpdir(), "lab-"));
   public readonly events: string[] = [];
-  public desired: DesiredLab = { apiAddresses: [], nodes: [] };
+  public desired = emptyLab;
   public readError: Error | undefined;
   readonly #changes = new Changes();
   readonly #end = new AbortController();
