@@ -90,8 +90,9 @@ async function loseTwoDisks(failure: Failure): Promise<void> {
   const { active, context, standbys, writer } = failure;
   const [remaining, other] = standbys;
   await Promise.all([active.stop("SIGKILL"), other.stop("SIGKILL")]);
-  // Requests that were sent before may still be acknowledged.
+  // Requests that were sent before the kill may still be acknowledged.
   const { sent } = writer;
+  await context.eventually("a later write is sent", true, () => writer.sent > sent);
   await sleep(electionMilliseconds);
   const later = writer.acknowledged.filter((number) => number > sent);
   context.check("no write is acknowledged", later, []);
