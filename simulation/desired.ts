@@ -11,7 +11,7 @@ import { updateRecords } from "./talos/updateRecords";
 const apiServerPort = 6_443;
 const machineApiPort = 50_000;
 
-/** The supervisor serves nothing while it waits for the store. */
+/** Short, because the wait blocks the supervisor's event loop. */
 const lockWaitMilliseconds = 200;
 
 /** Returns a function that reads the desired state of the real control plane from a simulated world. */

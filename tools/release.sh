@@ -46,7 +46,7 @@ case $tool in
     file=helm-v$version-linux-$arch.tar.gz sums=$file.sha256sum member=linux-$arch/helm
     ;;
   gateway-api)
-    # The sources contain the CustomResourceDefinitions. They have no published checksum.
+    # The sources contain the CustomResourceDefinitions. The archive has no published checksum.
     release=github.com/kubernetes-sigs/gateway-api/archive/refs/tags
     file=v$version.tar.gz sums=
     ;;

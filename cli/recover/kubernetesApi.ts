@@ -5,7 +5,7 @@ const apiPort = 6_443;
 const connectMilliseconds = 3_000;
 const handshakeMilliseconds = 30_000;
 
-/** The Kubernetes API of a control plane: not running, of this cluster, of another one, or without a handshake. */
+/** The Kubernetes API of a control plane: not running, of this cluster, of another one, or unresponsive. */
 type KubernetesApi = "none" | "own" | "foreign" | "unresponsive";
 
 /** Whether a connection succeeds: `event` occurs before an error or the timeout. */
@@ -33,7 +33,7 @@ export async function kubernetesApi(node: string, authorityPem?: string): Promis
     ca: authorityPem,
     // Only the authority matters, not the host name in the certificate.
     checkServerIdentity: () => undefined,
-    // No data is sent. The result of the verification is the answer.
+    // No data is sent. `socket.authorized` identifies the cluster.
     rejectUnauthorized: false,
   });
   if (!(await succeeds(socket, "secureConnect"))) return "unresponsive";

@@ -178,7 +178,7 @@ function startEtcd({ etcd }: MeshStage): void {
   }
 }
 
-/** Only ends a request that hangs. */
+/** This limit only ends a request that hangs. */
 const hangSeconds = 60;
 
 const etcdctl = (node: Host, timeoutSeconds: number, ...args: readonly string[]) =>

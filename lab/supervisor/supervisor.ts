@@ -84,7 +84,7 @@ export class Supervisor {
       this.#desired = this.#options.readDesired();
     } catch (error) {
       if (!isBusy(error)) throw error;
-      // The release of a lock is no event.
+      // Releasing the lock triggers no file event, so retry.
       this.#options.changes.notify();
     }
     return this.#desired;

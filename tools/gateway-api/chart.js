@@ -40,7 +40,7 @@ const [found, pinned] = [
 if (found !== pinned) {
   console.error(
     `Gateway API ${version}: the SHA-256 of its manifests is not the pinned one, got ${found}, expected ${pinned}. ` +
-      "Fix: after a change of version, write the new one to tools/gateway-api/manifests.sha256",
+      "Fix: after a change of version, write the new checksum to tools/gateway-api/manifests.sha256",
   );
   process.exit(1);
 }
