@@ -2,7 +2,8 @@
 # step.sh <log> <description> <command to run after a failure> <command…>
 #
 # Runs one step of a make target. Prints its description and duration, and writes its output to
-# .tools/log/<log>.log. After a failure, prints the end of the output.
+# .tools/log/<log>.log. After a failure, prints the end of the output. A long step prints a line every
+# PROGRESS_SECONDS (default: 30).
 set -u
 name=$1 doing=$2 next=$3
 shift 3
@@ -12,10 +13,22 @@ mkdir -p .tools/log
 log=.tools/log/$name.log
 start=$EPOCHREALTIME
 printf '%s …\n' "$doing"
-"$@" >"$log" 2>&1 </dev/null
-code=$?
-seconds=$(printf '%.1f s' "$(((${EPOCHREALTIME/./} - ${start/./}) / 100000))e-1")
 doing=${doing% (*}
+
+# Ends when its input is closed, so it also ends if this script is killed.
+show_progress() {
+  while read -r -t "${PROGRESS_SECONDS:-30}" || (($? > 128)); do
+    printf '%s: running for %s s …\n' "$doing" "$SECONDS"
+  done
+}
+exec {progress}> >(show_progress)
+progress_pid=$!
+"$@" >"$log" 2>&1 </dev/null {progress}>&-
+code=$?
+exec {progress}>&-
+wait "$progress_pid"
+
+seconds=$(printf '%.1f s' "$(((${EPOCHREALTIME/./} - ${start/./}) / 100000))e-1")
 if ((code == 0)); then
   printf '%s: %s\n' "$doing" "$seconds"
 else
