@@ -98,7 +98,7 @@ download() { # download <file name of the release> <destination>
   local url=https://$release/$1
   [[ -z ${RELEASE_MIRROR:-} ]] || url=${RELEASE_MIRROR%/}/${url#https://}
   # Stop a stalled transfer, but not a slow one.
-  curl --fail --silent --show-error --location --connect-timeout 5 --speed-limit 1 --speed-time 20 \
+  curl --fail --silent --show-error --location --connect-timeout 5 --speed-limit 1 --speed-time 10 \
     --write-out '%{http_code}' --output "$2" "$url" >"$work/status" 2>"$work/error"
 }
 
@@ -128,14 +128,16 @@ if [[ ! -e $kept ]]; then
   }
   if [[ $tool == gateway-api ]]; then
     problem="the SHA-256 of its manifests is not the pinned one"
+    fix="after a change of version, write the new checksum to tools/gateway-api/manifests.sha256. Otherwise, run the command again"
     found=$(manifests_sum "$work/$file") expected=$(<tools/gateway-api/manifests.sha256)
   else
     problem="its SHA-256 is not the published one"
+    fix="run the command again"
     found=$(sha256sum "$work/$file") expected=$(published_sum "$work/sums")
   fi
   if [[ ${found%% *} != "$expected" ]]; then
     echo "https://$release/$file: $problem, got ${found%% *}, expected ${expected:-one in $sums}." \
-      "Fix: run the command again. If the error persists, build from source with RELEASES=off" >&2
+      "Fix: $fix. If the error persists, build from source with RELEASES=off" >&2
     exit 1
   fi
   mv "$work/$file" "$kept"

@@ -138,6 +138,13 @@ describe("an official release", () => {
       member: "pulumi/pulumi",
       sums: "pulumi-1.2.3-checksums.txt",
     },
+    {
+      tool: "helm",
+      release: "get.helm.sh",
+      file: `helm-v1.2.3-linux-${arch}.tar.gz`,
+      member: `linux-${arch}/helm`,
+      sums: `helm-v1.2.3-linux-${arch}.tar.gz.sha256sum`,
+    },
   ])("is unpacked for $tool", async ({ tool, release, file, member, sums }) => {
     const archive = tarball(member);
     const list = `${"0".repeat(64)}  other.tar.gz\n${sha256(archive)}  ${file}\n`;
@@ -185,6 +192,7 @@ describe("an official release", () => {
     const wrong = await installWith(Buffer.from("something else"));
     expect(wrong.code).toBe(1);
     expect(wrong.stderr).toContain("the SHA-256 of its manifests is not the pinned one");
+    expect(wrong.stderr).toContain("write the new checksum to tools/gateway-api/manifests.sha256");
     expect(await installWith(program)).toMatchObject({ code: 0, stderr: "" });
     expect(installed(directory, `gateway-api/${manifest}`)).toContain("echo released");
   });
@@ -241,6 +249,16 @@ describe("a tool is built instead", () => {
     expect(second).toMatchObject({ code: 0, stdout: "" });
     expect(installed(directory, "kube-scheduler")).toBe("built");
     expect(asked).toEqual([]);
+  });
+
+  it("if the host accepts the connection, but sends nothing", async () => {
+    const silent = createServer(() => undefined);
+    const environment = { RELEASE_MIRROR: await listening(silent) };
+    const directory = checkout();
+    const { stdout } = await install(directory, ["kubectl", "1.2.3"], environment);
+    silent.close();
+    expect(stdout).toMatch(/too slow.*building tools from their Go modules instead/);
+    expect(installed(directory, "kubectl")).toBe("built");
   });
 
   it("with RELEASES=off", async () => {
