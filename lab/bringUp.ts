@@ -48,14 +48,15 @@ async function deploy(options: LabCommand): Promise<number> {
     });
     interruption.throwIfAborted();
     const kubeconfigFile = path.join(directory, "kubeconfig");
-    const { code } = await (existsSync(kubeconfigFile) ? lab.deployChanges() : lab.deploy());
+    const isDeployed = existsSync(kubeconfigFile);
+    const { code, outputs } = await (isDeployed ? lab.deployChanges() : lab.deploy());
     if (code !== 0) {
       throw new LabError(
         `'pulumi up' failed with exit code ${code}; its messages are above, and in ${directory}/log/pulumi.log. ` +
           `Fix: run 'make lab' again, or 'make lab-down' to start from the beginning`,
       );
     }
-    const kubeconfig = String((await lab.outputs())["kubeconfig"]);
+    const kubeconfig = String((outputs ?? (await lab.outputs()))["kubeconfig"]);
     writeFileSync(kubeconfigFile, kubeconfig, { mode: 0o600 });
     const view = await settledView(kubeconfig, interruption);
     say(`\n${summary(view, path.relative(root, kubeconfigFile))}\n`);

@@ -62,6 +62,12 @@ export interface Finished {
   readonly output: string;
 }
 
+type Outputs = Readonly<Record<string, unknown>>;
+
+interface Deployment extends Finished {
+  readonly outputs?: Outputs | undefined;
+}
+
 interface Command {
   readonly cwd?: string;
   readonly variables?: NodeJS.ProcessEnv;
@@ -204,14 +210,22 @@ export class Lab {
   }
 
   /** Previews and deploys as a user does. Rules that compare resources can only reject a preview. */
-  public deploy(): Promise<Finished> {
+  public deploy(): Promise<Deployment> {
     return this.pulumi(["up", "--yes", ...this.#policies]);
   }
 
-  /** The same for a deployed stack; it ends after a preview without changes. */
-  public async deployChanges(): Promise<Finished> {
-    const preview = await this.pulumi(["preview", ...this.#policies]);
-    return preview.code === 0 && !isUnchanged(preview.output) ? this.up() : preview;
+  /**
+   * The same for a deployed stack; it ends after a preview without changes.
+   *
+   * @returns also the outputs of the stack, if nothing was deployed
+   */
+  public async deployChanges(): Promise<Deployment> {
+    // The engine starts slowly and on one core, so the outputs are read during the preview.
+    const [preview, outputs] = await Promise.all([
+      this.pulumi(["preview", ...this.#policies]),
+      this.outputs().catch(() => undefined),
+    ]);
+    return preview.code === 0 && !isUnchanged(preview.output) ? this.up() : { ...preview, outputs };
   }
 
   /** Deploys without a preview, with the policy pack. */
@@ -236,10 +250,10 @@ export class Lab {
   }
 
   /** The outputs of the stack, with secrets as plaintext. */
-  public async outputs(): Promise<Readonly<Record<string, unknown>>> {
+  public async outputs(): Promise<Outputs> {
     const { code, output } = await this.pulumi(["stack", "output", "--json", "--show-secrets"]);
     if (code !== 0) throw new LabError(`the stack has no outputs: ${output.trim()}`);
-    return JSON.parse(output) as Readonly<Record<string, unknown>>;
+    return JSON.parse(output) as Outputs;
   }
 
   /**

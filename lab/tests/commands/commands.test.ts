@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, stringify } from "yaml";
@@ -103,8 +103,12 @@ describeWithControlPlane("the commands of the lab", () => {
   });
 
   it("'make lab' deploys nothing without a change, nor a change that the policy pack rejects", async () => {
+    const kubeconfigFile = path.join(directory, "kubeconfig");
+    const kubeconfig = readFileSync(kubeconfigFile, "utf8");
+    writeFileSync(kubeconfigFile, "edited");
     const unchanged = await start("bringUp").ended;
     expect(unchanged).toMatchObject({ code: 0 });
+    expect(readFileSync(kubeconfigFile, "utf8")).toBe(kubeconfig);
     const rejected = await start("bringUp", smallStackFile("cpx41")).ended;
     expect(rejected).toMatchObject({ code: 1 });
     expect(rejected.stdout).toMatch(/\[mandatory\].*monthly-cost-is-within-budget/);
