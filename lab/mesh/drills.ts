@@ -180,6 +180,10 @@ function startEtcd({ etcd }: MeshStage): void {
 
 /** This limit only ends a request that hangs. */
 const hangSeconds = 60;
+/** Limit of a write in the soak, and of one that is retried. */
+const writeSeconds = 5;
+/** On a busy machine, a period lasts until every member has received this many writes. */
+const minimumWrites = 20;
 
 const etcdctl = (node: Host, timeoutSeconds: number, ...args: readonly string[]) =>
   attempt(
@@ -193,7 +197,7 @@ const etcdctl = (node: Host, timeoutSeconds: number, ...args: readonly string[])
   );
 
 /** Control planes whose etcd member accepts a write. */
-async function writable(timeoutSeconds = 5): Promise<string[]> {
+async function writable(timeoutSeconds = writeSeconds): Promise<string[]> {
   const writes = controlPlanes.map(async (node) =>
     (await etcdctl(node, timeoutSeconds, "put", "drill", node.name)).code === 0 ? [node.name] : [],
   );
@@ -223,9 +227,10 @@ async function disturbances(): Promise<Disturbances> {
   const term = await raftTerm();
   const failedWrites: string[] = [];
   const end = performance.now() + (options.soak ? 300_000 : 30_000);
-  while (performance.now() < end) {
-    const accepted = await writable(options.soak ? undefined : hangSeconds);
+  for (let writes = 0; writes < minimumWrites || performance.now() < end; writes += 1) {
+    const accepted = await writable(options.soak ? writeSeconds : hangSeconds);
     failedWrites.push(...everybody.filter((name) => !accepted.includes(name)));
+    if (failedWrites.length > 0 && performance.now() > end) break;
     await seconds(0.1);
   }
   return { failedWrites, elections: (await raftTerm()) - term };
