@@ -32,6 +32,9 @@ export interface SupervisorOptions {
 /** Changes within this time cause one reconciliation. Also the delay of a retry. */
 const debounceMilliseconds = 250;
 
+/** Transactions lock the store all the time. Only a lock of this duration is a problem. */
+const lockSeconds = 30;
+
 /** A control plane that is ready, and what works on it. */
 interface Running {
   readonly client: WatchedClient;
@@ -48,6 +51,7 @@ export class Supervisor {
   #running: Running | undefined;
   #phase: LabStatus["phase"] = "idle";
   #desired = emptyLab;
+  #lockedSince: number | undefined;
   #written = "";
 
   public constructor(options: SupervisorOptions) {
@@ -78,13 +82,20 @@ export class Supervisor {
     }
   }
 
-  /** While the store is locked, the last desired state applies, so that leases are still renewed. */
-  #readDesired(): DesiredLab {
+  /** While the store cannot be read, the last desired state applies, so that leases are still renewed. */
+  #readDesired(note: (problem: string) => void): DesiredLab {
     try {
       this.#desired = this.#options.readDesired();
+      this.#lockedSince = undefined;
     } catch (error) {
-      if (!isBusy(error)) throw error;
-      // Releasing the lock triggers no file event, so retry.
+      this.#lockedSince ??= performance.now();
+      if (!isBusy(error) || performance.now() - this.#lockedSince > lockSeconds * 1_000) {
+        note(
+          `the store of the simulated vendors cannot be read: ${messageOf(error)}. ` +
+            "Fix: make lab-down, then make lab",
+        );
+      }
+      // Releasing a lock triggers no file event, so retry.
       this.#options.changes.notify();
     }
     return this.#desired;
@@ -94,7 +105,7 @@ export class Supervisor {
   async #reconcile(signal: AbortSignal): Promise<readonly string[]> {
     const problems: string[] = [];
     const note = (error: unknown): void => void problems.push(messageOf(error));
-    const { cluster, apiAddresses, machineApis = [], nodes } = this.#readDesired();
+    const { cluster, apiAddresses, machineApis = [], nodes } = this.#readDesired(note);
     await this.#machineApis.reconcile(machineApis, cluster?.talosAuthority).catch(note);
     await this.#reconcileControlPlane(cluster, signal).catch(note);
     const [controlPlane, running] = [this.#controlPlane, this.#running];

@@ -231,6 +231,22 @@ describeWithControlPlane("the control plane of the lab", () => {
     expect(lab.status?.processes).toEqual(before);
   });
 
+  it.each([
+    { message: "disk I/O error", errcode: 10 },
+    { message: "database is locked", errcode: 5 },
+  ])("reports the lasting error '$message' of the store, and keeps running", async (error) => {
+    const before = lab.status?.processes;
+    lab.readError = Object.assign(new Error(error.message), error);
+    lab.setDesired(lab.desired);
+    const problem = await until("a problem", () => Promise.resolve(lab.status?.problems[0]));
+    expect(problem).toContain(`cannot be read: ${error.message}. Fix: `);
+    lab.readError = undefined;
+    await until("no problem", () =>
+      Promise.resolve(lab.status?.problems.length === 0 || undefined),
+    );
+    expect(lab.status).toMatchObject({ phase: "ready", processes: before });
+  });
+
   it("restarts every program that is killed", async () => {
     const pidsOf = (): readonly (number | undefined)[] =>
       (lab.status?.processes ?? []).map(({ pid }) => pid);
