@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
@@ -12,7 +13,6 @@ type KubernetesApi = "none" | "own" | "foreign" | "unresponsive";
 const succeeds = (socket: Socket, event: "connect" | "secureConnect"): Promise<boolean> =>
   new Promise((resolve) => {
     const finish = (result: boolean) => (): void => {
-      socket.destroy();
       resolve(result);
     };
     socket.on(event, finish(true)).on("timeout", finish(false)).on("error", finish(false));
@@ -25,17 +25,20 @@ const succeeds = (socket: Socket, event: "connect" | "secureConnect"): Promise<b
  */
 export async function kubernetesApi(node: string, authorityPem?: string): Promise<KubernetesApi> {
   const options = { host: node, port: apiPort, timeout: connectMilliseconds };
-  if (!(await succeeds(connect(options), "connect"))) return "none";
+  const probe = connect(options);
+  if (!(await succeeds(probe, "connect").finally(() => probe.destroy()))) return "none";
   if (authorityPem === undefined) return "foreign";
   const socket = connectTls({
     ...options,
     timeout: handshakeMilliseconds,
-    ca: authorityPem,
-    // Only the authority matters, not the host name in the certificate.
-    checkServerIdentity: () => undefined,
-    // No data is sent. `socket.authorized` identifies the cluster.
+    // No data is sent. Only the signature identifies the cluster: its certificate may have expired.
     rejectUnauthorized: false,
   });
-  if (!(await succeeds(socket, "secureConnect"))) return "unresponsive";
-  return socket.authorized ? "own" : "foreign";
+  try {
+    if (!(await succeeds(socket, "secureConnect"))) return "unresponsive";
+    const { publicKey } = new X509Certificate(authorityPem);
+    return socket.getPeerX509Certificate()?.verify(publicKey) === true ? "own" : "foreign";
+  } finally {
+    socket.destroy();
+  }
 }

@@ -13,6 +13,7 @@ import {
 const address = `127.63.${process.pid % 250}.1`;
 const unusedAddress = `127.63.${process.pid % 250}.2`;
 const startingAddress = `127.63.${process.pid % 250}.3`;
+const expiredAddress = `127.63.${process.pid % 250}.4`;
 
 const bootstrapOf = (node: string): Candidate => ({
   ...{ urn: "urn", type: "talos:machine/bootstrap:Bootstrap", name: "lab" },
@@ -39,6 +40,19 @@ describe("the bootstrap of a cluster", () => {
   it("exists if a Kubernetes API with a certificate of the cluster runs", async () => {
     const own = authorities.kubernetes.certificatePem;
     expect(await findId(bootstrapOf(address), findNothing, own)).toBe("machine_bootstrap");
+  });
+
+  it("is identified by the signature of an expired certificate", async () => {
+    const expiry = new Date(Date.now() - 60_000);
+    const kubernetes = await certificateAuthority(undefined, [expiredAddress], expiry);
+    const expired = await startControlPlane(expiredAddress, { ...authorities, kubernetes }, []);
+    const find = (authority: string) => findId(bootstrapOf(expiredAddress), findNothing, authority);
+    try {
+      expect(await find(kubernetes.certificatePem)).toBe("machine_bootstrap");
+      await expect(find(otherAuthority)).rejects.toThrow("are not those of the state");
+    } finally {
+      await expired.close();
+    }
   });
 
   it("does not exist if no Kubernetes API runs", async () => {
