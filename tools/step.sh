@@ -3,7 +3,7 @@
 #
 # Runs one step of a make target. Prints its description and duration, and writes its output to
 # .tools/log/<log>.log. After a failure, prints the end of the output. A long step prints a line every
-# PROGRESS_SECONDS (default: 30).
+# PROGRESS_SECONDS (default: 30; 0 disables it).
 set -u
 name=$1 doing=$2 next=$3
 shift 3
@@ -17,7 +17,7 @@ doing=${doing% (*}
 
 # Ends when its input is closed, so it also ends if this script is killed.
 show_progress() {
-  while read -r -t "${PROGRESS_SECONDS:-30}" || (($? > 128)); do
+  while read -r -t "${PROGRESS_SECONDS:-30}"; (($? > 128)); do
     printf '%s: running for %s s …\n' "$doing" "$SECONDS"
   done
 }

@@ -14,7 +14,7 @@ afterAll(() => {
 });
 
 it("prints the duration of a step, and writes its output to the log", async () => {
-  const env = { ...process.env, PROGRESS_SECONDS: "3600" };
+  const env = { ...process.env, PROGRESS_SECONDS: "0" };
   const { code, stdout } = await finished(script, [...step, "echo", "built"], { cwd, env });
   expect(code).toBe(0);
   expect(stdout).toMatch(/^building a tool \(minutes, once\) …\nbuilding a tool: [\d.]+ s\n$/);
@@ -28,17 +28,18 @@ it("returns the exit code of a failed step, and prints its output", async () => 
   expect(stderr).toMatch(/^broken\nbuilding a tool: failed after .*next: make again\n$/s);
 });
 
-it("prints the progress of a long step until it is interrupted", async () => {
+it("prints the progress of a long step until the script is killed", async () => {
   const env = { ...process.env, PROGRESS_SECONDS: "0.1" };
-  const child = spawn(script, [...step, "sleep", "60"], { cwd, env, detached: true });
+  const untilRemoval = ["sh", "-c", 'while [ -d "$0" ]; do sleep 0.1; done', cwd];
+  const child = spawn(script, [...step, ...untilRemoval], { cwd, env });
   let stdout = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     const isFirst = !stdout.includes("running");
     stdout += text;
-    if (isFirst && stdout.includes("running")) process.kill(-Number(child.pid), "SIGINT");
+    if (isFirst && stdout.includes("running")) child.kill("SIGKILL");
   });
   // The output closes only after the process that prints the progress has ended.
   await once(child, "close");
   expect(stdout).toMatch(/\nbuilding a tool: running for \d+ s …\n/);
-  expect(child.signalCode).toBe("SIGINT");
+  expect(child.signalCode).toBe("SIGKILL");
 });
