@@ -80,25 +80,29 @@ build_without() { # build_without <host or program> <reason> <build command …>
   build "${@:3}"
 }
 
-[[ -n $arch && ${RELEASES:-on} != off ]] || build "$@"
+[[ ${RELEASES:-on} != off ]] || build "$@"
 if [[ -n $(find "$unreachable" -mmin -60 2>/dev/null) ]]; then
   ! grep -qxF -e "$host" -e curl "$unreachable" || build "$@"
 else
   find "$unreachable" ! -mmin -60 -delete 2>/dev/null
 fi
+[[ -n $arch ]] || build_without "$host" "$(uname -sm): releases are downloaded only for Linux on x86-64 and Arm64" "$@"
 command -v curl >/dev/null || build_without curl "curl: not found" "$@"
-[[ $file != *.zip ]] || command -v unzip >/dev/null || build "$@"
+[[ $file != *.zip ]] || command -v unzip >/dev/null || {
+  echo "unzip: not found, so the release of $tool is not used"
+  build "$@"
+}
 
 kept=$cache/$release/$file
 mkdir -p "${kept%/*}" "${target%/*}"
 work=$(mktemp -d "$cache/.new-XXXXXX") || exit 1
 trap 'rm -rf "$work"' EXIT
 
-download() { # download <file name of the release> <destination>
+download() { # download <file name of the release> <destination> <seconds without data>
   local url=https://$release/$1
   [[ -z ${RELEASE_MIRROR:-} ]] || url=${RELEASE_MIRROR%/}/${url#https://}
   # Stop a stalled transfer, but not a slow one.
-  curl --fail --silent --show-error --location --connect-timeout 5 --speed-limit 1 --speed-time 10 \
+  curl --fail --silent --show-error --location --connect-timeout 5 --speed-limit 1 --speed-time "$3" \
     --write-out '%{http_code}' --output "$2" "$url" >"$work/status" 2>"$work/error"
 }
 
@@ -117,7 +121,7 @@ manifests_sum() (
 if [[ ! -e $kept ]]; then
   start=$EPOCHREALTIME
   printf 'downloading %s %s …\n' "$tool" "$version"
-  { [[ -z $sums ]] || download "$sums" "$work/sums"; } && download "$file" "$work/$file" || {
+  { [[ -z $sums ]] || download "$sums" "$work/sums" 10; } && download "$file" "$work/$file" 20 || {
     reason="https://$release/$file: $(tail -n 1 "$work/error")"
     # The host responds, but the file does not exist.
     if [[ $(<"$work/status") == 404 ]]; then

@@ -257,7 +257,7 @@ describe("a tool is built instead", () => {
     const directory = checkout();
     const { stdout } = await install(directory, ["kubectl", "1.2.3"], environment);
     silent.close();
-    expect(stdout).toMatch(/too slow.*building tools from their Go modules instead/);
+    expect(stdout).toMatch(/last 10 seconds: building tools from their Go modules instead/);
     expect(installed(directory, "kubectl")).toBe("built");
   });
 
