@@ -221,11 +221,10 @@ export class Lab {
    */
   public async deployChanges(): Promise<Deployment> {
     // The engine starts slowly and on one core, so the outputs are read during the preview.
-    const [preview, outputs] = await Promise.all([
-      this.pulumi(["preview", ...this.#policies]),
-      this.outputs().catch(() => undefined),
-    ]);
-    return preview.code === 0 && !isUnchanged(preview.output) ? this.up() : { ...preview, outputs };
+    const outputs = this.outputs().catch(() => undefined);
+    const preview = await this.pulumi(["preview", ...this.#policies]);
+    if (preview.code === 0 && !isUnchanged(preview.output)) return this.up().finally(() => outputs);
+    return { ...preview, outputs: await outputs };
   }
 
   /** Deploys without a preview, with the policy pack. */
