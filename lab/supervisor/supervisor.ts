@@ -32,8 +32,8 @@ export interface SupervisorOptions {
 /** Changes within this time cause one reconciliation. Also the delay of a retry. */
 const debounceMilliseconds = 250;
 
-/** Transactions lock the store all the time. Only a lock of this duration is a problem. */
-const lockSeconds = 30;
+/** Short locks of the store are normal. A lock is reported after this many reads, about half a minute. */
+const lockRetries = 70;
 
 /** A control plane that is ready, and what works on it. */
 interface Running {
@@ -51,7 +51,8 @@ export class Supervisor {
   #running: Running | undefined;
   #phase: LabStatus["phase"] = "idle";
   #desired = emptyLab;
-  #lockedSince: number | undefined;
+  #failedReads = 0;
+  #readProblem: string | undefined;
   #written = "";
 
   public constructor(options: SupervisorOptions) {
@@ -83,20 +84,22 @@ export class Supervisor {
   }
 
   /** While the store cannot be read, the last desired state applies, so that leases are still renewed. */
-  #readDesired(note: (problem: string) => void): DesiredLab {
+  #readDesired(): DesiredLab {
+    const { directory, readDesired, changes, say } = this.#options;
     try {
-      this.#desired = this.#options.readDesired();
-      this.#lockedSince = undefined;
+      this.#desired = readDesired();
+      this.#failedReads = 0;
+      this.#readProblem = undefined;
     } catch (error) {
-      this.#lockedSince ??= performance.now();
-      if (!isBusy(error) || performance.now() - this.#lockedSince > lockSeconds * 1_000) {
-        note(
-          `the store of the simulated vendors cannot be read: ${messageOf(error)}. ` +
-            "Fix: make lab-down, then make lab",
-        );
+      this.#failedReads += 1;
+      if (this.#readProblem === undefined && (!isBusy(error) || this.#failedReads > lockRetries)) {
+        this.#readProblem =
+          `${directory}: the desired state cannot be read: ${messageOf(error)}. ` +
+          "Fix: make lab-down, then make lab";
+        say(this.#readProblem);
       }
       // Releasing a lock triggers no file event, so retry.
-      this.#options.changes.notify();
+      changes.notify();
     }
     return this.#desired;
   }
@@ -105,7 +108,8 @@ export class Supervisor {
   async #reconcile(signal: AbortSignal): Promise<readonly string[]> {
     const problems: string[] = [];
     const note = (error: unknown): void => void problems.push(messageOf(error));
-    const { cluster, apiAddresses, machineApis = [], nodes } = this.#readDesired(note);
+    const { cluster, apiAddresses, machineApis = [], nodes } = this.#readDesired();
+    if (this.#readProblem !== undefined) problems.push(this.#readProblem);
     await this.#machineApis.reconcile(machineApis, cluster?.talosAuthority).catch(note);
     await this.#reconcileControlPlane(cluster, signal).catch(note);
     const [controlPlane, running] = [this.#controlPlane, this.#running];
@@ -174,7 +178,7 @@ export class Supervisor {
     if (supervisor === undefined || !existsSync(directory)) return;
     const status: LabStatus = {
       supervisor,
-      phase: this.#phase,
+      phase: this.#readProblem === undefined ? this.#phase : "failed",
       timingProfile,
       timing: timings[timingProfile],
       processes: this.#controlPlane?.processes ?? [],

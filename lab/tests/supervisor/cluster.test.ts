@@ -232,14 +232,18 @@ describeWithControlPlane("the control plane of the lab", () => {
   });
 
   it.each([
-    { message: "disk I/O error", errcode: 10 },
-    { message: "database is locked", errcode: 5 },
+    { message: "disk I/O error", errcode: 10, isRetried: false },
+    { message: "database is locked", errcode: 5, isRetried: true },
   ])("reports the lasting error '$message' of the store, and keeps running", async (error) => {
+    const readsBefore = lab.reads;
     const before = lab.status?.processes;
     lab.readError = Object.assign(new Error(error.message), error);
     lab.setDesired(lab.desired);
     const problem = await until("a problem", () => Promise.resolve(lab.status?.problems[0]));
     expect(problem).toContain(`cannot be read: ${error.message}. Fix: `);
+    expect(lab.status?.phase).toBe("failed");
+    expect(lab.events.filter((event) => event === problem)).toHaveLength(1);
+    if (error.isRetried) expect(lab.reads - readsBefore).toBeGreaterThan(50);
     lab.readError = undefined;
     await until("no problem", () =>
       Promise.resolve(lab.status?.problems.length === 0 || undefined),

@@ -50,6 +50,7 @@ export class TestLab {
   public readonly events: string[] = [];
   public desired = emptyLab;
   public readError: Error | undefined;
+  public reads = 0;
   readonly #changes = new Changes();
   readonly #end = new AbortController();
   #running: Promise<void> | undefined;
@@ -78,6 +79,7 @@ export class TestLab {
       ...{ directory: this.directory, timingProfile: "fast" },
       changes: this.#changes,
       readDesired: () => {
+        this.reads += 1;
         if (this.readError) throw this.readError;
         return this.desired;
       },
