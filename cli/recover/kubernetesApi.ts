@@ -31,7 +31,7 @@ export async function kubernetesApi(node: string, authorityPem?: string): Promis
   const socket = connectTls({
     ...options,
     timeout: handshakeMilliseconds,
-    // No data is sent. Only the signature identifies the cluster: its certificate may have expired.
+    // No data is sent. The signature identifies the cluster, also if the server certificate has expired.
     rejectUnauthorized: false,
   });
   try {

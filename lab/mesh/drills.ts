@@ -180,7 +180,7 @@ function startEtcd({ etcd }: MeshStage): void {
 
 /** This limit only ends a request that hangs. */
 const hangSeconds = 60;
-/** Limit of a write in the soak, and of one that is retried. */
+/** Timeout of a write in the soak and in `eventually`. */
 const writeSeconds = 5;
 /** On a busy machine, a period lasts until every member has received this many writes. */
 const minimumWrites = 20;

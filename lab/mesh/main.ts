@@ -11,7 +11,7 @@ import { administrator, buildNetwork } from "./network";
 
 /*
  * `node start.js lab/mesh/main.ts [--only <part of a name>] [--report <file>] [--logs <directory>]`: the
- * mesh drill. SOAK=1 writes to etcd for five minutes instead of 30 seconds. Exit code 0: passed; 1: failed; 3:
+ * mesh drill. SOAK=1 writes to etcd for five minutes instead of at least 30 seconds. Exit code 0: passed; 1: failed; 3:
  * a prerequisite is missing.
  */
 
