@@ -80,6 +80,10 @@ describeWithControlPlane("the control plane of the lab", () => {
     client = ApiClient.fromKubeconfig(kubeconfig());
     for (const { name } of nodes) await hasReadiness(name, "True");
   });
+  afterEach(() => {
+    lab.readError = undefined;
+  });
+
   afterAll(async () => {
     client.close();
     await lab.stop();
