@@ -18,7 +18,7 @@ unreachable=.tools/log/unreachable
 case $(uname -s)-$(uname -m) in
   Linux-x86_64) arch=amd64 pulumi_arch=x64 ;;
   Linux-aarch64) arch=arm64 pulumi_arch=arm64 ;;
-  *) arch= ;;
+  *) arch= pulumi_arch= ;;
 esac
 
 # file: name of the release file; sums: its list of checksums; member: path of the tool in an archive.

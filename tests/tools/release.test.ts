@@ -261,6 +261,16 @@ describe("a tool is built instead", () => {
     expect(installed(directory, "kubectl")).toBe("built");
   });
 
+  it("on a platform without downloads", async () => {
+    const bin = mkdtempSync(path.join(temporary, "bin-"));
+    writeFileSync(path.join(bin, "uname"), "#!/bin/sh\necho other\n", { mode: 0o755 });
+    const directory = checkout();
+    const PATH = `${bin}:${process.env["PATH"] ?? ""}`;
+    const { stdout } = await install(directory, ["pulumi", "1.2.3"], { PATH });
+    expect(stdout).toContain("other: releases are downloaded only for Linux");
+    expect(installed(directory, "pulumi")).toBe("built");
+  });
+
   it("with RELEASES=off", async () => {
     served = kubectlRelease;
     const directory = checkout();
