@@ -229,15 +229,13 @@ describeWithControlPlane("the control plane of the lab", () => {
     });
     lab.readError = undefined;
     await until("the label", async () => valueAt(await node("a"), "metadata", "labels", "written"));
-    await until("no problem", () =>
-      Promise.resolve(lab.status?.problems.length === 0 || undefined),
-    );
+    await lab.waitUntilNoProblems();
     expect(lab.status?.processes).toEqual(before);
   });
 
   it.each([
-    { message: "disk I/O error", errcode: 10, isRetried: false },
-    { message: "database is locked", errcode: 5, isRetried: true },
+    { message: "disk I/O error", errcode: 10, isReportedAfterRetries: false },
+    { message: "database is locked", errcode: 5, isReportedAfterRetries: true },
   ])("reports the lasting error '$message' of the store, and keeps running", async (error) => {
     const readsBefore = lab.reads;
     const before = lab.status?.processes;
@@ -247,11 +245,9 @@ describeWithControlPlane("the control plane of the lab", () => {
     expect(problem).toContain(`cannot be read: ${error.message}. Fix: `);
     expect(lab.status?.phase).toBe("failed");
     expect(lab.events.filter((event) => event === problem)).toHaveLength(1);
-    if (error.isRetried) expect(lab.reads - readsBefore).toBeGreaterThan(50);
+    if (error.isReportedAfterRetries) expect(lab.reads - readsBefore).toBeGreaterThan(50);
     lab.readError = undefined;
-    await until("no problem", () =>
-      Promise.resolve(lab.status?.problems.length === 0 || undefined),
-    );
+    await lab.waitUntilNoProblems();
     expect(lab.status).toMatchObject({ phase: "ready", processes: before });
   });
 

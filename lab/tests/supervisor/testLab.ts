@@ -98,6 +98,12 @@ export class TestLab {
     );
   }
 
+  public async waitUntilNoProblems(): Promise<void> {
+    await until("no problem", () =>
+      Promise.resolve(this.status?.problems.length === 0 || undefined),
+    );
+  }
+
   public async stop(): Promise<void> {
     this.#end.abort();
     await this.#running;
