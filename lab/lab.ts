@@ -215,12 +215,12 @@ export class Lab {
   }
 
   /**
-   * The same for a deployed stack; it ends after a preview without changes.
+   * Previews a deployed stack, and deploys only if the preview shows changes.
    *
-   * @returns also the outputs of the stack, if nothing was deployed
+   * @returns the result; it includes the stack outputs if nothing was deployed
    */
   public async deployChanges(): Promise<Deployment> {
-    // The engine starts slowly and on one core, so the outputs are read during the preview.
+    // Pulumi's startup is slow and uses one core, so both commands run in parallel. Each return waits for both.
     const outputs = this.outputs().catch(() => undefined);
     const preview = await this.pulumi(["preview", ...this.#policies]);
     if (preview.code === 0 && !isUnchanged(preview.output)) return this.up().finally(() => outputs);

@@ -3,7 +3,7 @@
 #
 # Runs one step of a make target. Prints its description and duration, and writes its output to
 # .tools/log/<log>.log. After a failure, prints the end of the output. A long step prints a line every
-# PROGRESS_SECONDS (default: 30; 0 disables it).
+# PROGRESS_SECONDS seconds (default: 30; 0 disables it).
 set -u
 name=$1 doing=$2 next=$3
 shift 3

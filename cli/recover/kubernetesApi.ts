@@ -31,7 +31,7 @@ export async function kubernetesApi(node: string, authorityPem?: string): Promis
   const socket = connectTls({
     ...options,
     timeout: handshakeMilliseconds,
-    // No data is sent. The signature identifies the cluster, also if the server certificate has expired.
+    // No data is sent. The authority's signature identifies the cluster, even if the certificate has expired.
     rejectUnauthorized: false,
   });
   try {

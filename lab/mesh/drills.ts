@@ -178,11 +178,11 @@ function startEtcd({ etcd }: MeshStage): void {
   }
 }
 
-/** This limit only ends a request that hangs. */
+/** Timeout for hung requests; not a latency limit. */
 const hangSeconds = 60;
 /** Timeout of a write in the soak and in `eventually`. */
 const writeSeconds = 5;
-/** On a busy machine, a period lasts until every member has received this many writes. */
+/** Minimum number of writes per member in one measurement, unless a write fails. */
 const minimumWrites = 20;
 
 const etcdctl = (node: Host, timeoutSeconds: number, ...args: readonly string[]) =>

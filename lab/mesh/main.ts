@@ -11,8 +11,8 @@ import { administrator, buildNetwork } from "./network";
 
 /*
  * `node start.js lab/mesh/main.ts [--only <part of a name>] [--report <file>] [--logs <directory>]`: the
- * mesh drill. SOAK=1 writes to etcd for five minutes instead of at least 30 seconds. Exit code 0: passed; 1: failed; 3:
- * a prerequisite is missing.
+ * mesh drill. It writes to etcd for at least 30 seconds, or for five minutes with SOAK=1. Exit code 0: passed;
+ * 1: failed; 3: a prerequisite is missing.
  */
 
 async function main(): Promise<number> {

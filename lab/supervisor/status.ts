@@ -6,7 +6,10 @@ import type { ForwarderStatus } from "../controlPlane/forwarders";
 /** What the supervisor of a lab writes to `status.json`. */
 export interface LabStatus {
   readonly supervisor: ProcessIdentity;
-  /** `idle`: no cluster is bootstrapped. `noQuorum`: etcd has lost its majority, the API is stopped. */
+  /**
+   * `idle`: no cluster is bootstrapped. `noQuorum`: etcd has lost its majority, the API is stopped. `failed`: the
+   * control plane did not start, or the desired state cannot be read.
+   */
   readonly phase: "idle" | "starting" | "ready" | "noQuorum" | "failed";
   readonly timingProfile: string;
   readonly timing: Readonly<Record<string, number>>;

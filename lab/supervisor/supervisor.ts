@@ -32,7 +32,7 @@ export interface SupervisorOptions {
 /** Changes within this time cause one reconciliation. Also the delay of a retry. */
 const debounceMilliseconds = 250;
 
-/** Short locks of the store are normal. A lock is reported after this many reads, about half a minute. */
+/** Short locks of the store are normal. A lock is reported after this many consecutive failed reads (about 30 s). */
 const lockRetries = 70;
 
 /** A control plane that is ready, and what works on it. */
