@@ -7,11 +7,12 @@ import { withClusterServices } from "../config/planning/readyMade";
 import type { Settings } from "../config/schema";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
+import { appDeployment } from "./apps/deployment";
 import { declareApp, openCalledApps } from "./apps/fromTypeScript";
 import { labelsOf, volumeName } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
 import { policySpec } from "./apps/network";
-import { cronJobSpec, deploymentOptions, deploymentSpec } from "./apps/pod";
+import { cronJobSpec, deploymentSpec } from "./apps/pod";
 import { openRegistryCaches } from "./apps/registry";
 import { appServices } from "./apps/services";
 import { sharedClaim, sharedMounts } from "./apps/sharedVolume";
@@ -131,11 +132,8 @@ export class App extends pulumi.ComponentResource {
     };
     const afterNeeds = { ...child, dependsOn: needs };
     if (schedule === undefined) {
-      new k8s.apps.v1.Deployment(
-        `${name}-server`,
-        { ...workload, spec: deploymentSpec(app, configuration.podAnnotations) },
-        { ...afterNeeds, ...deploymentOptions(app) },
-      );
+      const spec = deploymentSpec(app, configuration.podAnnotations);
+      appDeployment(`${name}-server`, app, { ...workload, spec }, afterNeeds);
     } else {
       new k8s.batch.v1.CronJob(
         `${name}-job`,

@@ -1,10 +1,12 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
 import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { atHome, onVps } from "../platform/placement";
+import { deploymentStrategy } from "./deployment";
 import { fileKey, filesName, labelsOf, programSecret, pullSecret, volumeName } from "./names";
 import { sharedMounts, sharedVolumes } from "./sharedVolume";
+
+export { deploymentOptions } from "./deployment";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -147,28 +149,10 @@ export const deploymentSpec = (
   annotations: Annotations,
 ): k8s.types.input.apps.v1.DeploymentSpec => ({
   replicas: app.replicas,
-  // With a volume, the new pod could wait for the old one on another node for ever.
-  strategy: { type: Object.keys(app.volumes).length > 0 ? "Recreate" : "RollingUpdate" },
+  strategy: deploymentStrategy(app),
   selector: { matchLabels: labelsOf(app.name) },
   template: templateOf(app, annotations, podSpec(app)),
 });
-
-/** How Pulumi changes the Deployment. */
-export function deploymentOptions({
-  startSeconds,
-  stopSeconds,
-  replicas,
-}: App): pulumi.CustomResourceOptions {
-  // The provider's default of ten minutes would end before a slow start does.
-  const pullSeconds = 600;
-  const timeout = `${pullSeconds + replicas * (startSeconds + stopSeconds)}s`;
-  return {
-    customTimeouts: { create: timeout, update: timeout },
-    // The first volume changes the strategy, which Kubernetes rejects beside the defaults of `rollingUpdate`.
-    replaceOnChanges: ["spec.strategy.type"],
-    deleteBeforeReplace: true,
-  };
-}
 
 export const cronJobSpec = (
   app: App & { readonly schedule: string },
