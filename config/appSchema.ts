@@ -32,6 +32,12 @@ const secret = z.union(
   "{generate: <length from 16 to 128>}, {config: <key>} or {vault: <key>}",
 );
 
+// Loading replaces `{file: …}` by the text of the file, so components and TypeScript programs have texts only.
+const fileContent = z.union(
+  [z.string().max(900_000), z.strictObject({ file: z.string().min(1) })],
+  "a text of at most 900000 characters, or {file: <path>}",
+) as unknown as z.ZodString;
+
 const containerFields = {
   command: z.array(z.string()).min(1).optional().describe("Entry point. Default: the image's."),
   args: z.array(z.string()).min(1).optional().describe("Arguments. Default: the image's."),
@@ -85,9 +91,11 @@ const entry = z.strictObject({
       "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `pulumi config set --secret apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault.",
     ),
   files: z
-    .record(containerPath, z.string().max(900_000))
+    .record(containerPath, fileContent)
     .optional()
-    .describe("Configuration files, content by path. A change restarts the pods."),
+    .describe(
+      "Configuration files by path: the text, or `{file: files/app.conf}` for a file beside the stack file. At most 1 MiB together. A change restarts the pods.",
+    ),
   volumes: z
     .record(containerPath, z.int().min(1).max(10_000))
     .optional()
