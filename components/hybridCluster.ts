@@ -40,6 +40,9 @@ export interface NodeSummary {
   readonly address: pulumi.Output<string>;
 }
 
+/** Earlier name of `NodeSummary`. */
+export type NodeRow = NodeSummary;
+
 /** The cluster on both sites: machines, Talos, and the network, storage and certificates in Kubernetes. */
 export class HybridCluster extends pulumi.ComponentResource {
   public readonly nodes: readonly NodeSummary[];

@@ -6,12 +6,20 @@ import { type Dependencies, dependenciesOf } from "../dependencies";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import { installChart } from "./charts";
 import { ciliumValues } from "./ciliumValues";
+import type { Environment } from "./gateway";
+import { createGatewayObjects } from "./gatewayObjects";
 import { metadataDeny } from "./metadataPolicy";
 
 export interface ClusterNetworkArgs extends Dependencies {
   readonly mtu: MtuChain;
   /** Directory of the chart with the CRDs of the Gateway API. */
   readonly gatewayApiChart: string;
+  /** Creates the shared Gateway for these host names. Without them, `sharedGateway` creates it. */
+  readonly hostnames?: readonly string[];
+  /** Issuer of the certificates of `hostnames`; default: `staging`. */
+  readonly environment?: Environment;
+  /** Addresses that ExternalDNS publishes for `hostnames`. */
+  readonly publicAddresses?: readonly pulumi.Input<string>[];
 }
 
 /** Cilium and the CRDs of the Gateway API. */
@@ -24,7 +32,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     args: ClusterNetworkArgs,
     opts?: pulumi.ComponentResourceOptions,
   ) {
-    const { mtu, gatewayApiChart } = args;
+    const { mtu, gatewayApiChart, hostnames, environment = "staging", publicAddresses = [] } = args;
     const dependsOn = dependenciesOf(args);
     super("hybrid:cluster:ClusterNetwork", name, { mtuBytes: mtu.ciliumMtuBytes }, opts);
 
@@ -52,6 +60,18 @@ export class ClusterNetwork extends pulumi.ComponentResource {
       { parent: this, dependsOn: [cilium] },
     );
     this.podNetwork = [cilium, metadataPolicy];
+    if (hostnames !== undefined) {
+      createGatewayObjects(
+        name,
+        {
+          hostnames: Promise.resolve(hostnames),
+          environment,
+          dnsTargets: publicAddresses,
+          dependsOn: this.podNetwork,
+        },
+        this,
+      );
+    }
     this.registerOutputs({});
   }
 }

@@ -144,3 +144,6 @@ export function createGeneratedSecret(
   );
   return createServiceSecret(name, args, { ...opts, dependsOn: seed });
 }
+
+/** The names in release 0.1.0. */
+export { createGeneratedSecret as seededSecret, createServiceSecret as serviceSecret };

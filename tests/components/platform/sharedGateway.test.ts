@@ -40,7 +40,7 @@ describe("sharedGateway", () => {
       named(await build(undefined, { hasDns }), "network-shared-gateway").dependsOn;
     const always = ["network", "network-metadata-deny", "network-gateway"];
     expect(await dependencies(false)).toEqual(always);
-    expect(await dependencies(true)).toEqual([...always, "dns"]);
+    expect(await dependencies(true)).toEqual(always.toSpliced(2, 0, "dns"));
   });
 
   it("protects the namespace of the certificates", async () => {

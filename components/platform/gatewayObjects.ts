@@ -1,0 +1,58 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import { annotationPrefix } from "../dns/chartValues";
+import {
+  clusterIssuerName,
+  type Environment,
+  gatewayName,
+  gatewayNamespace,
+  gatewaySpec,
+} from "./gateway";
+
+interface GatewayObjectsArgs {
+  /** Host names of the listeners. */
+  readonly hostnames: Promise<readonly string[]>;
+  readonly environment: Environment;
+  /** Targets of the records that ExternalDNS creates; empty without ExternalDNS. */
+  readonly dnsTargets: readonly pulumi.Input<string>[];
+  /** Dependencies of the Gateway, but not of its namespace. */
+  readonly dependsOn: readonly pulumi.Resource[];
+}
+
+/** Creates the shared Gateway and its namespace. */
+export function createGatewayObjects(
+  name: string,
+  { hostnames, environment, dnsTargets, dependsOn }: GatewayObjectsArgs,
+  parent: pulumi.Resource,
+): void {
+  const namespace = new k8s.core.v1.Namespace(
+    `${name}-gateway`,
+    { metadata: { name: gatewayNamespace } },
+    // It contains the certificates, and Let's Encrypt limits how many it issues in a week.
+    { parent, protect: true },
+  );
+  new k8s.apiextensions.CustomResource(
+    `${name}-shared-gateway`,
+    {
+      apiVersion: "gateway.networking.k8s.io/v1",
+      kind: "Gateway",
+      metadata: {
+        name: gatewayName,
+        namespace: gatewayNamespace,
+        annotations: {
+          "cert-manager.io/cluster-issuer": clusterIssuerName(environment),
+          // The Gateway is ready only with its certificates, and HTTP-01 challenges need the Gateway.
+          "pulumi.com/skipAwait": "true",
+          // ExternalDNS would otherwise use the Gateway's status, which can lack addresses.
+          ...(dnsTargets.length > 0 && {
+            [`${annotationPrefix}target`]: pulumi
+              .all([...dnsTargets])
+              .apply((addresses) => addresses.join(",")),
+          }),
+        },
+      },
+      spec: hostnames.then(gatewaySpec),
+    },
+    { parent, dependsOn: [...dependsOn, namespace] },
+  );
+}
