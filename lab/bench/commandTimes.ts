@@ -3,7 +3,7 @@ import { run } from "../../simulation/engine/run";
 import { LabError } from "../lab";
 import { type Bench, median, rounds } from "./bench";
 
-const header = ["| command | measured | limit |", "| --- | ---: | ---: |"];
+const header = ["| command | measured |", "| --- | ---: |"];
 
 /** Runs a target of the Makefile. @returns its duration and its output */
 export async function timeTarget(
@@ -36,9 +36,7 @@ export const preview: Bench = {
     const seconds: number[] = [];
     while (seconds.length <= rounds) seconds.push((await timeTarget("preview", say)).seconds);
     const measured = median(seconds.slice(1)).toFixed(1);
-    return [...header, `| \`make preview\`, median of ${rounds} | ${measured} s | 6 s |`].join(
-      "\n",
-    );
+    return [...header, `| \`make preview\`, median of ${rounds} | ${measured} s |`].join("\n");
   },
 };
 
@@ -48,9 +46,9 @@ export const tests: Bench = {
   title: "Tests",
   run: async (_directory, say) => {
     const rows = [...header];
-    for (const [target, limitMinutes] of Object.entries({ test: 4, "test-lab": 25 })) {
+    for (const target of ["test", "test-lab"]) {
       const minutes = (await timeTarget(target, say)).seconds / 60;
-      rows.push(`| \`make ${target}\` | ${minutes.toFixed(1)} min | ${limitMinutes} min |`);
+      rows.push(`| \`make ${target}\` | ${minutes.toFixed(1)} min |`);
     }
     return rows.join("\n");
   },

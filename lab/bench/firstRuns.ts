@@ -7,12 +7,12 @@ import { stopSupervisor } from "../supervisor/control";
 import type { Bench } from "./bench";
 import { timeTarget } from "./commandTimes";
 
-type Limits = Readonly<Record<string, number>>;
+type Targets = readonly string[];
 
-/** By the value of RELEASES: the targets of each clone, with their limits in minutes since the clone. */
-const clones: Readonly<Record<"on" | "off", readonly Limits[]>> = {
-  on: [{ preview: 5 }, { lab: 9 }],
-  off: [{ preview: 5, test: 12 }, { lab: 9 }],
+/** By the value of RELEASES: the targets of each clone, in their order. */
+const clones: Readonly<Record<"on" | "off", readonly Targets[]>> = {
+  on: [["preview"], ["lab"]],
+  off: [["preview", "test"], ["lab"]],
 };
 
 const output = (command: string, ...args: readonly string[]): string =>
@@ -40,7 +40,7 @@ const phasesIn = (text: string): string =>
     .join("; ");
 
 async function measureClone(
-  limits: Limits,
+  targets: Targets,
   releases: string,
   say: (text: string) => void,
 ): Promise<readonly string[]> {
@@ -53,12 +53,12 @@ async function measureClone(
     const env = { ...environment(home), RELEASES: releases };
     const rows: string[] = [];
     let minutes = 0;
-    for (const [target, limit] of Object.entries(limits)) {
+    for (const target of targets) {
       const { seconds, text } = await timeTarget(target, say, { cwd, env });
       minutes += seconds / 60;
       say(`make ${target}: ${minutes.toFixed(1)} min since the clone`);
       const command = `${rows.length === 0 ? "" : "then "}\`make ${target}\``;
-      rows.push(`| ${command} | ${minutes.toFixed(1)} min | ${limit} min | ${phasesIn(text)} |`);
+      rows.push(`| ${command} | ${minutes.toFixed(1)} min | ${phasesIn(text)} |`);
     }
     return rows;
   } finally {
@@ -70,12 +70,13 @@ async function measureClone(
 }
 
 const firstRun = (name: string, title: string, releases: "on" | "off"): Bench => ({
-  ...{ name, title },
+  name,
+  title,
   run: async (_directory, say, interruption) => {
-    const rows = ["| command | since the clone | limit | phases |", "| --- | ---: | ---: | --- |"];
-    for (const limits of clones[releases]) {
+    const rows = ["| command | since the clone | phases |", "| --- | ---: | --- |"];
+    for (const targets of clones[releases]) {
       interruption.throwIfAborted();
-      rows.push(...(await measureClone(limits, releases, say)));
+      rows.push(...(await measureClone(targets, releases, say)));
     }
     const isMirrored = releases === "on" && process.env["RELEASE_MIRROR"] !== undefined;
     return [...rows, ...(isMirrored ? ["\nThe tools came from `RELEASE_MIRROR`."] : [])].join("\n");

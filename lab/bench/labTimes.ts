@@ -29,32 +29,28 @@ export const labTimes: Bench = {
     const directory = path.join(benchDirectory, "lab");
     const options = { root, directory, networks, interruption, say: () => undefined };
     const rows: string[] = [];
-    const time = async (
-      step: string,
-      work: typeof bringUp,
-      limitSeconds: number,
-    ): Promise<void> => {
+    const time = async (step: string, work: typeof bringUp): Promise<void> => {
       say(`${step} …`);
       const start = performance.now();
       const code = await work(options);
       if (code !== 0) throw new Error(`${step} failed with exit code ${code}`);
       const seconds = (performance.now() - start) / 1_000;
-      rows.push(`| ${step} | ${seconds.toFixed(1)} s | ${limitSeconds} s |`);
+      rows.push(`| ${step} | ${seconds.toFixed(1)} s |`);
     };
     try {
-      await time("`make lab`, the first time", bringUp, 40);
-      await time("`make lab` without a change", bringUp, 10);
+      await time("`make lab`, the first time", bringUp);
+      await time("`make lab` without a change", bringUp);
       say(`idle for ${settlingSeconds + idleSeconds} s …`);
       await sleep(settlingSeconds * 1_000, undefined, { signal: interruption });
       const before = processorSeconds(directory);
       await sleep(idleSeconds * 1_000, undefined, { signal: interruption });
       const percent = (100 * (processorSeconds(directory) - before)) / idleSeconds;
       rows.push(
-        `| idle for ${idleSeconds} s, from ${settlingSeconds} s later | ${percent.toFixed(1)} % of a core | 5 % |`,
+        `| idle for ${idleSeconds} s, from ${settlingSeconds} s later | ${percent.toFixed(1)} % of a core |`,
       );
     } finally {
-      await time("`make lab-down`", takeDown, 10);
+      await time("`make lab-down`", takeDown);
     }
-    return ["| step | measured | limit |", "| --- | ---: | ---: |", ...rows].join("\n");
+    return ["| step | measured |", "| --- | ---: |", ...rows].join("\n");
   },
 };

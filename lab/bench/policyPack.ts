@@ -80,7 +80,8 @@ async function measure(directory: string, stack: string, stackFile: string): Pro
         ...["--stack", stack, "--config-file", config, ...options[name]],
       ]);
       const [times = ""] = output.trimEnd().split("\n").slice(-1);
-      const parts = [...times.matchAll(/(\d+)m([\d.]+)s/g)];
+      // Bash prints the decimal separator of the locale.
+      const parts = [...times.replaceAll(",", ".").matchAll(/(\d+)m([\d.]+)s/g)];
       cpuSeconds[name].push(parts.reduce((sum, [, m, s]) => sum + 60 * Number(m) + Number(s), 0));
       resources = Number(/\+ (\d+) to create/.exec(output)?.[1] ?? 0);
     }
@@ -98,8 +99,8 @@ export const policyPack: Bench = {
       large: largeStackFile(readStackFile(root, "lab"), 100),
     };
     const rows = [
-      `| processor time, median of ${rounds} | no pack | one empty rule | ours | ours over one rule | limit |`,
-      "| --- | ---: | ---: | ---: | ---: | ---: |",
+      `| processor time, median of ${rounds} | no pack | one empty rule | ours | ours over one rule |`,
+      "| --- | ---: | ---: | ---: | ---: |",
     ];
     for (const [stack, text] of Object.entries(stackFiles)) {
       say(`previews of the ${stack} stack …`);
@@ -110,7 +111,7 @@ export const policyPack: Bench = {
         Math.round(100 * (ours / (cpuSeconds.one[round] ?? Number.NaN) - 1)),
       );
       const overhead = `${median(percents)} % (${Math.min(...percents)} to ${Math.max(...percents)})`;
-      rows.push(`| ${stack} stack, ${resources} resources | ${cells} | ${overhead} | 10 % |`);
+      rows.push(`| ${stack} stack, ${resources} resources | ${cells} | ${overhead} |`);
     }
     return rows.join("\n");
   },
