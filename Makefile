@@ -5,7 +5,11 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .SUFFIXES:
 
-STACK ?= prod
+include tools/variables.mk
+
+# An empty STACK is refused: it comes from an unset variable of the user's shell.
+stack = $(if $(filter undefined,$(origin STACK)),prod,$(call required,STACK,STACK=<name>))
+IS_LAB := $(call is_one_of,lab,$(value STACK))
 
 # The version of each tool is pinned in its go.mod.
 PULUMI_VERSION := $(shell sed -n 's|.*github.com/pulumi/pulumi/pkg/v3 v\([0-9.]*\).*|\1|p' tools/pulumi/go.mod)
@@ -19,7 +23,7 @@ GATEWAY_API_VERSION := $(shell sed -n 's|.*sigs.k8s.io/gateway-api v\([0-9.]*\).
 # Use the user's own tools if their versions are compatible.
 INSTALLED_PULUMI := $(shell tools/installed.sh pulumi $(PULUMI_VERSION))
 INSTALLED_TALOSCTL := $(shell tools/installed.sh talosctl $(TALOS_VERSION))
-OFFICIAL_HOST := $(shell PATH='$(PATH)' command -v pulumi-language-nodejs | grep -v '^$(CURDIR)/')
+OFFICIAL_HOST := $(shell PATH=$(call argument,PATH) command -v pulumi-language-nodejs | grep -v '^$(CURDIR)/')
 
 BIN := .tools/bin
 PULUMI := $(if $(INSTALLED_PULUMI),,$(BIN)/pulumi $(BIN)/pulumi-language-nodejs)
@@ -43,8 +47,8 @@ ifeq ($(strip $(HOME)),)
 export HOME := $(CURDIR)/.tools/home
 endif
 # The user's PATH, without the tools of this project.
-OWN_PATH := $(PATH)
-export PATH := $(CURDIR)/$(BIN):$(CURDIR)/node_modules/.bin:$(PATH)
+OWN_PATH := $(call argument,PATH)
+export PATH := $(CURDIR)/$(BIN):$(CURDIR)/node_modules/.bin:$(value PATH)
 # The last tag leaves out the gRPC transport of Google Cloud Storage. Pulumi uses HTTP.
 export GO_TAGS := osusergo,grpcnotrace,disable_grpc_modules
 # Without VCS information, a clone and an archive build the same binary.
@@ -71,6 +75,7 @@ help: ## list the commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 	@echo '  STACK=<name> selects the stack; the default is prod.'
 	@echo '  OPTIONS=<options> are passed to pulumi preview: --diff, --json, --policy-pack-config <file> …'
+	@echo '  Switches such as YES=1 take 1, yes, true, 0, no or false. They count only on the command line.'
 
 .PHONY: setup
 setup: build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(MESH_TOOLS) $(ACME_TOOLS) $(VAULT_TOOLS) $(STATE_TOOLS) $(RESTIC) ## install packages and build every tool (minutes, once)
@@ -91,12 +96,13 @@ endif
 .PHONY: preview
 preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the policy pack; LIVE=1 compares it with the deployed stack
 	@$(if $(ALWAYS),+MAKEFLAGS= $(MAKE) --silent --no-print-directory AGAIN='make preview' build $(PULUMI))
-	@$(if $(filter 0,$(TYPES)),,$(ALWAYS)tools/programTypes.sh || exit 1)
-	@$(ALWAYS)node start.js cli/preview.ts $(STACK) $(if $(LIVE),--live) $(OPTIONS) || exit 1
+	@$(if $(call is_off,TYPES),,$(ALWAYS)tools/programTypes.sh || exit 1)
+	@$(ALWAYS)node start.js cli/preview.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
 
 .PHONY: plan-guard
 plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/plan-guard.md)
-	@node start.js cli/planGuard/main.ts $(OPTIONS) '$(or $(PLAN),$(error PLAN: missing. Fix: pulumi preview --json --show-sames > plan.json && make plan-guard PLAN=plan.json))'
+	@node start.js cli/planGuard/main.ts $(options) -- \
+		$(call required,PLAN,pulumi preview --json --show-sames > plan.json && make plan-guard PLAN=plan.json)
 
 # The lab renders only the owner's charts with Helm.
 OWN_CHARTS := $(shell grep -rliE --include='*.ts' 'helm|chart' custom 2>/dev/null)
@@ -116,7 +122,7 @@ lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 cluster_drills = $(foreach name,$(2),$(eval DRILL_$(name) := $(CLUSTER_TOOLS) $(addprefix $(BIN)/,$(1))))
 $(call cluster_drills,,again charts faults grow scale secrets interrupted interrupted-soak)
 $(call cluster_drills,,cut-link lose-home-control-plane)
-$(call cluster_drills,kubectl,rotate-secrets identity bootstrap-twice lost-state old-data)
+$(call cluster_drills,kubectl,rotate-secrets identity bootstrap-twice lost-state old-data release updates)
 $(call cluster_drills,kubectl talosctl,lose-vps lose-both-vps lose-home renew leave replace-worker)
 $(call cluster_drills,kubectl talosctl etcdctl,replace-control-plane replace-control-planes replace-lost-vps)
 $(call cluster_drills,kubectl talosctl etcdctl,upgrade upgrade-faults)
@@ -134,11 +140,11 @@ DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
 
 .PHONY: conformance
 conformance: $(PACKAGES) ## compare the official plugins in ~/.pulumi/plugins with the simulated ones
-	@PATH='$(OWN_PATH)' '$(CURDIR)/node_modules/.bin/node' start.js lab/conformance/main.ts
+	@PATH=$(OWN_PATH) node_modules/.bin/node start.js lab/conformance/main.ts
 
 .PHONY: drill
-drill: $(PACKAGES) $(DRILL_$(NAME)) ## list the drills, or run one: NAME=<name>
-	@node start.js lab/drills/main.ts $(NAME)
+drill: $(PACKAGES) $(value DRILL_$(value NAME)) ## list the drills, or run one: NAME=<name>
+	@node start.js lab/drills/main.ts $(call optional,NAME)
 
 .PHONY: soak
 soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS=<number> SEED=<number>
@@ -160,64 +166,61 @@ soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS
 	@node start.js lab/drills/main.ts interrupted-soak
 
 .PHONY: bench
-bench: build $(PULUMI) $(if $(filter lab,$(or $(NAME),lab)),$(LAB_TOOLS)) ## measure, and write docs/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
-	@ROUNDS=$(or $(ROUNDS),3) node start.js lab/bench/main.ts $(NAME)
+bench: build $(PULUMI) $(if $(call is_one_of,lab,$(or $(value NAME),lab)),$(LAB_TOOLS)) ## measure, and write docs/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
+	@ROUNDS=$(call argument,ROUNDS,3) node start.js lab/bench/main.ts $(call optional,NAME)
 
 .PHONY: recover
 recover: build $(PULUMI) ## make a stack usable after a killed run: STACK=<name>
-	@node start.js $(if $(filter lab,$(STACK)),lab/recover/main.ts,cli/recover/main.ts $(STACK))
-
-# $(call flag,<variable>,<option>): the option if the variable is 1, yes or true.
-flag = $(if $(filter 1 yes true,$($(1))),$(2))
+	@node start.js $(if $(IS_LAB),lab/recover/main.ts,cli/recover/main.ts $(stack))
 
 .PHONY: upgrade
-upgrade: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(filter lab,$(STACK)),$(BIN)/etcdctl) ## upgrade Talos and Kubernetes, node by node: STACK=<name> GPU=1 YES=1 ABANDON=1
-	@node start.js $(if $(filter lab,$(STACK)),lab,cli)/upgrade/main.ts '$(STACK)' \
-		$(call flag,YES,--yes) $(call flag,GPU,--gpu) $(call flag,ABANDON,--abandon)
+upgrade: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(IS_LAB),$(BIN)/etcdctl) ## upgrade Talos and Kubernetes, node by node: STACK=<name> GPU=1 YES=1 ABANDON=1
+	@node start.js $(if $(IS_LAB),lab,cli)/upgrade/main.ts \
+		$(call flag,YES,--yes) $(call flag,GPU,--gpu) $(call flag,ABANDON,--abandon) -- $(stack)
 
 .PHONY: doctor
 doctor: $(PACKAGES) ## check the requirements of a deployment, read-only: STACK=<name> OPTIONS=--json
-	@PATH='$(OWN_PATH)' '$(CURDIR)/node_modules/.bin/node' start.js cli/doctor/main.ts --stack $(STACK) $(OPTIONS)
+	@PATH=$(OWN_PATH) node_modules/.bin/node start.js cli/doctor/main.ts --stack $(stack) $(options)
 
 .PHONY: credentials
 credentials: build $(PULUMI) ## write kubeconfig and talosconfig with new client certificates: STACK=<name>
-	@node start.js cli/credentials.ts $(STACK)
+	@node start.js cli/credentials.ts $(stack)
 
 .PHONY: replace-node
-replace-node: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(filter lab,$(STACK)),$(BIN)/etcdctl) ## replace the server or VM of a lost or faulty node: STACK=<name> NODE=<name>
-	@node start.js $(if $(filter lab,$(STACK)),lab,cli)/replaceNode/main.ts \
-		$(foreach name,STACK NODE YES LOST DELETE_DATA GPU,'$(name)=$($(name))')
+replace-node: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(IS_LAB),$(BIN)/etcdctl) ## replace the server or VM of a lost or faulty node: STACK=<name> NODE=<name>
+	@node start.js $(if $(IS_LAB),lab,cli)/replaceNode/main.ts STACK=$(stack) NODE=$(call argument,NODE) \
+		$(foreach name,$(SWITCHES_replace-node),$(call flag,$(name),$(name)=1))
 
 .PHONY: state-backup
 state-backup: build $(PULUMI) ## back up the state, encrypted: STACK=<name> or all, REMOTE=<remote> (backup.yaml)
-	@node start.js cli/backup/main.ts backup --remote '$(REMOTE)' --stack '$(if $(filter file,$(origin STACK)),,$(STACK))'
+	@node start.js cli/backup/main.ts backup --remote $(call argument,REMOTE) --stack $(call argument,STACK)
 
 .PHONY: state-backups
 state-backups: $(PACKAGES) ## list the backups of the state: REMOTE=<remote>
-	@node start.js cli/backup/main.ts list --remote '$(REMOTE)'
+	@node start.js cli/backup/main.ts list --remote $(call argument,REMOTE)
 
 .PHONY: state-restore
 state-restore: build $(PULUMI) ## restore the state from a backup: STACK=<name> IDENTITY=<file> AT=<time> REMOTE=<remote>
-	@node start.js cli/backup/main.ts restore --stack '$(STACK)' --identity '$(IDENTITY)' --at '$(AT)' \
-		--remote '$(REMOTE)' $(if $(REPLACE),--replace) $(if $(FORGET_PENDING),--forget-pending)
+	@node start.js cli/backup/main.ts restore --stack $(stack) --identity $(call argument,IDENTITY) --at $(call argument,AT) \
+		--remote $(call argument,REMOTE) $(call flag,REPLACE,--replace) $(call flag,FORGET_PENDING,--forget-pending)
 
-APP_NAME = '$(or $(APP),$(error APP=<name> is missing))'
+app = $(call required,APP,make $@ APP=<name in hybrid:apps>)
 
 .PHONY: app-backup
 app-backup: $(PACKAGES) ## back up the volumes of an application now: APP=<name> REPAIR=1
-	@node start.js cli/appBackups/main.ts backup $(APP_NAME) '$(REPAIR)'
+	@node start.js cli/appBackups/main.ts backup $(app) '$(call is_on,REPAIR)'
 
 .PHONY: app-backups
 app-backups: $(PACKAGES) ## list the backups of an application: APP=<name>
-	@node start.js cli/appBackups/main.ts list $(APP_NAME)
+	@node start.js cli/appBackups/main.ts list $(app)
 
 .PHONY: app-restore
 app-restore: $(PACKAGES) ## restore the volumes of an application: APP=<name> AT=<snapshot> VOLUME=<path> REPLACE=1
-	@node start.js cli/restoreApp.ts $(APP_NAME) '$(or $(AT),latest)' '$(REPLACE)' '$(VOLUME)'
+	@node start.js cli/restoreApp.ts $(app) $(call argument,AT,latest) '$(call is_on,REPLACE)' $(call argument,VOLUME)
 
 .PHONY: render
 render: $(PACKAGES) ## write every node's machine configuration to dist/render
-	@node start.js cli/render.ts $(STACK)
+	@node start.js cli/render.ts $(stack)
 
 .PHONY: schema
 schema: $(PACKAGES) ## write docs/configuration.md and the editors' schema from config/schema.ts
