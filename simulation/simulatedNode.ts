@@ -22,6 +22,8 @@ export interface SimulatedNode {
   /** `v1.36.3` */
   readonly kubeletVersion: string;
   readonly talosVersion?: string;
+  /** Annotations that Talos sets. */
+  readonly annotations?: Readonly<Record<string, string>>;
   readonly bootId?: string;
   /** Images of the static pods, by name. */
   readonly staticPods?: Readonly<Record<string, string>>;

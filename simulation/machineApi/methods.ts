@@ -2,6 +2,7 @@ import { parse } from "protobufjs";
 import { minorDistance } from "../../config/versions";
 import { VendorError } from "../vendorError";
 import type { Caller, MachineOperations } from "./operations";
+import { listResources } from "./resources";
 
 /** An etcd member in the response of the Talos API. */
 export interface ListedMember {
@@ -115,6 +116,8 @@ export async function execute(
     case "MachineService/Read":
       if (read("Text")["text"] !== "/proc/sys/kernel/random/boot_id") unimplemented();
       return chunksOf(Buffer.from(`${operation("boot")(caller).id}\n`));
+    case "/cosi.resource.State/List":
+      return listResources(body, operation("boot")(caller)) ?? unimplemented();
     case "MachineService/ImagePull":
       operation("pull")(caller, String(read("LegacyPullRequest")["image"]));
       return reply();

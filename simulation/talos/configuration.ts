@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { parseAllDocuments } from "yaml";
 import { z } from "zod";
 import type { Role } from "../../config/schema";
+import { schematicIdOf } from "../../config/schematicId";
 import { tagOf } from "../../config/versions";
 import type { KubeSpanSettings } from "../network/kubeSpan";
 import type { NodeTaint } from "../simulatedNode";
@@ -25,6 +26,7 @@ export interface NodeConfiguration {
   readonly providerId?: string | undefined;
   readonly kubeletVersion: string;
   readonly installerVersion: string;
+  readonly installerSchematic: string;
   /** Images by name. */
   readonly staticPods: Readonly<Record<string, string>>;
   readonly kernelModules: readonly string[];
@@ -114,6 +116,7 @@ export function nodeConfiguration(text: string): NodeConfiguration {
     providerId: extraArgs["provider-id"],
     kubeletVersion: tagOf(image),
     installerVersion: tagOf(machine.install.image),
+    installerSchematic: schematicIdOf(machine.install.image),
     staticPods: isControlPlane
       ? {
           "kube-apiserver": cluster.apiServer.image,

@@ -1,4 +1,5 @@
 import { contains } from "../../config/cidr";
+import { schematicAnnotation } from "../../config/schematicId";
 import type { SimulatedNode } from "../simulatedNode";
 import type { Machine } from "../machine";
 import type { NodeConfiguration } from "./configuration";
@@ -49,6 +50,7 @@ export function simulatedNode(
     addresses: { internal: nodeAddress(machine, configuration) },
     kubeletVersion,
     talosVersion: boot.version,
+    annotations: boot.schematic ? { [schematicAnnotation]: boot.schematic } : {},
     bootId: boot.id,
     staticPods: configuration.staticPods,
   };

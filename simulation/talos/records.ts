@@ -8,18 +8,22 @@ export interface Boot {
   /** New at each boot. */
   readonly id: string;
   readonly version: string;
+  /** Empty for an image that is not from the Image Factory. */
+  readonly schematic?: string | undefined;
   /** The version that the next boot starts for the first time. */
   readonly installed?: string;
+  readonly installedSchematic?: string | undefined;
   /** The version of the other boot entry. */
   readonly fallback?: string;
+  readonly fallbackSchematic?: string | undefined;
   readonly rejectsEtcdData?: boolean;
 }
 
-/** A new machine runs the version of its first configuration. */
+/** A new machine runs the version and the schematic of its first configuration. */
 export const bootOf = (
   { id }: Machine,
   { boot, running }: Pick<InstalledMachine, "boot" | "running">,
-): Boot => boot ?? { id, version: running.installerVersion };
+): Boot => boot ?? { id, version: running.installerVersion, schematic: running.installerSchematic };
 
 /** A configured machine. Machines without a record are in maintenance mode. */
 export interface InstalledMachine {

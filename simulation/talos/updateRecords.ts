@@ -4,6 +4,7 @@ import { reaches } from "../network/kubeSpan";
 import { type Network, readNetwork } from "../network/network";
 import { powerEvents } from "../powerLog";
 import type { Store } from "../store";
+import { nodeConfiguration } from "./configuration";
 import { Etcd, type Participant } from "./etcd";
 import { TalosFaults } from "./faults";
 import { nodeAddress, nodeName, simulatedNode } from "./node";
@@ -82,7 +83,14 @@ function updateMachine(
     return;
   }
   const isUp = network.isUp(machine);
-  if (isUp !== record.isUp) records.machines.put(id, { ...record, isUp });
+  const { boot } = record;
+  if (boot !== undefined && boot.schematic === undefined) {
+    // The lab of an earlier release has recorded no schematic.
+    const { installerSchematic } = nodeConfiguration(records.configurations.get(id)?.running ?? "");
+    records.machines.put(id, { ...record, isUp, boot: { ...boot, schematic: installerSchematic } });
+  } else if (isUp !== record.isUp) {
+    records.machines.put(id, { ...record, isUp });
+  }
 }
 
 /** Deletes the configuration and the etcd data of a machine. */

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { schematicIdOf } from "../../config/schematicId";
 import { minorDistance, tagOf } from "../../config/versions";
 import type { Machine, MachineVendor } from "../machine";
 import { Outages } from "../outages";
@@ -14,7 +15,7 @@ const rebootMilliseconds = 1_500;
 const longestJump = 2;
 
 /**
- * The calls of the Talos API that install and boot another version.
+ * The calls of the Talos API that install and boot another image.
  *
  * @throws VendorError with the gRPC status
  */
@@ -53,9 +54,11 @@ export class MachineUpgrades {
     }
     // A second installation before the reboot overwrites the entry of the running version.
     const fallback = boot.installed ?? boot.version;
+    const fallbackSchematic = boot.installedSchematic ?? boot.schematic;
+    const installedSchematic = schematicIdOf(image);
     recordsOf(this.store).machines.put(machine.id, {
       ...record,
-      boot: { ...boot, installed, fallback },
+      boot: { ...boot, installed, installedSchematic, fallback, fallbackSchematic },
     });
   }
 
@@ -76,21 +79,32 @@ export class MachineUpgrades {
 
   public reboot(target: Target): void {
     const { machine, boot } = this.#connect(target);
-    const { installed, fallback = boot.version } = boot;
+    const { installed, installedSchematic, fallback = boot.version, fallbackSchematic } = boot;
     if (installed === undefined) {
       this.#restart(target, boot);
     } else if (this.#faults.take("noBoot", machine.name)) {
-      this.#restart(target, { version: fallback }, { hangs: true });
+      this.#restart(target, { version: fallback, schematic: fallbackSchematic }, { hangs: true });
     } else {
       const rejectsEtcdData = this.#faults.take("oldEtcdData", machine.name);
-      this.#restart(target, { version: installed, fallback, rejectsEtcdData });
+      this.#restart(target, {
+        version: installed,
+        schematic: installedSchematic,
+        fallback,
+        fallbackSchematic,
+        rejectsEtcdData,
+      });
     }
   }
 
   public rollback(target: Target): void {
-    const { version, fallback } = this.boot(target);
+    const { version, schematic, fallback, fallbackSchematic } = this.boot(target);
     if (fallback === undefined) throw rpcError("FailedPrecondition", "no previous installation");
-    this.#restart(target, { version: fallback, fallback: version });
+    this.#restart(target, {
+      version: fallback,
+      schematic: fallbackSchematic,
+      fallback: version,
+      fallbackSchematic: schematic,
+    });
   }
 
   #restart(target: Target, boot: Omit<Boot, "id">, { hangs = false } = {}): void {

@@ -1,3 +1,5 @@
+import { schematic } from "../../components/schematic";
+import { schematicAnnotation } from "../../config/schematicId";
 import { desiredOf } from "../../simulation/desired";
 import { Outages } from "../../simulation/outages";
 import { type TalosFaultKind, TalosFaults } from "../../simulation/talos/faults";
@@ -36,6 +38,31 @@ it("runs a new version only after its installation and a reboot", async () => {
   expect(desired().nodes[0]?.talosVersion).toBe("v1.13.9");
   upgrades.reboot(target);
   expect(desired().nodes[0]?.talosVersion).toBe("v1.13.10");
+});
+
+describe("another schematic of the same version", () => {
+  const old = schematic(["siderolabs/qemu-guest-agent"]).id;
+  const next = schematic([]).id;
+  const installer = `factory.talos.dev/hcloud-installer/${next}:v1.13.9`;
+  const reported = (): string | undefined => desired().nodes[0]?.annotations?.[schematicAnnotation];
+
+  it("is reported only between the reboot after its installation and a rollback", async () => {
+    await world.apply("vps0", (text) => text.replaceAll(old, next));
+    upgrades.reboot(target);
+    upgrades.install(target, installer);
+    expect(reported()).toBe(old);
+    upgrades.reboot(target);
+    expect(reported()).toBe(next);
+    upgrades.rollback(target);
+    expect(reported()).toBe(old);
+  });
+
+  it("is not reported if it does not boot", () => {
+    inject("noBoot");
+    upgrades.upgrade(target, installer);
+    new Outages(world.store).endAll();
+    expect(reported()).toBe(old);
+  });
 });
 
 it("checks etcd only in the call of Talos 1.12", () => {

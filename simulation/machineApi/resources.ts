@@ -1,0 +1,51 @@
+import { parse } from "protobufjs";
+import { stringify } from "yaml";
+import type { Boot } from "../talos/records";
+
+/** The messages of the resource API that `talosctl get` uses. */
+const messages = parse(
+  `
+  syntax = "proto3";
+  message ListRequest { string type = 2; }
+  message Metadata { string namespace = 1; string type = 2; string id = 3; string version = 4; string phase = 6; }
+  message Spec { bytes proto_spec = 1; string yaml_spec = 2; }
+  message Resource { Metadata metadata = 1; Spec spec = 2; }
+  message ListResponse { Resource resource = 1; }
+  message Definition { string type = 1; string namespace = 3; repeated string all_aliases = 5; }
+  `,
+  { keepCase: true },
+).root;
+
+const definitionType = "ResourceDefinitions.meta.cosi.dev";
+const extensions = {
+  type: "ExtensionStatuses.runtime.talos.dev",
+  namespace: "runtime",
+  all_aliases: ["extensions"],
+} as const;
+
+const encode = (name: string, message: object): Uint8Array =>
+  messages.lookupType(name).encode(message).finish();
+
+const response = (namespace: string, type: string, id: string, spec: object): Uint8Array =>
+  encode("ListResponse", {
+    resource: { metadata: { namespace, type, id, version: "1", phase: "running" }, spec },
+  });
+
+/**
+ * The response to a request for a list of resources. Only `talosctl get extensions` is simulated, and of
+ * the extensions only the one that names the schematic.
+ *
+ * @returns undefined for any other type
+ */
+export function listResources(body: Uint8Array, boot: Boot): readonly Uint8Array[] | undefined {
+  const request = messages.lookupType("ListRequest");
+  const { type } = request.toObject(request.decode(body));
+  if (type === definitionType) {
+    const spec = { proto_spec: encode("Definition", extensions) };
+    return [response("meta", definitionType, extensions.type.toLowerCase(), spec)];
+  }
+  if (type !== extensions.type) return undefined;
+  if (!boot.schematic) return [];
+  const status = { image: "0.sqsh", metadata: { name: "schematic", version: boot.schematic } };
+  return [response(extensions.namespace, extensions.type, "0", { yaml_spec: stringify(status) })];
+}
