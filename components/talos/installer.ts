@@ -1,0 +1,16 @@
+import type { Json } from "../../config/json";
+import { clusterMtu } from "../../config/planning/mtuChain";
+import type { NodeSettings, Settings } from "../../config/schema";
+import { nodeDocuments } from "./machineDocuments";
+import { imageIn } from "./versions";
+
+/** The installer in a node's machine config: that of its platform and its extensions, unless a patch sets another. */
+export function nodeInstaller(
+  settings: Settings,
+  node: NodeSettings,
+  talosVersion = settings.cluster.talosVersion,
+): string {
+  const withVersion = { ...settings, cluster: { ...settings.cluster, talosVersion } };
+  const documents = nodeDocuments(withVersion, node, clusterMtu(settings.sites));
+  return imageIn(documents as readonly Json[], "machine", "install");
+}

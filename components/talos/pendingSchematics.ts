@@ -1,0 +1,106 @@
+import * as pulumi from "@pulumi/pulumi";
+import { parseAllDocuments } from "yaml";
+import { isList, type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
+import { mayConnectTo } from "../../config/offlineRun";
+import { resourceType } from "../../config/resourceTypes";
+import type { Settings } from "../../config/schema";
+import { schematicAnnotation, schematicIdOf, shortSchematic } from "../../config/schematicId";
+import { deployedResources } from "../../config/stackState";
+import { Connection } from "../kubernetes/connection";
+import { nodeInstaller } from "./installer";
+import { imageIn } from "./versions";
+
+/** Schematic ids by node name. */
+type Schematics = ReadonlyMap<string, string>;
+
+/** Only a warning depends on the response, so a run does not wait long for it. */
+const timeoutMilliseconds = 5_000;
+
+/** The schematics in the machine configs of the last update. */
+function configuredSchematics(resources: JsonObject): Schematics {
+  return new Map(
+    Object.entries(resources)
+      .filter(([, resource]) => textAt(resource, "type") === resourceType.configurationApply)
+      .map(([urn, resource]) => {
+        const patches = valueAt(resource, "outputs", "configPatches");
+        const documents = (isList(patches) ? patches : [])
+          .flatMap((text) => (typeof text === "string" ? parseAllDocuments(text) : []))
+          .map((document) => document.toJS() as Json);
+        const installer = imageIn(documents, "machine", "install");
+        return [urn.slice(urn.lastIndexOf(":") + 1), schematicIdOf(installer)];
+      }),
+  );
+}
+
+/** The schematics that the nodes have booted; undefined if the Kubernetes API does not respond. */
+async function runningSchematics(kubeconfig: string): Promise<Schematics | undefined> {
+  const connection = Connection.fromKubeconfig(kubeconfig);
+  if (!mayConnectTo(connection.server)) return undefined;
+  const timer = setTimeout(() => {
+    connection.close();
+  }, timeoutMilliseconds);
+  try {
+    const nodes = objectsAt(
+      await connection.ask({ method: "GET", path: "/api/v1/nodes" }),
+      "items",
+    );
+    return new Map(
+      nodes.map((node) => [
+        textAt(node, "metadata", "name"),
+        textAt(node, "metadata", "annotations", schematicAnnotation),
+      ]),
+    );
+  } catch {
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+    connection.close();
+  }
+}
+
+/**
+ * Warnings for the deployed nodes that run another schematic than that of the stack file. If the Kubernetes API
+ * does not respond, only a change since the last update is found.
+ *
+ * @param resources of the state, by URN
+ */
+export async function pendingSchematics(
+  settings: Settings,
+  resources: JsonObject,
+  kubeconfig: string,
+  stack: string,
+): Promise<readonly string[]> {
+  const configured = configuredSchematics(resources);
+  if (configured.size === 0) return [];
+  const running = (await runningSchematics(kubeconfig)) ?? configured;
+  const pending = settings.nodes.flatMap((node) => {
+    const [old, wanted] = [running.get(node.name), schematicIdOf(nodeInstaller(settings, node))];
+    if (!configured.has(node.name) || old === undefined || wanted === "" || old === wanted)
+      return [];
+    const isPatched =
+      nodeInstaller({ ...settings, talosPatches: {} }, node) !== nodeInstaller(settings, node);
+    return {
+      path: isPatched ? "talosPatches" : `sites.${node.site}.extensions`,
+      change: `${node.name} (${shortSchematic(old)} to ${shortSchematic(wanted)})`,
+    };
+  });
+  return [...new Set(pending.map(({ path }) => path))].map((path) => {
+    const changes = pending.filter((one) => one.path === path).map(({ change }) => change);
+    return (
+      `hybrid:${path}: another Talos schematic is pending on ${changes.join(", ")}. ` +
+      `Running nodes keep their extensions until an upgrade installs it. Fix: make upgrade STACK=${stack}`
+    );
+  });
+}
+
+/** Prints the warnings of `pendingSchematics` in each preview and update of a running cluster. */
+export function reportPendingSchematics(
+  settings: Settings,
+  kubeconfig: pulumi.Output<string>,
+): void {
+  kubeconfig.apply(async (text) => {
+    const resources = await deployedResources();
+    for (const warning of await pendingSchematics(settings, resources, text, pulumi.getStack()))
+      await pulumi.log.warn(warning);
+  });
+}
