@@ -46,7 +46,7 @@ async function execute(
 }
 
 /** @throws Error if the program fails; with its output, unless that was shown */
-async function outputOf(
+export async function outputOf(
   stack: Stack,
   program: string,
   args: readonly string[],

@@ -3,6 +3,7 @@ import { nearest } from "../../config/nearest";
 import { confirm } from "../maintenance/confirm";
 import { pulumi, unlockStack } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
+import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
 import { identityOf, pulumiOptions } from "./machine";
 import { type Consent, describePlan, type Plan, readPlan, refusals } from "./plan";
@@ -57,6 +58,7 @@ async function confirmedPlan(
 
 /** Replaces the server or VM of a node, or continues an unfinished replacement. */
 export async function replaceNode(stack: Stack, request: ReplaceRequest): Promise<void> {
+  await requireTalosctl(stack);
   const node = nodeNamed(stack, request.nodeName);
   const identity = identityOf(stack, node);
   const recorded = await recordedIdentity(stack, node.name);

@@ -5,6 +5,7 @@ import { confirm } from "../maintenance/confirm";
 import { saveEtcdSnapshot } from "../maintenance/etcdSnapshot";
 import { unlockStack } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
+import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { describeTarget, earlierRunRefusals } from "./earlierRun";
 import { execute } from "./execute";
 import { pullImages } from "./images";
@@ -46,6 +47,7 @@ function showResult({ log, controlPlanes, resources }: Stack, target: Target): v
 /** Plans, asks and upgrades. An unfinished upgrade has passed the checks of its start, and continues. */
 export async function upgrade(stack: Stack, journal: Journal, consent: Consent): Promise<void> {
   const { settings, command, signal, log } = stack;
+  await requireTalosctl(stack);
   const checkStackFile = guardStackFile(".", stack.name);
   const target = targetOf(stack);
   const earlier = journal.progress;

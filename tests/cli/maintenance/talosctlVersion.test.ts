@@ -1,0 +1,34 @@
+import { defaultVersions } from "../../../catalog/images";
+import type { Stack } from "../../../cli/maintenance/stack";
+import { requireTalosctl } from "../../../cli/maintenance/talosctlVersion";
+import { replaceNode, type ReplaceRequest } from "../../../cli/replaceNode/replaceNode";
+import type { Journal } from "../../../cli/upgrade/journal";
+import { upgrade } from "../../../cli/upgrade/upgrade";
+import { run } from "../../../simulation/engine/run";
+
+jest.mock("../../../simulation/engine/run");
+
+/** It has no API and no nodes, so any step after the check fails with another error. */
+const stack = { command: "make it", signal: new AbortController().signal } as Stack;
+
+function install(version: string): void {
+  jest.mocked(run).mockImplementation((_program, _args, { output }) => {
+    if (typeof output === "function") output(`Client:\nTalos ${version}\n`);
+    return Promise.resolve(0);
+  });
+}
+
+it.each([defaultVersions.talos, "v1.13.100", "v1.20.0"])("accepts talosctl %s", async (version) => {
+  install(version);
+  await expect(requireTalosctl(stack)).resolves.toBeUndefined();
+});
+
+it.each([
+  ["upgrade", () => upgrade(stack, {} as Journal, { yes: true, gpu: true })],
+  ["replace-node", () => replaceNode(stack, {} as ReplaceRequest)],
+])("%s refuses an older talosctl before any other step", async (_, command) => {
+  install("v1.13.8");
+  await expect(command()).rejects.toThrow(
+    `talosctl: expected ${defaultVersions.talos} or newer, got v1.13.8. Fix: `,
+  );
+});
