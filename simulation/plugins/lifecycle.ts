@@ -15,7 +15,15 @@ import {
 } from "./model";
 import { officialChanges } from "./officialDiff";
 import { schemaFailures } from "./checkInputs";
-import { type Properties, valueAt, markSecrets, merged, revealAll, withValue } from "./values";
+import {
+  type Properties,
+  containsUnknown,
+  valueAt,
+  markSecrets,
+  merged,
+  revealAll,
+  withValue,
+} from "./values";
 
 export interface Target {
   readonly type: string;
@@ -132,6 +140,16 @@ export class Lifecycle {
     };
     const create = async (): Promise<Created> => (await model.create?.(creation)) ?? {};
     return this.#complete(target, inputs, create);
+  }
+
+  /** Previews a creation, or an update of `olds`. @throws Error if the vendor would reject it */
+  public async dryRun(target: Target, news: Properties, olds?: Recorded): Promise<void> {
+    const { type } = target;
+    const { dryRun } = this.modelOf(type);
+    if (dryRun === undefined) return;
+    const inputs = revealAll(this.#plain(type, news));
+    if (containsUnknown(inputs)) return;
+    await dryRun({ ...this.#context(target), inputs }, olds && this.#recorded(type, olds));
   }
 
   /** Creates or updates the object, and returns what the state stores. */

@@ -82,6 +82,11 @@ export interface ResourceModel {
   /** Additional checks of the inputs. */
   readonly checkInputs?: (inputs: Properties) => readonly CheckFailure[];
   readonly create?: (creation: CreateRequest) => Promise<Created> | Created;
+  /** Tries a creation, or an update of `olds`, in a preview. Not called while an input is unknown. */
+  readonly dryRun?: (
+    change: CreateRequest,
+    olds?: Pick<ExistingResource, "inputs" | "outputs">,
+  ) => Promise<void>;
   /** Returns the current outputs, or undefined if the object does not exist; default: from the inventory. */
   readonly read?: (
     existing: ExistingResource,

@@ -130,8 +130,11 @@ export function providerService(
     create: unary(async (request: rpc.CreateRequest) => {
       const target = { type: request.getType(), name: request.getName() };
       const inputs = fromStruct(request.getProperties());
-      // The engine treats absent outputs as unknown.
-      if (request.getPreview()) return new rpc.CreateResponse().setProperties(toStruct(inputs));
+      if (request.getPreview()) {
+        await lifecycle.dryRun(target, inputs);
+        // The engine treats absent outputs as unknown.
+        return new rpc.CreateResponse().setProperties(toStruct(inputs));
+      }
       const { id, outputs } = await lifecycle.create(target, inputs, request.getTimeout());
       return new rpc.CreateResponse().setId(id).setProperties(toStruct(outputs));
     }),
@@ -150,6 +153,7 @@ export function providerService(
     update: unary(async (request: rpc.UpdateRequest) => {
       const [target, olds] = [identified(request), recordedBefore(request)];
       const news = fromStruct(request.getNews());
+      if (request.getPreview()) await lifecycle.dryRun(target, news, olds);
       const outputs = request.getPreview()
         ? lifecycle.previewOutputs(target, olds, news)
         : await lifecycle.update(target, olds, news, request.getTimeout());
