@@ -1,6 +1,8 @@
 import { Document, parse, visit } from "yaml";
+import { appsOf } from "../../config/checks/apps";
 import { dummySetting } from "../../config/encryptedSettings";
 import { messageOf } from "../../config/messageOf";
+import { appSecretKeys } from "../../config/planning/apps";
 import { settingsSchema } from "../../config/schema";
 import { backupSecretKeys, isEncrypted, requiredSecrets } from "../../config/secrets";
 import { StackFileError } from "../../config/stackFile";
@@ -67,8 +69,10 @@ function withoutSecrets(value: Yaml): Yaml {
  */
 export function dummyStackFile(text: string, encryptionSalt?: string): string {
   const { config, sections } = parseStackFile(text);
-  const { backup, vault } = requiredSecrets(validParts(settingsSchema, sections));
-  const required = [...(backup ? backupSecretKeys : []), ...vault];
+  const valid = validParts(settingsSchema, sections);
+  const { backup, vault } = requiredSecrets(valid);
+  const ofApps = appSecretKeys(appsOf(valid).map(({ app }) => app)).map((key) => `apps:${key}`);
+  const required = [...(backup ? backupSecretKeys : []), ...vault, ...ofApps];
   const settings = Object.entries(config as YamlMap).filter(
     ([key]) => dummySecrets[key] === undefined,
   );

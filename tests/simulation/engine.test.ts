@@ -4,6 +4,22 @@ import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { run } from "../../simulation/engine/run";
 
 describe("dummyStackFile", () => {
+  it("gives the unset secrets of applications a dummy", () => {
+    const text = [
+      "config:",
+      "  hybrid:apps:",
+      "    - name: app",
+      "      image: ghcr.io/me/app:1.0.0",
+      "      site: home",
+      "      secrets: { DB_PASSWORD: { config: db }, KEY: { generate: 32 } }",
+      "      pullSecret: { registry: ghcr.io, username: me, config: token }",
+    ].join("\n");
+    expect(dummyStackFile(text).match(/apps:\w+: .*/g)).toEqual([
+      "apps:db: dummy",
+      "apps:token: dummy",
+    ]);
+  });
+
   it("keeps the quotes of texts that the engine would read as dates or numbers", () => {
     const text = 'config:\n  hybrid:a: {date: "2026-01-03", text: "1_000", number: 8_192}\n';
     expect(dummyStackFile(text)).toContain(
