@@ -14,7 +14,7 @@ const isCondition = (taint: JsonObject): boolean =>
 
 /** The part of a Node that its kubelet and Talos own, for server-side apply. */
 export function nodeObject(node: SimulatedNode, live?: ApiObject): ApiObject {
-  const { name, labels, taints, isAlive } = node;
+  const { name, labels, annotations = {}, taints, isAlive } = node;
   // Kubernetes rejects another provider ID.
   const providerID = textAt(live, "spec", "providerID") || node.providerID;
   return {
@@ -22,6 +22,7 @@ export function nodeObject(node: SimulatedNode, live?: ApiObject): ApiObject {
     kind: "Node",
     metadata: {
       name,
+      annotations,
       labels: {
         "kubernetes.io/arch": "amd64",
         "kubernetes.io/hostname": name,
