@@ -20,11 +20,20 @@ import {
 import type { Properties } from "../../simulation/plugins/values";
 import { ApiError } from "../../cli/kubernetes/connection";
 import { ApiClient } from "./apiClient";
-import { annotationOf, type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
+import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
 import { asInputs, asOutputs, withInputSpelling, withStringData } from "./drift";
-import { NotReadyError, remove, untilReady } from "./readiness";
+import { isTakenForReady, NotReadyError, remove, untilReady } from "./readiness";
 import type { ReleaseRequest } from "./chart";
 import { installRelease, readRelease, removeRelease } from "./release";
+import {
+  isForced,
+  managerKey,
+  managerOf,
+  previewCreation,
+  previewUpdate,
+  randomManager,
+  relinquish,
+} from "./serverSideApply";
 
 /** One client for each kubeconfig, with its connections and the kinds that it discovered. */
 const clients = new Map<string, ApiClient>();
@@ -70,36 +79,52 @@ function withoutLoopback(object: ApiObject): ApiObject {
 const objectOf = (inputs: Properties, token: Token): ApiObject =>
   withoutLoopback({ ...inputs, ...token } as unknown as ApiObject);
 
-const managerOf = (object: ApiObject): string =>
-  annotationOf(object, "pulumi.com/patchFieldManager") || "pulumi-kubernetes";
-
+/** @param outputs of the object in the state; undefined for a creation */
 async function applied(
   object: ApiObject,
   { config, timeoutSeconds, signal }: Omit<CreateRequest, "inputs">,
+  outputs?: Properties,
 ): Promise<{ readonly id: string; readonly outputs: JsonObject }> {
   const client = clientOf(config);
   await client.awaitKind(object.apiVersion, object.kind, signal);
-  const takesOver = annotationOf(object, "pulumi.com/patchForce") === "true";
-  const made = await client.apply(object, { manager: managerOf(object), takesOver });
+  const manager = managerOf(object, outputs);
+  const made = await client.apply(object, { manager, takesOver: isForced(object, config) });
   const id = idOf(referenceTo(made));
-  const ready = await untilReady(client, made, { timeoutSeconds, signal }).catch(
-    keeping(id, asOutputs(made)),
-  );
-  return { id, outputs: asOutputs(ready) };
+  const outputsOf = (live: ApiObject): JsonObject => ({
+    ...asOutputs(live),
+    [managerKey]: manager,
+  });
+  const ready = isTakenForReady(made)
+    ? made
+    : await untilReady(client, made, { timeoutSeconds, signal }).catch(
+        keeping(id, outputsOf(made)),
+      );
+  return { id, outputs: outputsOf(ready) };
 }
 
 /** An object of any kind, by server-side apply. An object that already exists is taken over. */
 const object = (token: Token): ResourceModel => ({
   ...offlineModels.object(token),
   create: ({ inputs, ...creation }) => applied(objectOf(inputs, token), creation),
-  update: async ({ news, ...change }) => (await applied(objectOf(news, token), change)).outputs,
-  read: async ({ id, config, inputs }) => {
+  update: async ({ news, ...change }) => {
+    const wanted = objectOf(news, token);
+    const { outputs } = await applied(wanted, change, change.outputs);
+    const former = managerOf(objectOf(change.inputs, token), change.outputs);
+    if (former !== outputs[managerKey]) await relinquish(clientOf(change.config), wanted, former);
+    return outputs;
+  },
+  dryRun: ({ inputs, config }, olds) =>
+    olds === undefined
+      ? previewCreation(clientOf(config), objectOf(inputs, token))
+      : previewUpdate(clientOf(config), objectOf(inputs, token), olds.outputs, config),
+  read: async ({ id, config, inputs, outputs: recorded }) => {
     const client = clientOf(config);
     const live = await client.get({ ...token, ...placeOf(id) });
     if (live === undefined) return undefined;
-    if (Object.keys(inputs).length === 0) return asInputs(live);
+    if (Object.keys(inputs).length === 0)
+      return { ...asInputs(live), [managerKey]: randomManager() };
     const wanted = objectOf(inputs, token);
-    const options = { manager: managerOf(wanted), takesOver: true, isDryRun: true };
+    const options = { manager: managerOf(wanted, recorded), takesOver: true, isDryRun: true };
     // The API server refuses to apply some objects again, such as one that is being deleted.
     const again = await client.apply(wanted, options).catch((error: unknown) => {
       if (error instanceof ApiError) return live;
@@ -117,14 +142,14 @@ const object = (token: Token): ResourceModel => ({
 const patch = (token: Token): ResourceModel => ({
   ...object(token),
   ...offlineModels.patch(token),
-  delete: async ({ inputs, config }) => {
+  dryRun: async ({ inputs, config }, olds) => {
+    if (olds) await previewUpdate(clientOf(config), objectOf(inputs, token), olds.outputs, config);
+  },
+  delete: async ({ inputs, outputs, config }) => {
     const client = clientOf(config);
     const patched = objectOf(inputs, token);
-    const reference = referenceTo(patched);
-    if ((await client.get(reference)) === undefined) return;
-    const { name, namespace } = reference;
-    const options = { manager: managerOf(patched), namespace };
-    await client.apply({ ...token, metadata: { name } }, options);
+    if ((await client.get(referenceTo(patched))) === undefined) return;
+    await relinquish(client, patched, managerOf(patched, outputs));
   },
 });
 

@@ -9,10 +9,12 @@ import {
   textAt,
   valueAt,
 } from "../../config/json";
+import { hasBrokenImage } from "../nodes/brokenImages";
 import type { ApiClient, ApiReader, ListFilter } from "./apiClient";
 import {
   annotationOf,
   type ApiObject,
+  conditionsOf,
   described,
   isTrue,
   type ObjectReference,
@@ -29,6 +31,8 @@ export interface Waiting {
 }
 
 const defaultTimeoutSeconds = 600;
+/** A pod with a broken image never starts in the lab, so a longer wait has the same result. */
+const brokenImageSeconds = 10;
 /** Changes within this time cause one request. */
 const debounceMilliseconds = 100;
 
@@ -42,7 +46,7 @@ const count = (object: ApiObject, key: string): number => numberAt(object, "stat
 const isOnDelete = (object: ApiObject): boolean =>
   textAt(object, "spec", "updateStrategy", "type") === "OnDelete";
 
-/** The rules of `helm --wait`. */
+/** Conditions of a complete rollout. */
 const workloadRules: Readonly<Record<string, (object: ApiObject) => boolean>> = {
   Deployment: (object) => {
     const updated = count(object, "updatedReplicas");
@@ -60,7 +64,19 @@ const workloadRules: Readonly<Record<string, (object: ApiObject) => boolean>> = 
     ),
 };
 
-export const isWorkload = ({ kind }: ApiObject): boolean => Object.hasOwn(workloadRules, kind);
+/** `helm --wait` subtracts `maxUnavailable` from the replicas of a Deployment. It may then wait for no pod. */
+export function isAwaitedByHelm({ kind, spec }: ApiObject): boolean {
+  if (kind !== "Deployment") return Object.hasOwn(workloadRules, kind);
+  const rolling = objectAt(spec, "strategy", "rollingUpdate");
+  const replicas = Number(valueAt(spec, "replicas") ?? 1);
+  const pods = (key: string): number => {
+    const text = templateText(rolling[key] ?? "25%");
+    return Number.parseInt(text) * (text.endsWith("%") ? replicas / 100 : 1);
+  };
+  // Kubernetes stops one pod if it may start none.
+  const unavailable = Math.floor(pods("maxUnavailable")) || Number(pods("maxSurge") === 0);
+  return unavailable < replicas;
+}
 
 /** Whether all pods of a workload run with its present spec. True for any other object. */
 export function isRolledOut(object: ApiObject): boolean {
@@ -89,11 +105,11 @@ async function isServed(object: ApiObject, client: ApiReader): Promise<boolean> 
   return (await client.list(...endpointSlicesOf(object))).some(hasReadyEndpoint);
 }
 
-/** An expression of `pulumi.com/waitFor`: `condition=Ready` or `jsonpath={.status.phase}=Running`. */
+/** An expression of `pulumi.com/waitFor`: `condition=Ready`, `jsonpath={.status.phase}=Running`, or a path that must exist. */
 function isMet(object: ApiObject, expression: string): boolean {
   const [, condition] = /^condition=(\w+)$/.exec(expression) ?? [];
   if (condition !== undefined) return isTrue(object, condition);
-  const [, path, value] = /^jsonpath=\{(.+)\}=(.*)$/.exec(expression) ?? [];
+  const [, path, value] = /^jsonpath=\{(.+)\}(?:=(.+))?$/.exec(expression) ?? [];
   if (path === undefined) {
     throw new Error(
       `pulumi.com/waitFor: expected 'condition=<type>' or 'jsonpath={<path>}=<value>', ` +
@@ -104,7 +120,8 @@ function isMet(object: ApiObject, expression: string): boolean {
   // Not every kind reports its generation.
   const isCurrent =
     valueAt(object, "status", "observedGeneration") === undefined || isObserved(object);
-  return isCurrent && templateText(valueAt(object, ...(keys as string[]))) === value;
+  const found = valueAt(object, ...(keys as string[]));
+  return isCurrent && found !== undefined && (value === undefined || templateText(found) === value);
 }
 
 /** The expressions of `pulumi.com/waitFor`, which is one or a JSON list. */
@@ -113,6 +130,19 @@ function expressionsOf(object: ApiObject): readonly string[] {
   if (text === "") return [];
   return text.startsWith("[") ? (JSON.parse(text) as string[]) : [text];
 }
+
+/**
+ * Whether the official provider ends its wait for an update before the new pod exists. While the old pods of a
+ * `Recreate` Deployment stop, its conditions still describe the previous rollout.
+ *
+ * @param applied the response to the update
+ */
+export const isTakenForReady = (applied: ApiObject): boolean =>
+  applied.kind === "Deployment" &&
+  textAt(applied, "spec", "strategy", "type") === "Recreate" &&
+  expressionsOf(applied).length === 0 &&
+  isTrue(applied, "Available") &&
+  conditionsOf(applied).some(({ reason }) => reason === "NewReplicaSetAvailable");
 
 /** The unmet readiness conditions of an object; empty if it is ready. */
 export async function missing(object: ApiObject, client: ApiReader): Promise<string> {
@@ -183,10 +213,15 @@ async function watch(
 export async function untilReady(
   client: ApiClient,
   applied: ApiObject,
-  waiting: Waiting = {},
+  { timeoutSeconds = defaultTimeoutSeconds, signal }: Waiting = {},
 ): Promise<ApiObject> {
   const isAwaited = annotationOf(applied, "pulumi.com/skipAwait") !== "true";
   if (!isAwaited || (await missing(applied, client)) === "") return applied;
+  const isBroken = hasBrokenImage(objectAt(applied, "spec", "template", "spec"));
+  const waiting = {
+    signal,
+    timeoutSeconds: isBroken ? Math.min(timeoutSeconds, brokenImageSeconds) : timeoutSeconds,
+  };
   const ready = await watch(client, referenceTo(applied), waiting, async (object) => {
     if (object === undefined) return "it was deleted";
     const lacking = await missing(object, client);

@@ -2,7 +2,7 @@ import { textAt } from "../../config/json";
 import type { ApiClient } from "./apiClient";
 import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
 import { isHookJob, manifestsOf, type ReleaseRequest } from "./chart";
-import { isWorkload, remove, untilReady, type Waiting } from "./readiness";
+import { isAwaitedByHelm, remove, untilReady, type Waiting } from "./readiness";
 
 /** A release in the cluster. */
 export interface InstalledRelease {
@@ -59,7 +59,9 @@ export async function installRelease(
   const record = { apiVersion, kind, metadata: { name, namespace }, stringData };
   await client.apply(record, { manager, takesOver: true });
   if (!skipAwait) {
-    await Promise.all(applied.filter(isWorkload).map((one) => untilReady(client, one, waiting)));
+    await Promise.all(
+      applied.filter(isAwaitedByHelm).map((one) => untilReady(client, one, waiting)),
+    );
   }
   return release;
 }

@@ -1,7 +1,8 @@
-import { type Json, objectsAt, textAt } from "../../config/json";
+import { type Json, objectAt, objectsAt, textAt } from "../../config/json";
 import type { ApiClient } from "../kubernetes/apiClient";
 import { type ApiObject, isReady, referenceTo, uidOf } from "../kubernetes/apiObject";
 import type { Controller } from "../kubernetes/controllers";
+import { hasBrokenImage } from "./brokenImages";
 import { runningNodesSelector } from "./nodeObject";
 
 const condition = (type: string, isTrue: boolean, now: string) => ({
@@ -38,6 +39,22 @@ function startedStatus(pod: ApiObject, hostIP: string, podIP: string, now: strin
       ...{ restartCount: 0, ready: isRunning, started: isRunning, state },
     })),
   };
+}
+
+/** Reports once that a pod cannot download its image. The pod stays pending. */
+async function failPull(client: ApiClient, pod: ApiObject, now: string): Promise<void> {
+  if (objectsAt(pod, "status", "containerStatuses").length > 0) return;
+  const state = { waiting: { reason: "ImagePullBackOff", message: "Simulated by the lab." } };
+  const containerStatuses = objectsAt(pod, "spec", "containers").map((container) => ({
+    name: textAt(container, "name"),
+    image: textAt(container, "image"),
+    imageID: "",
+    restartCount: 0,
+    ready: false,
+    state,
+  }));
+  const status = { conditions: podConditions(pod, false, now), containerStatuses };
+  await client.patch(referenceTo(pod), { status }, "status");
 }
 
 /** Unused addresses of the pod network of a node. */
@@ -83,6 +100,8 @@ export function simulatedPods(): Controller {
         if (handled.get(uidOf(pod)) === version) continue;
         if (isDeleted(pod)) {
           work.push(end(client, pod));
+        } else if (hasBrokenImage(objectAt(pod, "spec"))) {
+          work.push(failPull(client, pod, now));
         } else if (phaseOf(pod) === "Pending") {
           const isOnHost = (pod["spec"] as { hostNetwork?: boolean }).hostNetwork === true;
           const address = isOnHost ? nodeAddress : addresses.next().value;

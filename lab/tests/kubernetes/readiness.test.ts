@@ -1,7 +1,7 @@
 import type { JsonObject } from "../../../config/json";
 import type { ApiReader } from "../../kubernetes/apiClient";
 import type { ApiObject } from "../../kubernetes/apiObject";
-import { missing } from "../../kubernetes/readiness";
+import { isAwaitedByHelm, missing } from "../../kubernetes/readiness";
 
 const object = (kind: string, spec: JsonObject, status: JsonObject): ApiObject => ({
   apiVersion: "v1",
@@ -56,6 +56,16 @@ it.each<[string, string, JsonObject, JsonObject, string]>([
   expect(found).toMatch(expected === "" ? /^$/ : expected);
 });
 
+it.each<[JsonObject, boolean]>([
+  [{}, true],
+  [{ strategy: { type: "Recreate" } }, true],
+  [{ strategy: { rollingUpdate: { maxUnavailable: 1 } } }, false],
+  [{ strategy: { rollingUpdate: { maxSurge: 0 } } }, false],
+  [{ replicas: 2, strategy: { rollingUpdate: { maxUnavailable: "50%" } } }, true],
+])("Helm waits for a Deployment with the spec %j: %s", (spec, expected) => {
+  expect(isAwaitedByHelm(object("Deployment", spec, {}))).toBe(expected);
+});
+
 describe("pulumi.com/waitFor", () => {
   const hash = "jsonpath={.metadata.annotations['hybrid.cluster/hash']}=1a";
   const annotated = (waitFor: string, status: JsonObject = {}): ApiObject => {
@@ -68,6 +78,8 @@ describe("pulumi.com/waitFor", () => {
     ["condition=Available", ""],
     ["condition=Ready", "condition=Ready"],
     [hash, ""],
+    ["jsonpath={.status.phase}", ""],
+    ["jsonpath={.status.readyReplicas}", "jsonpath={.status.readyReplicas}"],
     [JSON.stringify([hash, "jsonpath={.status.phase}=Failed"]), "jsonpath={.status.phase}=Failed"],
   ])("%s waits for '%s'", async (waitFor, expected) => {
     expect(await missing(annotated(waitFor), endpoint(true))).toBe(expected);
