@@ -7,11 +7,16 @@ import { clusterMembers } from "./clusterMembers";
 import { planZones } from "../config/planning/zones/plan";
 import { clusterMtu, type MtuChain } from "../config/planning/mtuChain";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
+import { transformKubernetesResources } from "./kubernetes/transformations";
 import type { PersistentAuth } from "./persistentAuth";
 import { CertManager } from "./platform/certManager";
 import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
 import { sharedGateway } from "./platform/sharedGateway";
+
+// A component inherits only the transformations that exist at its creation. One of the owner's components may
+// contain the cluster.
+transformKubernetesResources();
 
 export interface HybridClusterArgs {
   /** A validated stack file. */
@@ -69,6 +74,8 @@ export class HybridCluster extends pulumi.ComponentResource {
     const { cluster } = settings;
     // The policy pack compares the firewall with these.
     const { adminCidrs } = settings.network;
+    // An inline program of the Automation API imports this file before its stack exists.
+    transformKubernetesResources();
     super("hybrid:cluster:HybridCluster", name, { cluster, adminCidrs }, opts);
 
     this.mtu = clusterMtu(settings.sites);
@@ -86,6 +93,8 @@ export class HybridCluster extends pulumi.ComponentResource {
         // An interrupted run may have created objects that the state lacks. The program names all its
         // objects, so it can adopt them.
         upsertExistingObjects: true,
+        // Takes fields from the managers of earlier releases and of changes by hand.
+        enablePatchForce: true,
       },
       { parent: this, dependsOn: [members.bootstrap] },
     );

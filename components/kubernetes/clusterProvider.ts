@@ -16,8 +16,13 @@ export class ClusterProvider extends k8s.Provider {
   }
 
   /** The provider of a resource with these options; undefined if it is of another class. */
-  public static of({ provider, parent }: pulumi.ResourceOptions): ClusterProvider | undefined {
-    const found = provider ?? parent?.getProvider("kubernetes:core/v1:Pod");
+  public static of({
+    provider,
+    providers = [],
+    parent,
+  }: pulumi.ComponentResourceOptions): ClusterProvider | undefined {
+    const listed = Object.values(providers).find((one) => one instanceof k8s.Provider);
+    const found = provider ?? listed ?? parent?.getProvider("kubernetes:core/v1:Pod");
     return found instanceof ClusterProvider ? found : undefined;
   }
 
