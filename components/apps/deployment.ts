@@ -1,11 +1,20 @@
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
+import { textAt } from "../../config/json";
 import type { App } from "../../config/planning/apps";
+import { deployedResources } from "../../config/stackState";
+import { ClusterProvider } from "../kubernetes/clusterProvider";
+import { fieldManagerKey } from "../kubernetes/objectAnnotations";
+import { rejectUnfinishedRestore, switchToRecreate } from "./deploymentHooks";
+
+const hasVolumes = (app: App): boolean => Object.keys(app.volumes).length > 0;
 
 /** With a volume, the new pod could wait for the old one on another node for ever. */
-export const deploymentStrategy = (app: App): k8s.types.input.apps.v1.DeploymentStrategy => ({
-  type: Object.keys(app.volumes).length > 0 ? "Recreate" : "RollingUpdate",
-});
+export const deploymentStrategy = (app: App): k8s.types.input.apps.v1.DeploymentStrategy =>
+  hasVolumes(app)
+    ? { type: "Recreate" }
+    : // The defaults of Kubernetes. An update to `Recreate` removes them only if the program has set them.
+      { type: "RollingUpdate", rollingUpdate: { maxSurge: "25%", maxUnavailable: "25%" } };
 
 /** How Pulumi changes the Deployment. */
 export function deploymentOptions({
@@ -16,12 +25,7 @@ export function deploymentOptions({
   // The provider's default of ten minutes would end before a slow start does.
   const pullSeconds = 600;
   const timeout = `${pullSeconds + replicas * (startSeconds + stopSeconds)}s`;
-  return {
-    customTimeouts: { create: timeout, update: timeout },
-    // The first volume changes the strategy, which Kubernetes rejects beside the defaults of `rollingUpdate`.
-    replaceOnChanges: ["spec.strategy.type"],
-    deleteBeforeReplace: true,
-  };
+  return { customTimeouts: { create: timeout, update: timeout }, deleteBeforeReplace: true };
 }
 
 interface AppDeploymentArgs {
@@ -33,6 +37,30 @@ interface AppDeploymentArgs {
   readonly spec: k8s.types.input.apps.v1.DeploymentSpec;
 }
 
+/** Whether an earlier release has deployed the application with the defaults of `rollingUpdate`. */
+const hasDefaultedStrategy = async (app: App): Promise<boolean> =>
+  Object.entries(await deployedResources()).some(
+    ([urn, resource]) =>
+      urn.includes("hybrid:app:App$kubernetes:apps/v1:Deployment::") &&
+      textAt(resource, "outputs", "metadata", "name") === app.name &&
+      textAt(resource, "outputs", "spec", "strategy", "type") === "RollingUpdate" &&
+      textAt(resource, "outputs", "metadata", "annotations", fieldManagerKey) === "",
+  );
+
+/**
+ * A preview does not run `switchToRecreate`, so the provider's dry run would fail. The provider skips the dry
+ * run of an object with an unknown value.
+ */
+function withoutFailingDryRun(app: App, args: AppDeploymentArgs): k8s.apps.v1.DeploymentArgs {
+  if (!pulumi.runtime.isDryRun()) return args;
+  const marker = hasDefaultedStrategy(app).then((is) => (is ? pulumi.unknown : undefined));
+  const annotations = {
+    ...args.metadata.annotations,
+    "hybrid.cluster/first-volume": pulumi.output(marker) as unknown as pulumi.Output<string>,
+  };
+  return { ...args, metadata: { ...args.metadata, annotations } };
+}
+
 /** Creates the Deployment of an application. */
 export function appDeployment(
   name: string,
@@ -40,5 +68,20 @@ export function appDeployment(
   args: AppDeploymentArgs,
   opts: pulumi.CustomResourceOptions,
 ): k8s.apps.v1.Deployment {
-  return new k8s.apps.v1.Deployment(name, args, { ...opts, ...deploymentOptions(app) });
+  const options = { ...opts, ...deploymentOptions(app) };
+  const provider = ClusterProvider.of(opts);
+  if (provider === undefined || !hasVolumes(app)) {
+    return new k8s.apps.v1.Deployment(name, args, options);
+  }
+  const prepare = new pulumi.ResourceHook(`${name}-prepare`, ({ newInputs }) =>
+    provider.connect(async (api) => {
+      await rejectUnfinishedRestore(api, app.name);
+      // A transformation of the owner may have chosen another strategy.
+      const strategy = textAt(newInputs, "spec", "strategy", "type");
+      if (strategy === "Recreate") await switchToRecreate(api, app.name);
+    }),
+  );
+  // A creation adopts the Deployment if the state lacks it.
+  const hooks = { beforeCreate: [prepare], beforeUpdate: [prepare] };
+  return new k8s.apps.v1.Deployment(name, withoutFailingDryRun(app, args), { ...options, hooks });
 }

@@ -8,15 +8,23 @@ const previewWith = (...edits: readonly (readonly [string, string])[]) =>
   );
 
 describe("applications that 3ec78f5 deployed", () => {
-  it("have nothing to do in a preview, and keep their listeners", async () => {
+  it("get only annotations and the default strategy, and keep their listeners", async () => {
     const { code, stdout, steps } = await previewWith();
     expect(code === 0 ? "" : stdout).toBe("");
     const ofApps = steps.filter(({ urn }) => urn.includes("hybrid:app:App"));
-    expect(ofApps.filter(({ op }) => op !== "same").map(({ op, urn }) => `${op} ${urn}`)).toEqual(
-      [],
-    );
     expect(ofApps).toHaveLength(23);
-    expect(steps.find(({ type }) => type.endsWith(":Gateway"))?.op).toBe("same");
+    const gateway = steps.filter(({ type }) => type.endsWith(":Gateway"));
+    expect(gateway).toHaveLength(1);
+    const changes = [...ofApps, ...gateway].flatMap(({ op, urn, detailedDiff }) =>
+      ["same", "update"].includes(op)
+        ? Object.entries(detailedDiff ?? {}).map(([path, { diffKind }]) => `${diffKind} ${path}`)
+        : [`${op} ${urn}`],
+    );
+    expect([...new Set(changes)].toSorted()).toEqual([
+      "add metadata.annotations",
+      'add metadata.annotations["pulumi.com/patchFieldManager"]',
+      "add spec.strategy.rollingUpdate",
+    ]);
   });
 
   it("do not change if one of them cannot move, and a removal is announced", async () => {

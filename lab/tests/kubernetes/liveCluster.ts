@@ -1,11 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { Connection } from "../../../cli/kubernetes/connection";
 import { nodeLabels } from "../../../config/nodeLabels";
 import type { NodeSettings } from "../../../config/schema";
 import { toolDirectory } from "../../../simulation/installation";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { Lifecycle } from "../../../simulation/plugins/lifecycle";
 import { kubernetes } from "../../../simulation/plugins/providers/kubernetes";
+import type { Properties } from "../../../simulation/plugins/values";
 import type { SimulatedNode } from "../../../simulation/simulatedNode";
 import { Store } from "../../../simulation/store";
 import { settings } from "../../../tests/support/settings";
@@ -86,11 +88,16 @@ export class LiveCluster {
     return this.#clients.plain;
   }
 
+  /** The caller closes it. */
+  public connect(): Connection {
+    return Connection.fromKubeconfig(this.#kubeconfig);
+  }
+
   /** The Kubernetes provider, for this cluster. */
-  public provider(signal?: AbortSignal): Lifecycle {
+  public provider(signal?: AbortSignal, config: Properties = {}): Lifecycle {
     const inventory = new Inventory(this.#store, "kubernetes");
     const provider = new Lifecycle(kubernetes(apiServerModels), inventory, signal);
-    provider.config = { kubeconfig: this.#kubeconfig };
+    provider.config = { ...config, kubeconfig: this.#kubeconfig };
     return provider;
   }
 

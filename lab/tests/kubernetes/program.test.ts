@@ -1,24 +1,57 @@
+import { Application } from "../../../cli/appBackups/application";
+import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
 import { objectAt, objectsAt, textAt } from "../../../config/json";
-import { recordGraph } from "../../../tests/support/programGraph";
+import type { Item } from "../../../simulation/plugins/inventory";
+import type { Properties } from "../../../simulation/plugins/values";
+import { everything, recordGraph } from "../../../tests/support/programGraph";
 import type { Request } from "../../../tests/support/recordProgram";
-import { type ApiObject, isReady, isTrue } from "../../kubernetes/apiObject";
+import { merged } from "../../../tests/support/settings";
+import { type ApiObject, isReady, isTrue, referenceTo } from "../../kubernetes/apiObject";
 import { until } from "../supervisor/testLab";
 import { describeWithKubectl, LiveCluster } from "./liveCluster";
 
 const cluster = new LiveCluster();
 
+const app = { image: "ghcr.io/me/app:1.0", site: "home", port: 8080, user: 1000 } as const;
+const apps = [
+  { ...app, name: "wiki", volumes: { "/data": 1 } },
+  { ...app, name: "www" },
+];
+
+const appBackups = { bucket: "backups", endpoint: "https://s3.example.org" };
+
+let providerConfig: Properties = {};
+/** The state, by `type::name`. */
+const state = new Map<string, Promise<Item>>();
+
+/** The provider with the settings of the program. */
+const provider = () => cluster.provider(undefined, providerConfig);
+
 /** Creates the Kubernetes resources of the program, each after its dependencies. */
 async function deploy(resources: readonly Request[]): Promise<void> {
-  const provider = cluster.provider();
-  const created = new Map<string, Promise<unknown>>();
+  providerConfig =
+    resources.find(({ type }) => type === "pulumi:providers:kubernetes")?.properties ?? {};
   for (const { type, name, custom, properties, dependsOn } of resources) {
     if (!custom || !type.startsWith("kubernetes:")) continue;
-    const before = Promise.all(dependsOn.flatMap((id) => created.get(id) ?? []));
-    const creation = before.then(() => provider.create({ type, name }, properties));
-    created.set(`${type}::${name}`, creation);
+    const before = Promise.all(dependsOn.flatMap((id) => state.get(id) ?? []));
+    const creation = before.then(() => provider().create({ type, name }, properties));
+    state.set(`${type}::${name}`, creation);
   }
-  await Promise.all(created.values());
+  await Promise.all(state.values());
 }
+
+async function deployed(kind: string, id: string): Promise<Item & { readonly name: string }> {
+  const items = await Promise.all(state.values());
+  const found = items.find((item) => item.type.endsWith(`:${kind}`) && item.id === id);
+  if (found === undefined) throw new RangeError(`the program has no ${kind} ${id}`);
+  return { ...found, name: id };
+}
+
+const changed = ({ inputs }: Item, change: object): Properties =>
+  merged(inputs, change) as Properties;
+
+const live = ({ inputs }: Item): Promise<ApiObject | undefined> =>
+  cluster.client.get(referenceTo(inputs as unknown as ApiObject));
 
 const nodeOf = (pod: ApiObject): string => textAt(pod, "spec", "nodeName");
 
@@ -29,12 +62,12 @@ const readyNodes = async (labelSelector: string): Promise<readonly string[]> => 
 
 const vps = ["talos-vps-cp-0", "talos-vps-cp-1"];
 const [homeControlPlane, gpu, worker] = ["talos-pve-cp-0", "talos-pve-gpu-0", "talos-pve-worker-0"];
-const app = (name: string, component?: string): string =>
+const named = (name: string, component?: string): string =>
   `app.kubernetes.io/name=${name}${component ? `,app.kubernetes.io/component=${component}` : ""}`;
 
 describeWithKubectl("the Kubernetes resources of the program, on a real API server", () => {
   beforeAll(async () => {
-    const { resources } = await recordGraph();
+    const { resources } = await recordGraph({ ...everything, apps, appBackups });
     await cluster.start();
     await deploy(resources);
   });
@@ -43,16 +76,20 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
   it.each([
     ["the Cilium agent", "k8s-app=cilium", [homeControlPlane, gpu, worker, ...vps]],
     ["the Cilium operator", "io.cilium/app=operator", vps],
-    ["the Hetzner CSI driver", app("hcloud-csi", "node"), vps],
-    ["the Proxmox CSI driver", app("proxmox-csi-plugin", "node"), [homeControlPlane, gpu, worker]],
-    ["the Proxmox CSI controller", app("proxmox-csi-plugin", "controller"), [worker]],
-    ["cert-manager", app("cert-manager", "controller"), vps],
-    ["Galera", app("mariadb"), [worker, ...vps]],
-    ["the name servers", app("pdns", "server"), vps],
+    ["the Hetzner CSI driver", named("hcloud-csi", "node"), vps],
+    [
+      "the Proxmox CSI driver",
+      named("proxmox-csi-plugin", "node"),
+      [homeControlPlane, gpu, worker],
+    ],
+    ["the Proxmox CSI controller", named("proxmox-csi-plugin", "controller"), [worker]],
+    ["cert-manager", named("cert-manager", "controller"), vps],
+    ["Galera", named("mariadb"), [worker, ...vps]],
+    ["the name servers", named("pdns", "server"), vps],
     ["Vault", "component=server", [worker, ...vps]],
-    ["External Secrets", app("external-secrets"), vps],
-    ["Reloader", app("reloader"), [worker]],
-    ["the model server", app("inference"), [gpu]],
+    ["External Secrets", named("external-secrets"), vps],
+    ["Reloader", named("reloader"), [worker]],
+    ["the model server", named("inference"), [gpu]],
   ])("run %s on its nodes", async (_, selector, nodes) => {
     const ready = await until(selector, async () => {
       const found = await readyNodes(selector);
@@ -83,6 +120,62 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
       return pod && (nodeOf(pod) || undefined);
     });
     expect(vps).toContain(node);
+  });
+
+  it.each(["dns/pdns-talos-vps-cp-0", "wiki/wiki"])(
+    "fail the update of %s to a broken image, and pass its repair",
+    async (id) => {
+      const item = await deployed("Deployment", id);
+      const text = JSON.stringify(item.inputs).replaceAll(/("image":"[^"]+)\.\d+"/g, '$1.999"');
+      const inputs = JSON.parse(text) as Properties;
+      await expect(provider().update(item, item, inputs, 1)).rejects.toThrow("timed out");
+      await provider().update(item, { ...item, inputs }, item.inputs);
+      expect(await live(item)).toMatchObject({ status: { updatedReplicas: 1, readyReplicas: 1 } });
+    },
+  );
+
+  it.each([
+    ["Namespace", "wiki"],
+    ["PersistentVolumeClaim", "wiki/data"],
+    ["MariaDB", "dns/galera"],
+    ["CronJob", "etcd-backup/etcd-snapshot"],
+  ])("adopt %s %s after a loss of its state, then change and remove fields", async (kind, id) => {
+    const item = await deployed(kind, id);
+    const labelled = (labels: object) => changed(item, { metadata: { labels } });
+    const lost = labelled({ changed: "1", removed: "1" });
+    await provider().update(item, item, lost);
+    const adopted = await provider().create(item, lost);
+    await provider().update(item, adopted, labelled({ changed: "2" }));
+    const labels = objectAt(await live(item), "metadata", "labels");
+    expect([labels["changed"], labels["removed"]]).toEqual(["2", undefined]);
+  });
+
+  it("preview and apply the strategy of a first volume to a running application", async () => {
+    const item = await deployed("Deployment", "www/www");
+    const { strategy } = objectAt((await deployed("Deployment", "wiki/wiki")).inputs, "spec");
+    const news = {
+      ...item.inputs,
+      spec: { ...objectAt(item.inputs, "spec"), strategy },
+    } as Properties;
+    await provider().dryRun(item, news, item);
+    await provider().update(item, item, news);
+    expect(objectAt(await live(item), "spec", "strategy")).toEqual({ type: "Recreate" });
+  });
+
+  it("reject a change of an application while a restore has stopped it", async () => {
+    const connection = cluster.connect();
+    const wiki = new Application("wiki", connection, new AbortController().signal);
+    try {
+      await rejectUnfinishedRestore(connection, "wiki");
+      await wiki.stop();
+      await expect(rejectUnfinishedRestore(connection, "wiki")).rejects.toThrow(
+        "make app-restore APP=wiki",
+      );
+      await wiki.start();
+      await rejectUnfinishedRestore(connection, "wiki");
+    } finally {
+      connection.close();
+    }
   });
 
   it("leave the model server without endpoints while its node is down", async () => {

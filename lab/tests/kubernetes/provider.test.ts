@@ -1,10 +1,12 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { switchToRecreate } from "../../../components/apps/deploymentHooks";
 import { objectAt } from "../../../config/json";
 import type { Item } from "../../../simulation/plugins/inventory";
 import { IncompleteError } from "../../../simulation/plugins/lifecycle";
 import { type Properties, secret, secretTexts } from "../../../simulation/plugins/values";
+import { merged } from "../../../tests/support/settings";
 import type { ApiObject, ObjectReference } from "../../kubernetes/apiObject";
 import { until } from "../supervisor/testLab";
 import { describeWithKubectl, LiveCluster } from "./liveCluster";
@@ -55,6 +57,13 @@ const deployment = (name: string, node: string): Properties => ({
   },
 });
 
+const changed = (inputs: Properties, change: object): Properties =>
+  merged(inputs, change) as Properties;
+const annotated = (inputs: Properties, annotations: Properties): Properties =>
+  changed(inputs, { metadata: { annotations } });
+const dataOf = async (name: string) =>
+  objectAt(await cluster.client.get(reference("ConfigMap", name)), "data");
+
 describeWithKubectl("the Kubernetes provider", () => {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-provider-"));
   beforeAll(() => cluster.start());
@@ -92,6 +101,64 @@ describeWithKubectl("the Kubernetes provider", () => {
     await expect(update(item, configMap("owned", { a: "2" }))).rejects.toThrow(/"somebody"/);
   });
 
+  it("draws a field manager at each creation, so an adopted object has two", async () => {
+    const inputs = configMap("twice", { a: "1", b: "1" });
+    await create(configMapType, inputs);
+    const item = await create(configMapType, inputs);
+    const [target, news] = [{ ...item, name: "resource" }, configMap("twice", { a: "2" })];
+    const conflict = /conflict with "pulumi-kubernetes-\w{8}"/;
+    await expect(cluster.provider().dryRun(target, news, item)).rejects.toThrow(conflict);
+    await expect(update(item, news)).rejects.toThrow(conflict);
+    await cluster.provider(undefined, { enablePatchForce: "true" }).update(target, item, news);
+    expect(await dataOf("twice")).toEqual({ a: "2", b: "1" });
+  });
+
+  it("releases the fields of the former manager, also for a state that stores none", async () => {
+    const inputs = configMap("former", { a: "1", b: "1" });
+    await cluster.client.apply(inputs as unknown as ApiObject, { manager: "pulumi-kubernetes" });
+    const item = { type: configMapType, id: "default/former", inputs, outputs: inputs };
+    const news = annotated(configMap("former", { a: "2" }), {
+      "pulumi.com/patchFieldManager": "fixed",
+    });
+    await expect(update(item, news)).rejects.toThrow('conflict with "pulumi-kubernetes"');
+    await update(item, annotated(news, { "pulumi.com/patchForce": "true" }));
+    expect(await dataOf("former")).toEqual({ a: "2" });
+  });
+
+  it("previews a replacement on the existing object", async () => {
+    const item = await create(deploymentType, deployment("replaced", "talos-vps-cp-0"));
+    const preview = (change: object): Promise<void> =>
+      cluster.provider().dryRun({ ...item, name: "resource" }, changed(item.inputs, change));
+    const spec = { strategy: { type: "Recreate" } };
+    await expect(preview({ spec })).rejects.toThrow("rollingUpdate: Forbidden");
+    await preview({ spec, metadata: { namespace: "not-yet-created" } });
+    const labels = { app: "other" };
+    await preview({
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels } } },
+    });
+  });
+
+  it("applies Recreate over the default strategy after the program's hook", async () => {
+    const item = await create(deploymentType, deployment("default", "talos-vps-cp-0"));
+    const spec = { strategy: { type: "Recreate" } };
+    await expect(update(item, changed(item.inputs, { spec }))).rejects.toThrow("Forbidden");
+    const connection = cluster.connect();
+    await switchToRecreate(connection, "default").finally(() => {
+      connection.close();
+    });
+    expect(await update(item, changed(item.inputs, { spec }))).toMatchObject({ spec });
+  });
+
+  it("does not wait for the new pod of a Recreate Deployment", async () => {
+    const spec = { strategy: { type: "Recreate" } };
+    const withNode = (node: string) => changed(deployment("early", node), { spec });
+    const item = await create(deploymentType, withNode("talos-vps-cp-0"));
+    const target = { ...item, name: "resource" };
+    await expect(
+      cluster.provider().update(target, item, withNode("nowhere"), 1),
+    ).resolves.toBeDefined();
+  });
+
   it("marks the content of a Secret as secret in the state", async () => {
     const stringData = secret({ token: "s3cret" });
     const metadata = { name: "hidden", namespace: "default" };
@@ -103,7 +170,8 @@ describeWithKubectl("the Kubernetes provider", () => {
   });
 
   it("keeps an object that does not become ready, and reports why", async () => {
-    const attempt = (): Promise<Item> => create(deploymentType, deployment("lost", "nowhere"), 2);
+    const inputs = annotated(deployment("lost", "nowhere"), { "pulumi.com/patchForce": "true" });
+    const attempt = (): Promise<Item> => create(deploymentType, inputs, 2);
     await until("the event of the scheduler", () =>
       attempt().catch((error: unknown) => /FailedScheduling/.exec(String(error)) ?? undefined),
     );
