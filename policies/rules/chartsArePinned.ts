@@ -1,9 +1,8 @@
+import { isExactVersion, requestedVersion } from "../../catalog/chartVersion";
 import { releaseOf } from "../releases";
 import { resourceRule } from "../rule";
 import { collectUnknowns } from "../unknown";
-import { formatJson } from "../../config/values";
-
-const exactVersion = /^v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/;
+import { formatJson, textOrEmpty } from "../../config/values";
 
 /** With a range or without a version, a later run may install another chart than the reviewed one. */
 export const chartsArePinned = resourceRule(
@@ -21,8 +20,12 @@ export const chartsArePinned = resourceRule(
     const { subject } = release;
     collectUnknowns([
       () => {
-        const { version } = release;
-        if (typeof version === "string" && exactVersion.test(version)) return;
+        // On a running cluster, the provider has replaced a range by the version that it selects.
+        const version = requestedVersion(
+          release.version,
+          textOrEmpty(resource.props["description"]),
+        );
+        if (isExactVersion(version)) return;
         const actual = `chart version is ${formatJson(version)}`;
         report({ subject, actual, expected: "one exact version" });
       },

@@ -1,3 +1,4 @@
+import { noteUnpinned } from "../../../catalog/chartVersion";
 import { chartsAreKnown } from "../../../policies/rules/chartsAreKnown";
 import { chartsArePinned } from "../../../policies/rules/chartsArePinned";
 import { unknown } from "../../support/violationsOf";
@@ -52,6 +53,13 @@ describeRule(chartsArePinned, {
       of: `version '${version}'`,
       resources: [release("cilium", {}, { version })],
       findings: [notExact(JSON.stringify(version))],
+    })),
+    ...["^1.20", undefined].map((requested) => ({
+      of: `version ${requested} that the provider has resolved`,
+      resources: [
+        release("cilium", {}, { version: "1.20.2", description: noteUnpinned(requested, "Mine") }),
+      ],
+      findings: [notExact(requested === undefined ? "nothing" : `"${requested}"`)],
     })),
     {
       of: "no version",
