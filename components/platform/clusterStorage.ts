@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { hasOtherLocations } from "../../config/nodeLabels";
 import type { Settings } from "../../config/schema";
+import { awaitRollout } from "./chartRollout";
 import { installChart } from "./charts";
 import { defaultStorageClass } from "./defaultStorageClass";
 import { rejectDatastoreChange } from "./fixedDatastores";
@@ -14,7 +15,7 @@ import { proxmoxCsiSecret, proxmoxCsiValues } from "./proxmoxCsiValues";
 import { openDigest } from "./storageSecrets";
 
 export interface ClusterStorageArgs extends Dependencies {
-  readonly settings: Pick<Settings, "nodes" | "sites">;
+  readonly settings: Pick<Settings, "nodes" | "sites"> & Partial<Pick<Settings, "helmValues">>;
   /** Token of the Hetzner project in which the CSI driver creates volumes. */
   readonly hcloudToken: pulumi.Output<string>;
 }
@@ -93,14 +94,21 @@ export class ClusterStorage extends pulumi.ComponentResource {
       },
       { ...child, dependsOn: [proxmoxNamespace] },
     );
-    const installProxmox = (...needs: pulumi.Resource[]) =>
-      install(
+    const installProxmox = (...needs: pulumi.Resource[]) => {
+      const chart = charts.proxmoxCsi;
+      const release = install(
         "proxmox",
-        charts.proxmoxCsi,
+        chart,
         proxmoxCsiValues(proxmox, openDigest(account.config), defaultClass),
         [proxmoxConfig, ...account.grants, ...needs],
         rejectDatastoreChange(name),
       );
+      // The controller needs `maxUnavailable: 1`, because a second pod would stay pending.
+      const [workload] = chart.workloads;
+      const overrides = settings.helmValues?.[chart.name];
+      awaitRollout(`${name}-proxmox-rollout`, { release, chart, workload, overrides }, child);
+      return release;
+    };
 
     // The driver with the default class is updated first: during a change of the default, there may be
     // two default classes, but never none.

@@ -1,8 +1,10 @@
 import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../config/json";
-import { recordGraph } from "../../tests/support/programGraph";
+import { type ProgramGraph, recordGraph } from "../../tests/support/programGraph";
 import type { Request } from "../../tests/support/recordProgram";
+import type { ApiObject } from "../kubernetes/apiObject";
 import { chartModel } from "../kubernetes/models";
 import { renderModel } from "../kubernetes/models/render";
+import { isAwaitedByHelm } from "../kubernetes/readiness";
 
 /** The Kubernetes object of a resource, or the objects of a release's chart. */
 function objectsOf({ type, properties }: Request): readonly JsonObject[] {
@@ -48,8 +50,23 @@ const singlePods = [
   "inference/inference",
 ];
 
-it("never stops all pods of a service at once when 'pulumi up' changes its workloads", async () => {
-  const graph = await recordGraph();
+let graph: ProgramGraph;
+beforeAll(async () => {
+  graph = await recordGraph();
+});
+
+it("waits for each Deployment of a chart for which Helm does not wait", () => {
+  const ofType = (kind: string) => graph.resources.filter(({ type }) => type.endsWith(`:${kind}`));
+  const unawaited = ofType("Release")
+    .flatMap(objectsOf)
+    .filter((object) => object["kind"] === "Deployment" && !isAwaitedByHelm(object as ApiObject));
+  const awaited = ofType("DeploymentPatch")
+    .flatMap(objectsOf)
+    .filter((patch) => textAt(patch, "metadata", "annotations", "pulumi.com/waitFor") !== "");
+  expect(awaited.map(nameOf)).toEqual(unawaited.map(nameOf));
+});
+
+it("never stops all pods of a service at once when 'pulumi up' changes its workloads", () => {
   const all = graph.resources.flatMap((resource) =>
     objectsOf(resource).map((object) => ({ object, resource })),
   );

@@ -89,6 +89,7 @@ const expectedCounts = {
   "kubernetes:core/v1:Service": 3,
   "kubernetes:core/v1:PersistentVolumeClaim": 1,
   "kubernetes:apps/v1:Deployment": 4,
+  "kubernetes:apps/v1:DeploymentPatch": 1,
   "kubernetes:apps/v1:StatefulSetPatch": 1,
   "kubernetes:networking.k8s.io/v1:NetworkPolicy": 9,
   "kubernetes:policy/v1:PodDisruptionBudget": 1,

@@ -310,3 +310,20 @@ describe("the Proxmox user of the CSI driver", () => {
     );
   });
 });
+
+it.each([
+  [{}, "proxmox-csi-plugin-controller", 1],
+  [{ fullnameOverride: "csi", replicaCount: 2 }, "csi-controller", 2],
+  [{ nameOverride: "own" }, "proxmox-csi-plugin-own-controller", 1],
+])("waits for the Proxmox CSI controller with the values %j", async (values, name, count) => {
+  const stack = { ...settings(), helmValues: { "proxmox-csi-plugin": values } };
+  const rollout = named(await build(hcloudToken, tokenSecret, stack), "storage-proxmox-rollout");
+  const waitFor = ["replicas", "updatedReplicas", "readyReplicas"].map(
+    (key) => `jsonpath={.status.${key}}=${count}`,
+  );
+  expect(rollout.inputs["metadata"]).toMatchObject({
+    name,
+    annotations: { "pulumi.com/waitFor": JSON.stringify(waitFor) },
+  });
+  expect(rollout.dependsOn).toEqual(["storage-proxmox"]);
+});
