@@ -46,6 +46,8 @@ export function gpuOperatorValues() {
     operator: {
       nodeSelector: { ...onSite("home"), [gpuLabelKey]: "true" },
       tolerations: [gpuNodeToleration],
+      // The chart's Job for this has no placement and no memory limit. The program applies the CRDs.
+      upgradeCRD: false,
     },
     daemonsets: { tolerations: [gpuNodeToleration] },
     // Driver directory of the Talos extension.

@@ -275,7 +275,7 @@ describe("GpuInference", () => {
       driver: { enabled: false },
       toolkit: { enabled: false },
       hostPaths: { driverInstallDir: "/usr/local" },
-      operator: { nodeSelector: { "nvidia.com/gpu": "true" } },
+      operator: { nodeSelector: { "nvidia.com/gpu": "true" }, upgradeCRD: false },
     });
     const [limit] = objectsAt(only("LimitRange"), "spec", "limits");
     expect(textAt(limit, "default", "memory")).toBe("256Mi");
