@@ -1,0 +1,164 @@
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parse, stringify } from "yaml";
+import { Application } from "../../../cli/appBackups/application";
+import { Connection } from "../../../cli/kubernetes/connection";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { ApiClient } from "../../kubernetes/apiClient";
+import { type ApiObject, isReady, uidOf } from "../../kubernetes/apiObject";
+import type { Finished } from "../../lab";
+import { recoverKilled } from "../../recover/recoverLab";
+import { supervisorStatus } from "../../supervisor/control";
+import { enginesOf } from "../../supervisor/labProcesses";
+import type { Drill, DrillContext } from "../drill";
+
+/** What the owner has changed in the stack file. */
+interface Edit {
+  readonly apps: readonly JsonObject[];
+  readonly powerDns?: string;
+}
+
+const app = (name: string, version: string, volumes: JsonObject): JsonObject => ({
+  name,
+  image: `ghcr.io/me/${name}:${version}`,
+  site: "home",
+  user: 1_000,
+  port: 8_080,
+  hostname: `${name}.example.org`,
+  volumes,
+});
+const volume = { "/data": 1 };
+const wiki = (version: string): JsonObject => app("wiki", version, volume);
+const blog = (volumes: JsonObject): JsonObject => app("blog", "1.0.0", volumes);
+
+function edited(stackFile: string, { apps, powerDns }: Edit): string {
+  const config = objectAt(parse(stackFile) as JsonObject, "config");
+  return stringify({
+    config: {
+      ...config,
+      "hybrid:dns": { ...objectAt(config, "hybrid:dns"), versions: { powerDns } },
+      "hybrid:apps": apps,
+      "hybrid:appBackups": { bucket: "backups", endpoint: "https://s3.example.org" },
+    },
+  });
+}
+
+/** The steps of `make lab` with an edited stack file. */
+async function makeLab({ stage }: DrillContext, edit: Edit, isFirst = false): Promise<Finished> {
+  const { lab, stackFile } = stage;
+  await lab.start();
+  lab.configure(edited(stackFile, edit));
+  await recoverKilled(lab, () => undefined);
+  return isFirst ? lab.deploy() : lab.deployChanges();
+}
+
+async function succeeds(context: DrillContext, edit: Edit, isFirst = false): Promise<void> {
+  const { code, output } = await makeLab(context, edit, isFirst);
+  context.check("the run succeeds", code, 0);
+  if (code !== 0) throw new Error(output);
+}
+
+async function fails(context: DrillContext, edit: Edit, message: string): Promise<void> {
+  const { code, output } = await makeLab(context, edit);
+  const isReported = code !== 0 && output.includes(message);
+  context.check(`the run fails with "${message}"`, isReported ? "" : output, "");
+}
+
+/** Nodes with a ready name server. */
+async function answeringNodes(client: ApiClient): Promise<readonly string[]> {
+  const labelSelector = "app.kubernetes.io/name=pdns,app.kubernetes.io/component=server";
+  const pods = await client.list("v1", "Pod", { namespace: "dns", labelSelector });
+  return pods
+    .filter((pod) => isReady(pod) && !("deletionTimestamp" in pod.metadata))
+    .map((pod) => textAt(pod, "spec", "nodeName"))
+    .toSorted();
+}
+
+const deploymentOf = (client: ApiClient, name: string): Promise<ApiObject | undefined> =>
+  client.get({ apiVersion: "apps/v1", kind: "Deployment", namespace: name, name });
+
+const claimsOf = async (client: ApiClient, namespace: string): Promise<readonly string[]> =>
+  (await client.list("v1", "PersistentVolumeClaim", { namespace })).map(uidOf);
+
+async function readyImages(client: ApiClient, namespace: string): Promise<readonly string[]> {
+  const pods = await client.list("v1", "Pod", { namespace });
+  return pods
+    .filter(isReady)
+    .map((pod) => textAt(objectsAt(pod, "spec", "containers")[0], "image"));
+}
+
+/** Kills the engine while it waits for the new Deployment of the wiki, which the state then lacks. */
+async function killRun(context: DrillContext, client: ApiClient, edit: Edit): Promise<void> {
+  const command = { isOver: false };
+  const finished = makeLab(context, edit).finally(() => {
+    command.isOver = true;
+  });
+  while (!command.isOver && (await deploymentOf(client, "wiki")) === undefined) await sleep(100);
+  const engines = enginesOf(context.stage.lab.directory);
+  for (const { pid } of engines) process.kill(pid, "SIGKILL");
+  await finished;
+  context.check("the engine is killed", engines.length, 1);
+}
+
+async function takeUpdates(context: DrillContext, connection: Connection): Promise<void> {
+  const client = new ApiClient(connection);
+  const [first, second] = ["lab-vps-cp-0", "lab-vps-cp-1"];
+  const wikiClaims = await claimsOf(client, "wiki");
+  for (const step of ["a broken PowerDNS version", "the same version again"]) {
+    await context.step(step, async () => {
+      const edit = { apps: [wiki("1.0.0"), blog({})], powerDns: "5.0.999" };
+      await fails(context, edit, `Deployment dns/pdns-${first}: timed out`);
+      context.check("name servers that are ready", await answeringNodes(client), [second]);
+    });
+  }
+  await context.step("the repair, a first volume and a removed application", async () => {
+    const before = await deploymentOf(client, "blog");
+    await succeeds(context, { apps: [blog(volume)] });
+    context.check("name servers that are ready", await answeringNodes(client), [first, second]);
+    const after = await deploymentOf(client, "blog");
+    context.check("the strategy", valueAt(after, "spec", "strategy"), { type: "Recreate" });
+    context.check("the Deployment is not replaced", after && uidOf(after), before && uidOf(before));
+  });
+  await context.step("a run that adds the application again is killed", () =>
+    killRun(context, client, { apps: [wiki("1.0.999"), blog(volume)] }),
+  );
+  await context.step("the next run continues with another version", async () => {
+    await succeeds(context, { apps: [wiki("1.0.1"), blog(volume)] });
+    context.check("ready pods", await readyImages(client, "wiki"), ["ghcr.io/me/wiki:1.0.1"]);
+    context.check("the volume of before the removal", await claimsOf(client, "wiki"), wikiClaims);
+  });
+  const last = { apps: [wiki("1.0.2"), blog(volume)] };
+  const restored = new Application("wiki", connection, context.stage.signal);
+  await context.step("a new version after an interrupted restore", async () => {
+    await restored.stop();
+    await fails(context, last, "make app-restore APP=wiki");
+    context.check("replicas", valueAt(await deploymentOf(client, "wiki"), "spec", "replicas"), 0);
+  });
+  await context.step("the same version after the restore", async () => {
+    await restored.start();
+    await succeeds(context, last);
+    context.check("ready pods", await readyImages(client, "wiki"), ["ghcr.io/me/wiki:1.0.2"]);
+  });
+  await context.step("the last preview", async () => {
+    const { code, output } = await context.stage.lab.pulumi(["preview", "--expect-no-changes"]);
+    context.check("it shows no changes", code === 0 ? "" : output, "");
+  });
+}
+
+export const updates: Drill = {
+  name: "updates",
+  description:
+    "a broken version stops at the first name server; its repair and a killed run continue",
+  run: async (context) => {
+    await context.step("the first deployment", () =>
+      succeeds(context, { apps: [wiki("1.0.0"), blog({})] }, true),
+    );
+    const { adminKubeconfig = "" } = supervisorStatus(context.stage.lab.directory) ?? {};
+    const connection = Connection.fromKubeconfig(readFileSync(adminKubeconfig, "utf8"));
+    try {
+      await takeUpdates(context, connection);
+    } finally {
+      connection.close();
+    }
+  },
+};
