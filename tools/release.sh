@@ -119,7 +119,7 @@ manifests_sum() (
 ) 2>/dev/null
 
 if [[ ! -e $kept ]]; then
-  start=$EPOCHREALTIME
+  SECONDS=0
   printf 'downloading %s %s …\n' "$tool" "$version"
   { [[ -z $sums ]] || download "$sums" "$work/sums" 10; } && download "$file" "$work/$file" 20 || {
     reason="https://$release/$file: $(tail -n 1 "$work/error")"
@@ -145,7 +145,7 @@ if [[ ! -e $kept ]]; then
     exit 1
   fi
   mv "$work/$file" "$kept"
-  printf 'downloading %s %s: %s s\n' "$tool" "$version" "$(((${EPOCHREALTIME/./} - ${start/./}) / 1000000))"
+  printf 'downloading %s %s: %s s\n' "$tool" "$version" "$SECONDS"
 fi
 
 case $file in

@@ -11,24 +11,24 @@ shift 3
 export LC_ALL=C
 mkdir -p .tools/log
 log=.tools/log/$name.log
-start=$EPOCHREALTIME
+SECONDS=0
 printf '%s …\n' "$doing"
 doing=${doing% (*}
 
-# Ends when its input is closed, so it also ends if this script is killed.
+# Also ends if this script is killed.
 show_progress() {
-  while read -r -t "${PROGRESS_SECONDS:-30}"; (($? > 128)); do
-    printf '%s: running for %s s …\n' "$doing" "$SECONDS"
+  local interval=${PROGRESS_SECONDS:-30} ticks=0
+  while ((interval > 0)) && sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
+    ((++ticks % interval)) || printf '%s: running for %s s …\n' "$doing" "$SECONDS"
   done
 }
-exec {progress}> >(show_progress)
-progress_pid=$!
-"$@" >"$log" 2>&1 </dev/null {progress}>&-
+show_progress &
+progress=$!
+"$@" >"$log" 2>&1 </dev/null
 code=$?
-exec {progress}>&-
-wait "$progress_pid"
+{ kill "$progress" && wait "$progress"; } 2>/dev/null
 
-seconds=$(printf '%.1f s' "$(((${EPOCHREALTIME/./} - ${start/./}) / 100000))e-1")
+seconds="$SECONDS s"
 if ((code == 0)); then
   printf '%s: %s\n' "$doing" "$seconds"
 else

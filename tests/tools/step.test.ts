@@ -17,7 +17,7 @@ it("prints the duration of a step, and writes its output to the log", async () =
   const env = { ...process.env, PROGRESS_SECONDS: "0" };
   const { code, stdout } = await finished(script, [...step, "echo", "built"], { cwd, env });
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^building a tool \(minutes, once\) …\nbuilding a tool: [\d.]+ s\n$/);
+  expect(stdout).toMatch(/^building a tool \(minutes, once\) …\nbuilding a tool: \d+ s\n$/);
   expect(readFileSync(path.join(cwd, ".tools/log/tool.log"), "utf8")).toBe("built\n");
 });
 
@@ -29,7 +29,7 @@ it("returns the exit code of a failed step, and prints its output", async () => 
 });
 
 it("prints the progress of a long step until the script is killed", async () => {
-  const env = { ...process.env, PROGRESS_SECONDS: "0.1" };
+  const env = { ...process.env, PROGRESS_SECONDS: "1" };
   const untilRemoval = ["sh", "-c", 'while [ -d "$0" ]; do sleep 0.1; done', cwd];
   const child = spawn(script, [...step, ...untilRemoval], { cwd, env });
   let stdout = "";
