@@ -26,7 +26,7 @@ INSTALLED_TALOSCTL := $(shell tools/installed.sh talosctl $(TALOS_VERSION))
 OFFICIAL_HOST := $(shell PATH=$(call argument,PATH) command -v pulumi-language-nodejs | grep -v '^$(CURDIR)/')
 
 BIN := .tools/bin
-PULUMI := $(if $(INSTALLED_PULUMI),,$(BIN)/pulumi $(BIN)/pulumi-language-nodejs)
+PULUMI := $(if $(INSTALLED_PULUMI),,$(addprefix $(BIN)/,pulumi pulumi-language-nodejs pulumi-resource-pulumi-nodejs))
 TALOSCTL := $(BIN)/talosctl
 # The lab's control plane, and the tool that generates its machine configs.
 LAB_TOOLS := $(addprefix $(BIN)/,kube-apiserver talos-config etcd kube-controller-manager kube-scheduler)
@@ -284,6 +284,10 @@ else
 		$(STEP) language-host "building the language host" "$(AGAIN)" \
 		$(call go_build,tools/pulumi,-ldflags "-s -w $(SET_PULUMI_VERSION)" ./language-host)
 endif
+
+# The engine expects the plugin of dynamic providers there too.
+$(BIN)/pulumi-resource-pulumi-nodejs: tools/pulumi/dynamicProvider.sh
+	@mkdir -p $(@D) && cp $< $@.new && mv $@.new $@
 
 # Drills and tests expect talosctl in $(BIN), so a user's own talosctl is linked there.
 ifeq ($(INSTALLED_TALOSCTL),)

@@ -40,21 +40,34 @@ function checkPackages() {
   }
 }
 
+const options = {
+  swcrc: false,
+  sourceMaps: false,
+  jsc: {
+    target: "es2023",
+    parser: { syntax: "typescript", decorators: true },
+    // As in tsconfig.json. Otherwise a declared field would erase the output that Pulumi's constructor has set.
+    transform: { useDefineForClassFields: false },
+  },
+  module: { type: "commonjs" },
+};
+
+/**
+ * The object that swc creates for `import * as fs`. A dynamic provider can use it only if it has the ordinary
+ * prototype: Pulumi then serializes a reference to the module instead of its code.
+ */
+const namespaceObject = /(function _interop_require_wildcard\([^]*? = \{)\s*__proto__: null\s*/;
+
 let swc;
-function transpile(source, file) {
+function transpile(source, filename) {
   swc ??= require("@swc/core");
-  return swc.transformSync(source, {
-    filename: file,
-    swcrc: false,
-    sourceMaps: false,
-    jsc: { target: "es2023", parser: { syntax: "typescript", decorators: true } },
-    module: { type: "commonjs" },
-  }).code;
+  const { code } = swc.transformSync(source, { ...options, filename });
+  return code.replace(namespaceObject, "$1");
 }
 
 function compiled(file) {
   const source = readFileSync(file, "utf8");
-  const name = createHash("sha256").update(transpilerVersion).update(source).digest("hex");
+  const name = createHash("sha256").update(transpiler).update(source).digest("hex");
   const kept = path.join(cache, `${name}.js`);
   try {
     return readFileSync(kept, "utf8");
@@ -84,5 +97,7 @@ function compiled(file) {
 require("./compileCache.js");
 require("./quickStart.js");
 checkPackages();
-const transpilerVersion = manifest(path.join(root, "node_modules", "@swc", "core")).version;
+/** Everything besides the source that the transpiled code depends on. */
+const transpiler =
+  manifest(path.join(root, "node_modules", "@swc", "core")).version + readFileSync(__filename);
 Module._extensions[".ts"] = (module, file) => module._compile(compiled(file), file);
