@@ -14,6 +14,7 @@ import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
 import { policySpec } from "./apps/network";
 import { cronJobSpec, deploymentSpec } from "./apps/pod";
 import { openRegistryCaches } from "./apps/registry";
+import { allRoutes } from "./apps/routes";
 import { appServices } from "./apps/services";
 import { sharedClaim, sharedMounts } from "./apps/sharedVolume";
 import { hcloudStorageClass } from "./platform/hcloudCsiValues";
@@ -27,7 +28,8 @@ export interface AppArgs {
   readonly settings: Pick<
     Settings,
     "appBackups" | "apps" | "dns" | "gateway" | "sharedStorage" | "vault"
-  >;
+  > &
+    Partial<Pick<Settings, "inference" | "network">>;
   /** Values of `{config: <key>}`, by key. */
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
   /** Keys of the bucket in `hybrid:appBackups`, and the password of the backups. */
@@ -72,18 +74,22 @@ export class App extends pulumi.ComponentResource {
     declarationsOf(settings).namespaces.set(app.name, namespace);
     const inNamespace = { ...child, dependsOn: [namespace] };
     const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
-    operatorObject(
-      `${name}-policy`,
-      {
-        apiVersion: "cilium.io/v2",
-        kind: "CiliumNetworkPolicy",
-        ...metadata(app.name),
-        spec: policySpec(
-          app,
-          settings.apps.flatMap((other) => (other.calls?.includes(app.name) ? [other.name] : [])),
-        ),
-      },
-      inNamespace,
+    const callers = settings.apps.flatMap((other) =>
+      other.calls?.includes(app.name) ? [other.name] : [],
+    );
+    // Later code can add routes. The policy is created after it, so that transformations get plain rules.
+    const routes = allRoutes(settings);
+    void routes.then((all) =>
+      operatorObject(
+        `${name}-policy`,
+        {
+          apiVersion: "cilium.io/v2",
+          kind: "CiliumNetworkPolicy",
+          ...metadata(app.name),
+          spec: policySpec(app, callers, all),
+        },
+        inNamespace,
+      ),
     );
     if (listed === undefined) openCalledApps(name, app, settings, child);
 
@@ -115,7 +121,7 @@ export class App extends pulumi.ComponentResource {
 
     const { appBackups } = settings;
     if (hasVolumes && appBackups !== undefined && args.backupSecrets !== undefined) {
-      volumeBackups(name, app, appBackups, args.backupSecrets, inNamespace);
+      volumeBackups(name, app, appBackups, args.backupSecrets, inNamespace, routes);
     }
     const configuration = appConfiguration(name, app, {
       configSecrets: args.configSecrets ?? {},

@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { listenersFor } from "../config/planning/apps";
 import type { Settings } from "../config/schema";
-import { declarationsOf } from "./apps/declarations";
+import { type RoutePods, declarationsOf } from "./apps/declarations";
 import { routeSpec } from "./apps/network";
 import { operatorObject } from "./platform/operatorObject";
 
@@ -14,12 +14,14 @@ export interface PublicRouteArgs {
   readonly service: string;
   /** HTTP port of the Service. Without it, the host names resolve but serve no pages. */
   readonly port: number | undefined;
+  /** The pods of the Service. Without them, applications on a VPS cannot call the host names reliably. */
+  readonly pods?: RoutePods | undefined;
 }
 
 /** Serves a Service over HTTPS. Listener, certificate and DNS records come with the host name. */
 export function publicRoute(
   name: string,
-  { settings, hostname, namespace, service, port }: PublicRouteArgs,
+  { settings, hostname, namespace, service, port, pods }: PublicRouteArgs,
   opts: pulumi.CustomResourceOptions,
 ): k8s.apiextensions.CustomResource {
   const hostnames = [hostname].flat();
@@ -31,6 +33,7 @@ export function publicRoute(
     );
   }
   declarations.hostnames.push(...hostnames);
+  declarations.routes.push({ hostnames, namespace, pods });
   const spec = routeSpec({ name: service, hostnames }, listeners, port === undefined ? [] : [port]);
   const kind = { apiVersion: "gateway.networking.k8s.io/v1", kind: "HTTPRoute" };
   return operatorObject(name, { ...kind, name: service, namespace, spec }, opts);

@@ -2,6 +2,20 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { AppSettings } from "../../config/appSchema";
 import type { Settings } from "../../config/schema";
 
+/** The pods behind a route. */
+export interface RoutePods {
+  readonly labels: Readonly<Record<string, string>>;
+  /** Port of the container, not of the Service. */
+  readonly port: number;
+}
+
+/** A route of the Gateway, as network policies need it. */
+export interface Route {
+  readonly hostnames: readonly string[];
+  readonly namespace: string;
+  readonly pods: RoutePods | undefined;
+}
+
 /**
  * Data that the applications and the Gateway of one cluster share. They can be created in any order, so each
  * writes its part immediately and reads the other parts after `allDeclared`.
@@ -13,6 +27,7 @@ export interface Declarations {
   readonly namespaces: Map<string, pulumi.Resource>;
   /** Host names of all routes. */
   readonly hostnames: string[];
+  readonly routes: Route[];
   /** Public addresses of the VPS. */
   addresses: readonly pulumi.Input<string>[];
   /** Host names of the Gateway's listeners, once they are final. */
@@ -31,6 +46,7 @@ export function declarationsOf({ gateway }: Pick<Settings, "gateway">): Declarat
     apps: [],
     namespaces: new Map(),
     hostnames: [],
+    routes: [],
     addresses: [],
   };
   byGateway.set(gateway, declarations);

@@ -2,10 +2,14 @@ import { privateNetworks } from "../../config/specialNetworks";
 import { type AppPort, portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { gatewayName, gatewayNamespace, listenerFor } from "../platform/gateway";
+import type { Route } from "./declarations";
+import { routesFor } from "./routes";
 
-const namespaced = (namespace: string) => ({
-  matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace },
+const podsOf = (namespace: string, labels: Readonly<Record<string, string>>) => ({
+  matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels },
 });
+
+const namespaced = (namespace: string) => podsOf(namespace, {});
 
 const portRule = ({ port, protocol }: AppPort) => ({
   ports: [{ port: String(port), protocol: protocol.toUpperCase() }],
@@ -25,6 +29,21 @@ const dns = {
   toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
 };
 
+/** The Gateway listens on the addresses of the VPS. Rules for networks and host names never match nodes. */
+const gateway = { toEntities: ["host", "remote-node"], toPorts: [tcp(443)] };
+
+/**
+ * For a client on the Gateway's own node, Envoy applies the client's egress policy to the backend pod
+ * (cilium#47768). The ingress policy of an application still denies direct connections. Not `toServices`:
+ * some versions of Cilium open the port of every destination while the Service does not exist.
+ */
+export const backendRules = (routes: readonly Route[]) =>
+  [...new Set(routes)].flatMap(({ namespace, pods }) =>
+    pods === undefined
+      ? []
+      : [{ toEndpoints: [podsOf(namespace, pods.labels)], toPorts: [tcp(pods.port)] }],
+  );
+
 const internet = [
   {
     toCIDRSet: [
@@ -36,11 +55,10 @@ const internet = [
       },
     ],
   },
-  // For requests to the cluster's own public addresses: `toCIDRSet` never matches nodes.
-  { toEntities: ["host", "remote-node"], toPorts: [tcp(443)] },
+  gateway,
 ];
 
-function egressRules({ egress, calls }: App) {
+function egressRules({ egress, calls }: App, routes: readonly Route[]) {
   const targets = [egress].flat();
   const networks = targets.filter((target) => target.includes("/"));
   const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
@@ -49,12 +67,16 @@ function egressRules({ egress, calls }: App) {
     ...rule,
     rules: { dns: [{ matchPattern: "*" }] },
   }));
+  const hasInternet = targets.includes("internet");
+  const called = hasInternet ? routes : routesFor(hosts, routes);
   return [
     hosts.length > 0 ? { ...dns, toPorts: observed } : dns,
-    ...(targets.includes("internet") ? internet : []),
+    ...(hasInternet ? internet : []),
+    ...(!hasInternet && called.length > 0 ? [gateway] : []),
     ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
     ...(hosts.length > 0 ? [{ toFQDNs: hosts.map((matchName) => ({ matchName })) }] : []),
     ...(calls.length > 0 ? [{ toEndpoints: calls.map(namespaced) }] : []),
+    ...backendRules(called),
   ];
 }
 
@@ -71,8 +93,9 @@ export function callerRule(app: App, callers: readonly string[]) {
  * Network policy of the namespace of an application.
  *
  * @param callers applications of the stack file that list this one in `calls`
+ * @param routes all routes of the Gateway
  */
-export function policySpec(app: App, callers: readonly string[]) {
+export function policySpec(app: App, callers: readonly string[], routes: readonly Route[] = []) {
   const { port, hostnames } = app;
   const published = portsOf(app).filter(({ publicPort }) => publicPort !== undefined);
   const ingress = [
@@ -88,7 +111,7 @@ export function policySpec(app: App, callers: readonly string[]) {
     endpointSelector: {},
     // An empty rule allows nothing. Without any rule, Cilium would allow all ingress.
     ingress: ingress.length > 0 ? ingress : [{}],
-    egress: egressRules(app),
+    egress: egressRules(app, routes),
   };
 }
 

@@ -57,9 +57,11 @@ export function appServices(
   }
   if (app.hostnames.length > 0) {
     const backend = { namespace: app.name, service: app.name, port: http[0]?.port };
+    const pods =
+      app.port === undefined ? undefined : { labels: labelsOf(app.name), port: app.port };
     publicRoute(
       `${name}-route`,
-      { settings, hostname: app.hostnames, ...backend },
+      { settings, hostname: app.hostnames, ...backend, pods },
       { ...opts, dependsOn: [service] },
     );
   }

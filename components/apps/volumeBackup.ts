@@ -9,7 +9,10 @@ import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { placement, runsAs } from "./pod";
 import { backupScript, restoreScript, volumeDirectory } from "./backupScripts";
+import type { Route } from "./declarations";
 import { labelsOf, volumeName } from "./names";
+import { backendRules } from "./network";
+import { routesFor } from "./routes";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;
@@ -118,9 +121,17 @@ export function restoreJob(app: App, settings: BucketSettings): CronJobSpec {
   return { ...job, suspend: true };
 }
 
-/** Lets the pods of a backup connect to the bucket, whatever the application itself may connect to. */
-export function backupPolicy({ endpoint }: Pick<BucketSettings, "endpoint">) {
-  const port = new URL(endpoint).port || "443";
+/**
+ * Lets the pods of a backup connect to the bucket, whatever the application itself may connect to.
+ *
+ * @param routes all routes of the Gateway; one of them can serve the bucket
+ */
+export function backupPolicy(
+  { endpoint }: Pick<BucketSettings, "endpoint">,
+  routes: readonly Route[] = [],
+) {
+  const url = new URL(endpoint);
+  const port = url.port || "443";
   return {
     endpointSelector: { matchLabels: backupLabel },
     egress: [
@@ -128,6 +139,7 @@ export function backupPolicy({ endpoint }: Pick<BucketSettings, "endpoint">) {
         toEntities: ["world", "host", "remote-node"],
         toPorts: [{ ports: [{ port, protocol: "TCP" }] }],
       },
+      ...(port === "443" ? backendRules(routesFor([url.hostname], routes)) : []),
     ],
   };
 }

@@ -5,6 +5,7 @@ import type { App } from "../../config/planning/apps";
 import type { BackupSecretKey } from "../../config/secrets";
 import { bucketSecretKeys } from "../platform/bucketUpload";
 import { operatorObject } from "../platform/operatorObject";
+import type { Route } from "./declarations";
 import { backedUpPaths, backupJob, backupPolicy, backupSecret, restoreJob } from "./volumeBackup";
 
 export type BackupSecrets = Readonly<Record<BackupSecretKey | "password", pulumi.Output<string>>>;
@@ -16,6 +17,7 @@ export function volumeBackups(
   settings: BucketSettings,
   secrets: BackupSecrets,
   opts: pulumi.CustomResourceOptions,
+  routes: Promise<readonly Route[]> = Promise.resolve([]),
 ): void {
   if (backedUpPaths(app).length === 0) return;
   const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
@@ -31,14 +33,17 @@ export function volumeBackups(
     },
     opts,
   );
-  operatorObject(
-    `${name}-backup-policy`,
-    {
-      ...{ apiVersion: "cilium.io/v2", kind: "CiliumNetworkPolicy" },
-      ...metadata("backup"),
-      spec: backupPolicy(settings),
-    },
-    opts,
+  void routes.then((all) =>
+    operatorObject(
+      `${name}-backup-policy`,
+      {
+        apiVersion: "cilium.io/v2",
+        kind: "CiliumNetworkPolicy",
+        ...metadata("backup"),
+        spec: backupPolicy(settings, all),
+      },
+      opts,
+    ),
   );
   for (const [job, spec] of [
     ["backup", backupJob(app, settings)],

@@ -1,0 +1,27 @@
+import type { Settings } from "../../config/schema";
+import { inferenceLabels, inferenceNamespace, proxyPort } from "../inference/names";
+import { type Route, allDeclared } from "./declarations";
+
+export type RouteSettings = Pick<Settings, "gateway"> & Partial<Pick<Settings, "inference">>;
+
+/** The routes of the Gateway, once the program has created all of them. Sorted, for a stable policy. */
+export async function allRoutes(settings: RouteSettings): Promise<readonly Route[]> {
+  const routes = [...(await allDeclared(settings)).routes];
+  const hostname = settings.inference?.hostname;
+  if (hostname !== undefined) {
+    const pods = { labels: inferenceLabels, port: proxyPort };
+    routes.push({ hostnames: [hostname], namespace: inferenceNamespace, pods });
+  }
+  const key = ({ namespace, hostnames }: Route): string => [namespace, ...hostnames].join(" ");
+  return routes.toSorted((left, right) => (key(left) < key(right) ? -1 : 1));
+}
+
+/** The routes that serve one of these host names. The wildcard of a route matches one label or more. */
+export const routesFor = (hosts: readonly string[], routes: readonly Route[]): readonly Route[] =>
+  hosts.flatMap((host) => {
+    const exact = routes.filter(({ hostnames }) => hostnames.includes(host));
+    if (exact.length > 0) return exact;
+    return routes.filter(({ hostnames }) =>
+      hostnames.some((name) => name.startsWith("*.") && host.endsWith(name.slice(1))),
+    );
+  });

@@ -1,0 +1,170 @@
+import * as pulumi from "@pulumi/pulumi";
+import { App } from "../../components/app";
+import { guardApps } from "../../components/apps/guard";
+import { inferenceLabels, inferenceNamespace, proxyPort } from "../../components/inference/names";
+import { publicRoute } from "../../components/publicRoute";
+import type { AppInput } from "../../config/appSchema";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import type { Settings } from "../../config/schema";
+import { CiliumPolicies, type Pod } from "../support/ciliumPolicies";
+import { record } from "../support/record";
+import { settings as settingsWith } from "../support/settings";
+
+const served = (name: string, port: number): AppInput => ({
+  name,
+  image: "a:1",
+  site: "home",
+  port,
+  hostname: [`${name}.example.org`, `${name}.example.net`],
+});
+const login = { ...served("login", 9000), ports: [{ port: 5432 }] };
+const s3 = served("s3", 8333);
+const client: AppInput = { name: "client", image: "a:1", site: "vps" };
+const secret = pulumi.secret("s");
+const backupSecrets = { password: secret, backupAccessKeyId: secret, backupSecretKey: secret };
+
+const works = ["200", "200"];
+const timesOut = ["timeout", "timeout"];
+/** A policy cannot tell the host names of the Gateway on another node apart. */
+const deniedOnOwnNode = ["403", "200"];
+
+type OwnCode = (settings: Settings, opts: pulumi.ComponentResourceOptions) => unknown;
+
+async function cluster(apps: readonly AppInput[], more: object = {}, ownCode?: OwnCode) {
+  const settings = settingsWith({ apps: [...apps], ...more });
+  const recorded = await record((opts) => {
+    for (const app of settings.apps) new App(app.name, { app, settings, backupSecrets }, opts);
+    guardApps(settings, ownCode?.(settings, opts));
+  });
+  const of = (kind: string): readonly JsonObject[] =>
+    recorded.flatMap(({ type, inputs }) => (type.endsWith(kind) ? [inputs as JsonObject] : []));
+  const pod = (namespace: string, name = namespace): Pod => {
+    const workload = [...of(":Deployment"), ...of(":CronJob")].find(
+      (one) =>
+        textAt(one, "metadata", "namespace") === namespace &&
+        textAt(one, "metadata", "name") === name,
+    );
+    if (workload === undefined) throw new Error(`no workload ${namespace}/${name}`);
+    const owner = objectAt(workload, "spec", "jobTemplate");
+    const path = ["spec", "template", "metadata", "labels"];
+    return { namespace, labels: { ...objectAt(workload, ...path), ...objectAt(owner, ...path) } };
+  };
+  return { network: new CiliumPolicies(of(":CiliumNetworkPolicy")), pod, of };
+}
+
+describe("an application that may connect to the internet", () => {
+  it("calls the cluster's host names on both VPS, also its own", async () => {
+    const { network, pod } = await cluster([client, login, s3]);
+    expect(network.callsRoute(pod("client"), pod("login"), 9000)).toEqual(works);
+    expect(network.callsRoute(pod("client"), pod("s3"), 8333)).toEqual(works);
+    expect(network.callsRoute(pod("login"), pod("login"), 9000)).toEqual(works);
+  });
+
+  it("connects directly only to applications in its calls", async () => {
+    const { network, pod } = await cluster([{ ...client, calls: ["s3"] }, login, s3]);
+    expect(network.connects(pod("client"), pod("s3"), 8333)).toBe(true);
+    expect(network.connects(pod("client"), pod("login"), 9000)).toBe(false);
+    expect(network.connects(pod("client"), pod("login"), 5432)).toBe(false);
+    expect(network.connects(pod("client"), { entity: "host" }, 6443)).toBe(false);
+    const atHome = { entity: "world", address: "10.2.0.2" } as const;
+    expect(network.connects(pod("client"), atHome, 9000)).toBe(false);
+  });
+
+  it("calls the proxy of the model API, and no other port or pod of it", async () => {
+    const inference = { hostname: "llm.example.org" };
+    const gateway = { hostnames: [inference.hostname] };
+    const { network, pod } = await cluster([client], { inference, gateway });
+    const proxy = { namespace: inferenceNamespace, labels: inferenceLabels };
+    expect(network.callsRoute(pod("client"), proxy, proxyPort)).toEqual(works);
+    expect(network.connects(pod("client"), proxy, 11_434)).toBe(false);
+    expect(network.connects(pod("client"), { ...proxy, labels: {} }, proxyPort)).toBe(false);
+  });
+});
+
+describe("an application with a list of hosts", () => {
+  it.each(["login.example.org", "login.example.net"])("calls %s on both VPS", async (host) => {
+    const { network, pod } = await cluster([{ ...client, egress: [host] }, login, s3]);
+    expect(network.callsRoute(pod("client"), pod("login"), 9000)).toEqual(works);
+    expect(network.callsRoute(pod("client"), pod("s3"), 8333)).toEqual(deniedOnOwnNode);
+    expect(network.connects(pod("client"), pod("login"), 9000)).toBe(false);
+    expect(network.connects(pod("client"), { entity: "remote-node" }, 50_000)).toBe(false);
+    const outside = { entity: "world", address: "198.51.100.1" } as const;
+    expect(network.connects(pod("client"), outside, 443)).toBe(false);
+  });
+
+  it.each<Partial<AppInput>>([{ egress: "none" }, { egress: ["smtp.example.org"] }])(
+    "does not reach the Gateway with %j",
+    async (egress) => {
+      const { network, pod } = await cluster([{ ...client, ...egress }, login]);
+      expect(network.callsRoute(pod("client"), pod("login"), 9000)).toEqual(timesOut);
+    },
+  );
+});
+
+describe("the backup of an application without egress", () => {
+  const wiki: AppInput = { ...client, egress: "none", volumes: { "/data": 10 }, user: 1000 };
+  const withBucket = (endpoint: string) =>
+    cluster([wiki, login, s3], { appBackups: { bucket: "backups", endpoint } });
+
+  it.each(["backup", "restore"])("calls a bucket of the cluster in the job %s", async (job) => {
+    const { network, pod } = await withBucket("https://s3.example.org/");
+    expect(network.callsRoute(pod("client", job), pod("s3"), 8333)).toEqual(works);
+    expect(network.callsRoute(pod("client", job), pod("login"), 9000)).toEqual(deniedOnOwnNode);
+    expect(network.connects(pod("client", job), pod("s3"), 8333)).toBe(false);
+    expect(network.callsRoute(pod("client"), pod("s3"), 8333)).toEqual(timesOut);
+  });
+
+  it("gets no backend for a bucket elsewhere", async () => {
+    const { network, pod } = await withBucket("https://s3.example.com/");
+    expect(network.callsRoute(pod("client", "backup"), pod("s3"), 8333)).toEqual(deniedOnOwnNode);
+  });
+});
+
+describe("the owner's code", () => {
+  it("adds callers and routes in any order, also asynchronously", async () => {
+    const { network, pod } = await cluster([client, login], {}, async (settings, opts) => {
+      const egress = ["s3.example.org", "login.example.org"];
+      new App("early", { settings, app: { ...client, name: "early", egress } }, opts);
+      await new Promise((resolve) => setImmediate(resolve));
+      new App("s3", { settings, app: s3 }, opts);
+    });
+    expect(network.callsRoute(pod("client"), pod("s3"), 8333)).toEqual(works);
+    expect(network.callsRoute(pod("early"), pod("s3"), 8333)).toEqual(works);
+    expect(network.callsRoute(pod("early"), pod("login"), 9000)).toEqual(works);
+    expect(network.connects(pod("early"), pod("s3"), 8333)).toBe(false);
+  });
+
+  it.each([
+    ["id.example.org", "id.example.org", works],
+    ["*.id.example.org", "a.b.id.example.org", works],
+    ["*.id.example.org", "id.example.org", timesOut],
+  ])("routes %s to its own pods, which %s calls: %j", async (hostname, host, result) => {
+    const chart = { namespace: "default", labels: { app: "id" } };
+    const pods = { labels: chart.labels, port: 9000 };
+    const { network, pod } = await cluster(
+      [{ ...client, egress: [host] }],
+      {},
+      (settings, opts) => {
+        const route = { settings, hostname, namespace: "default", service: "id", port: 80, pods };
+        publicRoute("id", route, opts);
+      },
+    );
+    expect(network.callsRoute(pod("client"), chart, 9000)).toEqual(result);
+    expect(network.connects(pod("client"), chart, 80)).toBe(false);
+    expect(network.connects(pod("client"), { ...chart, labels: {} }, 9000)).toBe(false);
+  });
+
+  it("gets the rules as a list in a transformation", async () => {
+    const rule = { toEntities: ["kube-apiserver"] };
+    const addRule: pulumi.ResourceTransformation = ({ type, props, opts }) => {
+      const { spec } = props as { readonly spec: { readonly egress: object[] } };
+      if (type.endsWith(":CiliumNetworkPolicy")) spec.egress.push(rule);
+      return { props, opts };
+    };
+    const { of } = await cluster([], {}, (settings, opts) => {
+      const withRule = pulumi.mergeOptions(opts, { transformations: [addRule] });
+      new App("login", { settings, app: login }, withRule);
+    });
+    expect(objectsAt(of(":CiliumNetworkPolicy")[0], "spec", "egress")).toContainEqual(rule);
+  });
+});
