@@ -3,17 +3,28 @@ import { type JsonObject, objectAt, textAt } from "../../config/json";
 import type { DeployedApp, DeployedVolume } from "../../config/planning/appChanges";
 import { deployedResources } from "../../config/stackState";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
+import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";
+
+const childrenOfApps = (resources: JsonObject, type: string) =>
+  Object.entries(resources).flatMap(([urn, resource]) => {
+    const [, resourceName] = urn.split(`hybrid:app:App$${type}::`);
+    return resourceName === undefined
+      ? []
+      : [{ resourceName, object: objectAt(resource, "outputs") }];
+  });
+
+/** Commands, arguments and variables of the deployed pods of an application. */
+export const textsInState = (resources: JsonObject, name: string): readonly ContainerText[] =>
+  ["kubernetes:apps/v1:Deployment", "kubernetes:batch/v1:CronJob"]
+    .flatMap((type) => childrenOfApps(resources, type))
+    .filter(({ object }) => textAt(object, "metadata", "namespace") === name)
+    .flatMap(({ object }) => [object, objectAt(object, "spec", "jobTemplate")])
+    .flatMap((owner) => textsOfPod(objectAt(owner, "spec", "template", "spec")));
 
 /** @param resources type and outputs of each resource of a state, by URN */
 export function appsInState(resources: JsonObject): readonly DeployedApp[] {
-  const children = (type: string) =>
-    Object.entries(resources).flatMap(([urn, resource]) => {
-      const [, resourceName] = urn.split(`hybrid:app:App$${type}::`);
-      return resourceName === undefined
-        ? []
-        : [{ resourceName, object: objectAt(resource, "outputs") }];
-    });
+  const children = (type: string) => childrenOfApps(resources, type);
   const claims = children("kubernetes:core/v1:PersistentVolumeClaim");
   const passwords = children("random:index/randomPassword:RandomPassword");
   return children("kubernetes:core/v1:Namespace").map((namespace) => {

@@ -10,9 +10,11 @@ import { portText, publicPortsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { type Problem, formatValue } from "../../config/problem";
 import type { Settings } from "../../config/schema";
+import { deployedResources } from "../../config/stackState";
 import { publishedPorts } from "../publishedPorts";
 import { allDeclared, declarationsOf } from "./declarations";
-import { deployedApps } from "./deployedApps";
+import { deployedApps, textsInState } from "./deployedApps";
+import { dollarWarnings } from "./expansion";
 
 /** Only the stack file opens the firewall, because the policy pack compares the two. */
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {
@@ -79,7 +81,12 @@ async function checkApps(settings: Settings): Promise<void> {
   ].map((problem) => withCodeNames(problem, settings.apps.length, inCode));
   const apps = entries.map(({ app }) => app);
   problems.push(...repeatedHostnames(settings, hostnames, apps));
-  for (const warning of dataWarnings(deployed, apps)) await pulumi.log.warn(warning);
+  const resources = await deployedResources();
+  const warnings = [
+    ...dataWarnings(deployed, apps),
+    ...apps.flatMap((app) => dollarWarnings(app, textsInState(resources, app.name))),
+  ];
+  for (const warning of warnings) await pulumi.log.warn(warning);
   if (problems.length === 0) return;
   throw new ConfigError([...problems, ...appStorageBudget(all)], pulumi.getStack());
 }

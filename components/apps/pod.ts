@@ -3,6 +3,7 @@ import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { atHome, onVps } from "../platform/placement";
 import { deploymentStrategy } from "./deployment";
+import { escapeDollars } from "./expansion";
 import { fileKey, filesName, labelsOf, programSecret, pullSecret, volumeName } from "./names";
 import { sharedMounts, sharedVolumes } from "./sharedVolume";
 
@@ -15,7 +16,12 @@ type PodSpec = k8s.types.input.core.v1.PodSpec;
 export const placement: Readonly<Record<App["site"], object>> = { vps: onVps, home: atHome };
 
 const variables = (values: App["env"]) =>
-  Object.entries(values).map(([name, value]) => ({ name, value: String(value) }));
+  Object.entries(values).map(([name, value]) => ({ name, value: escapeDollars(String(value)) }));
+
+const commandLine = ({ command, args }: Pick<App, "command" | "args">): Partial<Container> => ({
+  ...(command && { command: command.map((text) => escapeDollars(text)) }),
+  ...(args && { args: args.map((text) => escapeDollars(text)) }),
+});
 
 const secretVariables = ({ name: app, secrets }: App) =>
   Object.entries(secrets).map(([name, source]) => {
@@ -68,13 +74,12 @@ function probes(app: App): Partial<Container> {
 }
 
 function mainContainer(app: App): Container {
-  const { name, image, command, args, env, cpuCores, memoryMiB, memoryLimitMiB } = app;
+  const { name, image, env, cpuCores, memoryMiB, memoryLimitMiB } = app;
   const { requests, limits } = memory(memoryMiB, memoryLimitMiB);
   return {
     name,
     image,
-    ...(command && { command }),
-    ...(args && { args }),
+    ...commandLine(app),
     env: [...variables(env), ...secretVariables(app)],
     resources: { requests: { ...requests, cpu: `${Math.round(cpuCores * 1000)}m` }, limits },
     ...probes(app),
@@ -87,8 +92,7 @@ const sidecars = (app: App): Container[] =>
   app.containers.map(({ name, image, command, args, env = {}, memoryMiB }) => ({
     name,
     image,
-    ...(command && { command }),
-    ...(args && { args }),
+    ...commandLine({ command, args }),
     env: variables(env),
     resources: memory(memoryMiB, 2 * memoryMiB),
     securityContext: containerSecurity(app),

@@ -1,0 +1,97 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { App } from "../../components/app";
+import { textsInState } from "../../components/apps/deployedApps";
+import { dollarWarnings, escapeDollars, textsOfPod } from "../../components/apps/expansion";
+import { guardApps } from "../../components/apps/guard";
+import type { AppSettings } from "../../config/appSchema";
+import { type JsonObject, objectAt } from "../../config/json";
+import { completeApp } from "../../config/planning/apps";
+import { expandVariables } from "../support/expansion";
+import fc from "../support/properties";
+import { record } from "../support/record";
+import { settings as settingsWith } from "../support/settings";
+
+const base = { name: "a", image: "a:1", site: "home" } as const;
+const defined = new Map([["PASSWORD", "secret"]]);
+
+/** An application with the text at each place that Kubernetes expands. */
+function appWith(text: string): AppSettings {
+  const fields = { command: [text], args: [text], env: { PASSWORD: "secret", VALUE: text } };
+  const sidecar = { name: "b", image: "b:1", memoryMiB: 64, ...fields };
+  return { ...base, ...fields, containers: [sidecar] };
+}
+
+async function deployedPod(app: AppSettings): Promise<JsonObject> {
+  const settings = settingsWith({ apps: [app] });
+  const recorded = await record((opts) => {
+    new App("a", { app, settings }, opts);
+    guardApps(settings);
+  });
+  const deployment = recorded.find(({ type }) => type.endsWith(":Deployment"));
+  return objectAt(deployment?.inputs as JsonObject, "spec", "template", "spec");
+}
+
+const warn = jest.spyOn(jest.requireActual<typeof pulumi.log>("@pulumi/pulumi/log"), "warn");
+beforeEach(() => warn.mockReset().mockResolvedValue());
+
+describe("variables, commands and arguments", () => {
+  it.each([
+    ["pa$$word", "pa$$word", false],
+    ["kill $$; echo $$$ $HOME $(date) 5$", "kill $$; echo $$$ $HOME $(date) 5$", false],
+    ["db://a:$(PASSWORD)@db/$$", "db://a:secret@db/$$", false],
+    ["$$(PASSWORD)", "$(PASSWORD)", false],
+    ["$$(date)", "$(date)", true],
+    ["pa$$$$word", "pa$$word", true],
+  ])("give %s to each container as %s; warning: %s", async (text, received, warns) => {
+    const texts = textsOfPod(await deployedPod(appWith(text)))
+      .filter(({ path }) => path !== "env.PASSWORD")
+      .map((one) => expandVariables(one.text, defined));
+    expect(texts).toEqual(Array.from({ length: 6 }, () => received));
+    expect(warn).toHaveBeenCalledTimes(warns ? 6 : 0);
+  });
+
+  const texts = fc.string({ unit: fc.constantFrom("$", "$", "$", "(", ")", "x", "é") });
+
+  it("reach the container as typed, or get a warning", () => {
+    fc.assert(
+      fc.property(texts, (text) => {
+        const warnings = dollarWarnings(completeApp({ ...base, env: { VALUE: text } }), []);
+        expect(expandVariables(escapeDollars(text), defined) === text).toBe(warnings.length === 0);
+      }),
+    );
+  });
+
+  it("keep their text in the pod if they escape each '$$' and '$('", () => {
+    fc.assert(
+      fc.property(texts, (literal) => {
+        const text = literal.replaceAll(/\$\$|\$\(/g, (one) => (one === "$$" ? "$$$$" : "$$("));
+        expect(escapeDollars(text)).toBe(text);
+      }),
+    );
+  });
+});
+
+describe("a deployed application with '$$' in a variable", () => {
+  const app = completeApp({ ...base, env: { D: "pa$$word" } });
+  const warningsFor = (type: string, value: string): readonly string[] => {
+    const spec = {
+      template: { spec: { containers: [{ name: "a", env: [{ name: "D", value }] }] } },
+    };
+    const outputs = {
+      metadata: { namespace: "a" },
+      spec: type.endsWith("CronJob") ? { jobTemplate: { spec } } : spec,
+    };
+    const state = { [`urn:pulumi:s::p::hybrid:app:App$kubernetes:${type}::a`]: { outputs } };
+    return dollarWarnings(app, textsInState(state, "a"));
+  };
+
+  it.each(["apps/v1:Deployment", "batch/v1:CronJob"])(
+    "gets a warning without the value until its %s is updated",
+    (type) => {
+      expect(warningsFor(type, "pa$$word")).toEqual([
+        "Application 'a', env.D: '$$' will reach the container as '$$', but the deployed container gets '$'. Fix: write '$' if the application needs the deployed value",
+      ]);
+      expect(warningsFor(type, "pa$$$$word")).toEqual([]);
+    },
+  );
+});
