@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { AppInput } from "../config/appSchema";
-import { completeApp } from "../config/planning/apps";
+import { completeAppIn } from "../config/planning/apps";
 import { withClusterServices } from "../config/planning/readyMade";
 import type { Settings } from "../config/schema";
 import { appConfiguration } from "./apps/configuration";
@@ -49,7 +49,7 @@ export class App extends pulumi.ComponentResource {
     const { sharedStorage } = settings;
     const listed = settings.apps.find((one) => isDeepStrictEqual(one, args.app));
     const entry = listed ?? declareApp(args.app, settings);
-    const app = { ...completeApp(withClusterServices(entry, settings)), sharedStorage };
+    const app = { ...completeAppIn(settings, withClusterServices(entry, settings)), sharedStorage };
     super("hybrid:app:App", name, { app: app.name, site: app.site }, opts);
     const { hostnames, schedule } = app;
     const child = { parent: this };

@@ -99,6 +99,16 @@ const sidecars = (app: App): Container[] =>
     volumeMounts: mounts(app),
   }));
 
+const setupContainer = (app: App, script: string): Container => ({
+  name: `${app.name}-setup`,
+  image: app.image,
+  ...commandLine({ command: ["/bin/sh", "-c", script] }),
+  env: variables(app.env),
+  resources: memory(16, 64),
+  securityContext: containerSecurity(app),
+  volumeMounts: mounts(app),
+});
+
 /** User of the processes and owner of the volumes. An image that starts as root sets the owner itself. */
 export const runsAs = ({ user }: App) => ({
   ...(user !== undefined && { runAsUser: user, runAsGroup: user }),
@@ -126,6 +136,9 @@ function podSpec(app: App): PodSpec {
       seccompProfile: { type: "RuntimeDefault" },
       ...runsAs(app),
     },
+    ...(app.setupScript !== undefined && {
+      initContainers: [setupContainer(app, app.setupScript)],
+    }),
     containers: [mainContainer(app), ...sidecars(app)],
     volumes: [
       ...sharedVolumes(app),

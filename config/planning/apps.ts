@@ -1,6 +1,7 @@
-import { readyMadeApps } from "../../catalog/apps";
+import { readyMadeApp } from "../../catalog/apps";
 import type { AppSettings } from "../appSchema";
 import type { Settings } from "../schema";
+import { privateNetworks } from "../specialNetworks";
 import { registryParts } from "./readyMade";
 import type { DnsSettings } from "./zones/parseZones";
 import { planZones } from "./zones/plan";
@@ -37,21 +38,44 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly site: "vps" | "home";
     readonly hostnames: readonly string[];
     readonly memoryLimitMiB: number;
+    /** Shell script of a ready-made application that runs before each start. */
+    readonly setupScript?: string;
     /** The export that has the directories of `shared`. */
     readonly sharedStorage?: Settings["sharedStorage"];
   };
 
+type ClusterFacts = Partial<Pick<Settings, "network">>;
+
+/** The Gateway connects from the pod network, which is always within a private network. */
+const gatewayNetworks = ({ network }: ClusterFacts): readonly string[] =>
+  network === undefined
+    ? privateNetworks.map(({ cidr }) => cidr).filter((cidr) => !cidr.includes(":"))
+    : [network.podCidr];
+
 /** Settings of the ready-made application, under those of the owner. */
-function withReadyMade({ use, ...settings }: Given<AppSettings>): Given<AppSettings> {
+function withReadyMade(
+  { use, ...settings }: Given<AppSettings>,
+  cluster: ClusterFacts,
+): Given<AppSettings> & Pick<App, "setupScript"> {
   if (use === undefined) return settings;
-  const readyMade: Given<AppSettings> = readyMadeApps[use];
+  const { hostname = [], files = {}, env = {}, secrets = {} } = settings;
+  const readyMade = readyMadeApp(use, {
+    hostname: [hostname].flat()[0],
+    files: Object.keys(files),
+    gatewayNetworks: gatewayNetworks(cluster),
+  });
+  // The owner can set a variable as a secret. Some programs accept its name in any case.
+  const own = Object.keys({ ...env, ...secrets }).map((name) => name.toLowerCase());
+  const kept = Object.entries(readyMade.env ?? {}).filter(
+    ([name]) => !own.includes(name.toLowerCase()) || Object.hasOwn(env, name),
+  );
   const parts = use === "registry" && registryParts(settings);
-  return { ...readyMade, ...settings, ...parts, env: { ...readyMade.env, ...settings.env } };
+  return { ...readyMade, ...settings, ...parts, env: { ...Object.fromEntries(kept), ...env } };
 }
 
 /** @throws RangeError without an image or a site, which the checks of the stack file refuse */
-export function completeApp(settings: AppSettings): App {
-  const { hostname = [], image, site, ...app } = withReadyMade(given(settings));
+export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App {
+  const { hostname = [], image, site, ...app } = withReadyMade(given(settings), cluster);
   if (image === undefined || site === undefined) {
     throw new RangeError(`apps: ${settings.name}: expected an image and a site`);
   }
@@ -65,6 +89,9 @@ export function completeApp(settings: AppSettings): App {
     memoryLimitMiB: app.memoryLimitMiB ?? 2 * complete.memoryMiB,
   };
 }
+
+/** An application with the defaults that hold in any cluster. */
+export const completeApp = (settings: AppSettings): App => completeAppIn({}, settings);
 
 /** Keys below `apps:` of the secrets that applications read from the configuration of the stack. */
 export const appSecretKeys = (apps: readonly AppSettings[]): readonly string[] => [
