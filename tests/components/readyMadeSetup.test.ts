@@ -86,6 +86,8 @@ describe("Jellyfin", () => {
   let pod: JsonObject;
   beforeAll(async () => {
     root = fs.mkdtempSync(path.join(tmpdir(), "jellyfin-"));
+    // The awk of the image, if this machine has it.
+    if (fs.existsSync("/usr/bin/mawk")) fs.symlinkSync("/usr/bin/mawk", path.join(root, "awk"));
     pod = await podOf(jellyfin);
   });
   beforeEach(() => {
@@ -103,7 +105,7 @@ describe("Jellyfin", () => {
     }
     const command = (objectsAt(of, "initContainers")[0]?.["command"] ?? []) as readonly string[];
     const [program = "true", ...args] = command.map((one) => expandVariables(one, new Map()));
-    const env = { PATH: process.env["PATH"], JELLYFIN_CONFIG_DIR: directory };
+    const env = { PATH: `${root}:${process.env["PATH"]}`, JELLYFIN_CONFIG_DIR: directory };
     const { status, stderr } = spawnSync(program, args, { env, encoding: "utf8" });
     expect(status === 0 ? "" : `${status}: ${stderr}`).toBe("");
     const read = (name: string) => fs.readFileSync(path.join(directory, name), "utf8");
