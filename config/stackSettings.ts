@@ -51,3 +51,6 @@ export function printWarning(message: string): void {
  */
 export const loadSettings = (root: string, stack: string): Settings =>
   parseSettings(decryptSettings(root, stack, readStackFile(root, stack)), stack, printWarning);
+
+/** Earlier name of `loadSettings`. */
+export const settingsOf = loadSettings;
