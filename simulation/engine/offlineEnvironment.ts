@@ -1,4 +1,5 @@
 import path from "node:path";
+import { simulatedVariable } from "../../config/simulatedRun";
 
 export interface OfflineDirectories {
   /** PULUMI_HOME with the plugins. Also the directory for temporary files. */
@@ -49,6 +50,7 @@ export function offlineEnvironment(
     NODE_OPTIONS: `${inherited["NODE_OPTIONS"] ?? ""} --require ${JSON.stringify(preload)}`,
     // The engine collects garbage less often.
     GOGC: "400",
+    [simulatedVariable]: "true",
     PULUMI_HOME: home,
     PULUMI_BACKEND_URL: `file://${state}`,
     PULUMI_CONFIG_PASSPHRASE: offlinePassphrase,
