@@ -4,10 +4,10 @@ import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
 import { pendingSchematics } from "../../../components/talos/pendingSchematics";
 import type { Json, JsonObject } from "../../../config/json";
-import { offlineVariable } from "../../../config/offlineRun";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { schematicAnnotation } from "../../../config/schematicId";
+import { simulatedVariable } from "../../../config/simulatedRun";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 
 const old: Settings = {
@@ -100,7 +100,7 @@ it("compares with the state if the Kubernetes API does not respond", async () =>
 });
 
 it("does not connect to another machine in an offline run", async () => {
-  const environment = jest.replaceProperty(process, "env", { [offlineVariable]: "1" });
+  const environment = jest.replaceProperty(process, "env", { [simulatedVariable]: "1" });
   expect(await warnings(added, stateOf(old), nodesOf(added))).toEqual([pending]);
   expect(ask).not.toHaveBeenCalled();
   environment.restore();
