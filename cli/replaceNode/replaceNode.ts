@@ -1,7 +1,8 @@
 import { messageOf } from "../../config/messageOf";
 import { nearest } from "../../config/nearest";
+import { replaceVariable } from "../../config/replaceRun";
 import { confirm } from "../maintenance/confirm";
-import { pulumi, unlockStack } from "../maintenance/programs";
+import { type ProgramOptions, pulumi, unlockStack } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
@@ -15,6 +16,12 @@ export interface ReplaceRequest extends Consent {
   readonly nodeName: string;
   readonly isConfirmed: boolean;
 }
+
+/** The program accepts changes of this node that a running node cannot take. */
+const replacing = ({ name }: DeployedNode): ProgramOptions => ({
+  variables: { [replaceVariable]: name },
+  isShown: true,
+});
 
 function nodeNamed({ name, nodes }: Stack, nodeName: string): DeployedNode {
   const node = nodes.find((one) => one.name === nodeName);
@@ -45,7 +52,7 @@ async function confirmedPlan(
 ): Promise<Plan> {
   const text = describePlan(await checkedPlan(stack, node, request));
   stack.log("previewing the replacement …");
-  await pulumi(stack, ["preview", ...pulumiOptions(node, true)], { isShown: true });
+  await pulumi(stack, ["preview", ...pulumiOptions(node, true)], replacing(node));
   stack.log(text);
   if (!request.isConfirmed && !(await confirm(`Replace ${node.name}?`, stack.signal))) {
     throw new Error(`Not confirmed. Without a question: ${stack.command} YES=1`);
@@ -73,7 +80,7 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
     if (plan !== undefined) await retire(stack, plan);
     // The stack file may have changed since the first run, so a continued run has its own preview.
     const up = ["up", "--yes", ...(isOld ? ["--skip-preview"] : [])];
-    await pulumi(stack, [...up, ...pulumiOptions(node, isOld)], { isShown: true });
+    await pulumi(stack, [...up, ...pulumiOptions(node, isOld)], replacing(node));
     await awaitNewNode(stack, node.name);
   } catch (error) {
     const reason = stack.signal.aborted ? "Interrupted." : messageOf(error);
