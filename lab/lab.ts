@@ -2,9 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import path from "node:path";
 import { parse } from "yaml";
 import { root as projectDirectory } from "../config/root";
-import { appSecretKeys } from "../config/planning/apps";
 import { readStackFile } from "../config/stackFile";
-import { parseSettings } from "../config/stackSettings";
 import {
   configOf,
   dummySecrets,
@@ -12,6 +10,7 @@ import {
   dummyStackFile,
   encryptionSaltOf,
   isSecret,
+  secretsInClear,
   stackFileYaml,
 } from "../simulation/engine/dummyStack";
 import { encryptSecrets } from "../simulation/engine/encryptSecrets";
@@ -83,10 +82,14 @@ const isDeployment = (command = ""): boolean =>
 const isUnchanged = (output: string): boolean =>
   /^Resources:\n +\d+ unchanged$/m.test(output) && !/^Outputs:$/m.test(output);
 
-/** Dummies of the secrets of applications. `dummyStackFile` adds all others. */
-function appDummies(stackFile: string): Readonly<Record<string, string>> {
-  const keys = appSecretKeys(parseSettings(stackFile).apps);
-  return Object.fromEntries(keys.map((key) => [`apps:${key}`, dummySetting]));
+/** The secrets in the result of `dummyStackFile`. The operator's commands refuse a secret in clear. */
+function dummiesIn(text: string): Readonly<Record<string, string>> {
+  const required = secretsInClear(text);
+  // Applications in TypeScript can read any key below `apps:`.
+  const dummies = Object.entries(configOf(text)).filter(
+    ([key, value]) => required.includes(key) || (key.startsWith("apps:") && value === dummySetting),
+  );
+  return Object.fromEntries(dummies.map(([key]) => [key, dummySetting]));
 }
 
 /** A command of the lab failed; the message says how to continue. */
@@ -174,14 +177,14 @@ export class Lab {
     const encrypted = Object.fromEntries(
       Object.entries(configOf(present)).filter(([, value]) => isSecret(value)),
     );
-    const missing = Object.entries(this.secrets).filter(([key]) => !(key in encrypted));
     const settings = stackFile.replaceAll(
       `${defaultNetworks.homePrefix}.`,
       `${this.#networks.homePrefix}.`,
     );
     const text = dummyStackFile(settings, encryptionSaltOf(present));
+    const secrets = { ...dummiesIn(text), ...dummySecrets, ...this.secrets };
+    const missing = Object.entries(secrets).filter(([key]) => !(key in encrypted));
     const config = {
-      ...appDummies(settings),
       ...configOf(text),
       ...encryptSecrets(missing, encryptionSaltOf(present) ?? ""),
       ...encrypted,
