@@ -8,7 +8,7 @@ export interface LabStatus {
   readonly supervisor: ProcessIdentity;
   /**
    * `idle`: no cluster is bootstrapped. `noQuorum`: etcd has lost its majority, the API is stopped. `failed`: the
-   * control plane did not start, or the desired state cannot be read.
+   * control plane did not start, or the store is broken. A locked store is only listed in `problems`.
    */
   readonly phase: "idle" | "starting" | "ready" | "noQuorum" | "failed";
   readonly timingProfile: string;

@@ -53,6 +53,8 @@ export class Supervisor {
   #desired = emptyLab;
   #failedReads = 0;
   #readProblem: string | undefined;
+  /** Whether the store has another error than a lock, which its holder can release. */
+  #isStoreBroken = false;
   #written = "";
 
   public constructor(options: SupervisorOptions) {
@@ -90,14 +92,19 @@ export class Supervisor {
       this.#desired = readDesired();
       this.#failedReads = 0;
       this.#readProblem = undefined;
+      this.#isStoreBroken = false;
     } catch (error) {
       this.#failedReads += 1;
-      if (this.#readProblem === undefined && (!isBusy(error) || this.#failedReads > lockRetries)) {
-        this.#readProblem =
-          `${directory}: the desired state cannot be read: ${messageOf(error)}. ` +
-          "Fix: make lab-down, then make lab";
-        say(this.#readProblem);
-      }
+      this.#isStoreBroken = !isBusy(error);
+      const fix = this.#isStoreBroken
+        ? "make lab-down, then make lab"
+        : "wait, or resume or end the suspended command that holds the lock";
+      const problem =
+        this.#isStoreBroken || this.#failedReads > lockRetries
+          ? `${directory}: the desired state cannot be read: ${messageOf(error)}. Fix: ${fix}`
+          : undefined;
+      if (problem !== undefined && problem !== this.#readProblem) say(problem);
+      this.#readProblem = problem;
       // Releasing a lock triggers no file event, so retry.
       changes.notify();
     }
@@ -178,7 +185,7 @@ export class Supervisor {
     if (supervisor === undefined || !existsSync(directory)) return;
     const status: LabStatus = {
       supervisor,
-      phase: this.#readProblem === undefined ? this.#phase : "failed",
+      phase: this.#isStoreBroken ? "failed" : this.#phase,
       timingProfile,
       timing: timings[timingProfile],
       processes: this.#controlPlane?.processes ?? [],

@@ -234,8 +234,8 @@ describeWithControlPlane("the control plane of the lab", () => {
   });
 
   it.each([
-    { message: "disk I/O error", errcode: 10, isReportedAfterRetries: false },
-    { message: "database is locked", errcode: 5, isReportedAfterRetries: true },
+    { message: "disk I/O error", errcode: 10, isReportedAfterRetries: false, phase: "failed" },
+    { message: "database is locked", errcode: 5, isReportedAfterRetries: true, phase: "ready" },
   ])("reports the lasting error '$message' of the store, and keeps running", async (error) => {
     const readsBefore = lab.reads;
     const before = lab.status?.processes;
@@ -243,7 +243,7 @@ describeWithControlPlane("the control plane of the lab", () => {
     lab.setDesired(lab.desired);
     const problem = await until("a problem", () => Promise.resolve(lab.status?.problems[0]));
     expect(problem).toContain(`cannot be read: ${error.message}. Fix: `);
-    expect(lab.status?.phase).toBe("failed");
+    expect(lab.status?.phase).toBe(error.phase);
     expect(lab.events.filter((event) => event === problem)).toHaveLength(1);
     if (error.isReportedAfterRetries) expect(lab.reads - readsBefore).toBeGreaterThan(50);
     lab.readError = undefined;
