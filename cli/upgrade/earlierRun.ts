@@ -1,15 +1,25 @@
 import { hostname } from "node:os";
+import { nodeInstaller } from "../../components/talos/installer";
 import { versionKeys } from "../../config/deployedVersions";
+import type { Settings } from "../../config/schema";
+import { schematicIdOf } from "../../config/schematicId";
 import { isNotFound } from "../kubernetes/connection";
 import { uncordon } from "../maintenance/drain";
 import type { Stack } from "../maintenance/stack";
 import { isDeadLocalProcess } from "../recover/lock";
 import type { Journal, Progress } from "./journal";
 import { refuse } from "./refusals";
-import type { Target } from "./steps";
+import { describeStep, type Step, type Target } from "./steps";
 
-export const describeTarget = ({ talosVersion, kubernetesVersion }: Target): string =>
-  [talosVersion && `Talos ${talosVersion}`, kubernetesVersion && `Kubernetes ${kubernetesVersion}`]
+export const describeTarget = (
+  { talosVersion, kubernetesVersion }: Target,
+  steps: readonly Step[] = [],
+): string =>
+  [
+    talosVersion && `Talos ${talosVersion}`,
+    kubernetesVersion && `Kubernetes ${kubernetesVersion}`,
+    steps.some(({ schematic }) => schematic) && "the new extensions",
+  ]
     .filter(Boolean)
     .join(" and ") || "no version";
 
@@ -36,6 +46,21 @@ export function earlierRunRefusals(
   ];
 }
 
+/** The interrupted step may have installed its schematic already, so it cannot continue with another one. */
+export function schematicRefusals(
+  { step }: Progress,
+  settings: Settings,
+  command: string,
+): readonly string[] {
+  const node = settings.nodes.find(({ name }) => name === step?.node);
+  if (step?.schematic === undefined || node === undefined) return [];
+  if (step.schematic.to === schematicIdOf(nodeInstaller(settings, node))) return [];
+  return [
+    `the step '${describeStep(step)}' is unfinished, and the stack file has another schematic. ` +
+      `Fix: set the earlier extensions and finish it, or give it up with '${command} ABANDON=1'`,
+  ];
+}
+
 /** Forgets an unfinished upgrade, and uncordons its node. */
 export async function abandon(stack: Stack, journal: Journal): Promise<void> {
   const { progress } = journal;
@@ -52,6 +77,6 @@ export async function abandon(stack: Stack, journal: Journal): Promise<void> {
   }
   await journal.remove();
   stack.log(
-    `The upgrade to ${describeTarget(target)} is abandoned. Each node keeps what is installed on it.`,
+    `The upgrade to ${describeTarget(target, step && [step])} is abandoned. Each node keeps what is installed on it.`,
   );
 }

@@ -1,30 +1,20 @@
 import { kubernetesImages } from "../../catalog/images";
-import { nodeDocuments } from "../../components/talos/machineDocuments";
-import { imageFields, imageIn } from "../../components/talos/versions";
-import type { Json } from "../../config/json";
+import { nodeInstaller } from "../../components/talos/installer";
+import { imageFields } from "../../components/talos/versions";
 import { messageOf } from "../../config/messageOf";
-import { clusterMtu } from "../../config/planning/mtuChain";
 import { talosctl } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { keyOf, type Step } from "./steps";
-
-/** The installer in a node's machine config: that of its platform and its extensions. */
-export const installerOf = ({ settings }: Stack, node: DeployedNode): string =>
-  imageIn(
-    nodeDocuments(settings, node, clusterMtu(settings.sites)) as readonly Json[],
-    "machine",
-    "install",
-  );
 
 async function pullOn(
   stack: Stack,
   node: DeployedNode,
   steps: readonly Step[],
 ): Promise<readonly string[]> {
-  for (const { part, to } of steps.filter((step) => step.node === node.name)) {
+  for (const { part, to, schematic } of steps.filter((step) => step.node === node.name)) {
     const images =
       part === "talos"
-        ? [installerOf(stack, node)]
+        ? [nodeInstaller(stack.settings, node, to)]
         : imageFields[part].map(([, name]) => `${kubernetesImages[name]}:${to}`);
     const namespace = part === "talos" || part === "kubelet" ? "system" : "cri";
     for (const image of images) {
@@ -32,9 +22,12 @@ async function pullOn(
         await talosctl(stack, node, ["image", "pull", "--namespace", namespace, image]);
       } catch (error) {
         stack.signal.throwIfAborted();
+        const extensions = schematic
+          ? `, that it has the extensions in hybrid:sites.${node.site}.extensions`
+          : "";
         return [
           `${node.name}: cannot pull ${image} (${messageOf(error)}). ` +
-            `Fix: check that the release in hybrid:cluster.${keyOf(part)} exists, and that the node reaches the registry`,
+            `Fix: check that the release in hybrid:cluster.${keyOf(part)} exists${extensions}, and that the node reaches the registry`,
         ];
       }
     }

@@ -5,7 +5,7 @@ import { abandon } from "./earlierRun";
 import { Journal } from "./journal";
 import { upgrade } from "./upgrade";
 
-/* `make upgrade STACK=prod` brings the nodes to the Talos and Kubernetes versions of the stack file. */
+/* `make upgrade STACK=prod` brings the nodes to the versions and the Talos extensions of the stack file. */
 
 const flag = { type: "boolean", default: false } as const;
 

@@ -56,8 +56,10 @@ export async function showPreview(stack: Stack, steps: readonly Step[]): Promise
       wholeStack,
     );
   } catch (error) {
-    if (!steps.some(({ part }) => part === "talos")) throw error;
-    const hint = `If Hetzner has no snapshot of the new version, create it:\n  ${snapshotCommand(stack.settings)}`;
+    const talosVersion = steps.find(({ part }) => part === "talos")?.to;
+    if (talosVersion === undefined) throw error;
+    const settings = { ...stack.settings, cluster: { ...stack.settings.cluster, talosVersion } };
+    const hint = `If Hetzner has no snapshot with the new version and extensions, create it:\n  ${snapshotCommand(settings)}`;
     throw new Error(`${messageOf(error)}. ${hint}`, { cause: error });
   }
 }

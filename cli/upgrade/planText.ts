@@ -1,7 +1,7 @@
 import type { Settings } from "../../config/schema";
 import { table } from "../table";
 import type { DrainForecast } from "./drainForecast";
-import { partNames, type Step } from "./steps";
+import { describeChange, partNames, type Step } from "./steps";
 
 /** Estimates. Talos publishes no figures. */
 const minutes = { talos: 6, kubernetes: 1, update: 3 } as const;
@@ -45,7 +45,7 @@ export function planText(
     ...steps.map((step) => [
       step.node,
       partNames[step.part],
-      `${step.from} to ${step.to}`,
+      describeChange(step),
       `${minutesOf(settings, step)} min`,
     ]),
     ["the stack", "pulumi up", "", `${minutes.update} min`],

@@ -1,8 +1,16 @@
+import { nodeInstaller } from "../../components/talos/installer";
 import { imageFields, imageIn } from "../../components/talos/versions";
 import type { Json } from "../../config/json";
 import { formatValue } from "../../config/problem";
 import type { Settings } from "../../config/schema";
-import { minorDistance, minorOf, supportedVersions, versionObstacle } from "../../config/versions";
+import { schematicIdOf } from "../../config/schematicId";
+import {
+  minorDistance,
+  minorOf,
+  supportedVersions,
+  tagOf,
+  versionObstacle,
+} from "../../config/versions";
 import type { RunningNode } from "./runningVersions";
 import { keyOf, type Step, type Target } from "./steps";
 
@@ -56,6 +64,17 @@ export function patchRefusals(
       ),
   );
 }
+
+/** Installers in `talosPatches` that have another version than their node must boot. */
+export const installerRefusals = (settings: Settings, steps: readonly Step[]): readonly string[] =>
+  steps.flatMap(({ part, node: name, to }) => {
+    const node = settings.nodes.find((one) => one.name === name);
+    if (part !== "talos" || node === undefined) return [];
+    const installer = nodeInstaller(settings, node, to);
+    // Only the tags of an Image Factory are known to be versions.
+    if (schematicIdOf(installer) === "" || tagOf(installer) === to) return [];
+    return `hybrid:talosPatches: machine.install.image: expected the tag ${to}, got ${formatValue(installer)}. Fix: set this tag`;
+  });
 
 /** GPU nodes that would reboot without `gpu.allowReboot`. */
 export const gpuRefusals = (

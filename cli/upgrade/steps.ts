@@ -1,8 +1,9 @@
 import { partsOf } from "../../components/talos/versions";
 import type { ClusterVersions } from "../../config/deployedVersions";
 import { hasGpu } from "../../config/nodeLabels";
+import { shortSchematic } from "../../config/schematicId";
 import { type HeldVersions, kubernetesParts } from "../../config/upgradeRun";
-import type { Part, RunningNode } from "./runningVersions";
+import type { Part, RunningNode, SchematicChange } from "./runningVersions";
 
 /** The versions that the stack file names. A missing one keeps what runs. */
 export type Target = Partial<ClusterVersions>;
@@ -13,6 +14,8 @@ export interface Step {
   readonly node: string;
   readonly from: string;
   readonly to: string;
+  /** Set if a step of Talos changes the schematic. `from` and `to` may then be equal. */
+  readonly schematic?: SchematicChange | undefined;
   /** The versions of the node's later parts of Kubernetes. */
   readonly held: HeldVersions;
 }
@@ -27,8 +30,16 @@ export const partNames: Readonly<Record<Part, string>> = {
 export const keyOf = (part: Part): keyof Target =>
   part === "talos" ? "talosVersion" : "kubernetesVersion";
 
-export const describeStep = ({ node, part, from, to }: Step): string =>
-  `${node}: ${partNames[part]} ${from} to ${to}`;
+export const describeChange = ({ from, to, schematic }: Step): string =>
+  [
+    from === to ? to : `${from} to ${to}`,
+    ...(schematic
+      ? [`schematic ${shortSchematic(schematic.from)} to ${shortSchematic(schematic.to)}`]
+      : []),
+  ].join(", ");
+
+export const describeStep = (step: Step): string =>
+  `${step.node}: ${partNames[step.part]} ${describeChange(step)}`;
 
 /** A worker tries a version first, because the quorum does not need it. A GPU may hang, so it is last. */
 const rank = ({ node }: RunningNode): number =>
@@ -38,14 +49,17 @@ const rank = ({ node }: RunningNode): number =>
 export function stepsTo(target: Target, running: readonly RunningNode[]): readonly Step[] {
   const nodes = running.toSorted((one, other) => rank(one) - rank(other));
   return (["talos", ...kubernetesParts] as const).flatMap((part, index) =>
-    nodes.flatMap(({ node, versions }) => {
-      const to = target[keyOf(part)];
-      const from = versions[part].find((version) => version !== to);
+    nodes.flatMap(({ node, versions, schematic: change }) => {
+      const schematic = part === "talos" ? change : undefined;
+      // A new schematic is also installed with the version that runs.
+      const reinstalled = schematic && versions.talos[0];
+      const to = target[keyOf(part)] ?? reinstalled;
+      const from = versions[part].find((version) => version !== to) ?? reinstalled;
       if (to === undefined || from === undefined) return [];
       const held = kubernetesParts
         .slice(index)
         .flatMap((later) => versions[later].map((version) => [later, version] as const));
-      return { part, node: node.name, from, to, held: Object.fromEntries(held) };
+      return { part, node: node.name, from, to, schematic, held: Object.fromEntries(held) };
     }),
   );
 }

@@ -1,24 +1,55 @@
-import { textAt } from "../../config/json";
+import { nodeInstaller } from "../../components/talos/installer";
+import { type Json, textAt } from "../../config/json";
+import { shortSchematic } from "../../config/schematicId";
 import { minorDistance } from "../../config/versions";
 import { drain, uncordon } from "../maintenance/drain";
 import { awaitHealthy, passGate, waitFor } from "../maintenance/health";
 import { isReady } from "../maintenance/objects";
 import { talosctl } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
-import { installerOf } from "./images";
 import type { Journal } from "./journal";
+import { reportedSchematic } from "./runningVersions";
 import type { Step } from "./steps";
 
 interface Boot {
   readonly id: string;
   readonly version: string;
+  /** Only in a step that changes it. */
+  readonly schematic?: string | undefined;
+}
+
+/** Talos lists the schematic as an extension. The annotation of the Node follows only later. */
+async function bootedSchematic(stack: Stack, node: DeployedNode): Promise<string> {
+  const output = await talosctl(stack, node, ["get", "extensions", "--output", "json"]);
+  // The output has one object for each extension, and may have warnings.
+  const extensions = (output.match(/^\{$[^]*?^\}$/gm) ?? []).map(
+    (text) => JSON.parse(text) as Json,
+  );
+  const found = extensions.find((one) => textAt(one, "spec", "metadata", "name") === "schematic");
+  return textAt(found, "spec", "metadata", "version");
+}
+
+const hasBooted = ({ to, schematic }: Step, boot: Boot): boolean =>
+  boot.version === to && boot.schematic === schematic?.to;
+
+/** During a short reboot, the Node keeps its old status. */
+function isReportedBy(object: Json, { id, version, schematic }: Boot): boolean {
+  const info = (key: string): string => textAt(object, "status", "nodeInfo", key);
+  if (schematic === undefined) return info("osImage").includes(`(${version})`);
+  return info("bootID") === id && reportedSchematic(object) === schematic;
 }
 
 /** Waits until the Talos API responds, from another boot than `previous`. */
-async function awaitBoot(stack: Stack, node: DeployedNode, previous?: Boot): Promise<Boot> {
+async function awaitBoot(
+  stack: Stack,
+  node: DeployedNode,
+  step: Step,
+  previous?: Boot,
+): Promise<Boot> {
   const readId = async (): Promise<string> =>
     (await talosctl(stack, node, ["read", "/proc/sys/kernel/random/boot_id"])).trim();
   let [id, version] = ["", ""];
+  let schematic: string | undefined;
   await waitFor(stack, `${node.name} to boot`, async () => {
     try {
       id = await readId();
@@ -28,9 +59,10 @@ async function awaitBoot(stack: Stack, node: DeployedNode, previous?: Boot): Pro
     if (id === previous?.id) return ["it has not shut down yet"];
     const output = await talosctl(stack, node, ["version", "--short"]);
     version = /Server:[^]*Tag:\s+(\S+)/.exec(output)?.[1] ?? "";
+    if (step.schematic !== undefined) schematic = await bootedSchematic(stack, node);
     return version === "" ? ["it reports no version"] : [];
   });
-  return { id, version };
+  return { id, version, schematic };
 }
 
 /** Talos 1.13 checks neither etcd nor pods before a reboot, so this is the only protection. */
@@ -40,28 +72,28 @@ async function prepareReboot(stack: Stack, { name }: DeployedNode): Promise<void
   await passGate(stack, name, "before-change");
 }
 
-/** Installs and boots a version on one node. Continues an interrupted step at any point. */
+/** Installs and boots an image on one node. Continues an interrupted step at any point. */
 export async function upgradeTalos(
   stack: Stack,
   journal: Journal,
   node: DeployedNode,
-  { to }: Step,
+  step: Step,
 ): Promise<void> {
-  let boot = await awaitBoot(stack, node);
-  if (boot.version !== to && boot.id === journal.progress?.bootId) {
-    // Only a reboot shows whether the version is installed. A second installation would overwrite the
+  let boot = await awaitBoot(stack, node, step);
+  if (!hasBooted(step, boot) && boot.id === journal.progress?.bootId) {
+    // Only a reboot shows whether the image is installed. A second installation would overwrite the
     // boot entry that a rollback needs.
     await prepareReboot(stack, node);
-    if ((await awaitBoot(stack, node)).id === boot.id) {
+    if ((await awaitBoot(stack, node, step)).id === boot.id) {
       stack.log(`  rebooting ${node.name}, because an earlier run has started its installation …`);
       await talosctl(stack, node, ["reboot", "--wait=false"]);
     }
-    boot = await awaitBoot(stack, node, boot);
+    boot = await awaitBoot(stack, node, step, boot);
   }
-  if (boot.version !== to) {
+  if (!hasBooted(step, boot)) {
     await prepareReboot(stack, node);
     await journal.update({ bootId: boot.id });
-    const image = installerOf(stack, node);
+    const image = nodeInstaller(stack.settings, node, step.to);
     stack.log(`  installing ${image} …`);
     const args = ["upgrade", "--image", image, "--drain=false", "--wait=false"];
     // Older versions install and reboot in one request, and check etcd themselves.
@@ -75,26 +107,27 @@ export async function upgradeTalos(
       await talosctl(stack, node, ["reboot", "--wait=false"]);
     }
     stack.log(`  ${node.name} reboots …`);
-    boot = await awaitBoot(stack, node, boot);
+    boot = await awaitBoot(stack, node, step, boot);
   }
-  if (boot.version !== to)
-    throw new Error(`it has booted ${boot.version} again, and needs no rollback`);
+  if (!hasBooted(step, boot)) {
+    const image =
+      boot.schematic === undefined ? "" : ` with the schematic ${shortSchematic(boot.schematic)}`;
+    throw new Error(`it has booted ${boot.version}${image} again, and needs no rollback`);
+  }
 
   await waitFor(stack, `the kubelet of ${node.name}`, async () => {
     const object = await stack.api.ask({ method: "GET", path: `/api/v1/nodes/${node.name}` });
-    // During a short reboot, the Node keeps its old status.
-    const isCurrent = textAt(object, "status", "nodeInfo", "osImage").includes(`(${to})`);
-    return isCurrent && isReady(object) ? [] : ["it is not ready"];
+    return isReportedBy(object, boot) && isReady(object) ? [] : ["it is not ready"];
   });
   await passGate(stack, node.name, "after-change");
   await uncordon(stack, node.name);
 }
 
-/** How to return a node to its previous Talos version. */
+/** How to return a node to its previous image. */
 export function talosRollback(
   { name }: Stack,
   node: DeployedNode,
-  { from, to }: Step,
+  { from, to, schematic }: Step,
 ): readonly string[] {
   const client = `talosctl --talosconfig talosconfig -e ${node.address} -n ${node.address}`;
   const reset =
@@ -103,10 +136,10 @@ export function talosRollback(
       : `qm reset ${node.vmId}   # on the Proxmox host`;
   return [
     `  make credentials STACK=${name}`,
-    `  ${client} version`,
-    `Only if the node reports ${to}:`,
+    `  ${client} ${schematic === undefined ? "version" : "get extensions"}`,
+    `Only if the node reports ${schematic === undefined ? to : `the schematic ${schematic.to}`}:`,
     `  ${client} rollback`,
-    `If it does not respond, reset it. If it hangs again, select ${from} in the boot menu of its console:`,
+    `If it does not respond, reset it. If it hangs again, select ${from === to ? "the other entry" : from} in the boot menu of its console:`,
     `  ${reset}`,
   ];
 }

@@ -6,13 +6,20 @@ import { saveEtcdSnapshot } from "../maintenance/etcdSnapshot";
 import { unlockStack } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
-import { describeTarget, earlierRunRefusals } from "./earlierRun";
+import { describeTarget, earlierRunRefusals, schematicRefusals } from "./earlierRun";
 import { execute } from "./execute";
 import { pullImages } from "./images";
 import type { Journal } from "./journal";
 import { forecastDrains, healthRefusals, showDeprecatedApis, showPreview, targetOf } from "./plan";
 import { planText } from "./planText";
-import { gpuRefusals, pairRefusals, patchRefusals, pathRefusals, refuse } from "./refusals";
+import {
+  gpuRefusals,
+  installerRefusals,
+  pairRefusals,
+  patchRefusals,
+  pathRefusals,
+  refuse,
+} from "./refusals";
 import { runningVersions } from "./runningVersions";
 import { guardStackFile } from "./stackFileGuard";
 import { type Step, stepsTo, type Target } from "./steps";
@@ -35,8 +42,8 @@ const startingWith = (first: Step | undefined, steps: readonly Step[]): readonly
     ? steps
     : [first, ...steps.filter(({ node, part }) => node !== first.node || part !== first.part)];
 
-function showResult({ log, controlPlanes, resources }: Stack, target: Target): void {
-  log(`The cluster runs ${describeTarget(target)}.`);
+function showResult({ log, controlPlanes, resources }: Stack, target: Target, goal: string): void {
+  log(`The cluster runs ${goal}.`);
   const version = target.kubernetesVersion ?? deployedVersions(resources)?.kubernetesVersion ?? "";
   log("Talos does not update CoreDNS by itself. To update it (docs/upgrades.md):");
   log(
@@ -52,7 +59,11 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
   const target = targetOf(stack);
   const earlier = journal.progress;
   const isNew = earlier === undefined;
-  if (!isNew) refuse(earlierRunRefusals(earlier, target, command));
+  if (!isNew)
+    refuse([
+      ...earlierRunRefusals(earlier, target, command),
+      ...schematicRefusals(earlier, settings, command),
+    ]);
   const running = await runningVersions(stack);
   const steps = startingWith(earlier?.step, stepsTo(target, running));
   if (isNew && steps.length === 0 && isInState(stack, target)) {
@@ -64,6 +75,7 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     ...pathRefusals(steps),
     ...pairRefusals(target, running),
     ...patchRefusals(settings, steps),
+    ...installerRefusals(settings, steps),
   ]);
   if (isNew) refuse(await healthRefusals(stack));
   const drains = await forecastDrains(stack, steps);
@@ -74,15 +86,13 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
   const settingsHash = createHash("sha256").update(JSON.stringify(settings)).digest("hex");
   if (refusals.length === 0 && settingsHash !== earlier?.settingsHash)
     await showPreview(stack, steps);
-  if (!isNew) log(`The upgrade to ${describeTarget(target)} is unfinished, and continues.`);
+  const goal = describeTarget(target, steps);
+  if (!isNew) log(`The upgrade to ${goal} is unfinished, and continues.`);
   log(`\n${planText(settings, steps, drains)}\n`);
   if (isNew) await showDeprecatedApis(stack, steps);
   refuse(refusals);
 
-  if (
-    !consent.yes &&
-    !(await confirm(`Upgrade ${stack.name} to ${describeTarget(target)}?`, signal))
-  ) {
+  if (!consent.yes && !(await confirm(`Upgrade ${stack.name} to ${goal}?`, signal))) {
     throw new Error(
       `Not confirmed; nothing was changed. Without a terminal, use '${command} YES=1'.`,
     );
@@ -105,5 +115,5 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     );
   }
   await journal.remove();
-  showResult(stack, target);
+  showResult(stack, target, goal);
 }

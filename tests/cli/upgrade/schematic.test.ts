@@ -1,0 +1,92 @@
+import type { Stack } from "../../../cli/maintenance/stack";
+import { schematicRefusals } from "../../../cli/upgrade/earlierRun";
+import { planText } from "../../../cli/upgrade/planText";
+import { installerRefusals } from "../../../cli/upgrade/refusals";
+import { runningVersions } from "../../../cli/upgrade/runningVersions";
+import { type Step, stepsTo, type Target } from "../../../cli/upgrade/steps";
+import { nodeSchematic, schematic } from "../../../components/schematic";
+import type { Settings } from "../../../config/schema";
+import { schematicAnnotation } from "../../../config/schematicId";
+import { homeNode, settings, vpsNode } from "../../support/settings";
+
+const runs = "v1.13.8";
+const old: Settings = {
+  ...settings(),
+  nodes: [vpsNode({ name: "vps" }), homeNode({ name: "vm" })],
+};
+const withExtensions = (extensions: string[]): Settings => ({
+  ...old,
+  sites: { ...old.sites, home: { ...old.sites.home, extensions } },
+});
+const withInstaller = (image: string): Settings => ({
+  ...old,
+  talosPatches: { vm: [{ machine: { install: { image } } }] },
+});
+const extensions = ["siderolabs/qemu-guest-agent", "siderolabs/iscsi-tools"];
+const ownId = "a".repeat(64);
+const ownInstaller = (tag: string): Settings =>
+  withInstaller(`factory.talos.dev/nocloud-installer/${ownId}:${tag}`);
+
+/** The steps for a cluster whose nodes have booted the schematics of `old`. */
+async function stepsFor(
+  wanted: Settings,
+  target: Target = { talosVersion: runs },
+): Promise<readonly Step[]> {
+  const nodes = old.nodes.map((node) => ({
+    metadata: {
+      name: node.name,
+      annotations: { [schematicAnnotation]: nodeSchematic(old, node).id },
+    },
+    status: { nodeInfo: { osImage: `Talos (${runs})` } },
+  }));
+  const api = { list: (path: string) => Promise.resolve(path.endsWith("/nodes") ? nodes : []) };
+  const stack = { settings: wanted, nodes: wanted.nodes, api } as unknown as Stack;
+  return stepsTo(target, await runningVersions(stack));
+}
+
+it.each([
+  ["an added extension", withExtensions(extensions), schematic(extensions).id],
+  ["a removed extension", withExtensions([]), schematic([]).id],
+  ["the schematic of a patched installer", ownInstaller(runs), ownId],
+])("installs %s with the same Talos version", async (_, wanted, id) => {
+  expect(await stepsFor(wanted)).toMatchObject([
+    { part: "talos", node: "vm", from: runs, to: runs, schematic: { to: id } },
+  ]);
+});
+
+it("keeps the running version if the stack file names none", async () => {
+  expect(await stepsFor(withExtensions([]), {})).toMatchObject([{ node: "vm", to: runs }]);
+});
+
+it("installs a new version and a new schematic in one step", async () => {
+  const wanted = withExtensions([]);
+  const text = planText(wanted, await stepsFor(wanted, { talosVersion: "v1.13.9" }), []);
+  expect(text.match(/v1\.13\.8 to .*?(?= +\d+ min)/g)).toEqual([
+    "v1.13.8 to v1.13.9, schematic ce4c980550dd to 376567988ad3",
+    "v1.13.8 to v1.13.9",
+  ]);
+});
+
+it.each([
+  ["unchanged extensions", old],
+  ["an installer that is not from an Image Factory", withInstaller("example.net/installer:own")],
+])("plans nothing for %s", async (_, wanted) => {
+  expect(await stepsFor(wanted)).toEqual([]);
+});
+
+it("refuses a patched installer with another version", async () => {
+  const steps = await stepsFor(ownInstaller(runs));
+  expect(installerRefusals(ownInstaller(runs), steps)).toEqual([]);
+  expect(installerRefusals(ownInstaller("v1.13.2"), steps)).toEqual([
+    expect.stringContaining("machine.install.image: expected the tag v1.13.8"),
+  ]);
+});
+
+it("continues an interrupted step only with its schematic", async () => {
+  const [step] = await stepsFor(withExtensions([]));
+  const progress = { target: {}, settingsHash: "", snapshot: "", step };
+  expect(schematicRefusals(progress, withExtensions([]), "make upgrade")).toEqual([]);
+  expect(schematicRefusals(progress, old, "make upgrade")).toEqual([
+    expect.stringContaining("make upgrade ABANDON=1"),
+  ]);
+});
