@@ -12,6 +12,8 @@ export interface Machine {
   /** IPv4 addresses: public on a VPS, in the LAN at home. */
   readonly addresses: readonly string[];
   readonly isPoweredOn: boolean;
+  /** It runs, but reaches no other machine. The simulation treats it as down. */
+  readonly isDisconnected?: boolean;
   readonly cpuCount: number;
   readonly memoryMiB: number;
   readonly gpuCount: number;

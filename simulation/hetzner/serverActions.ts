@@ -38,8 +38,13 @@ export const powerOn = (cloud: HetznerCloud, id: number): Server =>
 export const powerOff = (cloud: HetznerCloud, id: number): Server =>
   runAction(cloud, id, "poweroff_server", () => ({ status: "off" }));
 
-/** Changes the type and the price of a server that is off. Its disk keeps its size. */
-export const changeServerType = (cloud: HetznerCloud, id: number, serverType: string): Server =>
+/** Changes the type and the price of a server that is off. A disk that has grown cannot shrink again. */
+export const changeServerType = (
+  cloud: HetznerCloud,
+  id: number,
+  serverType: string,
+  { keepsDisk }: { readonly keepsDisk: boolean },
+): Server =>
   runAction(cloud, id, "change_server_type", ({ location, primaryDiskGiB, status }) => {
     const { diskGiB } = serverTypeAt(serverType, location);
     if (status !== "off") throw new VendorError("server must be powered off", "server_not_stopped");
@@ -49,7 +54,8 @@ export const changeServerType = (cloud: HetznerCloud, id: number, serverType: st
         "invalid_server_type",
       );
     }
-    return { serverType, orderedAt: new Date().toISOString() };
+    const orderedAt = new Date().toISOString();
+    return { serverType, orderedAt, primaryDiskGiB: keepsDisk ? primaryDiskGiB : diskGiB };
   });
 
 const maxServersPerGroup = 10;

@@ -60,8 +60,8 @@ export class Network {
     return this.machines.find(({ addresses }) => addresses.includes(address));
   }
 
-  public isUp({ id, isPoweredOn }: Machine): boolean {
-    return isPoweredOn && !this.#down.has(id);
+  public isUp({ id, isPoweredOn, isDisconnected = false }: Machine): boolean {
+    return isPoweredOn && !isDisconnected && !this.#down.has(id);
   }
 
   /** Why a connection fails; undefined if it succeeds. */

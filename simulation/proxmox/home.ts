@@ -39,6 +39,9 @@ export interface ProxmoxHost {
 /** Setting with the hosts, as `readonly ProxmoxHost[]`. */
 export const hostsSetting = "proxmox.hosts";
 
+/** Setting with further bridges and VLANs that carry the home network, as `VmConfig["nics"]`. */
+export const homeNetworksSetting = "proxmox.homeNetworks";
+
 /** The host of the example stack file. */
 export const atlas: ProxmoxHost = {
   name: "atlas",

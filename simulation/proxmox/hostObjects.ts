@@ -3,6 +3,14 @@ import { type ContentType, datastoreFor, getHost, type ProxmoxHost, proxmoxError
 import type { PciMapping, StoredFile } from "./objects";
 import { checkPrivileges } from "./permissions";
 
+/** The file with this id on a host; default: on any host. Each host has its own datastores. */
+export const findFile = (
+  cluster: ProxmoxCluster,
+  id: string,
+  node?: string,
+): StoredFile | undefined =>
+  cluster.all("file").find((file) => file.id === id && file.node === (node ?? file.node));
+
 /** Creates a file without downloading it. */
 export const download = (cluster: ProxmoxCluster, request: Omit<StoredFile, "id">): StoredFile => {
   const { contentType, datastoreId, fileName, node } = request;
@@ -13,19 +21,26 @@ export const download = (cluster: ProxmoxCluster, request: Omit<StoredFile, "id"
     datastoreFor(getHost(cluster.store, node), datastoreId, contentType as ContentType);
   };
   return cluster.task("download_url", ["download", fileName, node], check, () => {
-    if (cluster.objects("file").get(id) !== undefined) {
+    if (findFile(cluster, id, node) !== undefined) {
       throw proxmoxError(500, `refusing to override existing file '${id}'`);
     }
-    return cluster.add("file", id, { id, ...request });
+    const isOnOtherHost = cluster.objects("file").get(id) !== undefined;
+    return cluster.add("file", isOnOtherHost ? `${node}/${id}` : id, { id, ...request });
   });
 };
 
 /** Deletes a file, but no disks that were imported from it. */
-export const deleteFile = (cluster: ProxmoxCluster, id: string): void => {
+export const deleteFile = (cluster: ProxmoxCluster, id: string, node?: string): void => {
   cluster.request("delete_file", () => {
-    const { datastoreId } = cluster.get("file", id);
+    const files = cluster.objects("file");
+    const isMeant = (file: StoredFile): boolean =>
+      file.id === id && file.node === (node ?? file.node);
+    const [key, file] = files.entries().find(([, one]) => isMeant(one)) ?? [];
+    if (key === undefined || file === undefined)
+      throw proxmoxError(500, `file '${id}' does not exist`);
+    const { datastoreId } = file;
     checkPrivileges(cluster, `/storage/${datastoreId}`, "Datastore.Allocate");
-    cluster.objects("file").remove(id);
+    files.remove(key);
   });
 };
 

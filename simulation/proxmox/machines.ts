@@ -1,8 +1,19 @@
 import { homeRegion } from "../../config/nodeLabels";
 import type { MachineVendor } from "../machine";
+import { setting } from "../settings";
 import type { Store } from "../store";
 import { ProxmoxCluster } from "./cluster";
+import { homeNetworksSetting } from "./home";
+import type { Vm, VmConfig } from "./objects";
 import { machineIdOf } from "./vmPower";
+
+/** A VM on another bridge or VLAN has lost the network of its address, unless the switch carries it there. */
+function isDisconnected(store: Store, { config, firstNics = config.nics }: Vm): boolean {
+  const connected = [...firstNics, ...setting<VmConfig["nics"]>(store, homeNetworksSetting, [])];
+  return config.nics.some(
+    (nic) => !connected.some((one) => one.bridge === nic.bridge && one.vlanId === nic.vlanId),
+  );
+}
 
 export function proxmoxMachines(store: Store): MachineVendor {
   const cluster = new ProxmoxCluster(store);
@@ -18,6 +29,7 @@ export function proxmoxMachines(store: Store): MachineVendor {
           location: node,
           addresses: config.addresses,
           isPoweredOn: vm.status === "running",
+          ...(isDisconnected(store, vm) && { isDisconnected: true }),
           cpuCount: cores,
           memoryMiB,
           gpuCount: running?.devices.length ?? 0,

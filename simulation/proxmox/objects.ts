@@ -18,6 +18,10 @@ export interface VmConfig {
 export interface Vm {
   readonly vmId: number;
   readonly node: string;
+  /** The host on which it was created, if it has been migrated. */
+  readonly firstNode?: string;
+  /** Its network devices at its creation, which lead to the home network. */
+  readonly firstNics?: VmConfig["nics"];
   /** Number of VMs that have had this id. */
   readonly generation: number;
   readonly macAddress: string;

@@ -7,8 +7,8 @@ import { checkPrivileges } from "./permissions";
 import { getVm } from "./vms";
 
 /** `Machine.id` of a VM. */
-export const machineIdOf = ({ node, vmId, generation }: Vm): string =>
-  `proxmox/${node}/${vmId}#${generation}`;
+export const machineIdOf = ({ node, firstNode = node, vmId, generation }: Vm): string =>
+  `proxmox/${firstNode}/${vmId}#${generation}`;
 
 /** Resources that a VM uses from its start. @throws VendorError if they are missing or in use */
 function reserveResources(cluster: ProxmoxCluster, { node, vmId, config }: Vm): Vm["running"] {

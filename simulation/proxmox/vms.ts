@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isObject } from "../../config/json";
 import type { ProxmoxCluster } from "./cluster";
 import { getHost, proxmoxError } from "./home";
+import { findFile } from "./hostObjects";
 import type { Vm, VmConfig } from "./objects";
 import { checkPrivileges } from "./permissions";
 import { allocate, disksOf } from "./volumes";
@@ -80,13 +81,15 @@ export function createVm(cluster: ProxmoxCluster, request: VmRequest): Vm {
   const { node, settings, disks, vmId = nextVmId(cluster) } = request;
   const check = (): void => {
     checkPrivileges(cluster, `/vms/${vmId}`, "VM.Allocate");
+    getHost(cluster.store, node);
     for (const { datastoreId, importFrom } of disks) {
       checkPrivileges(cluster, `/storage/${datastoreId}`, "Datastore.AllocateSpace");
-      if (importFrom !== undefined) cluster.get("file", importFrom);
+      if (importFrom !== undefined && findFile(cluster, importFrom, node) === undefined) {
+        throw proxmoxError(500, `file '${importFrom}' does not exist`);
+      }
     }
     if (disks.length > 0) checkPrivileges(cluster, `/vms/${vmId}`, "VM.Config.Disk");
     checkSettings(cluster, vmId, settings);
-    getHost(cluster.store, node);
     const existing = cluster.objects("vm").get(`${vmId}`);
     if (existing === undefined) return;
     const reason = `VM ${vmId} already exists on node '${existing.node}'`;
@@ -103,6 +106,7 @@ export function createVm(cluster: ProxmoxCluster, request: VmRequest): Vm {
       node,
       generation: cluster.store.next(`proxmox generation ${vmId}`),
       macAddress: `BC:24:11:${(number.match(/../g) ?? []).join(":")}`,
+      firstNics: settings.nics ?? [],
       status: "stopped",
       config: { ...defaults, ...settings },
       running: null,
@@ -110,7 +114,7 @@ export function createVm(cluster: ProxmoxCluster, request: VmRequest): Vm {
   });
 }
 
-/** Changes the configuration. A running VM applies it at its next start. */
+/** Changes the configuration. A running VM changes its network at once, and all else at its next start. */
 export const updateVm = (cluster: ProxmoxCluster, vmId: number, settings: Partial<VmConfig>): Vm =>
   cluster.request("update_vm", () => {
     const vm = getVm(cluster, vmId);

@@ -83,12 +83,19 @@ it("detects drift of a server, and repairs it", async () => {
 
 it("powers a server off to change its type, keeps its disk size, and rejects a smaller disk", async () => {
   const [, , , server] = await vps();
-  const changed = await world.update(server, { serverType: "cpx41" });
+  const changed = await world.update(server, { serverType: "cpx41", keepDisk: true });
   expect(changed.outputs).toMatchObject({ primaryDiskSize: 160, status: "running" });
   expect(powerEvents(world.store).map(({ power }) => power)).toEqual(["on", "off", "on"]);
   await expect(world.update(changed, { serverType: "cpx21" })).rejects.toThrow(
     "(invalid_server_type). Fix: choose a server type with a disk that is not smaller",
   );
+  expect(cloud.all("server").map(({ status }) => status)).toEqual(["off"]);
+});
+
+it("grows the disk with the type unless keepDisk is set", async () => {
+  const [, , , server] = await vps();
+  const changed = await world.update(server, { serverType: "cpx41", keepDisk: false });
+  expect(changed.outputs).toMatchObject({ primaryDiskSize: 240 });
 });
 
 it.each<[string, Properties, string]>([

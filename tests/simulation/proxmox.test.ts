@@ -3,6 +3,8 @@ import path from "node:path";
 import { proxmoxve } from "../../simulation/plugins/providers/proxmoxve";
 import { type Properties, secretTexts } from "../../simulation/plugins/values";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
+import { atlas, homeNetworksSetting, hostsSetting } from "../../simulation/proxmox/home";
+import { migrateVm } from "../../simulation/proxmox/migration";
 import { proxmoxMachines } from "../../simulation/proxmox/machines";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
 import { authenticated } from "../../simulation/proxmox/users";
@@ -169,4 +171,24 @@ describe("the role of the program's API token", () => {
   it("requires Sys.Console for the host's CD-ROM drive", async () => {
     await expect(createVm({ cdrom: { fileId: "" } })).rejects.toThrow("(/, Sys.Console)");
   });
+});
+
+it("cuts a running VM off when its VLAN does not carry its network", async () => {
+  const vm = await createVm();
+  const isDisconnected = (): unknown => proxmoxMachines(world.store).machines()[0]?.isDisconnected;
+  await world.update(vm, { networkDevices: [{ bridge: "vmbr0", vlanId: 20 }] });
+  expect(isDisconnected()).toBe(true);
+  changeSetting(world.store, homeNetworksSetting, [{ bridge: "vmbr0", vlanId: 20 }]);
+  expect(isDisconnected()).toBeUndefined();
+});
+
+it("finds a migrated VM only by a refresh, after which its old host requires a replacement", async () => {
+  changeSetting(world.store, hostsSetting, [atlas, { ...atlas, name: "borealis" }]);
+  const vm = await createVm({ hostpcis: [] });
+  migrateVm(cluster, 2_201, "borealis");
+  await expect(world.update(vm, { tags: ["new"] })).rejects.toThrow("run 'pulumi refresh'");
+  const refreshed = { ...vm, ...(await world.lifecycle.read(vm, vm)) };
+  expect(world.lifecycle.changes(vm, refreshed, vm.inputs)).toContainEqual(
+    expect.objectContaining({ replaces: true }),
+  );
 });

@@ -128,6 +128,15 @@ const primaryIp = (cloud: HetznerCloud): ResourceModel =>
     }),
   });
 
+/** The labels that a selector such as `a=b,c=d` requires. */
+const labelsOf = (selector: string): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    selector
+      .split(",")
+      .filter(Boolean)
+      .map((pair) => pair.split("=", 2) as [string, string]),
+  );
+
 /** The simulated provider plugin of Hetzner Cloud. */
 export function hcloud(world: Store): ProviderModel {
   const cloud = new HetznerCloud(world);
@@ -142,11 +151,22 @@ export function hcloud(world: Store): ProviderModel {
       "hcloud:index/volume:Volume": volume(cloud),
     }),
     functions: {
+      "hcloud:index/getServers:getServers": async ({ args, ...subject }) => {
+        const name = text(args["withSelector"]) ?? "";
+        const required = Object.entries(labelsOf(name));
+        const context = { ...subject, type: "Servers", name };
+        const all = await new Requests(accessTo(cloud)(subject.config), context).send(
+          "list",
+          (api) => api.request("list_servers", () => api.all("server")),
+        );
+        const servers = all
+          .filter(({ labels }) => required.every(([key, value]) => labels[key] === value))
+          .map(({ id, name: serverName, status }) => ({ id, name: serverName, status }));
+        return { ...args, id: name, servers };
+      },
       "hcloud:index/getImage:getImage": async ({ args, ...subject }) => {
         const selector = text(args["withSelector"]) ?? "";
-        const labels = Object.fromEntries(
-          selector.split(",").map((pair) => pair.split("=", 2) as [string, string]),
-        );
+        const labels = labelsOf(selector);
         const requests = new Requests(accessTo(cloud)(subject.config), {
           ...subject,
           type: "Image",

@@ -5,16 +5,19 @@ import {
   deleteFile,
   deleteMapping,
   download,
+  findFile,
   updateMapping,
 } from "../../proxmox/hostObjects";
 import type { PciMapping } from "../../proxmox/objects";
+import { hasPrivilege } from "../../proxmox/permissions";
 import type { Store } from "../../store";
 import { VendorError } from "../../vendorError";
-import { blocks, number, text } from "../inputs";
+import { blocks, number, text, texts } from "../inputs";
 import { type ProviderModel, withOfficialBehavior } from "../model";
 import { proxmoxveTable } from "../tables/proxmoxve";
 import type { Properties } from "../values";
 import {
+  Requests,
   type RetryPolicy,
   type VendorAccess,
   type VendorResource,
@@ -55,6 +58,7 @@ const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
   [/already in use by VMID/, "stop the other VM first"],
   [/Cannot allocate memory/, "lower memoryMiB in the stack file, or stop another VM of the host"],
   [/does not match for/, "compare the 'gpu' settings with 'lspci -nnv' on the host"],
+  [/Configuration file .* does not exist/, "the VM was migrated: run 'pulumi refresh'"],
   [/does not exist|does not support/, "check the names in 'sites.home.proxmox' of the stack file"],
 ];
 
@@ -90,12 +94,12 @@ const image: ClusterResource = {
         }),
       startingTask,
     ),
-  destroy: (requests, { id }) =>
+  destroy: (requests, { id, inputs }) =>
     requests.sendUnlessGone("delete", (api) => {
-      deleteFile(api, id);
+      deleteFile(api, id, text(inputs["nodeName"]));
     }),
-  read: (cluster, id) => {
-    const file = cluster.objects("file").get(id);
+  read: (cluster, id, recorded) => {
+    const file = findFile(cluster, id, text(recorded["nodeName"]));
     if (file === undefined) return undefined;
     const { node: nodeName, contentType, datastoreId, fileName, url } = file;
     return { nodeName, contentType, datastoreId, fileName, url };
@@ -155,6 +159,26 @@ export function proxmoxve(world: Store): ProviderModel {
   return {
     name: "proxmoxve",
     resource: withOfficialBehavior(proxmoxveTable, Object.fromEntries(models)),
-    functions: {},
+    functions: {
+      "proxmoxve:index/getVmsLegacy:getVmsLegacy": async ({ args, ...subject }) => {
+        const tags = texts(args["tags"]);
+        const context = { ...subject, type: "VMs", name: tags.join(",") };
+        const visible = await new Requests(accessOf(subject.config), context).send("list", (api) =>
+          api.request("list_vms", () =>
+            api.all("vm").filter(({ vmId }) => hasPrivilege(api, `/vms/${vmId}`, "VM.Audit")),
+          ),
+        );
+        const vms = visible
+          .filter(({ config }) => tags.every((tag) => config.tags.includes(tag)))
+          .map(({ vmId, node, status, config }) => ({
+            vmId,
+            nodeName: node,
+            status,
+            name: config.name,
+            tags: config.tags,
+          }));
+        return { ...args, id: "vms", vms };
+      },
+    },
   };
 }

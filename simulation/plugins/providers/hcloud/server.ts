@@ -87,7 +87,10 @@ async function update(
   const isChanged = (key: string): boolean => !isDeepStrictEqual(olds[key], news[key]);
   if (isChanged("serverType")) {
     const type = text(news["serverType"]) ?? "";
-    await whileOff(requests, id, "change the type of", (api) => changeServerType(api, id, type));
+    const keepsDisk = flag(news["keepDisk"], false);
+    await whileOff(requests, id, "change the type of", (api) =>
+      changeServerType(api, id, type, { keepsDisk }),
+    );
   }
   if (isChanged("backups")) await setBackups(requests, id, news);
   if (isChanged("iso")) {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ProxmoxCluster } from "../../../proxmox/cluster";
+import { proxmoxError } from "../../../proxmox/home";
 import type { VmConfig } from "../../../proxmox/objects";
 import { hasPrivilege } from "../../../proxmox/permissions";
 import { startVm, stopVm } from "../../../proxmox/vmPower";
@@ -52,12 +53,24 @@ function read(cluster: ProxmoxCluster, id: string, recorded: Properties): Proper
     cpu: { ...block(stored["cpu"]), cores: config.cores },
     memory: { ...block(stored["memory"]), dedicated: config.memoryMiB },
     disks: blocks(stored["disks"]).filter((disk) => slots.includes(text(disk["interface"]))),
-    networkDevices: blocks(stored["networkDevices"]).map((nic) => ({ ...nic, macAddress })),
+    networkDevices: blocks(stored["networkDevices"]).map((nic, index) => {
+      const { bridge = "", vlanId = null } = config.nics[index] ?? {};
+      const isTagged = vlanId !== null || nic["vlanId"] !== undefined;
+      return { ...nic, macAddress, bridge, ...(isTagged && { vlanId: vlanId ?? 0 }) };
+    }),
     macAddresses: [macAddress],
     started: vm.status === "running",
     // The guest agent is not simulated.
     ...{ ipv4Addresses: [], ipv6Addresses: [], networkInterfaceNames: [] },
   };
+}
+
+/** The provider sends updates and deletions to the host in the state, which a migrated VM has left. */
+function checkHost(cluster: ProxmoxCluster, vmId: number, recorded: Properties): void {
+  const node = text(recorded["nodeName"]);
+  if (getVm(cluster, vmId).node === node) return;
+  const file = `nodes/${node ?? ""}/qemu-server/${vmId}.conf`;
+  throw proxmoxError(500, `Configuration file '${file}' does not exist`);
 }
 
 /** Retries requests that could not start a task, but not failed tasks. */
@@ -97,6 +110,9 @@ export const vm: VendorResource<ProxmoxCluster> = {
   },
   update: async (requests, { id, inputs, news }) => {
     const vmId = Number(id);
+    await requests.send("update", (api) => {
+      checkHost(api, vmId, inputs);
+    });
     if (!isDeepStrictEqual(inputs, news)) {
       await requests.send("update", (api) => updateVm(api, vmId, configOf(news)));
     }
@@ -107,10 +123,14 @@ export const vm: VendorResource<ProxmoxCluster> = {
   },
   destroy: async (requests, { id, inputs }) => {
     const destroysUnreferencedDisks = flag(inputs["deleteUnreferencedDisksOnDestroy"], true);
-    await requests.sendUnlessGone("stop", (api) => stopVm(api, Number(id)));
+    await requests.sendUnlessGone("stop", (api) => {
+      checkHost(api, Number(id), inputs);
+      stopVm(api, Number(id));
+    });
     await requests.sendUnlessGone(
       "delete",
       (api) => {
+        checkHost(api, Number(id), inputs);
         deleteVm(api, Number(id), { destroysUnreferencedDisks });
       },
       startingTask,
