@@ -18,7 +18,8 @@ const apiPort = 6443;
 const requestTimeoutMilliseconds = 5_000;
 const etcdChecks = ["[+]etcd ok", "[+]etcd-readiness ok"];
 
-function get(
+/** Sends a request to one API server. */
+export function get(
   address: string,
   { authorityPem, certificatePem, privateKeyPem }: ClientCredentials,
   path: string,

@@ -1,12 +1,12 @@
 interface Change {
-  /** Name of the control plane that changes. */
+  /** Name of the node that changes. */
   readonly nodeName: string;
   readonly end: () => void;
   readonly ended: Promise<void>;
 }
 
 /**
- * Allows one control plane at a time to change its machine or its configuration. After a failed
+ * Allows one node at a time to change its machine or its configuration. After a failed
  * change, it rejects all further changes of this run, also with `--continue-on-error`.
  */
 export class ChangeLock {

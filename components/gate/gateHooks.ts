@@ -9,6 +9,7 @@ import { awaitControlPlanes } from "./controlPlaneGate";
 import { listEtcdMembers } from "./etcdMembers";
 import type { GatePhase, GateRequest, GateSettings } from "./gateRequest";
 import { isNewCluster, rejectSecondBootstrap } from "./newCluster";
+import { awaitWorker, workerProblem, type WorkerRequest } from "./workerGate";
 
 /** The authorities that sign the gate's own short-lived client certificates. */
 export interface Authorities {
@@ -63,8 +64,8 @@ const log = (line: string): void => {
 };
 
 /**
- * Resource hooks that change control planes one at a time, and only while the others are ready. The
- * engine runs them in updates, not in a preview or a destroy. Dependent resources wait for them.
+ * Resource hooks that change nodes one at a time, and control planes only while the others are ready.
+ * The engine runs them in updates, not in a preview or a destroy. Dependent resources wait for them.
  *
  * If the hook after a change fails, the next run treats the change as complete. Each change therefore
  * also checks the control planes before it starts, and the first one of a run requires that they stay
@@ -125,6 +126,47 @@ export class GateHooks {
       afterUpdate: [this.#after("change-after", nodeName, "after-change")],
       onError: [this.#onError("change-failed", nodeName)],
     };
+  }
+
+  /**
+   * Hooks of a worker's server or configuration. New workers start in parallel. A run waits only for a
+   * worker that was ready before its change, so that a change can repair one.
+   *
+   * @param part tells the hooks of one worker apart
+   */
+  public worker(
+    nodeName: string,
+    part: "configuration" | "machine",
+    address: () => pulumi.Output<string>,
+  ): pulumi.ResourceHookBinding {
+    const prefix = `${this.#name}-${nodeName}-${part}`;
+    const request = async (urn: string): Promise<WorkerRequest> => ({
+      ...(await this.#request(nodeName, "after-change", urn)),
+      address: await valueOf(address(), this.#args.settings.timeoutSeconds),
+    });
+    let wasReady = false;
+    const before = new pulumi.ResourceHook(`${prefix}-before`, async ({ urn }) => {
+      await this.#lock.acquire(urn, nodeName, log);
+      try {
+        const problem = await workerProblem(await request(urn));
+        wasReady = problem === undefined;
+        if (!wasReady) log(`${nodeName}: the run does not wait for this node, because ${problem}`);
+      } catch (error) {
+        this.#lock.release(urn);
+        throw error;
+      }
+    });
+    const after = new pulumi.ResourceHook(`${prefix}-after`, async ({ urn }) => {
+      try {
+        if (wasReady) await awaitWorker(await request(urn));
+        this.#lock.release(urn);
+      } catch (error) {
+        this.#lock.release(urn, `${nodeName} did not become ready after its change`);
+        throw error;
+      }
+    });
+    const onError = [this.#onError(`${part}-failed`, nodeName)];
+    return { beforeUpdate: [before], afterUpdate: [after], onError };
   }
 
   #before(step: string, nodeName: string, phase: GatePhase): pulumi.ResourceHook {

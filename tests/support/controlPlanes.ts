@@ -55,6 +55,8 @@ export async function certificateAuthority(
 export interface ControlPlaneAnswers {
   readyzStatus: number;
   readyzBody: string;
+  /** Status of the condition `Ready`, by node. */
+  nodes?: Record<string, string>;
   /** The voting etcd members; undefined if etcd does not respond. */
   members: readonly { readonly name: string; readonly address: string }[] | undefined;
 }
@@ -95,6 +97,13 @@ function startApiServer(
     if (!(request.socket instanceof TLSSocket)) throw new Error("a connection without TLS");
     const { subject } = request.socket.getPeerCertificate();
     clients.push(`${String(subject.O)}/${String(subject.CN)}`);
+    const nodeStatus = answers.nodes?.[request.url?.replace("/api/v1/nodes/", "") ?? ""];
+    if (nodeStatus !== undefined) {
+      response.end(
+        JSON.stringify({ status: { conditions: [{ type: "Ready", status: nodeStatus }] } }),
+      );
+      return;
+    }
     const isKnown = request.url === "/readyz?verbose";
     response.writeHead(isKnown ? answers.readyzStatus : 404);
     response.end(isKnown ? answers.readyzBody : "");

@@ -101,6 +101,56 @@ describe("GateHooks", () => {
     return hook?.callback(event(nodeName) as pulumi.ErrorHookArgs);
   };
 
+  describe("of workers", () => {
+    let nodes: Record<string, string>;
+    let workers: Record<"a" | "b", pulumi.ResourceHookBinding>;
+    const step = (name: "a" | "b", when: "afterUpdate" | "beforeUpdate"): Promise<string> => {
+      const [hook] = workers[name][when] as pulumi.ResourceHook[];
+      return Promise.resolve(hook?.callback(event(name) as pulumi.ResourceHookArgs)).then(
+        () => "open",
+        (error: unknown) => (error as Error).message,
+      );
+    };
+
+    // Both workers use the Talos API at the address of cp-1.
+    beforeEach(async () => {
+      await serve(["cp-0", "cp-1"]);
+      nodes = { a: "True", b: "True" };
+      for (const { answers } of running) answers.nodes = nodes;
+      const address = (): pulumi.Output<string> => pulumi.output("127.62.0.2");
+      workers = {
+        a: hooks.worker("a", "configuration", address),
+        b: hooks.worker("b", "machine", address),
+      };
+    });
+
+    it("changes one at a time, also while a control plane is down", async () => {
+      const order: string[] = [];
+      await step("a", "beforeUpdate");
+      const second = step("b", "beforeUpdate").then((result) => order.push(`b ${result}`));
+      order.push(`a ${await step("a", "afterUpdate")}`);
+      await second;
+      expect(order).toEqual(["a open", "b open"]);
+      expect(logged).toContain("b: waiting for the change of a to end");
+    });
+
+    it.each<[string, () => unknown]>([
+      ["its Kubernetes node is not ready", () => (nodes["a"] = "False")],
+      ["its Talos API does not respond", () => running.pop()?.close()],
+    ])("changes no other node if, after a change, %s", async (problem, fault) => {
+      await step("a", "beforeUpdate");
+      await fault();
+      await expect(step("a", "afterUpdate")).resolves.toContain(`after its change: ${problem}`);
+      await expect(step("b", "beforeUpdate")).resolves.toContain("b: not changed");
+    });
+
+    it("does not wait for one that was not ready before its change", async () => {
+      nodes["a"] = "False";
+      await expect(step("a", "beforeUpdate")).resolves.toBe("open");
+      await expect(step("a", "afterUpdate")).resolves.toBe("open");
+    });
+  });
+
   it("configures the first control plane before the cluster exists", async () => {
     await expect(run("cp-0", "beforeCreate")).resolves.toBe("open");
     await expect(run("cp-0", "afterCreate")).resolves.toBe("open");
