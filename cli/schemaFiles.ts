@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { type ChangeRule, changeRules } from "../config/changeRules";
 import {
   type Json,
   type JsonObject,
@@ -10,7 +11,7 @@ import {
 } from "../config/json";
 import { settingsSchema } from "../config/schema";
 import { allSecretKeys } from "../config/secrets";
-import { secretDescriptions, sectionExamples } from "./referenceTexts";
+import { ruleDescriptions, secretDescriptions, sectionExamples } from "./referenceTexts";
 
 /** JSON schemas of the sections of a stack file, with defaults and descriptions. */
 const sectionSchemas = (): JsonObject =>
@@ -136,16 +137,62 @@ function valuesOf(schema: JsonObject): string {
 
 const cell = (text: string): string => text.replaceAll("|", "\\|");
 
+/** The path of a section's key in `changeRules`. */
+const fullPath = (section: string, { path }: Row): string =>
+  path.startsWith("[]") ? `${section}${path}` : `${section}.${path}`;
+
+/** Every key of the stack file, each with whether the schema has keys below it. */
+export function stackFileKeys(): ReadonlyMap<string, { readonly hasKeys: boolean }> {
+  const paths = Object.entries(sectionSchemas()).flatMap(([key, schema]) => [
+    key,
+    ...rowsBelow("", objectAt(schema)).map((row) => fullPath(key, row)),
+  ]);
+  const hasKeys = (path: string): boolean =>
+    paths.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[]`));
+  return new Map([...paths, ...allSecretKeys].map((path) => [path, { hasKeys: hasKeys(path) }]));
+}
+
+const ruleNames: Readonly<Record<ChangeRule["kind"], string>> = {
+  "in place": "In place.",
+  "node by node": "Node by node.",
+  upgrade: "By `make upgrade`.",
+  refused: "",
+};
+
+/** The rule of a key, with links. Empty for a map whose keys have the rules. */
+function ruleOf(path: string): string {
+  const rule = changeRules[path];
+  if (rule === undefined) return "";
+  const { kind, note, refusal } = rule;
+  const changes = refusal?.when === undefined ? "" : ` for ${refusal.when}`;
+  const refused =
+    refusal && `**Refused**${changes}: ${refusal.reason}. To change it, ${refusal.steps}.`;
+  return [ruleNames[kind], note, refused]
+    .filter(Boolean)
+    .join(" ")
+    .replaceAll(/docs\/((?:\w+\/)?([\w-]+\.md)(?:#[\w-]+)?)/g, "[$2]($1)");
+}
+
 /** The reference of all keys in Markdown. */
 function configurationReference(): string {
   const sections = Object.entries(sectionSchemas()).flatMap(([key, schema]) => {
     if (!isObject(schema)) return [];
     const rows = rowsBelow("", schema).map((row) =>
-      [keyOf(row), valuesOf(row.schema), defaultOf(row), textAt(row.schema, "description")]
+      [
+        keyOf(row),
+        valuesOf(row.schema),
+        defaultOf(row),
+        ruleOf(fullPath(key, row)),
+        textAt(row.schema, "description"),
+      ]
         .map(cell)
         .join(" | "),
     );
-    const table = ["key | values | default | meaning", "--- | --- | --- | ---", ...rows];
+    const table = [
+      "key | values | default | change | meaning",
+      "--- | --- | --- | --- | ---",
+      ...rows,
+    ];
     return [
       `## hybrid:${key}`,
       ...[textAt(schema, "description")].filter(Boolean),
@@ -154,19 +201,23 @@ function configurationReference(): string {
         `hybrid:${key}:${sectionExamples[key as keyof typeof sectionExamples]}`,
         "```",
       ].join("\n"),
-      ...(rows.length > 0 ? [table.map((row) => `| ${row} |`).join("\n")] : []),
+      rows.length > 0 ? table.map((row) => `| ${row} |`).join("\n") : `Change: ${ruleOf(key)}`,
     ];
   });
   return [
     "# Configuration",
     "Every key of the stack file. `make schema` writes this page from `config/schema.ts`. Units are part of the names: `…MiB` and `…GiB` are binary, `…Bytes` counts octets. `Pulumi.prod.yaml` is a complete example.",
+    "## Changes of a running cluster",
+    ruleDescriptions,
     ...sections,
     "## Secrets",
     "Set each with `pulumi config set --stack <stack> --secret hybrid:<key>`. A preview lists the missing ones.",
     [
-      "| key | meaning |",
-      "| --- | --- |",
-      ...Object.entries(secretDescriptions).map(([key, text]) => `| \`${key}\` | ${text} |`),
+      "| key | change | meaning |",
+      "| --- | --- | --- |",
+      ...Object.entries(secretDescriptions).map(
+        ([key, text]) => `| \`${key}\` | ${ruleOf(key)} | ${text} |`,
+      ),
     ].join("\n"),
     "",
   ].join("\n\n");

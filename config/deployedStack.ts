@@ -1,33 +1,54 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "./configError";
-import { objectAt, textAt } from "./json";
+import { deployedStackOf } from "./planning/deployedSettings";
 import {
   type DeployedStack,
   fixedSettingProblems,
   type FixedSettings,
+  fixedSettingsAfterReplacement,
   fixedSettingsOf,
   fixedSettingWarnings,
+  replacementProblems,
 } from "./planning/fixedSettings";
-import { resourceType } from "./resourceTypes";
+import { protectedRemovals, removals } from "./planning/removals";
+import type { Problem } from "./problem";
+import { replacedNode } from "./replaceRun";
 import type { Settings } from "./schema";
-import { deployedResources } from "./stackState";
+import { deployedResources, protectedUrns } from "./stackState";
 
-async function readDeployedStack(): Promise<DeployedStack> {
-  const resources = await deployedResources();
-  const stack = Object.values(resources).find((one) => textAt(one, "type") === resourceType.stack);
-  const fixedSettings = objectAt(stack, "outputs", "fixedSettings") as FixedSettings;
-  return { fixedSettings, urns: Object.keys(resources) };
+let deployed: Promise<Required<DeployedStack>> | undefined;
+
+/** The settings and nodes in the state of this stack. */
+export const deployedStack = (): Promise<Required<DeployedStack>> =>
+  (deployed ??= deployedResources().then(deployedStackOf));
+
+function refuse(problems: readonly Problem[]): void {
+  if (problems.length === 0) return;
+  const stack = pulumi.getStack();
+  const named = problems.map((one) => ({
+    ...one,
+    message: one.message.replaceAll("<stack>", stack),
+  }));
+  throw new ConfigError(named, stack);
 }
 
 /**
- * Compares the settings with the stack output `fixedSettings` of the last update, and returns its new value.
+ * Compares the settings with the state, and returns the new value of the stack output `fixedSettings`.
  *
  * @throws ConfigError with all changes that the running cluster cannot take
  */
 export async function checkedFixedSettings(settings: Settings): Promise<FixedSettings> {
-  const deployed = await readDeployedStack();
-  const problems = fixedSettingProblems(settings, deployed);
-  if (problems.length > 0) throw new ConfigError(problems, pulumi.getStack());
-  for (const warning of fixedSettingWarnings(settings, deployed)) await pulumi.log.warn(warning);
+  const stack = await deployedStack();
+  const replaced = replacedNode();
+  if (replaced !== undefined) {
+    refuse(replacementProblems(settings, stack, replaced));
+    return fixedSettingsAfterReplacement(settings, stack);
+  }
+  const removed = removals(settings, stack.urns);
+  refuse([
+    ...fixedSettingProblems(settings, stack),
+    ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
+  ]);
+  for (const warning of fixedSettingWarnings(settings, stack)) await pulumi.log.warn(warning);
   return fixedSettingsOf(settings);
 }

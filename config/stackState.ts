@@ -1,5 +1,6 @@
+import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
-import { type JsonObject, objectAt } from "./json";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "./json";
 
 /** Undefined under mocks without an organization, which have no state. */
 function qualifiedStackName(): string | undefined {
@@ -27,3 +28,17 @@ let state: Promise<JsonObject> | undefined;
 
 /** Type and outputs of each resource in the state of this stack, by URN. Secrets are in clear. Reads the backend once. */
 export const deployedResources = (): Promise<JsonObject> => (state ??= readState());
+
+/**
+ * URNs of the protected resources in the state of this stack. The engine returns no options of resources, so
+ * this asks the CLI. If that fails, the result is empty, and the engine still enforces each protection.
+ */
+export function protectedUrns(): ReadonlySet<string> {
+  const stack = qualifiedStackName();
+  if (stack === undefined || pulumi.runtime.getEngine() === undefined) return new Set();
+  const args = ["stack", "export", "--stack", stack, "--non-interactive"];
+  const { status, stdout } = spawnSync("pulumi", args, { encoding: "utf8", maxBuffer: Infinity });
+  if (status !== 0) return new Set();
+  const resources = objectsAt(JSON.parse(stdout) as Json, "deployment", "resources");
+  return new Set(resources.filter((one) => one["protect"]).map((one) => textAt(one, "urn")));
+}

@@ -1,106 +1,114 @@
+import { changeRules, isAppliedByReplacement, type RefusedKey } from "../changeRules";
 import { locationOf } from "../nodeLabels";
 import { hetznerPrices } from "../prices/hetzner";
 import { serverPrice } from "../prices/lookup";
 import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
+import type { DeployedNode } from "./deployedNodes";
 import { quorumNodes } from "./failureImpact";
+import { homeChanges, nodeChanges } from "./nodeChanges";
+import { type RefusedChange, refusedChange } from "./refusedChange";
 
 type Value = string | number;
 
 /** Settings that a running cluster cannot simply change, by their path. Nodes have their name in the path. */
 export type FixedSettings = Readonly<Record<string, Value>>;
 
-/** A stack as the last `pulumi up` left it. */
+/** A stack as the last `pulumi up` or `pulumi refresh` left it. */
 export interface DeployedStack {
   readonly fixedSettings: FixedSettings;
   readonly urns: readonly string[];
+  readonly nodes?: readonly DeployedNode[];
+  /** The configuration file of the Vault servers. */
+  readonly vaultConfiguration?: string;
 }
 
 interface FixedSetting {
+  /** The key of its rule. */
+  readonly rule: RefusedKey;
+  /** Its key in `FixedSettings`. */
   readonly key: string;
   /** Path in the stack file, where it is not the key. */
   readonly path?: string;
   readonly value: Value | undefined;
   /** The setting is fixed while the state has a resource with such a URN. */
   readonly resource: RegExp;
-  readonly reason: string;
   /** Whether the cluster can change from the deployed value. Default: never. */
   readonly canFollow?: (deployed: Value) => boolean;
 }
 
-const nodeConfig = /:ConfigurationApply::/;
-const vaultServers = /:Vault\$.*:Release::.*-members$/;
-const galera = /:GaleraDns\$.*:MariaDB::/;
+/** URNs of the resources that hold fixed settings. */
+export const fixedResources = {
+  nodeConfig: /:ConfigurationApply::/,
+  proxmoxCsi: /:ClusterStorage\$.*:Release::.*-proxmox$/,
+  vaultServers: /:Vault\$.*:Release::.*-members$/,
+  unsealKey: /:PersistentAuth\$.*:RandomBytes::.*-unseal-key(-\d+)?$/,
+  galera: /:GaleraDns\$.*:MariaDB::/,
+  models: /:GpuInference\$.*:PersistentVolumeClaim::/,
+} as const;
+const { nodeConfig, proxmoxCsi, vaultServers, unsealKey, galera, models } = fixedResources;
 const serverOf = (name: string): RegExp => new RegExp(`${resourceType.server}::${name}$`);
 
 /** `11.8` of `11.8.8`. */
 const seriesOf = (version: Value): string => String(version).split(".", 2).join(".");
 
+const fixed = (rule: RefusedKey, value: Value | undefined, resource: RegExp): FixedSetting => ({
+  rule,
+  key: rule,
+  value,
+  resource,
+});
+
+/** The settings of the output `fixedSettings` that have a refusal. */
 function settingsTable(settings: Settings): readonly FixedSetting[] {
   const { cluster, network, sites, nodes, dns, vault, inference } = settings;
   const { storage } = vault;
-  const fixed = (
-    key: string,
-    value: Value | undefined,
-    resource: RegExp,
-    reason: string,
-  ): FixedSetting => ({ key, value, resource, reason });
-  const startsEmpty = "Vault would start without its data";
-  const staysLocal = "a local volume cannot be resized";
   return [
-    fixed("cluster.name", cluster.name, nodeConfig, "every resource would be replaced"),
-    fixed("network.podCidr", network.podCidr, nodeConfig, "nodes keep their pod ranges"),
-    fixed("network.serviceCidr", network.serviceCidr, nodeConfig, "Services keep their addresses"),
-    fixed(
-      "sites.home.proxmox.volumeDatastore",
-      sites.home.proxmox.volumeDatastore,
-      /:ClusterStorage\$.*:Release::.*-proxmox$/,
-      "a StorageClass keeps its datastore, and moreVolumeDatastores adds a class",
-    ),
-    fixed("vault.flavor", vault.flavor, vaultServers, startsEmpty),
-    fixed("vault.storage.backend", storage.backend, vaultServers, startsEmpty),
+    fixed("cluster.name", cluster.name, nodeConfig),
+    fixed("network.podCidr", network.podCidr, nodeConfig),
+    fixed("network.serviceCidr", network.serviceCidr, nodeConfig),
+    fixed("sites.home.proxmox.volumeDatastore", sites.home.proxmox.volumeDatastore, proxmoxCsi),
+    fixed("vault.flavor", vault.flavor, vaultServers),
+    fixed("vault.storage.backend", storage.backend, vaultServers),
     storage.backend === "raft"
-      ? fixed("vault.storage.sizeGiB", storage.sizeGiB, vaultServers, staysLocal)
-      : fixed("vault.storage.table", storage.table, vaultServers, startsEmpty),
-    fixed("dns.databaseGiB", dns.databaseGiB, galera, staysLocal),
-    fixed(
-      "dns.externalDns.ownerId",
-      dns.externalDns.ownerId,
-      galera,
-      "ExternalDNS would no longer update its records",
-    ),
+      ? fixed("vault.storage.sizeGiB", storage.sizeGiB, vaultServers)
+      : fixed("vault.storage.table", storage.table, vaultServers),
+    fixed("dns.databaseGiB", dns.databaseGiB, galera),
+    fixed("dns.externalDns.ownerId", dns.externalDns.ownerId, galera),
     {
-      ...fixed(
-        "dns.versions.mariaDb",
-        dns.versions.mariaDb,
-        galera,
-        "MariaDB cannot read the data of a newer series",
-      ),
+      ...fixed("dns.versions.mariaDb", dns.versions.mariaDb, galera),
       canFollow: (deployed: Value) =>
         seriesOf(dns.versions.mariaDb).localeCompare(seriesOf(deployed), "en", { numeric: true }) >=
         0,
     },
     {
-      ...fixed(
-        "inference.volumeGiB",
-        inference.volumeGiB,
-        /:GpuInference\$.*:PersistentVolumeClaim::/,
-        "a volume cannot shrink",
-      ),
+      ...fixed("inference.volumeGiB", inference.volumeGiB, models),
       canFollow: (deployed: Value) => inference.volumeGiB > Number(deployed),
     },
-    ...nodes.map((node, index) => ({
-      ...fixed(
-        `nodes.${node.name}.location`,
-        node.site === "vps" ? locationOf(node, sites) : undefined,
-        serverOf(node.name),
-        "a server and its address cannot move, but you can add a node there",
-      ),
-      path: `nodes[${index}].location`,
-    })),
+    ...nodes.flatMap((node, index) => {
+      if (node.site !== "vps") return [];
+      const rule = node.location === undefined ? "sites.vps.location" : "nodes[].location";
+      return {
+        ...fixed(rule, locationOf(node, sites), serverOf(node.name)),
+        key: `nodes.${node.name}.location`,
+        path: `nodes[${index}].location`,
+      };
+    }),
   ].filter(({ key }) => isInstalled(key, settings));
 }
+
+/** The settings that only the resources of a state hold. */
+const settingsOfResources = ({ sites, vault }: Settings): readonly FixedSetting[] => [
+  ...Object.entries(sites.home.proxmox.moreVolumeDatastores).map(([name, datastore]) => ({
+    ...fixed("sites.home.proxmox.moreVolumeDatastores", datastore, proxmoxCsi),
+    key: `sites.home.proxmox.moreVolumeDatastores.${name}`,
+  })),
+  {
+    ...fixed("vault.unseal.keyNumber", vault.unseal.keyNumber, unsealKey),
+    canFollow: (deployed: Value) => vault.unseal.keyNumber > Number(deployed),
+  },
+];
 
 /** Whether the stack file has the service of a setting. The removal of a service resets its settings. */
 const isInstalled = (key: string, { dns, inference }: Settings): boolean =>
@@ -150,41 +158,95 @@ function outdatedOrderDates(
   });
 }
 
-/** Changes that the deployed cluster cannot take. */
-export function fixedSettingProblems(
+function clusterChanges(
   settings: Settings,
   { fixedSettings, urns }: DeployedStack,
-): readonly Problem[] {
-  const changed = settingsTable(settings).flatMap(
-    ({ key, path = key, value, resource, reason, canFollow }) => {
+): readonly RefusedChange[] {
+  return [...settingsTable(settings), ...settingsOfResources(settings)].flatMap(
+    ({ rule, key, path = key, value, resource, canFollow }) => {
       const deployed = fixedSettings[key];
       if (deployed === undefined || value === undefined || deployed === value) return [];
       if (canFollow?.(deployed) === true || !urns.some((urn) => resource.test(urn))) return [];
-      const message = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}; ${reason}`;
-      return [{ path, message, fix: setCommand(path, deployed) }];
+      const found = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}`;
+      return [refusedChange(rule, { path, found, fix: setCommand(path, deployed) })];
     },
   );
-  return [...changed, ...outdatedOrderDates(settings, fixedSettings)];
 }
 
-const manualSteps: Readonly<Record<string, string>> = {
-  "vault.unseal.by":
-    "Restarted Vault pods stay sealed until you migrate the seal (docs/runbooks/vault-keys.md)",
-  "nodes.quorumMember":
-    "Pods of Galera and Vault stay pending until you delete their volumes on the old node (docs/runbooks/replace-nodes.md)",
-};
+/** Changes that the deployed cluster cannot take. */
+export function fixedSettingProblems(
+  settings: Settings,
+  deployed: DeployedStack,
+): readonly Problem[] {
+  const { nodes = [], fixedSettings } = deployed;
+  return [
+    ...clusterChanges(settings, deployed),
+    ...homeChanges(settings, nodes),
+    ...nodeChanges(settings, nodes),
+    ...outdatedOrderDates(settings, fixedSettings),
+  ];
+}
+
+/** Changes that a run cannot take which replaces one node, and changes nothing else. */
+export function replacementProblems(
+  settings: Settings,
+  deployed: DeployedStack,
+  nodeName: string,
+): readonly Problem[] {
+  const entry = `nodes[${settings.nodes.findIndex(({ name }) => name === nodeName)}].`;
+  const reachesNode = ({ path }: Problem): boolean =>
+    path.startsWith(entry) || /^(cluster|network)\./.test(path);
+  return [
+    ...clusterChanges(settings, deployed),
+    ...nodeChanges(settings, deployed.nodes ?? []).filter(
+      ({ key }) => !isAppliedByReplacement(key),
+    ),
+    ...outdatedOrderDates(settings, deployed.fixedSettings),
+  ].filter(reachesNode);
+}
+
+/** The output `fixedSettings` after a run that replaces a node. The services keep their settings. */
+export const fixedSettingsAfterReplacement = (
+  settings: Settings,
+  { fixedSettings }: DeployedStack,
+): FixedSettings =>
+  Object.fromEntries(
+    Object.entries(fixedSettingsOf(settings)).map(([key, value]) => [
+      key,
+      /^nodes\..+\./.test(key) ? value : (fixedSettings[key] ?? value),
+    ]),
+  );
+
+const noteOf = (key: string): string => changeRules[key]?.note ?? "";
+
+/** Keys of the seal whose new value is not in the deployed configuration. */
+function sealWarnings(
+  { vault }: Settings,
+  { vaultConfiguration }: DeployedStack,
+): readonly string[] {
+  if (!vaultConfiguration?.includes(`seal "${vault.unseal.by}"`)) return [];
+  const note = noteOf("vault.unseal.by");
+  return Object.entries(vault.unseal)
+    .filter(([key]) => noteOf(`vault.unseal.${key}`) === note)
+    .filter(
+      ([, value]) => !["", "/"].some((end) => vaultConfiguration.includes(`"${value}${end}"`)),
+    )
+    .map(([key, value]) => `hybrid:vault.unseal.${key}: changes to ${formatValue(value)}. ${note}`);
+}
 
 /** Changes that need the steps of a runbook. */
 export function fixedSettingWarnings(
   settings: Settings,
-  { fixedSettings, urns }: DeployedStack,
+  deployed: DeployedStack,
 ): readonly string[] {
+  const { fixedSettings, urns } = deployed;
   if (!urns.some((urn) => vaultServers.test(urn))) return [];
   const wanted = fixedSettingsOf(settings);
-  return Object.entries(manualSteps)
-    .filter(([key]) => (fixedSettings[key] ?? wanted[key]) !== wanted[key])
+  const changed = ["vault.unseal.by", "nodes.quorumMember"]
+    .filter((key) => (fixedSettings[key] ?? wanted[key]) !== wanted[key])
     .map(
-      ([key, steps]) =>
-        `hybrid:${key}: changes from ${formatValue(fixedSettings[key])} to ${formatValue(wanted[key])}. ${steps}.`,
+      (key) =>
+        `hybrid:${key}: changes from ${formatValue(fixedSettings[key])} to ${formatValue(wanted[key])}. ${noteOf(key.replace("nodes.", "nodes[]."))}`,
     );
+  return [...changed, ...sealWarnings(settings, deployed)];
 }

@@ -11,13 +11,4 @@ describe("a preview of a running cluster", () => {
     expect(stdout).not.toMatch(/\n\s+at /);
     expect(code).not.toBe(0);
   });
-
-  it("rejects another system disk for an existing VM", async () => {
-    const { code, stdout } = await previewRecorded("576cf37", (text) =>
-      text.replace("systemDiskGiB: 128", "systemDiskGiB: 200"),
-    );
-    expect(stdout).toContain("keeps its systemDiskGiB of 128, got 200");
-    expect(stdout).not.toMatch(/\n\s+at /);
-    expect(code).not.toBe(0);
-  });
 });

@@ -1,0 +1,74 @@
+import * as pulumi from "@pulumi/pulumi";
+import { completeAppsOf } from "../../config/checks/appEntries";
+import { checkedFixedSettings, deployedStack } from "../../config/deployedStack";
+import { volumeProblems } from "../../config/planning/appChanges";
+import { type DeployedNode, patchValue } from "../../config/planning/deployedNodes";
+import type { FixedSettings } from "../../config/planning/fixedSettings";
+import { withStack } from "../../config/printedFix";
+import { replacedNode } from "../../config/replaceRun";
+import type { Settings } from "../../config/schema";
+import type { HeldVersions } from "../../config/upgradeRun";
+import { deployedApps } from "../apps/deployedApps";
+import { versionChange } from "../talos/versions";
+
+/** The error for versions that only `make upgrade` may apply to these nodes. */
+export function pendingUpgrade(
+  { cluster }: Settings,
+  nodes: readonly DeployedNode[],
+  stack: string,
+): string | undefined {
+  const wanted = {
+    machine: {
+      install: { image: `installer:${cluster.talosVersion}` },
+      kubelet: { image: `kubelet:${cluster.kubernetesVersion}` },
+    },
+  };
+  const errors = nodes.map((node) => {
+    const image = /image: (\S+\/kubelet:\S+)/.exec(node.generatedConfiguration)?.[1] ?? "";
+    const install = patchValue(node, "machine", "install") ?? {};
+    return versionChange([{ machine: { install, kubelet: { image } } }], [wanted], stack);
+  });
+  return errors.find((error) => error !== undefined);
+}
+
+async function checkChanges(settings: Settings, isUpgrade: boolean): Promise<FixedSettings> {
+  const fixedSettings = await checkedFixedSettings(settings);
+  if (replacedNode() !== undefined) return fixedSettings;
+  // `guardApps` prints the details, but holds back only the applications.
+  const paths = volumeProblems(await deployedApps(), completeAppsOf(settings)).map(
+    ({ path }) => `hybrid:${path}`,
+  );
+  if (paths.length > 0) {
+    throw new pulumi.RunError(
+      `${paths.join(", ")}: refused, so this run changes no resource (docs/apps.md#move-or-shrink-volumes)`,
+    );
+  }
+  if (isUpgrade) return fixedSettings;
+  const stack = pulumi.getStack();
+  const error = pendingUpgrade(settings, (await deployedStack()).nodes, stack);
+  if (error !== undefined) throw new pulumi.RunError(withStack(error, stack));
+  return fixedSettings;
+}
+
+/**
+ * Applies the refusals of `config/changeRules.ts`. Every resource that the program creates after this call
+ * waits for the result, so a refused run changes nothing, also without a preview.
+ *
+ * @returns the value of the stack output `fixedSettings`
+ */
+export function guardChanges(settings: Settings, upgrade?: HeldVersions): Promise<FixedSettings> {
+  const checked = checkChanges(settings, upgrade !== undefined);
+  // After a refusal, the resources wait until the program ends. A rejection would be reported by each of them.
+  const dependsOn = new Promise<pulumi.Resource[]>((resolve) => {
+    // Leaves the rejection unhandled: a program that succeeds without resources would delete them all.
+    void checked.then(() => {
+      resolve([]);
+    });
+  });
+  pulumi.runtime.registerStackTransformation(({ props, opts }) => {
+    // A child waits for its parent.
+    if (opts.parent !== undefined) return undefined;
+    return { props, opts: pulumi.mergeOptions(opts, { dependsOn }) };
+  });
+  return checked;
+}

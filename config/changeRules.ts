@@ -1,0 +1,430 @@
+/*
+ * The rule of each key of the stack file for its change on a running cluster. The program takes its refusals
+ * from this table, and the configuration reference prints it. A key that is no map needs a row.
+ */
+
+/** A change that the program rejects before it changes a resource. */
+export interface Refusal {
+  /** The changes that are refused; default: all. */
+  readonly when?: string;
+  readonly reason: string;
+  /** How to reach the goal. Messages replace `<stack>` and `<node>`. */
+  readonly steps: string;
+}
+
+export interface ChangeRule {
+  readonly kind: "in place" | "node by node" | "upgrade" | "refused";
+  /** What an operator must know or do. */
+  readonly note?: string;
+  readonly refusal?: Refusal;
+}
+
+const inPlace = { kind: "in place" } as const;
+const nodeByNode = { kind: "node by node" } as const;
+const upgrade = { kind: "upgrade" } as const;
+
+const refused = (reason: string, steps: string) =>
+  ({ kind: "refused", refusal: { reason, steps } }) as const;
+
+const replaceNode = "run `make replace-node STACK=<stack> NODE=<node>` with the new value";
+const otherNode =
+  "add a node with another name, and remove this one (docs/runbooks/replace-nodes.md#remove-a-node)";
+const otherCluster =
+  "create another cluster, and move the data there (docs/runbooks/leave.md#export)";
+const moveAppVolumes =
+  "back up the volumes, and restore them into new ones (docs/apps.md#move-or-shrink-volumes)";
+const largerLocalVolume =
+  "keep the value; the volume can fill `localPathGiB` of its node, which `make replace-node` changes";
+
+const otherNetwork = refused(
+  "Proxmox would move all running VMs at once, with their old addresses",
+  "move one VM at a time in Proxmox, then run `pulumi refresh --stack <stack>`; if the addresses change too, replace each VM (docs/runbooks/move-vms.md#another-bridge-or-vlan)",
+);
+const otherLocation = refused("a server and its address cannot move", otherNode);
+const otherPrimaryIp = refused(
+  "the server would be powered off, and etcd and the other nodes know its old address",
+  otherNode,
+);
+const otherVolumeDatastore = refused(
+  "a StorageClass keeps its datastore",
+  "add the new datastore to `moreVolumeDatastores` under another name, which creates another class",
+);
+const otherVaultStorage = refused("Vault would start without its data", otherCluster);
+
+const newServersOnly = { ...inPlace, note: "Applies to new servers." };
+const detachesIso = { ...nodeByNode, note: "The removal of an ISO resets its server." };
+const atVmStart = {
+  ...inPlace,
+  note: "Applies when you restart the VM in Proxmox (docs/operations.md#change-a-node).",
+};
+const atEtcdStart = { ...nodeByNode, note: "Applies at the next reboot of each control plane." };
+const atVaultStart = {
+  ...inPlace,
+  note: "Applies when you restart the pods (docs/runbooks/vault.md#upgrade-vault).",
+};
+const otherSeal = {
+  ...inPlace,
+  note: "Restarted pods stay sealed until you migrate the seal (docs/runbooks/vault-keys.md#change-the-seal).",
+};
+const oldBackupsStay = { ...inPlace, note: "Existing backups stay in the old place." };
+const restartsModels = { ...inPlace, note: "Restarts the model server." };
+
+/** The keys of `bucketSchema.ts` below a path. */
+const bucket = (path: string): Readonly<Record<string, ChangeRule>> => ({
+  [`${path}.bucket`]: oldBackupsStay,
+  [`${path}.endpoint`]: oldBackupsStay,
+  [`${path}.region`]: inPlace,
+  [`${path}.prefix`]: oldBackupsStay,
+  [`${path}.cron`]: inPlace,
+  [`${path}.retentionDays`]: { ...inPlace, note: "The next backup deletes older ones." },
+});
+
+/** The keys that select the key of a seal below a path. */
+const seal = (path: string, rule: ChangeRule): Readonly<Record<string, ChangeRule>> => ({
+  [`${path}.address`]: atVaultStart,
+  [`${path}.keyName`]: rule,
+  [`${path}.mountPath`]: rule,
+  [`${path}.region`]: rule,
+  [`${path}.kmsKeyId`]: rule,
+  [`${path}.project`]: rule,
+  [`${path}.keyRing`]: rule,
+  [`${path}.cryptoKey`]: rule,
+  [`${path}.tenantId`]: atVaultStart,
+  [`${path}.clientId`]: atVaultStart,
+  [`${path}.vaultName`]: rule,
+});
+
+const rules = {
+  "cluster.name": refused("every resource would be replaced", otherCluster),
+  "cluster.talosVersion": upgrade,
+  "cluster.kubernetesVersion": {
+    ...upgrade,
+    note: "`pulumi up` applies a patch release node by node.",
+  },
+  "cluster.apiThrough": inPlace,
+  "cluster.allowDownPeerBypass": nodeByNode,
+  "cluster.etcd.heartbeatMilliseconds": atEtcdStart,
+  "cluster.etcd.electionMilliseconds": atEtcdStart,
+  ...bucket("cluster.etcd.snapshots"),
+  "cluster.etcd.snapshots.recipients": { ...inPlace, note: "Old snapshots need the old keys." },
+  "cluster.gate.timeoutSeconds": inPlace,
+  "cluster.gate.pollSeconds": inPlace,
+  "cluster.gate.settleSeconds": inPlace,
+
+  "network.podCidr": refused("nodes keep their pod ranges", otherCluster),
+  "network.serviceCidr": refused("Services keep their addresses", otherCluster),
+  "network.adminCidrs": { ...inPlace, note: "Keep the address from which you run Pulumi." },
+  "network.publishedPorts[].protocol": inPlace,
+  "network.publishedPorts[].port": inPlace,
+  "network.publishedPorts[].description": inPlace,
+  "network.reservedCidrs": inPlace,
+
+  "sites.vps.location": otherLocation,
+  "sites.vps.underlayMtuBytes": nodeByNode,
+  "sites.vps.image.source": detachesIso,
+  "sites.vps.image.id": newServersOnly,
+  "sites.vps.image.name": newServersOnly,
+  "sites.vps.image.attached": detachesIso,
+  "sites.vps.extensions": upgrade,
+  "sites.home.lanCidr": {
+    ...nodeByNode,
+    note: "For other addresses, see docs/runbooks/move-vms.md#other-addresses.",
+  },
+  "sites.home.gateway": nodeByNode,
+  "sites.home.nameservers": nodeByNode,
+  "sites.home.underlayMtuBytes": nodeByNode,
+  "sites.home.proxmox.endpoint": { ...inPlace, note: "It must lead to the same Proxmox cluster." },
+  "sites.home.proxmox.node": refused(
+    "the VMs and the Proxmox volumes stay on their host",
+    "migrate one VM at a time in Proxmox, run `pulumi refresh --stack <stack>`, replace each VM that has a GPU, and move the volumes (docs/runbooks/move-vms.md#another-proxmox-host)",
+  ),
+  "sites.home.proxmox.insecure": inPlace,
+  "sites.home.proxmox.bridge": otherNetwork,
+  "sites.home.proxmox.vlanId": otherNetwork,
+  "sites.home.proxmox.imageDatastore": { ...inPlace, note: "Downloads the images again." },
+  "sites.home.proxmox.diskDatastore": refused(
+    "a VM keeps its disks",
+    `${replaceNode}, for one VM after the other`,
+  ),
+  "sites.home.proxmox.volumeDatastore": otherVolumeDatastore,
+  "sites.home.proxmox.moreVolumeDatastores": {
+    ...inPlace,
+    refusal: { ...otherVolumeDatastore.refusal, when: "another datastore for an existing name" },
+  },
+  "sites.home.extensions": upgrade,
+
+  "nodes[].site": refused("a server cannot become a VM, nor a VM a server", otherNode),
+  "nodes[].name": {
+    ...inPlace,
+    note: "Another name is another node.",
+    refusal: {
+      when: "the removal of a control plane, or of a node with a local volume, a GPU or its own primary IP",
+      reason: "its data, its etcd member or its address would be lost",
+      steps: "follow docs/runbooks/replace-nodes.md#remove-a-node",
+    },
+  },
+  "nodes[].role": refused(
+    "a running node neither joins nor leaves etcd",
+    `${replaceNode}; a control plane must leave etcd first (docs/runbooks/replace-nodes.md#remove-a-node, steps 1 to 3)`,
+  ),
+  "nodes[].localPathGiB": refused("Talos partitions the disk only once", replaceNode),
+  "nodes[].quorumMember": {
+    ...nodeByNode,
+    note: "Pods of Galera and Vault stay pending until you delete their volumes on the old node (docs/runbooks/replace-nodes.md#remove-a-node).",
+  },
+  "nodes[].serverType": {
+    ...nodeByNode,
+    note: "Powers the server off, without a drain. The disk keeps its size.",
+    refusal: {
+      when: "a type with a smaller disk than the server has",
+      reason: "Hetzner would reject the type and leave the server off",
+      steps: replaceNode,
+    },
+  },
+  "nodes[].location": otherLocation,
+  "nodes[].backups": { ...inPlace, note: "`false` deletes the existing backups." },
+  "nodes[].orderedOn": inPlace,
+  "nodes[].primaryIpv4.id": otherPrimaryIp,
+  "nodes[].primaryIpv4.address": otherPrimaryIp,
+  "nodes[].address": refused(
+    "the running VM keeps its address, and etcd and the other nodes know it",
+    `${replaceNode} (docs/runbooks/move-vms.md#other-addresses)`,
+  ),
+  "nodes[].vmId": refused(
+    "the VM would be deleted, and its Kubernetes node keeps the old id",
+    otherNode,
+  ),
+  "nodes[].cores": atVmStart,
+  "nodes[].memoryMiB": atVmStart,
+  "nodes[].systemDiskGiB": refused("a VM keeps its system disk", replaceNode),
+  "nodes[].gpu": refused("a node gets its GPU and its taint only when it is created", otherNode),
+  "nodes[].gpu.pciPath": atVmStart,
+  "nodes[].gpu.deviceId": atVmStart,
+  "nodes[].gpu.subsystemId": atVmStart,
+  "nodes[].gpu.iommuGroup": atVmStart,
+  "nodes[].gpu.memoryMiB": inPlace,
+  "nodes[].gpu.driverBranch": upgrade,
+  "nodes[].gpu.allowReboot": inPlace,
+
+  "certificates.email": inPlace,
+  "certificates.environment": { ...inPlace, note: "Issues all certificates again." },
+  "gateway.hostnames": inPlace,
+  registryMirrors: nodeByNode,
+  talosPatches: { ...nodeByNode, note: "Some fields reboot the node, without a drain." },
+  helmValues: { ...inPlace, note: "The chart decides which pods restart." },
+
+  "dns.zones[].name": {
+    ...inPlace,
+    note: "Another name is another zone.",
+    refusal: {
+      when: "the removal of a zone",
+      reason: "its records would no longer be served",
+      steps: "move the zone away first (docs/runbooks/dns-zones.md)",
+    },
+  },
+  "dns.zones[].dnssec": inPlace,
+  "dns.zones[].records[].name": inPlace,
+  "dns.zones[].records[].type": inPlace,
+  "dns.zones[].records[].ttlSeconds": inPlace,
+  "dns.zones[].records[].values": inPlace,
+  "dns.nameServers[].host": { ...inPlace, note: "Change the delegation at the registrar too." },
+  "dns.nameServers[].node": { ...inPlace, note: "Change the glue record at the registrar too." },
+  "dns.contact": { ...inPlace, note: "Applies to new zones." },
+  "dns.galera.keepaliveSeconds": nodeByNode,
+  "dns.galera.suspectSeconds": nodeByNode,
+  "dns.galera.inactiveSeconds": nodeByNode,
+  "dns.galera.installSeconds": nodeByNode,
+  "dns.galera.gcacheMiB": nodeByNode,
+  "dns.galera.flowControlLimit": nodeByNode,
+  "dns.versions.mariaDb": {
+    ...nodeByNode,
+    refusal: {
+      when: "an older series",
+      reason: "MariaDB cannot read the data of a newer series",
+      steps: otherCluster,
+    },
+  },
+  "dns.versions.powerDns": nodeByNode,
+  "dns.externalDns.ownerId": refused(
+    "ExternalDNS would no longer update its records",
+    otherCluster,
+  ),
+  "dns.externalDns.intervalSeconds": inPlace,
+  ...bucket("dns.backup"),
+  "dns.databaseMemoryMiB": nodeByNode,
+  "dns.databaseGiB": refused("a local volume cannot be resized", largerLocalVolume),
+  "dns.serverMemoryMiB": nodeByNode,
+
+  "vault.flavor": otherVaultStorage,
+  "vault.memoryMiB": nodeByNode,
+  "vault.storage.backend": otherVaultStorage,
+  "vault.storage.sizeGiB": refused("a local volume cannot be resized", largerLocalVolume),
+  "vault.storage.performanceMultiplier": atVaultStart,
+  "vault.storage.table": otherVaultStorage,
+  "vault.unseal.by": otherSeal,
+  "vault.unseal.keyNumber": {
+    ...atVaultStart,
+    refusal: {
+      when: "a lower number",
+      reason: "Vault and its snapshots need the newer keys",
+      steps: "raise the number for another key (docs/runbooks/vault-keys.md)",
+    },
+  },
+  ...seal("vault.unseal", otherSeal),
+  "vault.formerUnseal.by": atVaultStart,
+  ...seal("vault.formerUnseal", atVaultStart),
+  "vault.oidc.issuer": inPlace,
+  "vault.oidc.clientId": inPlace,
+  "vault.oidc.groupsClaim": inPlace,
+  "vault.oidc.scopes": inPlace,
+  "vault.oidc.groups.admin": inPlace,
+  "vault.oidc.groups.editor": inPlace,
+  "vault.oidc.groups.viewer": inPlace,
+  ...bucket("vault.snapshots"),
+  "vault.refresh.apiKeySeconds": inPlace,
+  "vault.refresh.otherHours": inPlace,
+
+  "inference.hostname": {
+    ...inPlace,
+    refusal: {
+      when: "its removal",
+      reason: "the model server and the claim of its models would be deleted",
+      steps: "remove their protection with `pulumi state unprotect`",
+    },
+  },
+  "inference.gpuStack": refused(
+    "the installed chart would be deleted, and the GPU is unavailable until the other one runs",
+    "remove the protection of the chart with `pulumi state unprotect`",
+  ),
+  "inference.memoryMiB": restartsModels,
+  "inference.models[].name": inPlace,
+  "inference.models[].weightsMiB": inPlace,
+  "inference.models[].cacheKiBPerToken": inPlace,
+  "inference.contextTokens": restartsModels,
+  "inference.parallelRequests": restartsModels,
+  "inference.modelsAtOnce": restartsModels,
+  "inference.keepAliveMinutes": restartsModels,
+  "inference.volumeGiB": {
+    ...inPlace,
+    refusal: {
+      when: "a smaller size",
+      reason: "a volume cannot shrink",
+      steps:
+        "remove `inference.hostname`, update the stack, and set both again; the models are downloaded again",
+    },
+  },
+  "inference.proxy.kind": restartsModels,
+  "inference.proxy.limits.requestsPerMinute": restartsModels,
+  "inference.proxy.limits.burst": restartsModels,
+  "inference.proxy.limits.concurrent": restartsModels,
+  "inference.proxy.limits": restartsModels,
+  "inference.proxy.requestMiB": restartsModels,
+  "inference.proxy.silenceSeconds": restartsModels,
+  "inference.proxy.origins": restartsModels,
+  "inference.proxy.requestSeconds": restartsModels,
+  "inference.proxy.issuerUrl": restartsModels,
+  "inference.proxy.clientId": restartsModels,
+  "inference.proxy.adminGroup": restartsModels,
+
+  "apps[].name": { ...inPlace, note: "Another name is another application, with empty volumes." },
+  "apps[].use": { ...inPlace, note: "`registry` also changes the mirrors, node by node." },
+  "apps[].image": inPlace,
+  "apps[].site": {
+    ...inPlace,
+    refusal: {
+      when: "another site for an application with volumes",
+      reason: "volumes stay at their site",
+      steps: moveAppVolumes,
+    },
+  },
+  "apps[].port": inPlace,
+  "apps[].ports[].port": inPlace,
+  "apps[].ports[].protocol": inPlace,
+  "apps[].ports[].publish": inPlace,
+  "apps[].hostname": inPlace,
+  "apps[].command": inPlace,
+  "apps[].args": inPlace,
+  "apps[].env": inPlace,
+  "apps[].secrets": inPlace,
+  "apps[].files": inPlace,
+  "apps[].volumes": {
+    ...inPlace,
+    note: "Another path starts empty.",
+    refusal: { when: "a smaller size", reason: "a volume cannot shrink", steps: moveAppVolumes },
+  },
+  "apps[].skipBackup": inPlace,
+  "apps[].shared": inPlace,
+  "apps[].user": inPlace,
+  "apps[].podSecurity": inPlace,
+  "apps[].replicas": inPlace,
+  "apps[].schedule": inPlace,
+  "apps[].memoryMiB": inPlace,
+  "apps[].memoryLimitMiB": inPlace,
+  "apps[].cpuCores": inPlace,
+  "apps[].health": inPlace,
+  "apps[].startSeconds": inPlace,
+  "apps[].stopSeconds": inPlace,
+  "apps[].egress": inPlace,
+  "apps[].calls": inPlace,
+  "apps[].pullSecret.registry": inPlace,
+  "apps[].pullSecret.username": inPlace,
+  "apps[].pullSecret.config": inPlace,
+  "apps[].containers[].name": inPlace,
+  "apps[].containers[].image": inPlace,
+  "apps[].containers[].command": inPlace,
+  "apps[].containers[].args": inPlace,
+  "apps[].containers[].env": inPlace,
+  "apps[].containers[].memoryMiB": inPlace,
+  "apps[].access": inPlace,
+  "apps[].gpu": inPlace,
+  "apps[].database": inPlace,
+  "apps[].login": inPlace,
+  ...bucket("appBackups"),
+  "sharedStorage.server": { ...inPlace, note: "Copy the files first." },
+  "sharedStorage.path": { ...inPlace, note: "Copy the files first." },
+
+  "policy.openPorts": inPlace,
+  "policy.serverTypes": inPlace,
+  "policy.locations": inPlace,
+  "policy.budget.totalEuros": inPlace,
+  "policy.budget.vpsEuros": inPlace,
+  "policy.budget.homeEuros": inPlace,
+  "policy.budget.storageEuros": inPlace,
+  "policy.serverEuros": inPlace,
+  "policy.exemptions[].rule": inPlace,
+  "policy.exemptions[].resource": inPlace,
+  "policy.exemptions[].reason": inPlace,
+  "policy.exemptions[].expires": inPlace,
+  "policy.rules": inPlace,
+
+  hcloudToken: { ...inPlace, note: "It must belong to the same project." },
+  hcloudCsiToken: { ...inPlace, note: "It must belong to the same project." },
+  proxmoxApiToken: inPlace,
+  sealingCertificate: { ...inPlace, note: "See docs/runbooks/rotate-secrets.md." },
+  sealingPrivateKey: { ...inPlace, note: "See docs/runbooks/rotate-secrets.md." },
+  backupAccessKeyId: inPlace,
+  backupSecretKey: inPlace,
+  vaultTransitToken: atVaultStart,
+  vaultAwsAccessKeyId: atVaultStart,
+  vaultAwsSecretAccessKey: atVaultStart,
+  vaultGcpCredentials: atVaultStart,
+  vaultAzureClientSecret: atVaultStart,
+  vaultPostgresUrl: atVaultStart,
+  vaultOidcClientSecret: inPlace,
+} satisfies Record<string, ChangeRule>;
+
+/** Rules by the path of their key. `[]` means each entry of a list. */
+export const changeRules: Readonly<Record<string, ChangeRule>> = rules;
+
+/** The keys whose rule has a refusal. */
+export type RefusedKey = {
+  [Key in keyof typeof rules]: (typeof rules)[Key] extends { readonly refusal: Refusal }
+    ? Key
+    : never;
+}[keyof typeof rules];
+
+export const refusalOf = (key: RefusedKey): Refusal => rules[key].refusal;
+
+/** Whether the steps of a key are a replacement of its node, which therefore accepts the change. */
+export const isAppliedByReplacement = (key: RefusedKey): boolean =>
+  refusalOf(key).steps.startsWith(replaceNode);

@@ -1,0 +1,136 @@
+import { parse } from "yaml";
+import {
+  isList,
+  type Json,
+  type JsonObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  templateText,
+  textAt,
+  valueAt,
+} from "../json";
+import { gpuLabelKey } from "../nodeLabels";
+import { resourceType } from "../resourceTypes";
+import type { Role } from "../schema";
+
+interface Common {
+  readonly name: string;
+  readonly role: Role;
+  /** The address to which its machine config was applied. */
+  readonly address: string;
+  readonly localPathGiB: number;
+  /** The program's own patches of its machine config come before those of the stack file. */
+  readonly patches: readonly Json[];
+  /** The machine config without its patches: a secret. */
+  readonly generatedConfiguration: string;
+}
+
+export interface DeployedServer extends Common {
+  readonly site: "vps";
+  readonly serverType: string;
+  readonly location: string;
+  /** Size of the disk, which can be smaller than that of the type; 0 if it is unknown. */
+  readonly diskGiB: number;
+  readonly orderedOn: string | undefined;
+  readonly primaryIpId: number;
+  /** Whether the program has created the primary IP. */
+  readonly ownsPrimaryIp: boolean;
+}
+
+export interface DeployedVm extends Common {
+  readonly site: "home";
+  readonly vmId: number;
+  /** The Proxmox node on which the last update or refresh found the VM. */
+  readonly host: string;
+  /** The Proxmox node in the labels of the Kubernetes node. */
+  readonly zone: string;
+  readonly bridge: string;
+  readonly vlanId: number | undefined;
+  readonly systemDiskGiB: number | undefined;
+  readonly diskDatastore: string | undefined;
+  readonly hasGpu: boolean;
+}
+
+/** A node whose server or VM exists and has a machine config. */
+export type DeployedNode = DeployedServer | DeployedVm;
+
+/** The part of the URN that all resources of the cluster's nodes have. */
+export const belowNode = `::${resourceType.hybridCluster}$${resourceType.talosNode}$`;
+
+/** The first value at a path in the patches, which is the program's own. */
+export const patchValue = (
+  { patches }: Pick<Common, "patches">,
+  ...path: readonly string[]
+): Json | undefined =>
+  patches.map((patch) => valueAt(patch, ...path)).find((value) => value !== undefined);
+
+function commonOf(name: string, configuration: JsonObject): Omit<Common, "role"> {
+  const texts = configuration["configPatches"];
+  const patches = (isList(texts) ? texts : []).map((text) => parse(templateText(text)) as Json);
+  const volume = patches.find(
+    (patch) =>
+      textAt(patch, "kind") === "UserVolumeConfig" && textAt(patch, "name") === "local-path",
+  );
+  return {
+    name,
+    address: textAt(configuration, "node"),
+    localPathGiB: Number.parseInt(textAt(volume, "provisioning", "maxSize"), 10) || 0,
+    patches,
+    generatedConfiguration: textAt(configuration, "machineConfigurationInput"),
+  };
+}
+
+function serverOf(common: Common, server: JsonObject, ownsPrimaryIp: boolean): DeployedServer {
+  return {
+    ...common,
+    site: "vps",
+    serverType: textAt(server, "serverType"),
+    location: textAt(server, "location"),
+    diskGiB: numberAt(server, "primaryDiskSize"),
+    orderedOn: textAt(server, "labels", "hybrid.cluster/ordered-on") || undefined,
+    primaryIpId: numberAt(objectsAt(server, "publicNets")[0], "ipv4"),
+    ownsPrimaryIp,
+  };
+}
+
+function vmOf(common: Common, vm: JsonObject): DeployedVm {
+  const [device] = objectsAt(vm, "networkDevices");
+  const disk = objectsAt(vm, "disks").find((one) => one["interface"] === "scsi0");
+  const labels = patchValue(common, "machine", "nodeLabels");
+  return {
+    ...common,
+    site: "home",
+    vmId: numberAt(vm, "vmId"),
+    host: textAt(vm, "nodeName"),
+    zone: textAt(labels, "topology.kubernetes.io/zone"),
+    bridge: textAt(device, "bridge"),
+    vlanId: numberAt(device, "vlanId") || undefined,
+    systemDiskGiB: numberAt(disk, "size") || undefined,
+    diskDatastore: textAt(disk, "datastoreId") || undefined,
+    hasGpu: textAt(labels, gpuLabelKey) === "true",
+  };
+}
+
+/** @param resources type and outputs of each resource of a state, by URN */
+export function deployedNodes(resources: JsonObject): readonly DeployedNode[] {
+  const ofNodes = new Map(
+    Object.entries(resources).flatMap(([urn, resource]) => {
+      const [, typeAndName] = urn.split(belowNode);
+      return typeAndName === undefined ? [] : [[typeAndName, objectAt(resource, "outputs")]];
+    }),
+  );
+  return [...ofNodes].flatMap(([typeAndName, configuration]): readonly DeployedNode[] => {
+    const [type, name = ""] = typeAndName.split("::");
+    if (type !== resourceType.configurationApply) return [];
+    const own = commonOf(name, configuration);
+    const cluster = patchValue(own, "cluster");
+    const isControlPlane = valueAt(cluster, "allowSchedulingOnControlPlanes") !== undefined;
+    const common = { ...own, role: isControlPlane ? "controlplane" : "worker" } as const;
+    const server = ofNodes.get(`${resourceType.server}::${name}`);
+    const vm = ofNodes.get(`${resourceType.homeVm}::${name}`);
+    if (vm !== undefined) return [vmOf(common, vm)];
+    const ownsPrimaryIp = ofNodes.has(`${resourceType.primaryIp}::${name}-ipv4`);
+    return server === undefined ? [] : [serverOf(common, server, ownsPrimaryIp)];
+  });
+}

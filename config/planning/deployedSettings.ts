@@ -1,0 +1,107 @@
+import { claimedGib } from "../cost/quantity";
+import { isList, type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../json";
+import { resourceType } from "../resourceTypes";
+import { tagOf } from "../versions";
+import { type DeployedNode, deployedNodes, patchValue } from "./deployedNodes";
+import { type DeployedStack, type FixedSettings, fixedResources } from "./fixedSettings";
+
+type Readings = Readonly<Record<string, string | number | undefined>>;
+type Find = (urn: RegExp) => JsonObject;
+
+const withValues = (readings: Readings): FixedSettings =>
+  Object.fromEntries(
+    Object.entries(readings).flatMap(([key, value]) => (value ? [[key, value]] : [])),
+  );
+
+const firstOf = (list: Json | undefined): string | undefined =>
+  isList(list) && typeof list[0] === "string" ? list[0] : undefined;
+
+function ofCluster(urns: readonly string[], [node]: readonly DeployedNode[]): Readings {
+  const network = node && patchValue(node, "cluster", "network");
+  const clusters = urns.flatMap((urn) => urn.split(`::${resourceType.hybridCluster}::`)[1] ?? []);
+  return {
+    "cluster.name": clusters[0],
+    "network.podCidr": firstOf(valueAt(network, "podSubnets")),
+    "network.serviceCidr": firstOf(valueAt(network, "serviceSubnets")),
+  };
+}
+
+function ofStorage(find: Find): Readings {
+  const classes = objectsAt(find(fixedResources.proxmoxCsi), "values", "storageClass");
+  return Object.fromEntries(
+    classes.map((storageClass) => {
+      const name = /^proxmox-(.+)/.exec(textAt(storageClass, "name"))?.[1];
+      const key = name === undefined ? "volumeDatastore" : `moreVolumeDatastores.${name}`;
+      return [`sites.home.proxmox.${key}`, textAt(storageClass, "storage")];
+    }),
+  );
+}
+
+function ofVault(release: JsonObject, configuration: string, urns: readonly string[]): Readings {
+  const backend = /^storage "(\w+)"/m.exec(configuration)?.[1];
+  const size = valueAt(release, "values", "server", "dataStorage", "size");
+  return {
+    "vault.flavor": textAt(release, "name"),
+    "vault.storage.backend": backend,
+    "vault.storage.sizeGiB": backend === "raft" ? claimedGib(size) : undefined,
+    "vault.storage.table": /^ +table = "(.*)"$/m.exec(configuration)?.[1],
+    "vault.unseal.by": backend && (/^seal "(\w+)"/m.exec(configuration)?.[1] ?? "shamir"),
+    "vault.unseal.keyNumber": urns.filter((urn) => fixedResources.unsealKey.test(urn)).length,
+  };
+}
+
+function ofServices(find: Find): Readings {
+  const database = objectAt(find(fixedResources.galera), "spec");
+  const externalDns = find(/:GaleraDns\$.*:Release::.*-external-dns$/);
+  const models = objectAt(find(fixedResources.models), "spec", "resources", "requests");
+  return {
+    "dns.databaseGiB": claimedGib(valueAt(database, "storage", "size")),
+    "dns.versions.mariaDb": tagOf(textAt(database, "image")),
+    "dns.externalDns.ownerId": textAt(externalDns, "values", "txtOwnerId"),
+    "inference.volumeGiB": claimedGib(models["storage"]),
+  };
+}
+
+/** The nodes in the affinity of the Vault pods. */
+function quorumMembersOf(release: JsonObject): string | undefined {
+  const affinity = objectAt(release, "values", "server", "affinity", "nodeAffinity");
+  const [term] = objectsAt(
+    affinity["requiredDuringSchedulingIgnoredDuringExecution"],
+    "nodeSelectorTerms",
+  );
+  const names = objectsAt(term, "matchExpressions")[0]?.["values"];
+  return isList(names) ? names.map(String).join(", ") : undefined;
+}
+
+/**
+ * What a state says about the settings of its last update. The resources supply what the output
+ * `fixedSettings` lacks. They do not replace it, because `helmValues` can override the values of a release.
+ *
+ * @param resources type and outputs of each resource, by URN
+ */
+export function deployedStackOf(resources: JsonObject): Required<DeployedStack> {
+  const urns = Object.keys(resources);
+  const find: Find = (pattern) =>
+    objectAt(resources, urns.find((urn) => pattern.test(urn)) ?? "", "outputs");
+  const nodes = deployedNodes(resources);
+  const vault = find(fixedResources.vaultServers);
+  const ha = objectAt(vault, "values", "server", "ha");
+  const vaultConfiguration = textAt(ha, "raft", "config") || textAt(ha, "config");
+  const fixedSettings: Record<string, string | number> = {
+    ...withValues({
+      ...ofCluster(urns, nodes),
+      ...ofStorage(find),
+      ...ofVault(vault, vaultConfiguration, urns),
+      ...ofServices(find),
+      "nodes.quorumMember": quorumMembersOf(vault),
+    }),
+    ...(objectAt(find(/::pulumi:pulumi:Stack::/), "fixedSettings") as FixedSettings),
+  };
+  // A run with `--target` writes the whole output, but changes only some servers.
+  for (const server of nodes.filter((node) => node.site === "vps")) {
+    for (const key of ["location", "serverType", "orderedOn"] as const) {
+      fixedSettings[`nodes.${server.name}.${key}`] = server[key] ?? "";
+    }
+  }
+  return { fixedSettings, urns, nodes, vaultConfiguration };
+}

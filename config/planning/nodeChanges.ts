@@ -1,0 +1,191 @@
+import type { RefusedKey } from "../changeRules";
+import { regionOf } from "../prices/regions";
+import { formatValue, removeCommand, setCommand } from "../problem";
+import type { HomeNodeSettings, NodeSettings, Settings, VpsNodeSettings } from "../schema";
+import { type ServerType, serverTypes } from "../serverTypes";
+import type { DeployedNode, DeployedServer, DeployedVm } from "./deployedNodes";
+import { type RefusedChange, refusedChange } from "./refusedChange";
+
+type Value = string | number | undefined;
+
+const restore = (path: string, value: Value): string =>
+  value === undefined ? removeCommand(path) : setCommand(path, value);
+
+/** The refusal of a node's key whose value differs from the deployed one. */
+function ifChanged(
+  key: RefusedKey,
+  entry: string,
+  { name }: DeployedNode,
+  [deployed, wanted]: readonly [Value, Value],
+): readonly RefusedChange[] {
+  if (deployed === undefined || deployed === wanted) return [];
+  const path = key.replace("nodes[]", entry);
+  const found = `${name} has ${formatValue(deployed)}, got ${formatValue(wanted)}`;
+  return [refusedChange(key, { path, found, fix: restore(path, deployed), node: name })];
+}
+
+function smallerDisk(
+  { serverType }: VpsNodeSettings,
+  server: DeployedServer,
+  entry: string,
+): readonly RefusedChange[] {
+  const { diskGiB } = serverTypes[serverType];
+  if (serverType === server.serverType || diskGiB >= server.diskGiB) return [];
+  const region = regionOf(server.location);
+  const fitting = Object.entries<ServerType>(serverTypes)
+    .filter(
+      ([, type]) => type.diskGiB >= server.diskGiB && type.soldIn.some((one) => one === region),
+    )
+    .map(([name]) => name);
+  const path = `${entry}.serverType`;
+  return [
+    refusedChange("nodes[].serverType", {
+      path,
+      found: `${server.name} has a disk of ${server.diskGiB} GB, got ${formatValue(serverType)} with ${diskGiB} GB (large enough: ${fitting.join(", ")})`,
+      fix: setCommand(path, server.serverType),
+      node: server.name,
+    }),
+  ];
+}
+
+function otherPrimaryIp(
+  { primaryIpv4 }: VpsNodeSettings,
+  { name, address, primaryIpId, ownsPrimaryIp }: DeployedServer,
+  entry: string,
+): readonly RefusedChange[] {
+  const isSame = primaryIpv4?.id === primaryIpId && primaryIpv4.address === address;
+  if (primaryIpv4 === undefined ? ownsPrimaryIp : isSame && !ownsPrimaryIp) return [];
+  const path = `${entry}.primaryIpv4`;
+  const has = ownsPrimaryIp
+    ? `the primary IP ${address}, which the program has created and would delete`
+    : `the primary IP ${address} with the id ${primaryIpId}`;
+  return [
+    refusedChange(
+      primaryIpv4?.id === primaryIpId ? "nodes[].primaryIpv4.address" : "nodes[].primaryIpv4.id",
+      {
+        path,
+        found: `${name} has ${has}, got ${formatValue(primaryIpv4)}`,
+        fix: ownsPrimaryIp
+          ? removeCommand(path)
+          : `${setCommand(`${path}.id`, primaryIpId)} && ${setCommand(`${path}.address`, address)}`,
+      },
+    ),
+  ];
+}
+
+function otherGpu(
+  { gpu }: HomeNodeSettings,
+  vm: DeployedVm,
+  entry: string,
+): readonly RefusedChange[] {
+  if (vm.hasGpu === (gpu !== undefined)) return [];
+  const path = `${entry}.gpu`;
+  return [
+    refusedChange("nodes[].gpu", {
+      path,
+      found: vm.hasGpu ? `${vm.name} has a GPU, got none` : `${vm.name} has no GPU, got one`,
+      fix: vm.hasGpu ? `in the stack file, restore 'gpu' of ${vm.name}` : removeCommand(path),
+    }),
+  ];
+}
+
+function changesOfNode(
+  node: NodeSettings,
+  deployed: DeployedNode,
+  entry: string,
+): readonly RefusedChange[] {
+  const changed = (key: RefusedKey, ...values: [Value, Value]): readonly RefusedChange[] =>
+    ifChanged(key, entry, deployed, values);
+  const common = [
+    ...changed("nodes[].role", deployed.role, node.role),
+    ...changed("nodes[].localPathGiB", deployed.localPathGiB, node.localPathGiB),
+  ];
+  if (node.site === "vps" && deployed.site === "vps") {
+    return [
+      ...common,
+      ...smallerDisk(node, deployed, entry),
+      ...otherPrimaryIp(node, deployed, entry),
+    ];
+  }
+  if (node.site === "home" && deployed.site === "home") {
+    return [
+      ...common,
+      ...changed("nodes[].address", deployed.address, node.address),
+      ...changed("nodes[].vmId", deployed.vmId, node.vmId),
+      ...changed("nodes[].systemDiskGiB", deployed.systemDiskGiB, node.systemDiskGiB),
+      ...otherGpu(node, deployed, entry),
+    ];
+  }
+  // The other keys of the entry belong to the new site.
+  const fix = `in the stack file, restore the entry of ${node.name}`;
+  return changed("nodes[].site", deployed.site, node.site).map((change) => ({ ...change, fix }));
+}
+
+/** Pulumi creates a new node before it deletes a removed one, so they cannot share an id or an address. */
+function takenOver(
+  node: NodeSettings,
+  removed: readonly DeployedNode[],
+  entry: string,
+): readonly RefusedChange[] {
+  const address = node.site === "home" ? node.address : node.primaryIpv4?.address;
+  const hasId = (old: DeployedNode): boolean =>
+    old.site === "home" && node.site === "home" && old.vmId === node.vmId;
+  const old = removed.find((one) => one.address === address || hasId(one));
+  if (old === undefined) return [];
+  const path = `${entry}.name`;
+  const found = `${old.name} still has the ${hasId(old) ? "VM id" : "address"} of this entry, got ${formatValue(node.name)}, which removes ${old.name} only after the creation of the new node`;
+  return [refusedChange("nodes[].name", { path, found, fix: setCommand(path, old.name) })];
+}
+
+/** Changes of `hybrid:nodes` that a running server or VM cannot take. */
+export function nodeChanges(
+  { nodes }: Settings,
+  deployed: readonly DeployedNode[],
+): readonly RefusedChange[] {
+  const removed = deployed.filter(({ name }) => !nodes.some((node) => node.name === name));
+  return nodes.flatMap((node, index) => {
+    const own = deployed.find(({ name }) => name === node.name);
+    const entry = `nodes[${index}]`;
+    return own === undefined ? takenOver(node, removed, entry) : changesOfNode(node, own, entry);
+  });
+}
+
+/** Changes of `sites.home.proxmox` that the running VMs cannot take. */
+export function homeChanges(
+  { nodes, sites }: Settings,
+  deployed: readonly DeployedNode[],
+): readonly RefusedChange[] {
+  const wanted = sites.home.proxmox;
+  const vms = deployed
+    .filter((node) => node.site === "home")
+    .filter(({ name }) => nodes.some((node) => node.name === name));
+  const changed = (
+    key: "bridge" | "diskDatastore" | "node" | "vlanId",
+    valueOf: (vm: DeployedVm) => Value,
+  ): readonly RefusedChange[] => {
+    const differing = vms.filter((vm) => valueOf(vm) !== wanted[key]);
+    const [first] = differing;
+    if (first === undefined) return [];
+    const path = `sites.home.proxmox.${key}` as const;
+    const names = differing.map(({ name }) => name).join(", ");
+    const isStarted = vms.some((vm) => valueOf(vm) !== valueOf(first));
+    return [
+      refusedChange(path, {
+        path,
+        found: `${names} ${differing.length === 1 ? "has" : "have"} ${formatValue(valueOf(first))}, got ${formatValue(wanted[key])}`,
+        fix: isStarted ? `finish these steps for ${names}` : restore(path, valueOf(first)),
+        node: first.name,
+      }),
+    ];
+  };
+  const moving = vms.filter((vm) => vm.bridge !== wanted.bridge || vm.vlanId !== wanted.vlanId);
+  // One VM may follow the others, which also reverts a change by hand.
+  const followsOthers = moving.length === 1 && vms.length > 1;
+  return [
+    // A VM that was migrated by hand keeps its zone, and stays where it is.
+    ...changed("node", ({ host, zone }) => (zone === wanted.node ? zone : host)),
+    ...(followsOthers ? [] : changed("bridge", ({ bridge }) => bridge)),
+    ...(followsOthers ? [] : changed("vlanId", ({ vlanId }) => vlanId)),
+    ...changed("diskDatastore", ({ diskDatastore }) => diskDatastore ?? wanted.diskDatastore),
+  ];
+}

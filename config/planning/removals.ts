@@ -1,0 +1,94 @@
+import type { RefusedKey } from "../changeRules";
+import { formatValue, setCommand } from "../problem";
+import { resourceType } from "../resourceTypes";
+import type { Settings } from "../schema";
+import { belowNode } from "./deployedNodes";
+import { type RefusedChange, refusedChange } from "./refusedChange";
+import { planZones } from "./zones/plan";
+
+/** Resources of the state that the stack file no longer declares. */
+export interface Removal {
+  readonly key: RefusedKey;
+  readonly path: string;
+  readonly found: string;
+  readonly fix: string;
+  readonly urns: readonly string[];
+}
+
+const nameOf = (urn: string): string => urn.slice(urn.lastIndexOf("::") + 2);
+
+function removedNodes({ nodes }: Settings, urns: readonly string[]): readonly Removal[] {
+  const machines = [resourceType.server, resourceType.homeVm];
+  const nodeOf = (urn: string): string | undefined => {
+    if (urn.includes(`${belowNode}${resourceType.primaryIp}::`)) {
+      return nameOf(urn).replace(/-ipv4$/, "");
+    }
+    return machines.some((type) => urn.includes(`${belowNode}${type}::`)) ? nameOf(urn) : undefined;
+  };
+  return [...new Set(urns.flatMap((urn) => nodeOf(urn) ?? []))]
+    .filter((name) => !nodes.some((node) => node.name === name))
+    .map((name) => ({
+      key: "nodes[].name",
+      path: "nodes",
+      found: `the running cluster has the node ${name}, got no entry with this name`,
+      fix: `in the stack file, restore the entry of ${name}`,
+      urns: urns.filter((urn) => nodeOf(urn) === name),
+    }));
+}
+
+function removedZones({ cluster, dns }: Settings, urns: readonly string[]): readonly Removal[] {
+  const prefix = `${cluster.name}-dns-`;
+  const wanted = planZones(dns).map(({ name }) => `${prefix}${name}`);
+  const own = urns.filter((urn) => urn.includes(":GaleraDns$") && nameOf(urn).startsWith(prefix));
+  const zones = own.filter(
+    (urn) => urn.includes(":ClusterZone::") && !wanted.includes(nameOf(urn)),
+  );
+  if (zones.length === 0) return [];
+  const names = zones.map((urn) => nameOf(urn).slice(prefix.length)).join(", ");
+  return [
+    {
+      key: "dns.zones[].name",
+      path: "dns.zones",
+      found: `the running cluster serves ${names}, got no zone with this name`,
+      fix: `in the stack file, restore ${names}`,
+      // The last zone takes the name servers and their database with it.
+      urns: wanted.length === 0 ? urns.filter((urn) => urn.includes(":GaleraDns$")) : zones,
+    },
+  ];
+}
+
+function removedInference({ inference }: Settings, urns: readonly string[]): readonly Removal[] {
+  const own = urns.filter((urn) => urn.includes(":GpuInference$"));
+  if (inference.hostname === undefined) {
+    const path = "inference.hostname";
+    const found = "the running cluster has a model server, got nothing";
+    return [{ key: path, path, found, fix: `in the stack file, restore ${path}`, urns: own }];
+  }
+  const path = "inference.gpuStack";
+  const other = inference.gpuStack === "gpu-operator" ? "device-plugin" : "gpu-operator";
+  const found = `the running cluster has ${formatValue(other)}, got ${formatValue(inference.gpuStack)}`;
+  const release = own.filter((urn) => urn.includes(":Release::") && urn.endsWith(`-${other}`));
+  return [{ key: path, path, found, fix: setCommand(path, other), urns: release }];
+}
+
+/** The nodes, zones and services that a run would delete. */
+export const removals = (settings: Settings, urns: readonly string[]): readonly Removal[] =>
+  [removedNodes, removedZones, removedInference]
+    .flatMap((find) => find(settings, urns))
+    .filter((removal) => removal.urns.length > 0);
+
+/**
+ * Refuses removals whose resources are still protected. The engine would refuse them at the end of the run,
+ * and without the steps that come before the removal of a protection.
+ */
+export const protectedRemovals = (
+  all: readonly Removal[],
+  protectedUrns: ReadonlySet<string>,
+): readonly RefusedChange[] =>
+  all.flatMap(({ key, urns, ...finding }) => {
+    const quoted = urns.filter((urn) => protectedUrns.has(urn)).map((urn) => `'${urn}'`);
+    if (quoted.length === 0) return [];
+    const change = refusedChange(key, finding);
+    const command = `pulumi state unprotect --stack <stack> ${quoted.join(" ")}`;
+    return [{ ...change, message: `${change.message}\n    as the last step: ${command}` }];
+  });

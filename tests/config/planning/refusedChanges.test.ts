@@ -1,0 +1,281 @@
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { pendingUpgrade } from "../../../components/gate/changeGuard";
+import {
+  checkConnection,
+  serverWarnings,
+  vmWarnings,
+} from "../../../components/machines/machineStatus";
+import { changeRules, type RefusedKey, refusalOf } from "../../../config/changeRules";
+import type { JsonObject } from "../../../config/json";
+import { deployedStackOf } from "../../../config/planning/deployedSettings";
+import {
+  type DeployedStack,
+  fixedSettingProblems,
+  fixedSettingsAfterReplacement,
+  fixedSettingWarnings,
+  replacementProblems,
+} from "../../../config/planning/fixedSettings";
+import { protectedRemovals, removals } from "../../../config/planning/removals";
+import { changesOf, parsePath, type Problem } from "../../../config/problem";
+import type { Settings } from "../../../config/schema";
+import { parseSettings } from "../../../config/stackSettings";
+import { recordedFile, recordedReleases } from "../../support/recordedState";
+
+type Edits = Readonly<Record<string, unknown>>;
+
+/** A copy with other values at some paths. Undefined removes a key or an entry. */
+function edited(settings: Settings, edits: Edits): Settings {
+  const copy = JSON.parse(JSON.stringify(settings)) as Record<string | number, unknown>;
+  for (const [path, value] of Object.entries(edits)) {
+    const keys = [...parsePath(path)];
+    const last = keys.pop() ?? "";
+    const parent = keys.reduce((object, key) => (object[key] ??= {}) as typeof copy, copy);
+    if (value !== undefined) parent[last] = value;
+    else if (Array.isArray(parent)) parent.splice(Number(last), 1);
+    else Reflect.deleteProperty(parent, last);
+  }
+  return copy as Settings;
+}
+
+const proxmox = "sites.home.proxmox";
+const [worker, gpuNode] = ["talos-pve-worker-0", "talos-pve-gpu-0"];
+const smallerDisk = { "nodes[0].serverType": "ccx13", "nodes[0].orderedOn": undefined };
+
+/** A refused change for each rule. `before` changes what the state says. */
+const examples: Readonly<
+  Record<Exclude<RefusedKey, `apps${string}`>, { edits: Edits; before?: Edits }>
+> = {
+  "cluster.name": { edits: { "cluster.name": "other" } },
+  "network.podCidr": { edits: { "network.podCidr": "10.200.0.0/16" } },
+  "network.serviceCidr": { edits: { "network.serviceCidr": "10.112.0.0/12" } },
+  "sites.vps.location": { edits: { "sites.vps.location": "ash" } },
+  "sites.home.proxmox.node": { edits: { [`${proxmox}.node`]: "borealis" } },
+  "sites.home.proxmox.bridge": { edits: { [`${proxmox}.bridge`]: "vmbr1" } },
+  "sites.home.proxmox.vlanId": { edits: { [`${proxmox}.vlanId`]: 20 } },
+  "sites.home.proxmox.diskDatastore": { edits: { [`${proxmox}.diskDatastore`]: "nvme" } },
+  "sites.home.proxmox.volumeDatastore": { edits: { [`${proxmox}.volumeDatastore`]: "other" } },
+  "sites.home.proxmox.moreVolumeDatastores": {
+    before: { [`${proxmox}.moreVolumeDatastores.quick`]: "nvme" },
+    edits: { [`${proxmox}.moreVolumeDatastores.quick`]: "other" },
+  },
+  "nodes[].site": { edits: { "nodes[4].site": "vps", "nodes[4].serverType": "cpx31" } },
+  "nodes[].name": { edits: { "nodes[4]": undefined } },
+  "nodes[].role": { edits: { "nodes[3].role": "controlplane" } },
+  "nodes[].localPathGiB": { edits: { "nodes[2].localPathGiB": 10 } },
+  "nodes[].serverType": { edits: smallerDisk },
+  "nodes[].location": { edits: { "nodes[1].location": "ash" } },
+  "nodes[].primaryIpv4.id": { edits: { "nodes[0].primaryIpv4": undefined } },
+  "nodes[].primaryIpv4.address": { edits: { "nodes[0].primaryIpv4.address": "198.51.100.99" } },
+  "nodes[].address": { edits: { "nodes[2].address": "192.168.20.99" } },
+  "nodes[].vmId": { edits: { "nodes[3].vmId": 2_999 } },
+  "nodes[].systemDiskGiB": { edits: { "nodes[3].systemDiskGiB": 200 } },
+  "nodes[].gpu": { edits: { "nodes[3].gpu": { pciPath: "0000:02:00" } } },
+  "dns.zones[].name": { edits: { "dns.zones": [] } },
+  "dns.versions.mariaDb": { edits: { "dns.versions.mariaDb": "11.4.9" } },
+  "dns.externalDns.ownerId": { edits: { "dns.externalDns.ownerId": "other" } },
+  "dns.databaseGiB": { edits: { "dns.databaseGiB": 8 } },
+  "vault.flavor": { edits: { "vault.flavor": "vault" } },
+  "vault.storage.backend": { edits: { "vault.storage": { backend: "postgresql", table: "a" } } },
+  "vault.storage.sizeGiB": { edits: { "vault.storage.sizeGiB": 5 } },
+  "vault.storage.table": {
+    before: { "vault.storage.backend": "postgresql", "vault.storage.table": "a" },
+    edits: { "vault.storage": { backend: "postgresql", table: "b" } },
+  },
+  "vault.unseal.keyNumber": {
+    before: { "vault.unseal.keyNumber": 2 },
+    edits: { "vault.unseal.keyNumber": 1 },
+  },
+  "inference.hostname": { edits: { "inference.hostname": undefined } },
+  "inference.gpuStack": { edits: { "inference.gpuStack": "gpu-operator" } },
+  "inference.volumeGiB": { edits: { "inference.volumeGiB": 50 } },
+};
+
+it("has an example for every refusal but those of applications, which have their own tests", () => {
+  const refused = Object.keys(changeRules).filter((key) => changeRules[key]?.refusal);
+  expect(refused.filter((key) => !(key in examples))).toEqual(["apps[].site", "apps[].volumes"]);
+});
+
+describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
+  const recorded = (name: string): string => readFileSync(recordedFile(release, name), "utf8");
+  const running = parseSettings(recorded("Pulumi.prod.yaml"));
+  const { resources } = (
+    JSON.parse(recorded("state.json")) as {
+      deployment: { resources: readonly (JsonObject & { urn: string; protect?: boolean })[] };
+    }
+  ).deployment;
+  const deployed = deployedStackOf(Object.fromEntries(resources.map((one) => [one.urn, one])));
+  const protectedUrns = new Set(resources.filter(({ protect }) => protect).map(({ urn }) => urn));
+
+  const problemsOf = (settings: Settings, stack: DeployedStack = deployed): readonly Problem[] => [
+    ...fixedSettingProblems(settings, stack),
+    ...protectedRemovals(removals(settings, stack.urns), protectedUrns),
+  ];
+  const refused = (edits: Edits, stack?: DeployedStack): readonly string[] =>
+    problemsOf(edited(running, edits), stack).map(({ path }) => path);
+  /** The state after a refresh has found other values on some nodes. */
+  const refreshed = (values: object, ...names: readonly string[]): DeployedStack => ({
+    ...deployed,
+    nodes: deployed.nodes.map((node) =>
+      names.includes(node.name) ? { ...node, ...values } : node,
+    ),
+  });
+  const vms = ["talos-pve-cp-0", worker, gpuNode];
+
+  it("accepts its stack file without a warning", () => {
+    expect(deployed.nodes).toHaveLength(running.nodes.length);
+    expect(problemsOf(running)).toEqual([]);
+    expect(fixedSettingWarnings(running, deployed)).toEqual([]);
+    expect(pendingUpgrade(running, deployed.nodes, "prod")).toBeUndefined();
+  });
+
+  it.each(Object.entries(examples))("refuses %s with a fix that passes", (key, example) => {
+    const fixedSettings = { ...deployed.fixedSettings, ...example.before } as Record<
+      string,
+      string
+    >;
+    const stack = { ...deployed, fixedSettings };
+    const settings = edited(running, example.edits);
+    const problems = problemsOf(settings, stack);
+    expect(problems).toContainEqual(
+      expect.objectContaining({
+        key,
+        message: expect.stringContaining(
+          `${refusalOf(key as RefusedKey).reason}.\n    to change it`,
+        ) as unknown,
+      }),
+    );
+    const commands = problems.flatMap(({ fix }) => changesOf(fix));
+    const fixed = edited(
+      settings,
+      Object.fromEntries(commands.map((one) => [one.path, one.value])),
+    );
+    const byHand = problems.filter(({ fix }) => fix.startsWith("in the stack file, restore"));
+    expect(problemsOf(fixed, stack)).toEqual(byHand);
+  });
+
+  it("accepts every change before the first deployment", () => {
+    const empty = deployedStackOf({});
+    expect(Object.values(examples).flatMap(({ edits }) => refused(edits, empty))).toEqual([]);
+  });
+
+  it("compares a server type with the real disk, which a larger type has not grown", () => {
+    const [problem] = problemsOf(edited(running, smallerDisk));
+    expect(problem?.message).toContain('disk of 160 GB, got "ccx13" with 80 GB');
+    expect(problem?.message).toContain("large enough: cpx31, cpx41, cpx51, ccx23, ccx33");
+    expect(refused(smallerDisk, refreshed({ diskGiB: 80 }, "talos-vps-cp-0"))).toEqual([]);
+    expect(refused({ ...smallerDisk, "nodes[0].serverType": "ccx23" })).toEqual([]);
+  });
+
+  it("accepts a VLAN or a host once the VMs are there", () => {
+    const [vlan, host] = [{ [`${proxmox}.vlanId`]: 20 }, { [`${proxmox}.node`]: "borealis" }];
+    expect(refused(vlan, refreshed({ vlanId: 20 }, ...vms))).toEqual([]);
+    expect(refused(host, refreshed({ host: "borealis" }, ...vms))).toEqual([]);
+    for (const [edits, values] of [
+      [vlan, { vlanId: 20 }],
+      [host, { host: "borealis" }],
+    ] as const) {
+      const [problem] = problemsOf(edited(running, edits), refreshed(values, worker));
+      expect(problem?.fix).toMatch(/^finish these steps for .*talos-pve-gpu-0/);
+    }
+  });
+
+  it("accepts one VM that was migrated or moved to another VLAN by hand", () => {
+    expect(refused({}, refreshed({ host: "borealis" }, worker))).toEqual([]);
+    expect(refused({}, refreshed({ vlanId: 20 }, worker))).toEqual([]);
+  });
+
+  it("refuses a new name for a VM, whose id is still in use", () => {
+    expect(refused({ "nodes[3].name": "renamed" })).toEqual(["nodes[3].name", "nodes"]);
+  });
+
+  it("accepts a removal after the steps of its message", () => {
+    const removed = removals(edited(running, { "nodes[1]": undefined }), deployed.urns);
+    const [problem] = protectedRemovals(removed, protectedUrns);
+    const named = [...(problem?.message ?? "").matchAll(/'(urn:.*?)'/g)].map(([, urn = ""]) => urn);
+    expect(named.map((urn) => urn.split("::").at(-1)).toSorted()).toEqual([
+      "talos-vps-cp-1",
+      "talos-vps-cp-1-ipv4",
+    ]);
+    const left = [...protectedUrns].filter((urn) => !named.includes(urn));
+    expect(protectedRemovals(removed, new Set(left))).toEqual([]);
+  });
+
+  it.each([
+    ["cluster.talosVersion", "v1.14.0", "Fix: make upgrade STACK=prod"],
+    ["cluster.talosVersion", "v1.11.0", "cannot go back"],
+  ])("leaves %s %s to the upgrade command", (key, version, message) => {
+    const settings = edited(running, { [key]: version });
+    expect(pendingUpgrade(settings, deployed.nodes, "prod")).toContain(message);
+  });
+
+  it("warns of another key of the seal", () => {
+    const vaultConfiguration = 'seal "transit" {\n  key_name = "old"\n  mount_path = "transit/"\n}';
+    const fixedSettings = { ...deployed.fixedSettings, "vault.unseal.by": "transit" };
+    const warnings = (keyName: string): readonly string[] =>
+      fixedSettingWarnings(
+        edited(running, { "vault.unseal": { by: "transit", mountPath: "transit", keyName } }),
+        { ...deployed, fixedSettings, vaultConfiguration },
+      );
+    expect(warnings("old")).toEqual([]);
+    expect(warnings("new")).toEqual([expect.stringMatching(/unseal.keyName.*migrate the seal/)]);
+  });
+
+  describe("in a run that replaces a node", () => {
+    const blocking = (edits: Edits, name: string): readonly string[] =>
+      replacementProblems(edited(running, edits), deployed, name).map(({ path }) => path);
+    const named = Object.entries(examples).filter(([key]) =>
+      /replace-node STACK|replace each VM/.test(refusalOf(key as RefusedKey).steps),
+    );
+
+    it.each(named)("accepts %s, whose steps name the command", (_, { edits }) => {
+      expect(running.nodes.flatMap(({ name }) => blocking(edits, name))).toEqual([]);
+    });
+
+    it("refuses only what would reach that node", () => {
+      const edits = { "nodes[3].vmId": 2_999, "network.podCidr": "10.200.0.0/16" };
+      expect(blocking(edits, worker)).toEqual(["network.podCidr", "nodes[3].vmId"]);
+      expect(blocking({ "nodes[3].vmId": 2_999, "vault.flavor": "vault" }, gpuNode)).toEqual([]);
+    });
+
+    it("keeps the output of a service, so that the next run still refuses its change", () => {
+      const settings = edited(running, { "vault.flavor": "vault" });
+      expect(fixedSettingsAfterReplacement(settings, deployed)["vault.flavor"]).toBe("openbao");
+    });
+  });
+
+  it("names its servers that are off, and no others", () => {
+    const servers = [
+      { name: "talos-vps-cp-0", status: "off" },
+      { name: "talos-vps-cp-1", status: "running" },
+      { name: "foreign", status: "off" },
+    ];
+    expect(serverWarnings(deployed.nodes, servers)).toEqual([
+      expect.stringContaining("Fix: hcloud server poweron talos-vps-cp-0"),
+    ]);
+  });
+
+  it("names its VMs that are stopped or migrated, and no others", () => {
+    const found = [
+      { vmId: 2_101, nodeName: "atlas", status: "running" },
+      { vmId: 2_201, nodeName: "atlas", status: "stopped" },
+      { vmId: 2_202, nodeName: "borealis", status: "running" },
+      { vmId: 100, nodeName: "atlas", status: "stopped" },
+    ];
+    const warnings = vmWarnings(deployed.nodes, found, { proxmoxNode: "atlas", stack: "prod" });
+    expect(warnings.toSorted()).toEqual([
+      expect.stringMatching(/gpu-0: the VM is on borealis.*pulumi refresh --stack prod/),
+      expect.stringMatching(/worker-0: the VM is switched off.*qm start 2201/),
+    ]);
+  });
+});
+
+it("reports a Proxmox endpoint that accepts no connection", async () => {
+  const server = createServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const endpoint = `https://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  await expect(checkConnection(endpoint)).resolves.toBeUndefined();
+  await once(server.close(), "close");
+  await expect(checkConnection(endpoint)).rejects.toThrow("ECONNREFUSED");
+});
