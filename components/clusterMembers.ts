@@ -9,6 +9,7 @@ import { authorityOf } from "./certificates/credentials";
 import { vpsFirewallRules } from "./firewallRules";
 import { GateHooks } from "./gate/gateHooks";
 import { bootImages } from "./machines/bootImages";
+import { reportMachineStatus } from "./machines/machineStatus";
 import type { PersistentAuth } from "./persistentAuth";
 import { publishedPorts } from "./publishedPorts";
 import { kubePrismUrl, nearestControlPlane } from "./talos/cluster";
@@ -33,10 +34,12 @@ export interface ClusterMembers {
   readonly bootstrap: talos.machine.Bootstrap;
 }
 
+type NodeHooks = NonNullable<TalosNodeArgs["hooks"]>;
+
 /**
  * Creates the machines and configures them in this order: the first control plane, the bootstrap, the
  * other control planes one by one, the workers. Each control plane waits until the gate of the
- * previous one has opened.
+ * previous one has opened. Updates change one node at a time.
  */
 export function clusterMembers(
   name: string,
@@ -92,6 +95,20 @@ export function clusterMembers(
     })),
   });
 
+  const hooksOf = ({ name: nodeName, role, site }: NodeSettings): NodeHooks => {
+    if (role === "controlplane") {
+      return { machine: gate.machine(nodeName), configuration: gate.configuration(nodeName) };
+    }
+    const address = (): pulumi.Output<string> =>
+      workers.find(({ hostname }) => hostname === nodeName)?.address ?? pulumi.output("");
+    return {
+      // No update restarts a VM.
+      machine: site === "vps" ? gate.worker(nodeName, "machine", address) : {},
+      // `make upgrade` changes one node in each run, and waits for it.
+      configuration: upgrade === undefined ? gate.worker(nodeName, "configuration", address) : {},
+    };
+  };
+
   const createNode = (
     node: NodeSettings,
     order: Pick<
@@ -109,9 +126,7 @@ export function clusterMembers(
       isUpgrade: upgrade !== undefined,
       addressDocument: (address: string) => serializeDocument(addressDocument(node, address)),
       ...order,
-      ...(node.role === "controlplane" && {
-        hooks: { machine: gate.machine(node.name), configuration: gate.configuration(node.name) },
-      }),
+      hooks: hooksOf(node),
     };
     if (node.site === "home") {
       const machine = { clusterName: cluster.name, home: sites.home, imageId: images.home(node) };
@@ -166,7 +181,7 @@ export function clusterMembers(
     );
   }
   const joined = controlPlanes.map(({ configuration }) => configuration);
-  const workers = settings.nodes
+  const workers: readonly TalosNode[] = settings.nodes
     .filter(({ role }) => role === "worker")
     .map((node) =>
       createNode(node, {
@@ -179,5 +194,7 @@ export function clusterMembers(
   const nodes = [...controlPlanes, ...workers].toSorted(
     (one, other) => order.indexOf(one.hostname) - order.indexOf(other.hostname),
   );
+  // The parent has no URN in a refused run.
+  parent.urn.apply(() => reportMachineStatus(settings, parent));
   return { nodes, controlPlanes, bootstrap };
 }

@@ -2,6 +2,7 @@ import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { prefixLengthOf } from "../../config/cidr";
 import { withStack } from "../../config/printedFix";
+import { replacedNode } from "../../config/replaceRun";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
 import type { Machine, MachineOptions } from "./machine";
 import { systemDiskError, systemDiskInterface } from "./systemDisk";
@@ -107,12 +108,12 @@ export function proxmoxMachine(
       protect: node.role === "controlplane" || node.gpu !== undefined || node.localPathGiB > 0,
       // VM id and address are unique.
       deleteBeforeReplace: true,
-      // The CSI driver attaches disks, and a new image must not replace the VM.
-      ignoreChanges: ["disks"],
+      // The CSI driver attaches disks. Neither a new image nor a migration by hand may replace the VM.
+      ignoreChanges: ["disks", "nodeName"],
     },
   );
-  // Only in the preview: an error would stop an update halfway.
-  if (pulumi.runtime.isDryRun()) {
+  // For a disk that only this run's refresh has found. An error in an update would stop it halfway.
+  if (pulumi.runtime.isDryRun() && replacedNode() === undefined) {
     pulumi.all([vm.disks, vm.started]).apply(([disks, isStarted]) => {
       // A killed run can leave a stopped VM with the size of its image, which `make recover` replaces.
       if (isStarted === false) return;

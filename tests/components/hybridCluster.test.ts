@@ -109,7 +109,7 @@ describe("HybridCluster", () => {
     ]);
   });
 
-  it("changes the machines of control planes one by one, and those of workers in parallel", () => {
+  it("creates the machines of control planes one by one, and those of workers in parallel", () => {
     const machines = [
       ...ofType(built, "hcloud:index/server:Server"),
       ...ofType(built, "proxmoxve:index/vmLegacy:VmLegacy"),
@@ -126,7 +126,7 @@ describe("HybridCluster", () => {
     });
   });
 
-  it("gates the machines of control planes only", () => {
+  it("gates the machines of control planes, but no VM of a worker", () => {
     const machines = [
       ...ofType(built, "hcloud:index/server:Server"),
       ...ofType(built, "proxmoxve:index/vmLegacy:VmLegacy"),
@@ -140,6 +140,13 @@ describe("HybridCluster", () => {
       "talos-pve-worker-0": [],
       "talos-pve-gpu-0": [],
     });
+  });
+
+  it("gates the server of a worker, which a new type powers off", async () => {
+    const nodes = [...Object.values(prodNodes), vpsNode({ name: "vps-worker", role: "worker" })];
+    const servers = ofType(await build(settings({ nodes })), "hcloud:index/server:Server");
+    const hooks = servers.find(({ name }) => name === "vps-worker")?.opts.hooks ?? {};
+    expect(Object.keys(hooks).sort()).toEqual(["afterUpdate", "beforeUpdate", "onError"]);
   });
 
   it("does not gate addresses", async () => {
@@ -174,7 +181,7 @@ describe("HybridCluster", () => {
     });
   });
 
-  it("gates the configurations of control planes only", () => {
+  it("gates every update of a configuration, and the joins of control planes", () => {
     const hooks = Object.fromEntries(
       ofType(built, applyType).map(({ name, opts }) => [
         name,
@@ -186,9 +193,8 @@ describe("HybridCluster", () => {
       "talos-vps-cp-0": gated,
       "talos-vps-cp-1": gated,
       "talos-pve-cp-0": gated,
-      // Rejects changes that a running node cannot take.
-      "talos-pve-worker-0": ["beforeUpdate", "onError"],
-      "talos-pve-gpu-0": ["beforeUpdate", "onError"],
+      "talos-pve-worker-0": ["afterUpdate", "beforeUpdate", "onError"],
+      "talos-pve-gpu-0": ["afterUpdate", "beforeUpdate", "onError"],
     });
   });
 
