@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { type AdministratorFiles, administratorFiles } from "../components/administratorFiles";
 import type { ClientAuthorities } from "../components/certificates/credentials";
+import { resourceType } from "../config/resourceTypes";
 import type { NodeSettings, Settings } from "../config/schema";
 import { UnavailableError } from "./doctor/checkContext";
 import { pulumiJson } from "./doctor/pulumi";
@@ -30,13 +31,22 @@ function unwrapSecrets(value: unknown): unknown {
 
 const stateSchema = z.object({
   deployment: z.object({
-    resources: z.array(z.object({ type: z.string(), outputs: z.unknown().optional() })).default([]),
+    resources: z
+      .array(
+        z.object({
+          type: z.string(),
+          urn: z.string().default(""),
+          outputs: z.unknown().optional(),
+        }),
+      )
+      .default([]),
   }),
 });
 const authoritySchema = z.object({ cert: z.string(), key: z.string() });
 const machineSecretsSchema = z.object({
   machineSecrets: z.object({ certs: z.object({ k8s: authoritySchema, os: authoritySchema }) }),
 });
+const configurationSchema = z.object({ node: z.string() });
 const nodeSchema = z.object({ hostname: z.string(), address: z.string() });
 
 const notDeployed = (stack: string, missing: string): Error =>
@@ -74,6 +84,12 @@ export function clusterFromState(
       .flatMap((outputs) => nodeSchema.safeParse(outputs).data ?? [])
       .map(({ hostname, address }) => [hostname, address]),
   );
+  // A run with `--target` gives every component the address of the stack file, also before its node has it.
+  for (const { type, urn, outputs } of resources) {
+    if (type !== resourceType.configurationApply) continue;
+    const configured = configurationSchema.safeParse(outputs).data?.node;
+    if (configured !== undefined) addresses.set(urn.slice(urn.lastIndexOf("::") + 2), configured);
+  }
   const deployed = nodes.flatMap((node) => {
     const address = addresses.get(node.name);
     return address === undefined ? [] : [{ ...node, address }];
