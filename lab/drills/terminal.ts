@@ -31,7 +31,7 @@ export function pulumiScript({ forOperators, directory }: Lab, root: string): st
 
 /**
  * Runs the commands of the runbooks in a directory of its own, with the real `kubectl`, `talosctl` and
- * `pulumi`, and a stub for `hcloud`.
+ * `pulumi`, and stubs for `hcloud` and `qm`.
  */
 export class Terminal {
   private constructor(
@@ -51,6 +51,7 @@ export class Terminal {
     const scripts = {
       pulumi: pulumiScript(lab, options.root),
       hcloud: `${node("lab/runbooks/hcloud.ts")} ${quoted(lab.directory)} "$@"`,
+      qm: `${node("lab/runbooks/qm.ts")} ${quoted(lab.directory)} "$@"`,
       // The targets that the drills use.
       make: [
         'target="$1" stack="${2#STACK=}"; shift; case "$target" in',

@@ -1,5 +1,6 @@
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { protectPrimaryIp } from "../../simulation/hetzner/primaryIps";
+import { powerOn } from "../../simulation/hetzner/serverActions";
 import { protectServer } from "../../simulation/hetzner/servers";
 import { Store } from "../../simulation/store";
 
@@ -24,6 +25,9 @@ switch (args.toSpliced(2, 1).join(" ")) {
     break;
   case "server describe":
     console.log(cloud.get("server", idOf("server", name)));
+    break;
+  case "server poweron":
+    powerOn(cloud, idOf("server", name));
     break;
   case "server disable-protection delete rebuild":
     protectServer(cloud, idOf("server", name), { delete: false, rebuild: false });
