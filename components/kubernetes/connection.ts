@@ -3,8 +3,8 @@ import type { IncomingMessage } from "node:http";
 import * as https from "node:https";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parse } from "yaml";
-import { type Json, objectAt, objectsAt, textAt } from "../../config/json";
+import { type Json, textAt } from "../../config/json";
+import { accessOfFiles, accessOfText, type ClientCredentials } from "./clusterAccess";
 
 /** The API server does not respond. */
 export class UnreachableError extends Error {
@@ -42,12 +42,6 @@ const timeoutMilliseconds = 30_000;
 const maximumAttempts = 10;
 const retryPauseMilliseconds = 100;
 
-const decodeBase64 = (base64: string): string => Buffer.from(base64, "base64").toString();
-
-function findByName(list: readonly Json[], name: string): Json {
-  return list.find((entry) => textAt(entry, "name") === name) ?? {};
-}
-
 function apiError(status: number, text: string): ApiError {
   try {
     const body = JSON.parse(text) as Json;
@@ -57,44 +51,36 @@ function apiError(status: number, text: string): ApiError {
   }
 }
 
-/** A connection to an API server with a client certificate. */
+/** A connection to an API server with a client certificate or a token. */
 export class Connection {
   readonly #agent: https.Agent;
   /** For streamed responses. Each of them occupies a connection. */
   readonly #streamAgent: https.Agent;
+  readonly #authorization: Readonly<Record<string, string>>;
 
   public constructor(
     public readonly server: string,
-    credentials: { readonly ca: string; readonly cert: string; readonly key: string },
+    { token, ...tls }: ClientCredentials,
   ) {
-    this.#agent = new https.Agent({ ...credentials, keepAlive: true, maxSockets: 8 });
-    this.#streamAgent = new https.Agent(credentials);
+    // An undefined option of the agent would replace the value that Node derives from the URL.
+    const options = Object.fromEntries(
+      Object.entries(tls).filter(([, value]) => value !== undefined),
+    );
+    this.#agent = new https.Agent({ ...options, keepAlive: true, maxSockets: 8 });
+    this.#streamAgent = new https.Agent(options);
+    this.#authorization = token === undefined ? {} : { authorization: `Bearer ${token}` };
   }
 
-  /**
-   * Connects with a context of a kubeconfig, by default the current one. The kubeconfig must contain the
-   * certificates and the key, not their paths.
-   */
+  /** Connects with a context of a kubeconfig, by default the current one. */
   public static fromKubeconfig(text: string, contextName?: string): Connection {
-    const config = parse(text) as Json;
-    const context = objectAt(
-      findByName(objectsAt(config, "contexts"), contextName ?? textAt(config, "current-context")),
-      "context",
-    );
-    const cluster = objectAt(
-      findByName(objectsAt(config, "clusters"), textAt(context, "cluster")),
-      "cluster",
-    );
-    const user = objectAt(findByName(objectsAt(config, "users"), textAt(context, "user")), "user");
-    const server = textAt(cluster, "server");
-    if (server === "") {
-      throw new Error("kubeconfig: the context has no cluster with a server address");
-    }
-    return new Connection(server, {
-      ca: decodeBase64(textAt(cluster, "certificate-authority-data")),
-      cert: decodeBase64(textAt(user, "client-certificate-data")),
-      key: decodeBase64(textAt(user, "client-key-data")),
-    });
+    const { server, credentials } = accessOfText(text, contextName);
+    return new Connection(server, credentials);
+  }
+
+  /** Connects with the current context of the files, which are listed as in KUBECONFIG. */
+  public static fromKubeconfigFiles(files: string): Connection {
+    const { server, credentials } = accessOfFiles(files);
+    return new Connection(server, credentials);
   }
 
   /**
@@ -113,6 +99,14 @@ export class Connection {
     for (let attempt = 1; ; attempt += 1) {
       const { status, text } = await this.#exchange(call);
       if (status < 400) return text;
+      if (status === 401) {
+        throw new ApiError(
+          status,
+          "Unauthorized",
+          `the Kubernetes API at ${this.server} rejects the credentials (Unauthorized). ` +
+            "Fix: renew the token, or write a new kubeconfig with: make credentials",
+        );
+      }
       // The server is overloaded or still registers a new kind. It has not processed the request.
       if (status !== 429 || attempt === maximumAttempts) throw apiError(status, text);
       await sleep(attempt * retryPauseMilliseconds);
@@ -125,9 +119,13 @@ export class Connection {
     query: Readonly<Record<string, string>>,
     signal?: AbortSignal,
   ): AsyncGenerator<string> {
-    const url = new URL(path, this.server);
+    const url = this.#url(path);
     url.search = new URLSearchParams(query).toString();
-    const request = https.get(url, { agent: this.#streamAgent, signal });
+    const request = https.get(url, {
+      agent: this.#streamAgent,
+      headers: this.#authorization,
+      signal,
+    });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     // A connection reset ends the response. Without this handler it would end the process.
     request.on("error", () => undefined);
@@ -151,17 +149,23 @@ export class Connection {
     this.#streamAgent.destroy();
   }
 
+  /** Behind a proxy, the URL of the server has a path of its own. */
+  #url(path: string): URL {
+    return new URL(this.server.replace(/\/+$/, "") + path);
+  }
+
   #exchange({ method, path, query = {}, body, contentType }: Call): Promise<{
     status: number;
     text: string;
   }> {
-    const url = new URL(path, this.server);
+    const url = this.#url(path);
     for (const [key, value] of Object.entries(query)) {
       if (value !== undefined) url.searchParams.set(key, value);
     }
     const payload = body === undefined ? undefined : JSON.stringify(body);
     const headers = {
       accept: "application/json",
+      ...this.#authorization,
       ...(payload !== undefined && {
         "content-type": contentType ?? "application/json",
         "content-length": Buffer.byteLength(payload),

@@ -1,0 +1,179 @@
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { createSecureContext } from "node:tls";
+import { parseDocument } from "yaml";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { messageOf } from "../../config/messageOf";
+import { decodeText } from "../../config/yamlText";
+
+/* Reads from kubeconfigs how to reach an API server. Messages never contain a key or a token. */
+
+/** Certificates and the key are PEM. Without `ca`, the authorities of Node apply. */
+export interface ClientCredentials {
+  readonly ca?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  readonly token?: string | undefined;
+  /** The name that the server's certificate must have, instead of the host of the URL. */
+  readonly servername?: string | undefined;
+  readonly rejectUnauthorized?: boolean;
+}
+
+export interface ClusterAccess {
+  readonly server: string;
+  readonly credentials: ClientCredentials;
+}
+
+interface Kubeconfig {
+  /** Paths in a kubeconfig are relative to its file. */
+  readonly file: string;
+  readonly content: Json;
+}
+
+/** A context, cluster or user. */
+interface Entry {
+  readonly file: string;
+  /** For messages, such as `kubeconfig: users[admin]`. */
+  readonly place: string;
+  readonly values: JsonObject;
+}
+
+const newFile = "run 'make credentials', and set KUBECONFIG to the file that it writes";
+
+/** Ignoring one of these would send requests as another user or by another route. */
+const unsupportedKeys = {
+  context: [],
+  cluster: ["proxy-url"],
+  user: ["exec", "auth-provider", "username", "password", "as", "as-uid", "as-groups"],
+} as const;
+
+function parseKubeconfig(file: string, text: string): Kubeconfig {
+  const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: "error" });
+  const [error] = document.errors;
+  if (error !== undefined) {
+    const line = String(error.linePos?.[0].line ?? 1);
+    throw new Error(`${file}: line ${line}: not valid YAML. Fix: correct it, or ${newFile}`);
+  }
+  return { file, content: document.toJS() as Json };
+}
+
+/** The first kubeconfig that has the name provides the whole entry. */
+function findEntry(
+  configs: readonly Kubeconfig[],
+  kind: keyof typeof unsupportedKeys,
+  name: string,
+): Entry {
+  const entries = configs.flatMap(({ file, content }) =>
+    objectsAt(content, `${kind}s`).map((item) => ({ file, item, name: textAt(item, "name") })),
+  );
+  const found = entries.find((entry) => entry.name === name);
+  if (found === undefined) {
+    const names = entries.map((entry) => entry.name).join(", ");
+    const fix = names === "" ? newFile : `select one of ${names}`;
+    const files = configs.map(({ file }) => file).join(", ");
+    throw new Error(`${files}: expected the name of a ${kind}, got '${name}'. Fix: ${fix}`);
+  }
+  const values = objectAt(found.item, kind);
+  const place = `${found.file}: ${kind}s[${name}]`;
+  const unsupported = unsupportedKeys[kind].find((key) => (values[key] ?? "") !== "");
+  if (unsupported !== undefined) {
+    throw new Error(
+      `${place}.${unsupported}: not supported; this command connects directly, with a client certificate or a token. Fix: ${newFile}`,
+    );
+  }
+  return { file: found.file, place, values };
+}
+
+/** The content of the file that a key names. */
+function fileAt({ file, place, values }: Entry, key: string): string | undefined {
+  const name = textAt(values, key);
+  if (name === "") return undefined;
+  if (/^(-----|LS0t)/.test(name)) {
+    throw new Error(
+      `${place}.${key}: expected a path, got PEM data. Fix: write it to ${key}-data, in base64`,
+    );
+  }
+  const resolved = path.resolve(path.dirname(file), name);
+  try {
+    return decodeText(readFileSync(resolved));
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    throw new Error(
+      `${place}.${key}: expected a readable file, got '${resolved}' (${code}). Fix: correct the path`,
+      { cause: error },
+    );
+  }
+}
+
+function pemAt(entry: Entry, key: string): string | undefined {
+  const data = textAt(entry.values, `${key}-data`);
+  return data === "" ? fileAt(entry, key) : Buffer.from(data, "base64").toString();
+}
+
+function userCredentials(user: Entry): ClientCredentials {
+  const [cert, key] = [pemAt(user, "client-certificate"), pemAt(user, "client-key")];
+  if ((cert === undefined) !== (key === undefined)) {
+    const missing = cert === undefined ? "client-certificate" : "client-key";
+    throw new Error(`${user.place}.${missing}: missing. Fix: add it, or ${newFile}`);
+  }
+  const token = (fileAt(user, "tokenFile") ?? textAt(user.values, "token")).trim();
+  return { cert, key, token: token || undefined };
+}
+
+function accessOf(configs: readonly Kubeconfig[], contextName?: string): ClusterAccess {
+  const current = configs.map(({ content }) => textAt(content, "current-context")).find(Boolean);
+  const context = findEntry(configs, "context", contextName ?? current ?? "").values;
+  const cluster = findEntry(configs, "cluster", textAt(context, "cluster"));
+  const server = textAt(cluster.values, "server");
+  if (URL.parse(server)?.protocol !== "https:") {
+    throw new Error(
+      `${cluster.place}.server: expected an HTTPS URL, got '${server}'. Fix: write https://<address>:6443`,
+    );
+  }
+  const userName = textAt(context, "user");
+  return {
+    server,
+    credentials: {
+      ca: pemAt(cluster, "certificate-authority"),
+      servername: textAt(cluster.values, "tls-server-name") || undefined,
+      rejectUnauthorized: cluster.values["insecure-skip-tls-verify"] !== true,
+      ...(userName !== "" && userCredentials(findEntry(configs, "user", userName))),
+    },
+  };
+}
+
+/** The access of a context, by default the current one. Paths are relative to the working directory. */
+export const accessOfText = (text: string, contextName?: string): ClusterAccess =>
+  accessOf([parseKubeconfig("kubeconfig", text)], contextName);
+
+/**
+ * The access of the current context.
+ *
+ * @param files as in KUBECONFIG: paths separated by colons. Files that do not exist are skipped
+ */
+export function accessOfFiles(files: string): ClusterAccess {
+  const existing = files.split(path.delimiter).filter((file) => existsSync(file));
+  if (existing.length === 0) {
+    throw new Error(`${files}: no such file. Fix: run 'make credentials', or set KUBECONFIG`);
+  }
+  const access = accessOf(existing.map((file) => parseKubeconfig(file, readKubeconfig(file))));
+  try {
+    createSecureContext({ cert: access.credentials.cert, key: access.credentials.key });
+  } catch (error) {
+    throw new Error(
+      `${files}: expected a client certificate and its key in PEM format (${messageOf(error)}). Fix: ${newFile}`,
+      { cause: error },
+    );
+  }
+  return access;
+}
+
+function readKubeconfig(file: string): string {
+  try {
+    return decodeText(readFileSync(file));
+  } catch (error) {
+    throw new Error(`${file}: cannot be read (${messageOf(error)}). Fix: ${newFile}`, {
+      cause: error,
+    });
+  }
+}
