@@ -13,6 +13,7 @@ import { CertManager } from "./platform/certManager";
 import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
 import { sharedGateway } from "./platform/sharedGateway";
+import { reportPendingSchematics } from "./talos/pendingSchematics";
 
 // A component inherits only the transformations that exist at its creation. One of the owner's components may
 // contain the cluster.
@@ -81,6 +82,7 @@ export class HybridCluster extends pulumi.ComponentResource {
     this.mtu = clusterMtu(settings.sites);
     const members = clusterMembers(name, { settings, auth, upgrade, mtu: this.mtu }, this);
     const access = clusterAccess({ settings, auth, members, now });
+    if (upgrade === undefined) reportPendingSchematics(settings, access.providerKubeconfig);
 
     const configured = members.nodes.map(({ configuration }) => configuration);
     const kubernetes = new ClusterProvider(
