@@ -8,7 +8,7 @@ const previewWith = (...edits: readonly (readonly [string, string])[]) =>
   );
 
 describe("applications that 3ec78f5 deployed", () => {
-  it("get only annotations and the default strategy, and keep their listeners", async () => {
+  it("only gain fields in place, and keep their listeners", async () => {
     const { code, stdout, steps } = await previewWith();
     expect(code === 0 ? "" : stdout).toBe("");
     const ofApps = steps.filter(({ urn }) => urn.includes("hybrid:app:App"));
@@ -23,7 +23,10 @@ describe("applications that 3ec78f5 deployed", () => {
     expect([...new Set(changes)].toSorted()).toEqual([
       "add metadata.annotations",
       'add metadata.annotations["pulumi.com/patchFieldManager"]',
+      "add spec.egress[3]",
+      "add spec.egress[4]",
       "add spec.strategy.rollingUpdate",
+      "add spec.template.spec.containers[0].env[3]",
     ]);
   });
 
