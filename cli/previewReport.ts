@@ -41,6 +41,8 @@ interface Preview {
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
   readonly outputs: Json;
+  /** Whether the stack has the DNS database after the run. */
+  readonly hasGalera: boolean;
 }
 
 const lastPart = (text: string, separator: string): string =>
@@ -120,6 +122,10 @@ function readPreview(log: string): Preview {
     // The output `custom` is undefined if an asynchronous function returns nothing.
     warnings: diagnostics("warning").filter((message) => !message.startsWith("Undefined value (")),
     outputs: outputs ?? {},
+    hasGalera: steps.some(
+      (step) =>
+        /^hybrid:.*:GaleraDns$/.test(textAt(step, "type")) && textAt(step, "op") !== "delete",
+    ),
   };
 }
 
@@ -158,9 +164,11 @@ const findingLines = (findings: readonly Finding[]): readonly string[] =>
   );
 
 /** Rewords a value of the stack output `survival`, which must itself stay unchanged. */
-const explainImpact = (impact: string): string =>
+const explainImpact = (impact: string, hasGalera: boolean): string =>
   impact
-    .replace("services of three members", "Galera and Vault")
+    .replace(/services of three members (keep|LOSE)/, (_, verb: string) =>
+      hasGalera ? `Galera and Vault ${verb}` : `Vault ${verb === "keep" ? "keeps" : "LOSES"}`,
+    )
     .replace("home pods managed", "home pods run")
     .replace("home pods unmanaged", "home pods run, but cannot be changed");
 
@@ -174,7 +182,8 @@ const costPolicy = "monthly-cost-is-shown";
  * @param policySection the section `hybrid:policy` of the stack file
  */
 export function previewReport(stack: string, log: string, policySection: JsonObject = {}): string {
-  const { changes, unchangedCount, findings, errors, warnings, outputs } = readPreview(log);
+  const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera } =
+    readPreview(log);
   if (changes.length + unchangedCount + findings.length + errors.length === 0) return "";
   const groups = [...new Set(changes.map(({ group }) => group))].sort();
   const counts = Object.keys(signs).flatMap((operation) => {
@@ -218,7 +227,7 @@ export function previewReport(stack: string, log: string, policySection: JsonObj
       "Failure impact",
       [...impact].flatMap(([effect, causes]) => [
         `  if ${causes.join(" or ")} fails:`,
-        `    ${explainImpact(effect)}`,
+        `    ${explainImpact(effect, hasGalera)}`,
       ]),
     ),
     ...section("Advice", findingLines(advisory)),

@@ -23,7 +23,7 @@ interface FailureImpact {
   /** Connected Galera nodes. */
   readonly databaseMembers: number;
   readonly databaseIsWritable: boolean;
-  /** `unmanaged`: the pods run, but Kubernetes neither reschedules nor changes them. */
+  /** Applications of the home site. `unmanaged`: the pods run, but Kubernetes neither reschedules nor changes them. */
   readonly homePods: "managed" | "unmanaged" | "down";
 }
 
@@ -42,6 +42,13 @@ interface QuorumCandidate {
   readonly gpu?: unknown;
 }
 
+/** Whether applications of the home site can run on a node. The control plane and GPU nodes have taints. */
+export const runsHomeApps = (node: {
+  readonly site?: string | undefined;
+  readonly role?: string | undefined;
+  readonly gpu?: unknown;
+}): boolean => node.site === "home" && node.role === "worker" && node.gpu === undefined;
+
 /**
  * The nodes that run the pods of Galera and Vault: two VPS and one home worker without a GPU. If more nodes
  * qualify, `quorumMember` selects them. They are sorted by name, so that the order in the stack file has
@@ -56,9 +63,7 @@ export function quorumNodes<Node extends QuorumCandidate>(nodes: readonly Node[]
   };
   const withVolume = nodes.filter(({ localPathGiB }) => localPathGiB > 0);
   const onVps = withVolume.filter(({ site }) => site === "vps");
-  const atHome = withVolume.filter(
-    ({ site, role, gpu }) => site === "home" && role === "worker" && gpu === undefined,
-  );
+  const atHome = withVolume.filter(runsHomeApps);
   return [...select(onVps, 2), ...select(atHome, 1)];
 }
 
@@ -91,7 +96,7 @@ export function failureImpact(nodes: readonly NodeSettings[], failure: Failure):
   const writable = etcdHasQuorum ? etcd : [];
   const galera = quorumNodes(nodes);
   const connectedGalera = largestGroup(galera, isConnected);
-  const homeWorkers = running.filter(({ site, role }) => site === "home" && role === "worker");
+  const homeWorkers = running.filter(runsHomeApps);
   const isManaged = homeWorkers.some((node) =>
     writable.some((member) => isConnected(node, member)),
   );

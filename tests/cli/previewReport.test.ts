@@ -82,11 +82,18 @@ describe("the report of a preview", () => {
     });
   });
 
-  it("explains the failure impact", () => {
+  it.each([
+    ["keeps Galera", "same", "Galera and Vault LOSE"],
+    ["removes Galera", "delete", "Vault LOSES"],
+    ["has no Galera", undefined, "Vault LOSES"],
+  ])("explains the failure impact of a stack that %s", (_, operation, services) => {
+    const dns = operation === undefined ? [] : [step(operation, "hybrid:dns:GaleraDns", "dns")];
     const outputs = { survival: failureImpactSummary(settings().nodes) };
     const metadata = { type: "pulumi:pulumi:Stack", new: { outputs } };
-    expect(reportOf(step("same", nodeType, "cp-0"), { resOutputsEvent: { metadata } })).toContain(
-      "  if every VPS fails:\n    cluster DOWN; ingress DOWN; Galera and Vault LOSE quorum; home pods run, but cannot be changed\n",
+    expect(
+      reportOf(step("same", nodeType, "cp-0"), ...dns, { resOutputsEvent: { metadata } }),
+    ).toContain(
+      `  if every VPS fails:\n    cluster DOWN; ingress DOWN; ${services} quorum; home pods run, but cannot be changed\n`,
     );
   });
 

@@ -82,7 +82,7 @@ const table: readonly {
     up: true,
     ingress: vps,
     database: [2, true],
-    homePods: "managed",
+    homePods: "down",
   },
   {
     failed: "the link between the sites",
