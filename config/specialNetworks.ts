@@ -30,3 +30,12 @@ export const unusableNetworks: readonly SpecialNetwork[] = [
 
 /** KubeSpan selects its network from this one when the cluster is created. */
 export const kubeSpanNetwork: SpecialNetwork = { cidr: "fd00::/8", purpose: "KubeSpan" };
+
+/** Networks for examples (RFC 5737, 3849 and 9637). No host on the internet has one of their addresses. */
+export const documentationNetworks: readonly string[] = [
+  "192.0.2.0/24",
+  "198.51.100.0/24",
+  "203.0.113.0/24",
+  "2001:db8::/32",
+  "3fff::/20",
+];
