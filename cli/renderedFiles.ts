@@ -34,11 +34,9 @@ import { clusterMtu, type MtuChain } from "../config/planning/mtuChain";
 import { diskImageUrl, imageKind, nodeSchematic, snapshotSelector } from "../components/schematic";
 import { publishedPorts } from "../components/publishedPorts";
 import { failureImpactSummary } from "../config/planning/failureImpact";
-import { endpointDocument, nearestControlPlane } from "../components/talos/cluster";
-import { serializeDocument } from "../components/talos/document";
-import { addressDocument, nodeDocuments } from "../components/talos/machineDocuments";
-import type { NodeSettings, Settings } from "../config/schema";
+import type { Settings } from "../config/schema";
 import { hasOtherLocations } from "../config/nodeLabels";
+import { nodeConfiguration } from "./nodeConfiguration";
 
 /** A file below `dist/render/<stack>`. */
 export interface RenderedFile {
@@ -46,34 +44,7 @@ export interface RenderedFile {
   readonly text: string;
 }
 
-/** Documentation network (RFC 5737), for addresses that Hetzner assigns during the deployment. */
-const placeholderPrefix = "203.0.113.";
-
-/** Address of a node, or a placeholder if Hetzner assigns it. */
-function addressOf(node: NodeSettings, index: number): string {
-  if (node.site === "home") return node.address;
-  return node.primaryIpv4?.address ?? `${placeholderPrefix}${index + 1}`;
-}
-
-/** Address of the Kubernetes API endpoint in the machine config of a node. */
-function apiServerAddress(nodes: readonly NodeSettings[], node: NodeSettings): string {
-  const [first, ...others] = nodes.filter(({ role }) => role === "controlplane");
-  const isOwn = node.role === "controlplane" || first === undefined;
-  const apiServer = isOwn ? node : nearestControlPlane([first, ...others], node.site);
-  return addressOf(apiServer, nodes.indexOf(apiServer));
-}
-
-/** The patches that the program applies to the generated machine config of a node. */
-export function nodeConfiguration(settings: Settings, node: NodeSettings): string {
-  const { nodes, sites } = settings;
-  return [
-    ...nodeDocuments(settings, node, clusterMtu(sites)),
-    addressDocument(node, addressOf(node, nodes.indexOf(node))),
-    endpointDocument(apiServerAddress(nodes, node)),
-  ]
-    .map(serializeDocument)
-    .join("---\n");
-}
+export { nodeConfiguration };
 
 /** Placeholder for the digest of a secret, which is known only during a deployment. */
 const digestPlaceholder = "digest-of-the-secret";

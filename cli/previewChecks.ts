@@ -1,0 +1,44 @@
+import { placeholderProblems } from "../config/checks/placeholders";
+import { ConfigError } from "../config/configError";
+import type { Settings } from "../config/schema";
+import { parseSettings } from "../config/stackSettings";
+import { validateMachineConfigs } from "./machineConfigs";
+
+/** The settings of a stack file; undefined if it has problems, which the program reports. */
+function validSettings(text: string): Settings | undefined {
+  try {
+    return parseSettings(text);
+  } catch (error) {
+    if (error instanceof ConfigError) return undefined;
+    throw error;
+  }
+}
+
+function placeholderNote(settings: Settings): string | undefined {
+  const paths = placeholderProblems(settings)
+    .filter(({ isWarning }) => !isWarning)
+    .map(({ path }) => `hybrid:${path}`);
+  if (paths.length === 0) return undefined;
+  return `before a deployment, replace the example values in ${paths.join(", ")}`;
+}
+
+/**
+ * Checks what the engine cannot: the Talos provider validates no machine config in a preview, and the program
+ * accepts example values while the vendors are simulated. Prints notes on standard error.
+ *
+ * @param text the stack file with its settings decrypted
+ * @throws StackFileError if Talos rejects a machine config
+ */
+export async function checkBeforePreview(
+  text: string,
+  stack: string,
+  { isLive }: { readonly isLive: boolean },
+): Promise<void> {
+  const settings = validSettings(text);
+  if (settings === undefined) return;
+  const notes = [
+    await validateMachineConfigs(settings, stack),
+    isLive ? undefined : placeholderNote(settings),
+  ];
+  for (const note of notes) if (note !== undefined) process.stderr.write(`note: ${note}\n`);
+}
