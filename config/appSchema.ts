@@ -1,26 +1,30 @@
 import { z } from "zod";
 import { readyMadeApps } from "../catalog/apps";
-import { cronSchedule, dnsLabel, dnsName, ipv4Cidr } from "./formats";
+import { cleanArguments } from "./cleanForm";
+import { cronSchedule, dnsLabel, dnsName, imageReference, ipv4HostOrNetwork } from "./formats";
 import { sharedDirectory } from "./sharedStorageSchema";
+import { numbers, portEntries, spelt, texts, variableLists } from "./spellings";
 import { isRecord } from "./values";
 
 const containerPath = z
   .string()
   .max(200)
   .regex(/^(\/[A-Za-z0-9._-]+)+$/, "an absolute path such as '/data'");
+const directoryPath = spelt(
+  containerPath.clone(),
+  texts(/^\/.+\/$/, (path) => path.slice(0, -1)),
+);
 const variableName = z
   .string()
   .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "a variable name such as 'SMTP_PASSWORD'");
 const configKey = z
   .string()
   .regex(/^[A-Za-z][A-Za-z0-9_-]{0,62}$/, "a configuration key such as 'smtpPassword'");
-const image = z
-  .string()
-  .regex(
-    /^[a-z0-9][a-z0-9._:/-]*(:(?!latest$)[A-Za-z0-9_][A-Za-z0-9._-]{0,127}|@sha256:[0-9a-f]{64})$/,
-    "an image with a tag other than 'latest', such as 'ghcr.io/me/blog:1.4.2'",
-  );
 const port = z.int().min(1).max(65_535);
+const userId = spelt(
+  z.int().min(0).max(65_535),
+  texts(/^(0|[1-9]\d*):\1$/, (text) => Number.parseInt(text)),
+);
 const memory = z.int().min(8).max(1_048_576);
 
 const secret = z.union(
@@ -38,11 +42,12 @@ const fileContent = z.union(
   "a text of at most 900000 characters, or {file: <path>}",
 ) as unknown as z.ZodString;
 
+const variableValue = z.union([z.string(), z.number(), z.boolean()], "a string");
+
 const containerFields = {
   command: z.array(z.string()).min(1).optional().describe("Entry point. Default: the image's."),
   args: z.array(z.string()).min(1).optional().describe("Arguments. Default: the image's."),
-  env: z
-    .record(variableName, z.union([z.string(), z.number(), z.boolean()]))
+  env: spelt(z.record(variableName, variableValue), variableLists)
     .optional()
     .describe("Environment variables. Quote values such as `1.10`."),
 };
@@ -59,21 +64,24 @@ const entry = z.strictObject({
     .enum(Object.keys(readyMadeApps) as (keyof typeof readyMadeApps)[])
     .optional()
     .describe("A ready-made application. The other keys override its settings."),
-  image: image.optional().describe("Image with its tag. Required without `use`."),
+  image: imageReference.optional().describe("Image with its tag. Required without `use`."),
   site: z.enum(["vps", "home"]).optional().describe("Where it runs. Required without `use`."),
   port: port.optional().describe("Port on which the container serves HTTP. Default: none."),
   ports: z
     .array(
-      z.strictObject({
-        port: port.describe("Port of the container. Other applications use the same number."),
-        protocol: z.enum(["tcp", "udp"]).optional().describe("Default: `tcp`."),
-        publish: z
-          .union([z.boolean(), port], "true, false or a port from 1 to 65535")
-          .optional()
-          .describe(
-            "`true` opens it to the internet on every VPS; a number does so on that port. Default: false.",
-          ),
-      }),
+      spelt(
+        z.strictObject({
+          port: port.describe("Port of the container. Other applications use the same number."),
+          protocol: z.enum(["tcp", "udp"]).optional().describe("Default: `tcp`."),
+          publish: z
+            .union([z.boolean(), port], "true, false or a port from 1 to 65535")
+            .optional()
+            .describe(
+              "`true` opens it to the internet on every VPS; a number does so on that port. Default: false.",
+            ),
+        }),
+        portEntries,
+      ),
     )
     .optional()
     .describe("TCP and UDP ports besides the HTTP port."),
@@ -97,25 +105,22 @@ const entry = z.strictObject({
       "Configuration files by path: the text, or `{file: files/app.conf}` for a file beside the stack file. At most 1 MiB together. A change restarts the pods.",
     ),
   volumes: z
-    .record(containerPath, z.int().min(1).max(10_000))
+    .record(directoryPath, spelt(z.int().min(1).max(10_000), numbers("GiB")))
     .optional()
     .describe(
       "Volumes, size in GiB by path. They can grow but not shrink, and stay when the application is removed.",
     ),
   skipBackup: z
-    .array(containerPath)
+    .array(directoryPath)
     .optional()
     .describe("Paths of `volumes` that `hybrid:appBackups` leaves out, such as caches."),
   shared: z
-    .record(containerPath, sharedDirectory)
+    .record(directoryPath, sharedDirectory)
     .optional()
     .describe(
       "Directories of `hybrid:sharedStorage` by path, such as `{/media: media}`. Several pods and applications at home can write to them.",
     ),
-  user: z
-    .int()
-    .min(0)
-    .max(65_535)
+  user: userId
     .optional()
     .describe(
       "User and group id of the processes, and owner of the volumes. 0 needs `podSecurity: baseline`. Default: the image's user, which must be a number.",
@@ -157,7 +162,10 @@ const entry = z.strictObject({
     .describe("Time to finish open requests when a pod stops. Default: 30."),
   egress: z
     .union(
-      [z.enum(["internet", "none"]), z.array(z.union([z.literal("internet"), ipv4Cidr, dnsName]))],
+      [
+        z.enum(["internet", "none"]),
+        z.array(z.union([z.literal("internet"), ipv4HostOrNetwork, dnsName])),
+      ],
       "'internet', 'none', or a list of 'internet', host names and networks such as '192.168.1.20/32'",
     )
     .optional()
@@ -182,7 +190,7 @@ const entry = z.strictObject({
     .array(
       z.strictObject({
         name: dnsLabel.describe("Name of the container."),
-        image: image.describe("Image with its tag."),
+        image: imageReference.describe("Image with its tag."),
         ...containerFields,
         memoryMiB: memory.default(64).describe("Memory request. The limit is twice as high."),
       }),
@@ -210,6 +218,22 @@ export const appSchema = entry
   })
   .overwrite((app) => (app.name || app.use === undefined ? app : { ...app, name: app.use }));
 
-/** An application as its owner writes it in TypeScript. */
+type OtherForms<Key, Value> =
+  | (Value extends number | boolean ? string : never)
+  | (Value extends readonly string[] ? string : never)
+  | (Key extends "env" ? readonly (string | { name: string; value: string })[] : never)
+  | (Key extends "ports" ? readonly (string | number)[] : never);
+
+/** A value with the other forms that `cleanForm` understands. */
+type Written<Value, Key = never> =
+  | OtherForms<Key, Value>
+  | (Value extends object ? { [K in keyof Value]: Written<Value[K], K> } : Value);
+
+/** An application in TypeScript, with each value in its clean form. */
 export type AppInput = z.input<typeof entry>;
+/** An application as its owner writes it in TypeScript. */
+export type WrittenApp = Written<AppInput>;
 export type AppSettings = z.infer<typeof appSchema>;
+
+/** An application from TypeScript in the form that `appSchema` validates. */
+export const cleanApp = (app: WrittenApp): AppInput => cleanArguments(appSchema, app) as AppInput;

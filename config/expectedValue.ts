@@ -36,8 +36,11 @@ export function expectedValue(issue: z.core.$ZodRawIssue): string | undefined {
     case "invalid_type":
       return typeNames[issue.expected];
     case "invalid_value":
-    case "invalid_union":
       return `one of ${allowedValues(issue).join(", ")}`;
+    case "invalid_union":
+      return allowedValues(issue).length > 0
+        ? `one of ${allowedValues(issue).join(", ")}`
+        : [...new Set(issue.errors.flatMap(([first]) => first?.message ?? []))].join(" or ");
     case "too_small":
       return limitText("at least", issue.minimum, issue.origin);
     case "too_big":

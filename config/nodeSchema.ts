@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { day, dnsLabel, ipv4 } from "./formats";
 import { serverTypes } from "./serverTypes";
+import { spelt, texts } from "./spellings";
 
 const commonSettings = {
   name: dnsLabel.describe("Host name, Kubernetes node name, and name of the server or VM."),
@@ -54,19 +55,30 @@ const vpsNode = z.strictObject({
     ),
 });
 
+/** `lspci` omits the domain if all devices are in the first one. */
+const pciPath = spelt(
+  z
+    .string()
+    .regex(/^[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}(\.[0-7])?$/, "a PCI address such as '0000:01:00'"),
+  texts(/^([\dA-Fa-f]{4}:)?[\dA-Fa-f]{2}:[\dA-Fa-f]{2}(\.[0-7])?$/, (text) =>
+    text.toLowerCase().replace(/^..:/, "0000:$&"),
+  ),
+);
+
+const pciId = (expected: string): z.ZodString =>
+  spelt(
+    z.string().regex(/^[0-9a-f]{4}:[0-9a-f]{4}$/, expected),
+    texts(/^[\dA-Fa-f]{4}:[\dA-Fa-f]{4}$/, (text) => text.toLowerCase()),
+  );
+
 const gpu = z.strictObject({
-  pciPath: z
-    .string()
-    .regex(/^[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}(\.[0-7])?$/, "a PCI address such as '0000:01:00'")
-    .describe("PCI address of the GPU on the Proxmox host, such as `0000:01:00`."),
-  deviceId: z
-    .string()
-    .regex(/^[0-9a-f]{4}:[0-9a-f]{4}$/, "vendor and device id such as '10de:2b85'")
-    .describe("Vendor and device id from `lspci -n`, such as `10de:2b85`."),
-  subsystemId: z
-    .string()
-    .regex(/^[0-9a-f]{4}:[0-9a-f]{4}$/, "subsystem vendor and device id such as '1043:8a30'")
-    .describe("Subsystem vendor and device id."),
+  pciPath: pciPath.describe("PCI address of the GPU on the Proxmox host, such as `0000:01:00`."),
+  deviceId: pciId("vendor and device id such as '10de:2b85'").describe(
+    "Vendor and device id from `lspci -n`, such as `10de:2b85`.",
+  ),
+  subsystemId: pciId("subsystem vendor and device id such as '1043:8a30'").describe(
+    "Subsystem vendor and device id.",
+  ),
   iommuGroup: z.int().min(0).describe("IOMMU group, from `/sys/kernel/iommu_groups`."),
   memoryMiB: z
     .int()

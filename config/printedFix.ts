@@ -1,4 +1,4 @@
-import { isCollection, isScalar } from "yaml";
+import { isCollection, isScalar, isSeq } from "yaml";
 import { type Change, changesOf, parsePath, type Problem } from "./problem";
 import { isEncrypted } from "./secrets";
 import type { ParsedStackFile } from "./stackText";
@@ -16,9 +16,14 @@ function commandWorks({ path, value }: Change, file: ParsedStackFile): boolean {
   // It writes all values again as it has read them: 02101 becomes 1089.
   if (file.problems.some(({ line, isWarning }) => line !== undefined && !isWarning)) return false;
   const keys = parsePath(path);
-  const section = file.yaml.nodeAt(file.documentPath(keys.slice(0, 1)));
-  // It cannot change a part of a section that is JSON text.
-  if (section !== undefined && !isCollection(section)) return false;
+  // It cannot change a part of JSON text, or of a value that only `cleanForm` makes a list or a map.
+  const isReachable = keys.slice(1).every((key, index) => {
+    const parent = file.yaml.nodeAt(file.documentPath(keys.slice(0, index + 1)));
+    return (
+      parent === undefined || (isCollection(parent) && isSeq(parent) === (typeof key === "number"))
+    );
+  });
+  if (!isReachable) return false;
   // Later entries of a list would get other comments, and other indices than the next fix names.
   if (value === undefined) return typeof keys.at(-1) !== "number";
   // It keeps existing quotes.

@@ -11,9 +11,11 @@ import {
   dnsLabel,
   extension,
   hostname,
+  hostOrNetwork,
   httpsUrl,
   ipv4,
   ipv4Cidr,
+  kubernetesRelease,
   proxmoxNode,
   registryHost,
   releaseVersion,
@@ -42,7 +44,7 @@ const cluster = z.strictObject({
     .describe(
       "Talos release of every node; `make upgrade` applies a change. If it is not set, a deployed cluster keeps its release.",
     ),
-  kubernetesVersion: releaseVersion
+  kubernetesVersion: kubernetesRelease
     .default(defaultVersions.kubernetes)
     .describe(
       "Kubernetes release of every node; `make upgrade` applies a new minor version. If it is not set, a deployed cluster keeps its release.",
@@ -123,7 +125,7 @@ const network = z.strictObject({
     .default("10.96.0.0/12")
     .describe("Service network, from /24 to /12. Cannot change on a running cluster."),
   adminCidrs: z
-    .array(anyCidr)
+    .array(hostOrNetwork)
     .min(1)
     .describe(
       "Networks that can reach the Kubernetes API (6443) and the Talos API (50000) of a VPS: the public address of your connection, at least one in IPv4.",

@@ -1,12 +1,13 @@
 import { z } from "zod";
+import { cleanForm } from "./cleanForm";
 import { allowedValues, expectedValue } from "./expectedValue";
-import { ownValue } from "./json";
+import { guessedValue } from "./guessedValue";
 import { nearest, nearestKey } from "./nearest";
 import { formatValue, type Problem, setCommand } from "./problem";
 import { settingsSchema } from "./schema";
 import { knownKeys, schemaAt } from "./schemaTree";
 import { allSecretKeys, holdsAppSecrets } from "./secrets";
-import { isRecord, valueAtPath } from "./values";
+import { isRecord, valueAt, valueAtPath } from "./values";
 
 type Issue = z.core.$ZodIssue;
 type Path = readonly PropertyKey[];
@@ -46,26 +47,44 @@ export function unknownKey(
   };
 }
 
-function invalidKey(issue: z.core.$ZodIssueInvalidKey): Problem {
-  const path = z.core.toDotPath(issue.path);
-  const expected = issue.issues[0]?.message ?? "another key";
-  const message = `expected ${expected} as key, got ${formatValue(issue.path.at(-1))}`;
-  return { path, message, fix: `in the stack file, rename hybrid:${path}` };
+/** The valid value that is probably meant, by the schema of the value or of its key. */
+function guessFor(path: Path, schema: unknown, written: unknown): unknown {
+  if (!(schema instanceof z.ZodType) || holdsAppSecrets(path)) return undefined;
+  const key = path.findLast((part) => typeof part === "string" && !part.startsWith("/"));
+  return guessedValue(schema, written, String(key));
 }
 
-/** The number or boolean in a string. */
-function parseScalar(found: unknown, expected: string): number | boolean | undefined {
-  if (typeof found !== "string") return undefined;
-  if (expected === "boolean") {
-    const words = { true: true, yes: true, on: true, false: false, no: false, off: false };
-    return ownValue(words, found.trim().toLowerCase());
-  }
-  const number = Number(found);
-  const isNumber = ["int", "number"].includes(expected) && found.trim() !== "";
-  return isNumber && Number.isFinite(number) ? number : undefined;
+function invalidKey(issue: z.core.$ZodIssueInvalidKey, input: unknown): Problem {
+  const path = z.core.toDotPath(issue.path);
+  const [parent, key] = [issue.path.slice(0, -1), issue.path.at(-1)];
+  const expected = issue.issues[0]?.message ?? "another key";
+  const message = `expected ${expected} as key, got ${formatValue(key)}`;
+  const map = schemaAt(settingsSchema, input, parent);
+  const guess = guessFor(parent, map?.schema instanceof z.ZodRecord && map.schema.keyType, key);
+  const isFree = typeof guess === "string" && valueAt(map?.value, guess) === undefined;
+  return {
+    path,
+    message,
+    fix: `in the stack file, rename hybrid:${path}${isFree ? ` to ${guess}` : ""}`,
+  };
+}
+
+/** A fix that names the right value; undefined if none is likely. */
+function exactFix(issue: Issue, input: unknown, path: string): string | undefined {
+  const found = valueAtPath(input, issue.path);
+  const schema = schemaAt(settingsSchema, input, issue.path)?.schema;
+  const isVariable = issue.path[0] === "apps" && issue.path.at(-2) === "env";
+  const guess = found === null && isVariable ? "" : guessFor(issue.path, schema, found);
+  if (guess === undefined) return undefined;
+  if (typeof guess === "string" && typeof found === "string") return setCommand(path, guess);
+  const json = JSON.stringify(guess);
+  // A shortened value would be wrong.
+  return json.length > 200 ? undefined : `in the stack file, set hybrid:${path} to ${json}`;
 }
 
 function fixFor(issue: Issue, input: unknown, path: string): string {
+  const exact = exactFix(issue, input, path);
+  if (exact !== undefined) return exact;
   const keys = knownKeys(settingsSchema, input, issue.path);
   if (keys.length > 0) return `in the stack file, make hybrid:${path} a map of ${keys.join(", ")}`;
   if ("origin" in issue && issue.origin === "array") {
@@ -79,11 +98,6 @@ function fixFor(issue: Issue, input: unknown, path: string): string {
     if (issue.expected === "string" && ["number", "boolean"].includes(typeof found)) {
       return `in the stack file, write the value of hybrid:${path} in quotes`;
     }
-    // `pulumi config set` keeps existing quotes, so it cannot change the type.
-    const unquoted = parseScalar(found, issue.expected);
-    if (unquoted !== undefined) {
-      return `in the stack file, write ${String(unquoted)} without quotes at hybrid:${path}`;
-    }
   }
   const isText = typeof found === "string";
   const needsNoText = issue.code === "invalid_type" && issue.expected !== "string";
@@ -95,18 +109,21 @@ function fixFor(issue: Issue, input: unknown, path: string): string {
   return setCommand(path, suggestion ?? `<${issue.message.replaceAll("'", "")}>`);
 }
 
-function problemsOf(issue: Issue, input: unknown): Problem[] {
+/** @param written the input before `cleanForm` */
+function problemsOf(issue: Issue, input: unknown, written: unknown): Problem[] {
   if (issue.code === "unrecognized_keys") {
     const keys = knownKeys(settingsSchema, input, issue.path);
     const known = issue.path.length === 0 ? [...keys, ...allSecretKeys] : keys;
     const present = Object.keys(valueAtPath(input, issue.path) ?? {});
     return issue.keys.map((key) => unknownKey(issue.path, key, known, present));
   }
-  if (issue.code === "invalid_key") return [invalidKey(issue)];
+  if (issue.code === "invalid_key") return [invalidKey(issue, input)];
   const path = z.core.toDotPath(issue.path);
   const found = valueAtPath(input, issue.path);
   const isHidden = holdsAppSecrets(issue.path) && issue.path.at(-1) !== "generate";
-  const shown = isHidden ? "a value that may be a secret" : formatValue(found);
+  const shown = isHidden
+    ? "a value that may be a secret"
+    : formatValue(typeof found === "object" ? found : (valueAtPath(written, issue.path) ?? found));
   const message =
     found === undefined
       ? `is missing, expected ${issue.message}`
@@ -135,11 +152,12 @@ function hiddenIssues(issue: Issue, input: unknown): readonly Issue[] {
 }
 
 /** All invalid, missing and unknown values of the stack file, at most one problem for each path. */
-export function schemaProblems(input: unknown): Problem[] {
+export function schemaProblems(written: unknown): Problem[] {
+  const input = cleanForm(settingsSchema, written);
   const { error } = settingsSchema.safeParse(input, { error: expectedValue });
   const issues = (error?.issues ?? []).flatMap((issue) => [issue, ...hiddenIssues(issue, input)]);
   const byPath = new Map<string, Problem>();
-  for (const problem of issues.flatMap((issue) => problemsOf(issue, input))) {
+  for (const problem of issues.flatMap((issue) => problemsOf(issue, input, written))) {
     if (!byPath.has(problem.path)) byPath.set(problem.path, problem);
   }
   return [...byPath.values()];

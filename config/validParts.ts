@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { cleanForm } from "./cleanForm";
 import { resolveSchema } from "./schemaTree";
 import { isRecord } from "./values";
 
@@ -40,5 +41,5 @@ export function validParts<Schema extends z.ZodType>(
   schema: Schema,
   value: unknown,
 ): ValidParts<z.output<Schema>> {
-  return partsOf(schema, value) as ValidParts<z.output<Schema>>;
+  return partsOf(schema, cleanForm(schema, value)) as ValidParts<z.output<Schema>>;
 }

@@ -1,7 +1,11 @@
 import { memoryOnOneVps } from "../planning/memory";
+import type { Problem } from "../problem";
+import type { VpsNodeSettings } from "../schema";
 import { serverTypes } from "../serverTypes";
+import type { ValidParts } from "../validParts";
 import { memoryOfApps } from "./apps";
-import { type Check, vpsNodesOf } from "./check";
+import { type Check, type PartialSettings, vpsNodesOf } from "./check";
+import { closestType, type TypeName } from "./serverTypeChoice";
 
 /**
  * Largest sums of all pods, as shares of a VPS. Talos, the API server and etcd use the memory that no pod
@@ -9,18 +13,17 @@ import { type Check, vpsNodesOf } from "./check";
  */
 const maximumShares = { requests: 0.7, limits: 1.5 } as const;
 
-/** Checks that the smallest VPS can run all pods of the other VPS. */
-export const vpsMemory: Check = (settings) => {
+/** A further worker without Galera and Vault only adds room. */
+export const runsQuorumPods = (node: ValidParts<VpsNodeSettings>): boolean =>
+  node.role !== "worker" || node.localPathGiB !== 0;
+
+/** A message for each sum of memory that is too large for a server type. */
+function shortages(settings: PartialSettings, type: TypeName): readonly string[] {
   const { dns, vault } = settings;
-  const [smallest] = vpsNodesOf(settings)
-    // A further worker without Galera and Vault only adds room.
-    .filter(({ node }) => node.role !== "worker" || node.localPathGiB !== 0)
-    .flatMap(({ node }) => node.serverType ?? [])
-    .toSorted((left, right) => serverTypes[left].memoryGiB - serverTypes[right].memoryGiB);
   const { databaseMemoryMiB, serverMemoryMiB } = dns ?? {};
-  if (smallest === undefined || vault?.memoryMiB === undefined) return [];
+  if (vault?.memoryMiB === undefined) return [];
   if (databaseMemoryMiB === undefined || serverMemoryMiB === undefined) return [];
-  const memoryMiB = serverTypes[smallest].memoryGiB * 1_024;
+  const memoryMiB = serverTypes[type].memoryGiB * 1_024;
   const program = memoryOnOneVps({
     dns: { databaseMemoryMiB, serverMemoryMiB },
     vault: { memoryMiB: vault.memoryMiB },
@@ -31,14 +34,30 @@ export const vpsMemory: Check = (settings) => {
     const sumMiB = Math.ceil(program[`${kind}MiB`] + apps[`${kind}MiB`]);
     const maximumMiB = Math.floor(memoryMiB * maximumShares[kind]);
     if (sumMiB <= maximumMiB) return [];
-    const share = `${100 * maximumShares[kind]} % of ${smallest}`;
+    const share = `${100 * maximumShares[kind]} % of ${type}`;
     const ofApps = apps[`${kind}MiB`] > 0 ? `, of which hybrid:apps has ${apps[`${kind}MiB`]}` : "";
-    return [
-      {
-        path: "nodes",
-        message: `expected memory ${kind} of at most ${maximumMiB} MiB on a VPS (${share}), got ${sumMiB}${ofApps}`,
-        fix: "in the stack file, choose a larger serverType, or lower the memory in hybrid:apps, hybrid:dns, hybrid:vault or hybrid:helmValues",
-      },
-    ];
+    return `expected memory ${kind} of at most ${maximumMiB} MiB on a VPS (${share}), got ${sumMiB}${ofApps}`;
+  });
+}
+
+/** Whether one VPS of a type can run the pods of both. */
+export const fitsOnVps = (settings: PartialSettings, type: TypeName): boolean =>
+  shortages(settings, type).length === 0;
+
+/** Checks that the smallest VPS can run all pods of the other VPS. */
+export const vpsMemory: Check = (settings) => {
+  const [smallest] = vpsNodesOf(settings)
+    .filter(({ node }) => runsQuorumPods(node))
+    .flatMap(({ node: { serverType, location = settings.sites?.vps?.location ?? "" } }) =>
+      serverType === undefined ? [] : [{ serverType, location, size: serverTypes[serverType] }],
+    )
+    .toSorted((left, right) => left.size.memoryGiB - right.size.memoryGiB);
+  if (smallest === undefined) return [];
+  const { serverType, location, size } = smallest;
+  return shortages(settings, serverType).map((message): Problem => {
+    const larger = closestType(settings, location, size, (type) => fitsOnVps(settings, type));
+    const choice = larger === undefined ? "" : `choose a larger serverType, such as ${larger}, or `;
+    const fix = `in the stack file, ${choice}lower the memory in hybrid:apps, hybrid:dns, hybrid:vault or hybrid:helmValues`;
+    return { path: "nodes", message, fix };
   });
 };

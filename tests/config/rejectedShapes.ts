@@ -96,27 +96,17 @@ export const rejectedShapes: readonly Rejection[] = [
     ],
   ],
   [
-    "a Talos version without v",
-    { cluster: { talosVersion: "1.13.9" } },
-    ["cluster.talosVersion: expected a release such as 'v1.13.9', got \"1.13.9\""],
-  ],
-  [
     "releases with leading zeros",
     { cluster: { kubernetesVersion: "v1.36.03" }, dns: { versions: { mariaDb: "11.08.8" } } },
     [
-      "cluster.kubernetesVersion: expected a release such as 'v1.13.9', got \"v1.36.03\"",
-      "dns.versions.mariaDb: expected a release such as '5.0.7', got \"11.08.8\"",
+      "cluster.kubernetesVersion: expected a release such as 'v1.36.3', got \"v1.36.03\"",
+      "dns.versions.mariaDb: expected a release such as '5.0.8', got \"11.08.8\"",
     ],
   ],
   [
     "a pre-release",
     { cluster: { kubernetesVersion: "v1.36.0-rc.1" } },
-    ["cluster.kubernetesVersion: expected a release such as 'v1.13.9', got \"v1.36.0-rc.1\""],
-  ],
-  [
-    "a quoted boolean",
-    { cluster: { allowDownPeerBypass: "false" } },
-    ['cluster.allowDownPeerBypass: expected true or false, got "false"'],
+    ["cluster.kubernetesVersion: expected a release such as 'v1.36.3', got \"v1.36.0-rc.1\""],
   ],
   [
     "a heartbeat interval below 50 ms",
@@ -157,11 +147,6 @@ export const rejectedShapes: readonly Rejection[] = [
     "missing admin networks",
     { network: { adminCidrs: undefined } },
     ["network.adminCidrs: is missing, expected a list"],
-  ],
-  [
-    "an admin address without prefix length",
-    { network: { adminCidrs: ["203.0.113.7"] } },
-    ['network.adminCidrs[0]: expected an IPv4 or IPv6 network in CIDR notation, got "203.0.113.7"'],
   ],
   [
     "an unknown protocol",
@@ -341,9 +326,7 @@ export const rejectedShapes: readonly Rejection[] = [
   [
     "an Arm server type",
     node("vpsCp1", { serverType: "cax21" }),
-    [
-      'nodes[1].serverType: expected one of cpx11, cpx21, cpx31, cpx41, cpx51, ccx13, ccx23, ccx33, cpx22, cpx32, cpx42, cpx52, cpx62, cx23, cx33, cx43, cx53, got "cax21"',
-    ],
+    ['nodes[1].serverType: expected an x86 type, got "cax21"; ARM servers are not supported'],
   ],
   [
     "a primary IP without address",
@@ -371,16 +354,6 @@ export const rejectedShapes: readonly Rejection[] = [
     ["nodes[3].localPathGiB: expected at least 0, got -1"],
   ],
   [
-    "a PCI address without domain",
-    node("homeGpu0", { gpu: { pciPath: "01:00" } }),
-    ["nodes[4].gpu.pciPath: expected a PCI address such as '0000:01:00', got \"01:00\""],
-  ],
-  [
-    "an upper-case device id",
-    node("homeGpu0", { gpu: { deviceId: "10DE:2B85" } }),
-    ["nodes[4].gpu.deviceId: expected vendor and device id such as '10de:2b85', got \"10DE:2B85\""],
-  ],
-  [
     "a proprietary driver branch",
     node("homeGpu0", { gpu: { driverBranch: "proprietary" } }),
     ['nodes[4].gpu.driverBranch: expected one of production, lts, got "proprietary"'],
@@ -394,13 +367,6 @@ export const rejectedShapes: readonly Rejection[] = [
     "an unknown certificate environment",
     { certificates: { environment: "prod" } },
     ['certificates.environment: expected one of staging, production, got "prod"'],
-  ],
-  [
-    "an upper-case host name",
-    { gateway: { hostnames: ["WWW.example.org"] }, inference: { hostname: undefined } },
-    [
-      "gateway.hostnames[0]: expected a lower-case DNS name such as 'www.example.org', got \"WWW.example.org\"",
-    ],
   ],
   [
     "a mirror with HTTP",

@@ -87,9 +87,9 @@ export const rejectedZones: readonly Rejection[] = [
   ],
   [
     "a number and a boolean as record values",
-    zone({ name: "@", type: "TXT", values: [12_345, true] }),
+    zone({ name: "@", type: "TXT", values: [123.45, true] }),
     [
-      `${records}[0].values[0]: expected a string, got 12345`,
+      `${records}[0].values[0]: expected a string, got 123.45`,
       `${records}[0].values[1]: expected a string, got true`,
     ],
   ],

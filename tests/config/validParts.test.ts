@@ -1,4 +1,5 @@
 import fc from "../support/properties";
+import { cleanForm } from "../../config/cleanForm";
 import { nearest } from "../../config/nearest";
 import { validParts } from "../../config/validParts";
 import { settingsSchema } from "../../config/schema";
@@ -28,7 +29,7 @@ describe("validParts", () => {
       fc.property(section, fc.jsonValue(), (key, value) => {
         const input = { ...settingsInput(), [key]: value };
         const { problems } = validate(input);
-        const parsed = settingsSchema.safeParse(input);
+        const parsed = settingsSchema.safeParse(cleanForm(settingsSchema, input));
         if (parsed.success) expect(validParts(settingsSchema, input)).toEqual(parsed.data);
         else expect(problems).not.toEqual([]);
       }),

@@ -13,11 +13,7 @@ function valuesIn(text: string): readonly unknown[] {
 const withoutIndices = (text: string): string => text.replaceAll(/\[\d+\]/g, "[]");
 
 /** After these fixes, the owner has to decide on memory, roles or groups. */
-const needMoreChoices = [
-  "an Arm server type",
-  "a GPU on a control plane",
-  "groups for an unknown policy",
-];
+const needMoreChoices = ["a GPU on a control plane", "groups for an unknown policy"];
 
 // These files belong to no stack yet, so every fix is an edit.
 it.each(faultyFiles)("each printed edit fixes $fault", ({ fault, text }) => {
@@ -48,7 +44,7 @@ it.each(faultyFiles)("each printed edit fixes $fault", ({ fault, text }) => {
 });
 
 describe("the fix in the file of an existing stack", () => {
-  const text = `${stackText({ certificates: { environment: "Staging" } })}encryptionsalt: v1:x\n`;
+  const text = `${stackText({ certificates: { environment: "stagin" } })}encryptionsalt: v1:x\n`;
   const edit =
     /^in line \d+ of Pulumi\.mine\.yaml, set hybrid:certificates\.environment to "staging"$/;
 
@@ -61,11 +57,7 @@ describe("the fix in the file of an existing stack", () => {
   it.each([
     ["store a misread number", /vmId: 2101/, "vmId: 02101"],
     ["fail at a duplicate key", /cores: 4/, "cores: 4\n      cores: 4"],
-    [
-      "fail at JSON text",
-      /email: .*\n.*/,
-      `'{"email": "a@example.org", "environment": "Staging"}'`,
-    ],
+    ["fail at JSON text", /email: .*\n.*/, `'{"email": "a@example.org", "environment": "stagin"}'`],
   ])("is an edit if the command would %s", (_, from, to) => {
     expect(printedProblems(text.replace(from, to)).at(-1)?.fix).toMatch(edit);
   });

@@ -39,12 +39,12 @@ const valid = stackText({
 /** Faults that only a text can have: a part of the valid file, and what replaces it. */
 const typingErrors: readonly (readonly [valid: string, typed: string])[] = [
   ["vmId: 2101", "vmId: 02101"],
-  ["vmId: 2101", 'vmId: "2101"'],
+  ["vmId: 2101", 'vmId: "02101"'],
   ["vmId: 2101", "vmid: 2101"],
   ["vmId: 2101", "vmId: 2101\n      vmId: 2102"],
   ["memoryMiB: 8192", "memory: 8192"],
   ["cores: 4", 'cores: "many"'],
-  ["insecure: true", "insecure: yes"],
+  ["insecure: true", "insecure: maybe"],
   ["v=spf1 mx -all", "2026-01-03"],
   ["v=spf1 mx -all", "0123"],
   ["v=spf1 mx -all", `'"123"'`],
