@@ -1,6 +1,11 @@
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { dummySetting } from "../config/encryptedSettings";
 import { messageOf } from "../config/messageOf";
 import type { NodeSettings, Settings } from "../config/schema";
 import { StackFileError } from "../config/stackFile";
+import { toolDirectory } from "../simulation/installation";
 import {
   generateConfiguration,
   generateSecrets,
@@ -8,6 +13,17 @@ import {
   validationErrors,
 } from "../simulation/talos/talosctl";
 import { nodeConfiguration } from "./nodeConfiguration";
+import { isOlder, versionIn } from "./version";
+
+/** Whether the only `talosctl` is one on PATH that predates the documents of a release. */
+function isOutdated(release: string): boolean {
+  const own = ["talos-config", "talosctl"].map((name) => path.join(toolDirectory, name));
+  if (own.some(existsSync)) return false;
+  const { stdout } = spawnSync("talosctl", ["version", "--client", "--short"], {
+    encoding: "utf8",
+  });
+  return isOlder(versionIn(stdout) ?? [0], versionIn(release.replace(/\d+$/, "0")) ?? []);
+}
 
 /** Why Talos rejects the machine config of a node; empty if it accepts it. */
 async function rejection(settings: Settings, node: NodeSettings, secrets: string): Promise<string> {
@@ -33,7 +49,7 @@ async function rejection(settings: Settings, node: NodeSettings, secrets: string
 /**
  * Generates the machine config of each node with throwaway keys, and validates it as the node does.
  *
- * @returns a note if `talosctl` is not installed
+ * @returns a note if they cannot be validated
  * @throws StackFileError with the nodes and the errors of Talos
  */
 export async function validateMachineConfigs(
@@ -47,9 +63,16 @@ export async function validateMachineConfigs(
     return "machine configs: not validated, talosctl is missing. Fix: make tools";
   }
   const { nodes, talosPatches } = settings;
-  const reasons = await Promise.all(nodes.map((node) => rejection(settings, node, secrets)));
+  const outputs = await Promise.all(nodes.map((node) => rejection(settings, node, secrets)));
+  const reasons = outputs.map((output) => output.replaceAll(/\s+/g, " ").trim());
   const distinct = [...new Set(reasons)].filter((reason) => reason !== "");
   if (distinct.length === 0) return undefined;
+  if (isOutdated(settings.cluster.talosVersion)) {
+    return "machine configs: not validated, the talosctl on PATH is too old. Fix: make tools";
+  }
+  if (JSON.stringify(talosPatches).includes(JSON.stringify(dummySetting))) {
+    return `machine configs: not validated, hybrid:talosPatches has encrypted values. With "${dummySetting}" in their place, Talos reports: ${distinct.join("; ")}`;
+  }
   const lines = distinct.flatMap((reason) => {
     const group = nodes.filter((_, index) => reasons[index] === reason);
     const paths = Object.keys(talosPatches)
@@ -57,7 +80,7 @@ export async function validateMachineConfigs(
       .map((key) => `hybrid:talosPatches.${key}`);
     const subject = paths.join(", ") || "hybrid:nodes";
     return [
-      `  ${subject}: expected a valid machine config for ${group.map(({ name }) => name).join(", ")}, got: ${reason.replaceAll(/\s+/g, " ").trim()}`,
+      `  ${subject}: expected a valid machine config for ${group.map(({ name }) => name).join(", ")}, got: ${reason}`,
       `    fix: in Pulumi.${stack}.yaml, correct or remove the value that Talos names`,
     ];
   });
