@@ -5,6 +5,7 @@ import { certificates } from "./certificates";
 import { clock } from "./clock";
 import { hetznerTokens } from "./hetznerTokens";
 import { lock } from "./lock";
+import { placeholders } from "./placeholders";
 import { prices } from "./prices";
 import { proxmoxToken } from "./proxmoxToken";
 import { reachability } from "./reachability";
@@ -17,6 +18,7 @@ import { volumes } from "./volumes";
 export const checks: readonly Check[] = [
   versions,
   secretsSet,
+  placeholders,
   hetznerTokens,
   proxmoxToken,
   clock,
