@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
 import { command } from "../command";
@@ -92,12 +91,10 @@ export function isOn(variable: string, value: string): boolean {
 /** Runs a command on an application in the cluster of the kubeconfig. */
 export function applicationCommand(name: string, work: (app: Application) => Promise<void>): void {
   command(async (interruption) => {
-    const file = process.env["KUBECONFIG"] ?? "kubeconfig";
-    if (!existsSync(file)) {
-      throw new Error(`${file}: no such file. Fix: run 'make credentials', or set KUBECONFIG`);
-    }
-    process.stderr.write(`using the cluster of ${file}\n`);
-    const connection = Connection.fromKubeconfig(readFileSync(file, "utf8"));
+    const { KUBECONFIG = "" } = process.env;
+    const files = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
+    const connection = Connection.fromKubeconfigFiles(files);
+    process.stderr.write(`using the cluster of ${files}\n`);
     try {
       await work(new Application(name, connection, interruption));
       return 0;
