@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { type ChangeRule, changeRules } from "../config/changeRules";
+import { editorSchemas } from "../config/editorSchema";
 import {
   type Json,
   type JsonObject,
@@ -27,7 +28,7 @@ function stackFileSchema(): JsonObject {
     properties: { secure: { type: "string" } },
     description: "Encrypted; set it with `pulumi config set --secret`.",
   };
-  const sections = Object.entries(sectionSchemas());
+  const sections = Object.entries(editorSchemas());
   return {
     $schema: "https://json-schema.org/draft/2020-12/schema",
     title: "Stack file of hybrid",
