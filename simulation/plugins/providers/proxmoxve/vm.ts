@@ -55,8 +55,7 @@ function read(cluster: ProxmoxCluster, id: string, recorded: Properties): Proper
     disks: blocks(stored["disks"]).filter((disk) => slots.includes(text(disk["interface"]))),
     networkDevices: blocks(stored["networkDevices"]).map((nic, index) => {
       const { bridge = "", vlanId = null } = config.nics[index] ?? {};
-      const isTagged = vlanId !== null || nic["vlanId"] !== undefined;
-      return { ...nic, macAddress, bridge, ...(isTagged && { vlanId: vlanId ?? 0 }) };
+      return { ...nic, macAddress, bridge, vlanId: vlanId ?? 0 };
     }),
     macAddresses: [macAddress],
     started: vm.status === "running",
