@@ -1,9 +1,13 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { formatProblem } from "../config/configError";
 import { decryptSettings } from "../config/encryptedSettings";
+import { checkWithEngine } from "../config/engineParser";
 import { type Json, objectAt } from "../config/json";
+import { refuseMisreadValues } from "../config/rewriteGuard";
 import { StackFileError, readStackFile } from "../config/stackFile";
+import { printWarning } from "../config/stackSettings";
 import { parseSection, parseStackFile } from "../config/stackText";
 import { policyKey } from "../policies/stackFileLine";
 import {
@@ -49,7 +53,7 @@ async function runPreview(
   if (options.some((option) => outputOptions.includes(option))) {
     return run("pulumi", command, { cwd: root, env, output: "inherit" });
   }
-  const { config } = parseStackFile(readStackFile(root, path.basename(stack)));
+  const { config, problems } = parseStackFile(readStackFile(root, path.basename(stack)));
   const policy = parseSection(config[policyKey]) as Json | undefined;
   process.stderr.write(`previewing ${stack} …\n`);
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-preview-"));
@@ -66,6 +70,9 @@ async function runPreview(
       : "";
     // Without any event, the engine has explained why it did not start.
     process.stdout.write(`${report || output.trim()}\n`);
+    // The size of secrets is an estimate. The program, which prints this warning, has not started.
+    const size = problems.find(({ label }) => label === "config");
+    if (size && output.includes("argument list too long")) printWarning(formatProblem(size, stack));
     return code;
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -77,8 +84,14 @@ async function runPreview(
  *
  * @returns the exit code of `pulumi preview`
  */
-export const livePreview = (request: PreviewRequest): Promise<number> =>
-  runPreview(request, [], process.env);
+export function livePreview(request: PreviewRequest): Promise<number> {
+  const { root } = request;
+  const stack = path.basename(request.stack);
+  readStackFile(root, stack);
+  // The engine writes a stack file that has no salt. The program prints the warnings.
+  refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined);
+  return runPreview(request, [], process.env);
+}
 
 /**
  * Previews a stack with the real engine and the policy pack, but with dummy secrets and simulated providers.
@@ -87,7 +100,10 @@ export const livePreview = (request: PreviewRequest): Promise<number> =>
  * @returns the exit code of `pulumi preview`
  */
 export async function preview({ root, stack, options }: PreviewRequest): Promise<number> {
-  const text = decryptSettings(root, stack, readStackFile(root, stack));
+  const written = readStackFile(root, stack);
+  // The preview itself gets a copy with dummies, in which all values are written anew.
+  checkWithEngine(stack, written);
+  const text = decryptSettings(root, stack, written);
   refuseSecretsInClear(text, stack);
   const work = path.join(root, ".lab", "preview");
   const directories: OfflineDirectories = {

@@ -1,12 +1,13 @@
 import { visit } from "yaml";
 import { z } from "zod";
+import { isUnquoted, tagProblem } from "../config/changedValues";
 import { allowedValues } from "../config/expectedValue";
-import { messageOf } from "../config/messageOf";
 import { nearest, nearestKey } from "../config/nearest";
 import { formatValue } from "../config/problem";
 import { knownKeys } from "../config/schemaTree";
 import { engineNumber, engineTimestamp } from "../config/unquotedValues";
 import { valueAtPath } from "../config/values";
+import { sizeError } from "../config/yamlLimits";
 import { decodeText, encodingErrors, parseYaml, type Path } from "../config/yamlText";
 
 /** The content of a YAML file. `problems` are syntax errors, one line each. */
@@ -19,19 +20,29 @@ export interface YamlFile {
 
 /** Reads the bytes of a YAML file with any line ends, in UTF-8, or in UTF-16 with a byte order mark. */
 export function readYaml(bytes: Uint8Array): YamlFile {
-  const text = decodeText(Buffer.from(bytes)).replaceAll(/\r\n?/g, "\n");
   const failed = (...problems: readonly string[]): YamlFile => ({
-    ...{ value: undefined, problems },
+    value: undefined,
+    problems,
     lineOf: () => 1,
   });
+  const tooLarge = sizeError(bytes.length);
+  if (tooLarge !== undefined) return failed(tooLarge);
+  const text = decodeText(Buffer.from(bytes)).replaceAll(/\r\n?/g, "\n");
   const encoding = encodingErrors(text.replaceAll(/(^|[ \t])#.*/gm, ""));
   if (encoding.length > 0) return failed(...encoding);
-  const { document, errors, duplicates, lineOf } = parseYaml(text);
+  const { document, errors, duplicates, lineOf, lineOfNode } = parseYaml(text);
   if (errors.length > 0) return failed(...errors);
+  const tags: string[] = [];
   // Numbers and dates are spelt as in a stack file. The engine does not read these files, so 030 is 30.
   visit(document, {
     Scalar: (key, scalar) => {
-      if (key === "key" || scalar.type !== "PLAIN" || typeof scalar.value !== "string") return;
+      // The value may be a password.
+      if (tagProblem(scalar) !== undefined) {
+        tags.push(
+          `line ${lineOfNode(scalar)}: YAML drops a word that begins with !. Fix: put the text in quotes`,
+        );
+      }
+      if (key === "key" || !isUnquoted(scalar) || typeof scalar.value !== "string") return;
       const { value } = scalar;
       scalar.value = engineTimestamp(value) ?? engineNumber(value.replace(/^0[0_]*/, "")) ?? value;
     },
@@ -40,11 +51,9 @@ export function readYaml(bytes: Uint8Array): YamlFile {
     ({ line, path, message, fix }) =>
       `line ${line}: ${z.core.toDotPath(path)}: ${message}. Fix: ${fix}`,
   );
-  try {
-    return { value: document.toJS() as unknown, problems, lineOf };
-  } catch (error) {
-    return failed(`invalid YAML: ${messageOf(error)}. Fix: write the values without * and <<`);
-  }
+  if (tags.length > 0) return failed(...tags);
+  // `parseYaml` has limited the size of all aliases.
+  return { value: document.toJS({ maxAliasCount: -1 }) as unknown, problems, lineOf };
 }
 
 /** Private keys, and passwords in the connection string of a remote. */

@@ -8,6 +8,9 @@ import type { ParsedStackFile } from "./stackText";
 export const formatProblem = (problem: Problem, stack?: string, file?: ParsedStackFile): string =>
   `${problem.label ?? `hybrid:${problem.path}`}: ${problem.message}\n    fix: ${printedFix(problem, stack, file)}`;
 
+const editFirst =
+  "Edit the file before you run a command of Pulumi: it writes all values again as it has read them.";
+
 /** All problems of a stack file in one message. Pulumi prints a RunError without a stack trace. */
 export class ConfigError extends RunError {
   public readonly problems: readonly Problem[];
@@ -20,7 +23,9 @@ export class ConfigError extends RunError {
     const name = stack === undefined ? "The stack file" : `Pulumi.${stack}.yaml`;
     const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
     const lines = problems.map((problem) => `  ${formatProblem(problem, stack, file)}`);
-    super([`${name} has ${count}:`, ...lines].join("\n"));
+    const isAtRisk =
+      problems.some(({ isMisread }) => isMisread) && lines.join().includes("pulumi config");
+    super([`${name} has ${count}:`, ...lines, ...(isAtRisk ? [editFirst] : [])].join("\n"));
     this.name = "ConfigError";
     this.problems = problems;
   }

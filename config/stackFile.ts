@@ -1,8 +1,9 @@
 import { isUtf8 } from "node:buffer";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "./messageOf";
-import { parseStackFile } from "./stackText";
+import { type ParsedStackFile, parseStackFile } from "./stackText";
+import { sizeError } from "./yamlLimits";
 import { decodeText, encodingErrors } from "./yamlText";
 
 /** A stack file that is missing or cannot be parsed. */
@@ -13,6 +14,28 @@ export const stackNames = (root: string): string[] =>
   readdirSync(root)
     .flatMap((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? [])
     .sort();
+
+/**
+ * Reads and parses the stack file at a path.
+ *
+ * @throws StackFileError if the engine cannot read the file, or if it exceeds a limit
+ */
+export function readStackFileAt(file: string): ParsedStackFile {
+  const refusal = (reason: string): StackFileError =>
+    new StackFileError(reason.replaceAll(/(?<![^\n])/g, () => `${path.basename(file)}: `));
+  const tooLarge = sizeError(statSync(file).size);
+  if (tooLarge !== undefined) throw refusal(tooLarge);
+  const bytes = readFileSync(file);
+  const text = decodeText(bytes);
+  // The engine rejects another encoding even in a comment.
+  const [encodingError] = isUtf8(bytes) && !text.includes("\0") ? [] : encodingErrors(text);
+  if (encodingError !== undefined) throw refusal(encodingError);
+  try {
+    return parseStackFile(text);
+  } catch (error) {
+    throw refusal(messageOf(error));
+  }
+}
 
 /**
  * Reads the text of a stack file.
@@ -29,15 +52,5 @@ export function readStackFile(root: string, stack: string): string {
       : `use one of the existing stacks: ${names.join(", ") || "none"}`;
     throw new StackFileError(`stack: ${file} does not exist, got "${stack}". Fix: ${fix}`);
   }
-  const bytes = readFileSync(path.join(root, file));
-  const text = decodeText(bytes);
-  // The engine rejects another encoding even in a comment.
-  const [encodingError] = isUtf8(bytes) && !text.includes("\0") ? [] : encodingErrors(text);
-  if (encodingError !== undefined) throw new StackFileError(`${file}: ${encodingError}`);
-  try {
-    parseStackFile(text);
-  } catch (error) {
-    throw new StackFileError(`${file}: ${messageOf(error)}`);
-  }
-  return text;
+  return readStackFileAt(path.join(root, file)).text;
 }

@@ -1,9 +1,16 @@
-import { isScalar, Scalar, visit } from "yaml";
-import { z } from "zod";
+import { visit } from "yaml";
+import { changedValueProblems, isUnquoted } from "./changedValues";
+import {
+  configBytes,
+  configSizeFix,
+  labelOf,
+  largestKeys,
+  maximumConfigBytes,
+  warningConfigBytes,
+} from "./configSize";
+import { coreTag, engineSyntaxErrors } from "./engineSyntax";
 import type { Problem } from "./problem";
-import { settingsSchema } from "./schema";
-import { schemaAt } from "./schemaTree";
-import { allSecretKeys, holdsAppSecrets, isEncrypted } from "./secrets";
+import { allSecretKeys } from "./secrets";
 import {
   clearSecretProblems,
   fullKey,
@@ -12,10 +19,12 @@ import {
   shortKey,
   topLevelProblems,
 } from "./stackKeys";
-import { engineNumber, engineTimestamp, unquotedProblem } from "./unquotedValues";
+import { engineNumber, engineTimestamp } from "./unquotedValues";
 import { isRecord } from "./values";
+import { formatCount } from "./yamlLimits";
 import { parseYaml, type Path, type YamlText } from "./yamlText";
 
+export { leafPaths } from "./changedValues";
 export { namespace } from "./stackKeys";
 export { decodeText } from "./yamlText";
 
@@ -35,49 +44,47 @@ export interface ParsedStackFile {
   readonly documentPath: (path: Path) => Path;
 }
 
-const isUnquoted = (node: unknown): node is Scalar =>
-  isScalar(node) && node.type === Scalar.PLAIN && node.tag === undefined;
-
 /** The value of a document, with unquoted numbers and dates as the engine reads them. */
 function engineValue({ document }: YamlText): unknown {
   visit(document, {
     Scalar: (key, scalar) => {
-      if (key === "key" || !isUnquoted(scalar)) return;
       const { source = "", value } = scalar;
+      if (coreTag(scalar) === "binary") scalar.value = Buffer.from(source, "base64").toString();
+      if (key === "key" || !isUnquoted(scalar)) return;
       // A commit hash such as 123e4567 is too large for a number, and stays a text.
-      const other = value === Infinity ? source : value;
+      const other = typeof value === "number" ? source : value;
       scalar.value = engineTimestamp(source) ?? engineNumber(source) ?? other;
     },
   });
+  // `parseYaml` has limited the size of all aliases.
   return document.toJS({ maxAliasCount: -1 });
 }
 
-/** Paths of all scalars and encrypted values below a value. */
-export function leafPaths(value: unknown, path: Path = []): readonly Path[] {
-  if (typeof value !== "object" || value === null || isEncrypted(value)) return [path];
-  const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
-  return entries.flatMap(([key, below]) => leafPaths(below, [...path, key]));
-}
-
-function valueProblems(file: Omit<ParsedStackFile, "problems">): readonly Problem[] {
-  const { sections, yaml, documentPath } = file;
-  return leafPaths(sections).flatMap((path): Problem[] => {
-    const node = yaml.nodeAt(documentPath(path));
-    // An unknown key of the namespace may be a misspelt secret.
-    if (path.length < 2 || holdsAppSecrets(path) || !isUnquoted(node)) return [];
-    const schema = schemaAt(settingsSchema, sections, path)?.schema;
-    const found = unquotedProblem(node.source ?? "", String(path.at(-1)), schema);
-    if (found === undefined) return [];
-    const fix = `in the stack file, ${found.fix}`;
-    const line = yaml.lineOfNode(node);
-    return [{ ...found, path: z.core.toDotPath(path), line, fix, isMisread: true }];
-  });
+/**
+ * A warning if the configuration is close to what the engine can pass to the program.
+ *
+ * @throws Error with the largest keys, if it is larger
+ */
+function sizeProblems({
+  config,
+  yaml,
+  documentPath,
+}: Omit<ParsedStackFile, "problems">): Problem[] {
+  const bytes = configBytes(config);
+  if (bytes <= warningConfigBytes) return [];
+  const sizes = `at most ${formatCount(maximumConfigBytes)} bytes (128 KiB), which Pulumi can pass to a program, got ${formatCount(bytes)}`;
+  const keys = `largest keys: ${largestKeys(config, (path) => yaml.lineOf(documentPath(path)))}`;
+  if (bytes > maximumConfigBytes) {
+    throw new Error(`config: expected ${sizes}; ${keys}. Fix: ${configSizeFix}`);
+  }
+  const message = `is close to its limit of ${sizes}; ${keys}`;
+  return [{ path: "config", label: "config", message, fix: configSizeFix, isWarning: true }];
 }
 
 const duplicateProblems = ({ duplicates }: YamlText): readonly Problem[] =>
   duplicates.map(({ path, message, fix, line }) => {
     const [root = "", key = root, ...below] = path;
-    const label = String(key) + z.core.toDotPath(["_", ...below]).slice(1);
+    const label = labelOf([key, ...below]);
     return { path: shortKey(label), label, message, line, fix: `in the stack file, ${fix}` };
   });
 
@@ -93,11 +100,12 @@ function mapOf(value: unknown, line = 1): Entries {
 /**
  * Parses the text of a stack file as the Pulumi engine does.
  *
- * @throws Error with the line, if the text is not YAML
+ * @throws Error with the line, if the engine cannot read the text, or if it exceeds a limit
  */
 export function parseStackFile(text: string): ParsedStackFile {
   const yaml = parseYaml(text);
-  if (yaml.errors.length > 0) throw new Error(yaml.errors.join("\n"));
+  const errors = yaml.errors.length > 0 ? yaml.errors : engineSyntaxErrors(text, yaml);
+  if (errors.length > 0) throw new Error(errors.join("\n"));
   const root = mapOf(engineValue(yaml));
   const written = mapOf(root["config"], yaml.lineOf(["config"]));
   const config = Object.fromEntries(
@@ -109,20 +117,18 @@ export function parseStackFile(text: string): ParsedStackFile {
       .map(([key, value]) => [shortKey(key), parseSection(value)] as const)
       .filter(([key]) => !allSecretKeys.includes(key)),
   );
+  const writtenKeys = new Map(Object.keys(written).map((key) => [fullKey(key), key]));
   const documentPath = ([section = "", ...below]: Path): Path => {
     const key = fullKey(String(section));
-    return [
-      "config",
-      Object.keys(written).findLast((one) => fullKey(one) === key) ?? key,
-      ...below,
-    ];
+    return ["config", writtenKeys.get(key) ?? key, ...below];
   };
   const file = { config, sections, text, yaml, documentPath };
   const problems = [
+    ...sizeProblems(file),
     ...topLevelProblems(root, yaml),
     ...duplicateProblems(yaml),
     ...namespaceProblems(written, yaml),
-    ...valueProblems(file),
+    ...changedValueProblems(file),
     ...clearSecretProblems(config, sections["apps"]),
   ];
   return { ...file, problems };

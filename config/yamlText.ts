@@ -7,13 +7,13 @@ import {
   isPair,
   isScalar,
   isSeq,
-  LineCounter,
   type Node,
   type Pair,
-  parseDocument,
   type Range,
   visit,
+  type YAMLMap,
 } from "yaml";
+import { parseWithinLimits } from "./yamlLimits";
 
 export type Path = readonly PropertyKey[];
 
@@ -36,6 +36,7 @@ export interface YamlText {
   /** Offsets of the last key of a path in the text. */
   readonly keyRange: (path: Path) => Range | undefined;
   readonly lineOfNode: (node: Node) => number;
+  readonly lineAt: (offset: number) => number;
   /** Line of a value. For a missing value, the line of its parent; undefined for a missing top-level key. */
   readonly lineOf: (path: Path) => number | undefined;
 }
@@ -57,7 +58,7 @@ export function encodingErrors(text: string): readonly string[] {
 }
 
 /** Keys and indices from the root of the document to a node. */
-function pathOf(ancestors: readonly (Document | Node | Pair)[], node: Node): Path {
+export function pathOf(ancestors: readonly (Document | Node | Pair)[], node: Node): Path {
   return ancestors.flatMap((ancestor, index): Path => {
     if (isSeq(ancestor)) return [ancestor.items.indexOf(ancestors[index + 1] ?? node)];
     return isPair(ancestor) && isScalar(ancestor.key) ? [String(ancestor.key.value)] : [];
@@ -79,6 +80,7 @@ const syntaxErrors: Readonly<Partial<Record<ErrorCode, string>>> = {
 
 /** Offsets of no-break spaces where YAML needs a space. It treats them as text. */
 function noBreakSpaces(text: string, document: Document): readonly number[] {
+  if (!text.includes("\u00a0")) return [];
   const texts: (readonly [number, number, number])[] = [];
   visit(document, {
     Scalar: (_, { type, range }) => {
@@ -94,14 +96,18 @@ function noBreakSpaces(text: string, document: Document): readonly number[] {
     .filter((offset) => !texts.some(([start, end]) => start <= offset && offset < end));
 }
 
+const pairsByKey = new WeakMap<YAMLMap, ReadonlyMap<unknown, Pair>>();
+
 /** The pair of a key in a map, or in the maps that it merges. Of duplicate keys, the last one counts. */
 function pairOf(document: Document, node: unknown, key: PropertyKey): Pair | undefined {
   if (isAlias(node)) return pairOf(document, node.resolve(document), key);
   if (isSeq(node)) return node.items.map((item) => pairOf(document, item, key)).find(Boolean);
   if (!isMap(node)) return undefined;
-  const find = (name: string): Pair | undefined =>
-    node.items.findLast((pair) => isScalar(pair.key) && pair.key.source === name);
-  return find(String(key)) ?? pairOf(document, find("<<")?.value, key);
+  const pairs =
+    pairsByKey.get(node) ??
+    new Map(node.items.map((pair) => [isScalar(pair.key) && pair.key.source, pair]));
+  pairsByKey.set(node, pairs);
+  return pairs.get(String(key)) ?? pairOf(document, pairs.get("<<")?.value, key);
 }
 
 /** The keys and values on the way to a path, as far as it exists. A list entry is its own key. */
@@ -118,13 +124,24 @@ function stepsTo(document: Document, path: Path): readonly Pick<Pair, "key" | "v
   return steps;
 }
 
+/** The error of a merge key whose value is neither a map nor a list of maps. */
+function mergeError(document: Document, { key, value }: Pair): string | undefined {
+  if (!isScalar(key) || key.source !== "<<") return undefined;
+  const resolved = (node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
+  const sources = isSeq(value) ? value.items : [value];
+  // An alias without an anchor has its own error.
+  const wrong = sources.find((one) => resolved(one) !== undefined && !isMap(resolved(one)));
+  if (wrong === undefined) return undefined;
+  const name = isScalar(wrong) ? /^&?([\w-]+)$/.exec(wrong.source ?? "")?.[1] : undefined;
+  return name === undefined
+    ? "<< expects an alias of a map. Fix: write <<: *name, with &name before the map to merge"
+    : `<< expects an alias of a map, got ${name}. Fix: write *${name}`;
+}
+
 /** Parses a YAML file that a person wrote. */
 export function parseYaml(text: string): YamlText {
-  const lineCounter = new LineCounter();
-  const options = { merge: true, lineCounter, prettyErrors: false, uniqueKeys: false };
-  const document = parseDocument(text.replace(/\n---\s*$/, "\n"), options);
-  const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
-  const lineOfNode = (node: Node): number => lineAt(node.range?.[0]);
+  const { document, lineAt, limitError } = parseWithinLimits(text.replace(/\n---\s*$/, "\n"));
+  const lineOfNode = (node: Node): number => lineAt(node.range?.[0] ?? 0);
   // Later syntax errors mostly follow from the first one.
   const errors = document.errors.slice(0, 1).map(({ code, message, pos: [start] }) => {
     if (text.startsWith("```", start)) {
@@ -133,7 +150,7 @@ export function parseYaml(text: string): YamlText {
     const hasTab = /^ *\t/.test(text.split("\n")[lineAt(start) - 1] ?? "");
     const reason =
       syntaxErrors[hasTab ? "TAB_AS_INDENT" : code] ??
-      `${message}. Fix: check quotes, brackets and indentation`;
+      `${message.replaceAll(/\s/g, " ")}. Fix: check quotes, brackets and indentation`;
     return `line ${lineAt(start)}: invalid YAML: ${reason}`;
   });
   const duplicates: DuplicateKey[] = [];
@@ -144,9 +161,14 @@ export function parseYaml(text: string): YamlText {
       errors.push(`line ${lineOfNode(alias)}: invalid YAML: *${alias.source} is no alias. ${fix}`);
     },
     Map: (_, map, ancestors) => {
-      const keys = map.items.map(({ key }) => key).filter((key) => isScalar(key));
-      for (const key of keys) {
-        const first = keys.find(({ source }) => source === key.source) ?? key;
+      const firstKeys = new Map<string | undefined, Node>();
+      for (const pair of map.items) {
+        const { key } = pair;
+        if (!isScalar(key)) continue;
+        const error = mergeError(document, pair);
+        if (error !== undefined) errors.push(`line ${lineOfNode(key)}: invalid YAML: ${error}`);
+        const first = firstKeys.get(key.source) ?? key;
+        firstKeys.set(key.source, first);
         if (first === key) continue;
         duplicates.push({
           path: [...pathOf(ancestors, map), key.source ?? ""],
@@ -161,8 +183,11 @@ export function parseYaml(text: string): YamlText {
     (offset) => `line ${lineAt(offset)} contains a no-break space. Fix: replace it by a space`,
   );
   return {
-    ...{ document, duplicates, lineOfNode },
-    errors: spaces.length > 0 ? spaces : errors,
+    document,
+    duplicates,
+    lineOfNode,
+    lineAt,
+    errors: limitError === undefined ? (spaces.length > 0 ? spaces : errors) : [limitError],
     nodeAt: (path) => stepsTo(document, path)[path.length - 1]?.value,
     keyRange: (path) => {
       const key = stepsTo(document, path)[path.length - 1]?.key;

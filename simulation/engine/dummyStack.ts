@@ -1,4 +1,4 @@
-import { Document, parse, visit } from "yaml";
+import { Document, visit } from "yaml";
 import { appsOf } from "../../config/checks/apps";
 import { dummySetting } from "../../config/encryptedSettings";
 import { messageOf } from "../../config/messageOf";
@@ -9,8 +9,9 @@ import { StackFileError } from "../../config/stackFile";
 import { clearSecretKeys, fullKey } from "../../config/stackKeys";
 import { parseSettings } from "../../config/stackSettings";
 import { parseStackFile } from "../../config/stackText";
-import { engineNumber } from "../../config/unquotedValues";
+import { engineNumber, engineTimestamp } from "../../config/unquotedValues";
 import { validParts } from "../../config/validParts";
+import { parseYaml } from "../../config/yamlText";
 
 export { dummySetting, isEncrypted as isSecret };
 
@@ -35,16 +36,25 @@ export const dummySecrets: Readonly<Record<string, string>> = {
   "hybrid:sealingPrivateKey": pem("PRIVATE KEY"),
 };
 
+/** Characters that the engine reads only as escapes, and that JSON does not escape. */
+const unreadable = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
+
 /** Writes a stack file for the engine. Strings that it would read as dates or numbers get quotes. */
 export function stackFileYaml(content: object): string {
   const document = new Document(content, { schema: "yaml-1.1" });
   visit(document, {
     Scalar: (_, scalar) => {
-      if (typeof scalar.value !== "string" || engineNumber(scalar.value) === undefined) return;
-      scalar.type = "QUOTE_DOUBLE";
+      const { value } = scalar;
+      if (typeof value !== "string") return;
+      const isTyped = (engineNumber(value) ?? engineTimestamp(value)) !== undefined;
+      // The engine rejects some blocks that begin with white space.
+      if (isTyped || /^\s/.test(value) || value.search(unreadable) >= 0)
+        scalar.type = "QUOTE_DOUBLE";
     },
   });
-  return document.toString();
+  return document
+    .toString({ doubleQuotedAsJSON: true })
+    .replaceAll(unreadable, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
 /** The settings of a stack file, by key. */
@@ -108,7 +118,6 @@ export function refuseSecretsInClear(text: string, stack: string): void {
 
 /** Encryption salt of a stack file; undefined if it has none. */
 export function encryptionSaltOf(text: string): string | undefined {
-  const file = parse(text) as YamlMap | null;
-  const salt = file?.["encryptionsalt"];
+  const salt = parseYaml(text).document.get("encryptionsalt");
   return typeof salt === "string" ? salt : undefined;
 }
