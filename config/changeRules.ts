@@ -223,6 +223,7 @@ const rules = {
     },
   },
   "dns.zones[].dnssec": inPlace,
+  "dns.zones[].file": inPlace,
   "dns.zones[].records[].name": inPlace,
   "dns.zones[].records[].type": inPlace,
   "dns.zones[].records[].ttlSeconds": inPlace,

@@ -4,7 +4,7 @@ import { bucket } from "./bucketSchema";
 import { dnsLabel, dnsName, imageVersion } from "./formats";
 
 /** Record types in the stack file. `kubectl` can create records of other types. */
-const recordTypes = ["A", "AAAA", "CAA", "CNAME", "MX", "NS", "SRV", "TXT"] as const;
+export const recordTypes = ["A", "AAAA", "CAA", "CNAME", "MX", "NS", "SRV", "TXT"] as const;
 
 const record = z.strictObject({
   name: z
@@ -40,6 +40,13 @@ const zone = z.strictObject({
     .array(record)
     .default([])
     .describe("Static records. ExternalDNS creates those of routes."),
+  file: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "A zone file in BIND format beside the stack file, such as `zones/example.org.zone`. Its records are added to `records` (docs/stack-file.md). Default: none.",
+    ),
 });
 
 const nameServer = z.strictObject({

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
 import { appsOf } from "./checks/apps";
 import { appStorageBudget } from "./checks/appStorageBudget";
@@ -6,6 +6,7 @@ import type { PartialSettings } from "./checks/check";
 import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedVersions } from "./deployedVersions";
+import { withFilesBeside } from "./filesBeside";
 import { messageOf } from "./messageOf";
 import { appSecretKeys } from "./planning/apps";
 import type { Problem } from "./problem";
@@ -20,14 +21,9 @@ import {
   vaultSecretCommands,
   type VaultSecretKey,
 } from "./secrets";
+import { readStackFileAt } from "./stackFile";
 import { ownKeys, shortKey } from "./stackKeys";
-import {
-  decodeText,
-  namespace,
-  type ParsedStackFile,
-  parseSection,
-  parseStackFile,
-} from "./stackText";
+import { namespace, type ParsedStackFile, parseSection } from "./stackText";
 import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./upgradeRun";
 import { validate } from "./validate";
 import { validParts } from "./validParts";
@@ -70,9 +66,9 @@ function unknownKeys(): Problem[] {
 function writtenFile(stack: string): ParsedStackFile | undefined {
   const file = `Pulumi.${stack}.yaml`;
   try {
-    return existsSync(file) ? parseStackFile(decodeText(readFileSync(file))) : undefined;
+    return existsSync(file) ? readStackFileAt(file) : undefined;
   } catch (error) {
-    throw new pulumi.RunError(`${file}: ${messageOf(error)}`);
+    throw new pulumi.RunError(messageOf(error));
   }
 }
 
@@ -105,7 +101,10 @@ const missingAppSecret = (key: string): Problem => ({
  */
 export function loadConfig(onRejected?: (valid: PartialSettings) => unknown): LoadedConfig {
   const config = new pulumi.Config(namespace);
-  const sections = readSections(config);
+  const stack = pulumi.getStack();
+  const file = writtenFile(stack);
+  // The engine starts the program in the directory of the stack file.
+  const { sections, locate } = withFilesBeside(".", readSections(config));
   if (pulumi.runtime.getEngine() !== undefined && "cluster" in sections) {
     const name = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
     sections["cluster"] = withDeployedVersions(sections["cluster"], name);
@@ -115,8 +114,6 @@ export function loadConfig(onRejected?: (valid: PartialSettings) => unknown): Lo
   const required = requiredSecrets(valid);
   const appsConfig = new pulumi.Config("apps");
   const appKeys = appSecretKeys(appsOf(valid).map(({ app }) => app));
-  const stack = pulumi.getStack();
-  const file = writtenFile(stack);
   const found = [
     ...warnings,
     ...(file === undefined ? [] : encryptionWarnings(file)),
@@ -125,7 +122,11 @@ export function loadConfig(onRejected?: (valid: PartialSettings) => unknown): Lo
     ...missingSecrets(config, required),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];
-  const problems = joinProblems(found, { stack, file }, (text) => void pulumi.log.warn(text));
+  const problems = joinProblems(
+    locate(found),
+    { stack, file },
+    (text) => void pulumi.log.warn(text),
+  );
   if (settings === undefined || problems.length > 0) {
     onRejected?.(valid);
     throw new ConfigError([...problems, ...appStorageBudget(valid)], stack, file);

@@ -1,7 +1,9 @@
 import { z } from "zod";
 import { ConfigError, joinProblems } from "./configError";
 import { decryptSettings, encryptedPaths } from "./encryptedSettings";
+import { withFilesBeside } from "./filesBeside";
 import type { Problem } from "./problem";
+import { root as projectRoot } from "./root";
 import type { Settings } from "./schema";
 import { readStackFile } from "./stackFile";
 import { parseStackFile } from "./stackText";
@@ -18,15 +20,18 @@ const notDecrypted = (path: string): Problem => ({
  *
  * @param stack name for the commands in the error message
  * @param warn receives the problems that do not stop a command
+ * @param directory of the stack file, for the files beside it
  * @throws ConfigError with all problems of the file
  */
 export function parseSettings(
   text: string,
   stack?: string,
   warn: (message: string) => void = () => undefined,
+  directory: string = projectRoot,
 ): Settings {
   const file = parseStackFile(text);
-  const { settings, problems, warnings } = validate(file.sections);
+  const { sections, locate } = withFilesBeside(directory, file.sections);
+  const { settings, problems, warnings } = validate(sections);
   const encrypted = encryptedPaths(file).map((path) => z.core.toDotPath(path));
   const causes = new Set(
     problems.map(
@@ -34,7 +39,7 @@ export function parseSettings(
     ),
   );
   const found = [...causes].map((one) => (typeof one === "string" ? notDecrypted(one) : one));
-  const errors = joinProblems([...found, ...warnings], { stack, file }, warn);
+  const errors = joinProblems(locate([...found, ...warnings]), { stack, file }, warn);
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack, file);
   return settings;
 }
@@ -50,7 +55,12 @@ export function printWarning(message: string): void {
  * @throws ConfigError with all problems of the file
  */
 export const loadSettings = (root: string, stack: string): Settings =>
-  parseSettings(decryptSettings(root, stack, readStackFile(root, stack)), stack, printWarning);
+  parseSettings(
+    decryptSettings(root, stack, readStackFile(root, stack)),
+    stack,
+    printWarning,
+    root,
+  );
 
 /** Earlier name of `loadSettings`. */
 export const settingsOf = loadSettings;

@@ -77,7 +77,7 @@ export function bringUp(options: LabCommand): Promise<number> {
   const { directory, interruption, root } = options;
   const stackFile = decryptSettings(root, "lab", options.stackFile ?? readStackFile(root, "lab"));
   return exclusively(directory, "make lab", async () => {
-    parseSettings(stackFile, "lab", printWarning);
+    parseSettings(stackFile, "lab", printWarning, root);
     return deploy({ ...options, stackFile }).catch((error: unknown) => {
       if (!interruption.aborted) throw error;
       throw new LabError(

@@ -1,0 +1,95 @@
+import path from "node:path";
+import { z } from "zod";
+import { isValid, parseZoneName } from "./planning/zones/names";
+import { parseZoneFile } from "./planning/zones/zoneFile";
+import { formatValue, type Problem } from "./problem";
+import { readProjectFile } from "./projectFile";
+import { isRecord, textOrEmpty, valueAt } from "./values";
+import { formatCount } from "./yamlLimits";
+import { withZoneFileLines, type ZoneSource } from "./zoneFileProblems";
+
+/* `{file: …}` in the `files` of an application, and the `file` of a zone. The engine passes only their names. */
+
+type Entries = Readonly<Record<string, unknown>>;
+
+/** The limit of one text in `files`. */
+const maximumTextBytes = 900_000;
+const maximumZoneBytes = 4 * 1_048_576;
+/** Each name and type is a resource. */
+const maximumZoneRecords = 10_000;
+
+interface Resolved {
+  /** With the texts and records of the files, as if the stack file contained them. */
+  readonly sections: Record<string, unknown>;
+  /** The files that could be read, by their path below the directory of the stack file. */
+  readonly texts: Readonly<Record<string, string>>;
+  /** Adds the problems of the files to those of `sections`, and names the lines of zone files. */
+  readonly locate: (problems: readonly Problem[]) => readonly Problem[];
+}
+
+/**
+ * Reads the files that the sections of a stack file name. Invalid parts stay for the schema to report.
+ *
+ * @param directory of the stack file
+ */
+export function withFilesBeside(directory: string, written: Entries): Resolved {
+  const texts = new Map<string, string>();
+  const problems: Problem[] = [];
+  const sources: ZoneSource[] = [];
+
+  const read = (at: readonly PropertyKey[], name: string, limit: number): string | undefined => {
+    const text = readProjectFile(directory, name, limit);
+    if (typeof text === "string") {
+      texts.set(path.normalize(name), text);
+      return text;
+    }
+    problems.push({ ...text, path: z.core.toDotPath([...at, "file"]) });
+    return undefined;
+  };
+
+  const withTexts = (app: unknown, index: number): unknown => {
+    if (!isRecord(app) || !isRecord(app["files"])) return app;
+    const files = Object.entries(app["files"]).map(([target, content]) => {
+      const name = textOrEmpty(valueAt(content, "file"));
+      if (name === "" || Object.keys(content ?? {}).length > 1) return [target, content] as const;
+      return [
+        target,
+        read(["apps", index, "files", target], name, maximumTextBytes) ?? "",
+      ] as const;
+    });
+    return { ...app, files: Object.fromEntries(files) };
+  };
+
+  const withRecords = (zone: unknown, index: number): unknown => {
+    if (!isRecord(zone)) return zone;
+    const { file, records: own = [], ...rest } = zone;
+    if (typeof file !== "string" || file === "") return zone;
+    const text = read(["dns", "zones", index], file, maximumZoneBytes);
+    const name = parseZoneName(textOrEmpty(zone["name"]));
+    if (text === undefined || !isValid(name) || !Array.isArray(own)) return zone;
+    const parsed = parseZoneFile(text, name.value);
+    if (parsed.records.length > maximumZoneRecords) {
+      problems.push({
+        path: `dns.zones[${index}].file`,
+        message: `expected at most ${formatCount(maximumZoneRecords)} record sets, got ${formatValue(file)} with ${formatCount(parsed.records.length)}`,
+        fix: `remove records from ${file}; a wildcard can replace many`,
+      });
+      return zone;
+    }
+    sources.push({ ...parsed, zone: index, file, offset: own.length });
+    const added = parsed.records.map(({ lines: _lines, ...record }) => record);
+    return { ...rest, records: [...(own as readonly unknown[]), ...added] };
+  };
+
+  const sections = { ...written };
+  const { apps, dns } = written;
+  if (Array.isArray(apps)) sections["apps"] = apps.map(withTexts);
+  if (isRecord(dns) && Array.isArray(dns["zones"])) {
+    sections["dns"] = { ...dns, zones: dns["zones"].map(withRecords) };
+  }
+  return {
+    sections,
+    texts: Object.fromEntries(texts),
+    locate: (found) => [...problems, ...withZoneFileLines(found, sources)],
+  };
+}
