@@ -5,6 +5,13 @@ const modules = "age-encryption|@noble|@scure";
 const frequentGlobals =
   "Array JSON Math Number Object Proxy Reflect String Uint8Array parseInt".split(" ");
 
+/** Class fields behave as in tsconfig.json and tools/typescript.js. */
+const typescript = {
+  target: "es2023",
+  parser: { syntax: "typescript" },
+  transform: { useDefineForClassFields: false },
+};
+
 /** A jest project: one layer of the test pyramid. */
 const layer = (name, testMatch, extra = {}) => ({
   displayName: name,
@@ -13,7 +20,7 @@ const layer = (name, testMatch, extra = {}) => ({
   sandboxInjectedGlobals: frequentGlobals,
   setupFiles: ["<rootDir>/tests/quickStart.js"],
   transform: {
-    "^.+\\.ts$": ["@swc/jest", { jsc: { target: "es2023", parser: { syntax: "typescript" } } }],
+    "^.+\\.ts$": ["@swc/jest", { jsc: typescript }],
     [`/node_modules/(${modules})/.+\\.js$`]: ["@swc/jest", { jsc: { target: "es2023" } }],
   },
   transformIgnorePatterns: [`/node_modules/(?!(${modules})/)`],
