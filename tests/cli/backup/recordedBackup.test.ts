@@ -39,6 +39,14 @@ function emptyPulumi(): PulumiCli {
   };
 }
 
+/** Secrets are reduced to their length, because each encryption has a new nonce. */
+function resourcesOf(state: string): readonly unknown[] {
+  const { deployment } = JSON.parse(state, (key, value: unknown) =>
+    key === "ciphertext" ? String(value).length : value,
+  ) as { deployment: { resources: unknown[] } };
+  return deployment.resources;
+}
+
 describe.each(recordedReleases)("a state backup of version %s", (release) => {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-recorded-backup-"));
   const stackFile = path.join(directory, "Pulumi.prod.yaml");
@@ -47,7 +55,7 @@ describe.each(recordedReleases)("a state backup of version %s", (release) => {
     rmSync(directory, { recursive: true });
   });
 
-  it("restores the state and the stack file", async () => {
+  it("restores the whole state and the stack file", async () => {
     writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
     const pulumi = emptyPulumi();
     const identities = await readIdentities(
@@ -63,7 +71,11 @@ describe.each(recordedReleases)("a state backup of version %s", (release) => {
         remote: readOnlyRemote(recordedFile(release, "backups")),
       },
     );
-    expect(await pulumi.exportState("prod")).toContain("RandomBytes::hybrid-auth-unseal-key");
+    const restored = resourcesOf(await pulumi.exportState("prod"));
+    expect(restored.length).toBeGreaterThan(100);
+    expect(restored).toEqual(
+      resourcesOf(readFileSync(recordedFile(release, "state.json"), "utf8")),
+    );
     expect(readFileSync(stackFile, "utf8")).toBe(
       readFileSync(recordedFile(release, "Pulumi.prod.yaml"), "utf8"),
     );
