@@ -20,9 +20,13 @@ interface CommonNodeArgs {
   /** API server that the node connects to first; default: the node's own address. */
   readonly firstApiServerAddress?: pulumi.Output<string>;
   /** Dependencies of the node's configuration, but not of its machine. */
-  readonly configurationDependsOn: readonly pulumi.Resource[];
+  readonly configurationDependsOn?: readonly pulumi.Resource[];
+  /** Earlier name of `configurationDependsOn`. */
+  readonly configureAfter?: readonly pulumi.Resource[];
   /** Dependencies of the node's machine. */
-  readonly machineDependsOn: readonly pulumi.Resource[];
+  readonly machineDependsOn?: readonly pulumi.Resource[];
+  /** Earlier name of `machineDependsOn`. */
+  readonly machineAfter?: readonly pulumi.Resource[];
   /** Whether `make upgrade` runs the program. Only then may the versions of a running node change. */
   readonly isUpgrade?: boolean;
   /** Hooks that gate the changes of a control plane. */
@@ -80,11 +84,13 @@ export class TalosNode extends pulumi.ComponentResource {
 
   public constructor(name: string, args: TalosNodeArgs, opts?: pulumi.ComponentResourceOptions) {
     const { node, clientConfiguration, machineConfiguration, documents, addressDocument } = args;
+    const { machineDependsOn = [], machineAfter = [] } = args;
+    const { configurationDependsOn = [], configureAfter = [] } = args;
     const { site, role } = node;
     super("hybrid:cluster:TalosNode", name, { site, role, hostname: node.name }, opts);
 
     const machine = createMachine(args, this, {
-      dependsOn: [...args.machineDependsOn],
+      dependsOn: [...machineDependsOn, ...machineAfter],
       ...(args.hooks && { hooks: args.hooks.machine }),
     });
     this.configuration = new talos.machine.ConfigurationApply(
@@ -106,7 +112,7 @@ export class TalosNode extends pulumi.ComponentResource {
       },
       {
         parent: this,
-        dependsOn: [machine.resource, ...args.configurationDependsOn],
+        dependsOn: [machine.resource, ...configurationDependsOn, ...configureAfter],
         // A new machine starts in maintenance mode and needs its configuration, also at the old address.
         // The trigger covers machines that were lost outside Pulumi.
         replaceWith: [machine.resource],

@@ -2,8 +2,10 @@ import {
   type RecordedPreview,
   type Step,
   previewRecorded,
+  previewRecordedWith,
   recordedOutputs,
   recordedReleases,
+  recordedText,
 } from "../support/recordedState";
 import { shapeDifferences } from "../support/shape";
 
@@ -35,11 +37,22 @@ const unprotected = ({ steps, protectedUrns }: RecordedPreview): readonly string
     .filter((step) => protectedUrns.has(step.old?.urn ?? "") && step.new?.protect === false)
     .map(({ urn }) => urn);
 
-describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
+/** The current program, and the `index.ts` of the release as its owner may have kept it. */
+const programs = {
+  "the current program": (release: string) => previewRecorded(release),
+  "the index.ts of that release": (release: string) =>
+    previewRecordedWith(release, { "index.ts": recordedText(release, "index.ts.txt") }),
+};
+
+const cases = recordedReleases.flatMap((release) =>
+  Object.entries(programs).map(([program, run]) => ({ release, program, run })),
+);
+
+describe.each(cases)("a cluster that $release deployed, with $program", ({ release, run }) => {
   let preview: RecordedPreview;
 
   beforeAll(async () => {
-    preview = await previewRecorded(release);
+    preview = await run(release);
   });
 
   it("has a stack file that the program accepts", () => {

@@ -55,6 +55,17 @@ interface ProgramDirectory {
   readonly links: readonly string[];
 }
 
+/** What an owner's program can import or read. */
+export const programLinks: readonly string[] = [
+  "catalog",
+  "components",
+  "config",
+  "tools",
+  "node_modules",
+  "package.json",
+  ".tools",
+];
+
 function fixtureDirectory(fixture: string): ProgramDirectory {
   const { dependencies } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as {
     dependencies: Record<string, string>;
@@ -89,7 +100,9 @@ export class EngineProject {
     };
     mkdirSync(this.#programDirectory);
     for (const [name, text] of Object.entries(files)) {
-      writeFileSync(path.join(this.#programDirectory, name), text);
+      const file = path.join(this.#programDirectory, name);
+      mkdirSync(path.dirname(file), { recursive: true });
+      writeFileSync(file, text);
     }
     for (const name of links) {
       symlinkSync(path.join(root, name), path.join(this.#programDirectory, name));
@@ -107,6 +120,17 @@ export class EngineProject {
     return new EngineProject({
       files,
       links: ["node_modules", "package.json", "start.js", ".tools"],
+    });
+  }
+
+  /** A checkout whose `index.ts` and `custom/` are the given files, by path. */
+  public static ofSources(sources: Readonly<Record<string, string>>): EngineProject {
+    const copies = ["Pulumi.yaml", "start.js", "index.ts"].map(
+      (name) => [name, readFileSync(path.join(root, name), "utf8")] as const,
+    );
+    return new EngineProject({
+      files: { ...Object.fromEntries(copies), ...sources },
+      links: programLinks,
     });
   }
 

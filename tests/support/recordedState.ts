@@ -20,12 +20,12 @@ export const recordedReleases: readonly string[] = readdirSync(directory, { with
 export const recordedFile = (release: string, name: string): string =>
   path.join(directory, release, name);
 
-const textOf = (release: string, name: string): string =>
+export const recordedText = (release: string, name: string): string =>
   readFileSync(recordedFile(release, name), "utf8");
 
 /** As `pulumi stack output --json` printed them; a secret is the text `[secret]`. */
 export const recordedOutputs = (release: string): Properties =>
-  JSON.parse(textOf(release, "outputs.json")) as Properties;
+  JSON.parse(recordedText(release, "outputs.json")) as Properties;
 
 interface RecordedState {
   readonly deployment: {
@@ -92,16 +92,40 @@ function eventsOf(log: string): readonly EngineEvent[] {
  * @param edit changes the text of the stack file first
  * @param moreOutputs stack outputs that a later update would have added
  */
-export async function previewRecorded(
+export const previewRecorded = (
   release: string,
   edit: (stackFile: string) => string = (stackFile) => stackFile,
   moreOutputs: Properties = {},
+): Promise<RecordedPreview> => previewIn(EngineProject.ofProgram(), release, { edit, moreOutputs });
+
+/**
+ * Previews other sources with the recorded stack file and state of a commit.
+ *
+ * @param sources `index.ts` and the files of `custom/`, by path
+ * @param options of `pulumi preview`
+ */
+export const previewRecordedWith = (
+  release: string,
+  sources: Readonly<Record<string, string>>,
+  options: readonly string[] = [],
+): Promise<RecordedPreview> => previewIn(EngineProject.ofSources(sources), release, { options });
+
+interface PreviewChanges {
+  readonly edit?: (stackFile: string) => string;
+  readonly moreOutputs?: Properties;
+  readonly options?: readonly string[];
+}
+
+/** Disposes the project. */
+async function previewIn(
+  project: EngineProject,
+  release: string,
+  { edit = (stackFile) => stackFile, moreOutputs = {}, options = [] }: PreviewChanges,
 ): Promise<RecordedPreview> {
-  const project = EngineProject.ofProgram();
   const temporary = mkdtempSync(path.join(tmpdir(), "hybrid-recorded-"));
   const log = path.join(temporary, "events.json");
   try {
-    const state = JSON.parse(textOf(release, "state.json")) as RecordedState;
+    const state = JSON.parse(recordedText(release, "state.json")) as RecordedState;
     const { resources } = state.deployment;
     // Remove all protections: the engine would stop at the first protected resource that it must delete.
     const unprotected = resources.map((resource) => ({
@@ -113,11 +137,14 @@ export async function previewRecorded(
     }));
     const deployment = { ...state.deployment, resources: unprotected };
     project.writeState(stack, deployment);
-    project.writeStackFile(stack, edit(textOf(release, `Pulumi.${stack}.yaml`)));
-    const finished = await project.pulumi(["preview", "--stack", stack, "--event-log", log], {
-      ...passphrase,
-      PULUMI_DEBUG_COMMANDS: "true",
-    });
+    project.writeStackFile(stack, edit(recordedText(release, `Pulumi.${stack}.yaml`)));
+    const finished = await project.pulumi(
+      ["preview", "--stack", stack, "--event-log", log, ...options],
+      {
+        ...passphrase,
+        PULUMI_DEBUG_COMMANDS: "true",
+      },
+    );
     const events = eventsOf(log);
     const outputs = events.flatMap(({ resOutputsEvent }) => resOutputsEvent?.metadata ?? []);
     return {

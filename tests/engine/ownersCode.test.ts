@@ -1,0 +1,89 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { documentedCustomFolder } from "../support/documentedCode";
+import { finished, programLinks, root } from "../support/engine";
+import { previewRecordedWith, recordedReleases, recordedText } from "../support/recordedState";
+
+/** Imports the named exports of files. */
+const importsOf = (exports: readonly (readonly [file: string, names: readonly string[]])[]) =>
+  exports.map(([file, names], index) => {
+    const renamed = names.map((name) => `${name} as ${name}_${index}`);
+    return `import type { ${renamed.join(", ")} } from "./${file.replace(/\.ts$/, "")}";\n`;
+  });
+
+/** Lines of `<file>: <name> …`. */
+const releasedExports = recordedText("f4e3235", "exports.txt")
+  .trim()
+  .split("\n")
+  .map((line) => line.split(/:? /))
+  .map(([file = "", ...names]) => [file, names] as const);
+
+/** The new places in the table of moved exports. */
+const movedExports = [
+  ...readFileSync(path.join(root, "docs/moved-exports.md"), "utf8").matchAll(
+    /^\|[^|]+\| `(.+?)` *\|(.+)\|$/gm,
+  ),
+].map(([, file = "", names = ""]) => {
+  const current = names.split(",").map((name) => /(\w+)` *$/.exec(name)?.[1] ?? name);
+  return [file, [...new Set(current)]] as const;
+});
+
+/** Checks the types of files in a checkout, as `make preview` does. @returns the compiler's errors */
+async function typeErrors(files: Readonly<Record<string, string>>): Promise<string> {
+  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-types-"));
+  try {
+    mkdirSync(path.join(directory, "custom"));
+    for (const name of [...programLinks, "policies", "tsconfig.json"]) {
+      symlinkSync(path.join(root, name), path.join(directory, name));
+    }
+    const project = {
+      extends: "./tools/tsconfig.program.json",
+      compilerOptions: { incremental: false, tsBuildInfoFile: null },
+      include: Object.keys(files),
+    };
+    for (const [name, text] of Object.entries({ ...files, "all.json": JSON.stringify(project) })) {
+      writeFileSync(path.join(directory, name), text);
+    }
+    const compiler = require.resolve("typescript/bin/tsc");
+    const { code, stdout, stderr } = await finished(
+      process.execPath,
+      [compiler, "--project", "all.json"],
+      { cwd: directory, env: process.env },
+    );
+    return code === 0 ? "" : `exit code ${code}: ${stdout}${stderr}`;
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+it("compiles the index.ts and the exports of earlier releases, and the examples of the manual", async () => {
+  expect(releasedExports.length).toBeGreaterThan(200);
+  expect(movedExports.length).toBeGreaterThan(50);
+  const programs = recordedReleases.map(
+    (release) => [`index-${release}.ts`, recordedText(release, "index.ts.txt")] as const,
+  );
+  const files = {
+    ...Object.fromEntries(programs),
+    ...documentedCustomFolder(),
+    "releasedExports.ts": importsOf(releasedExports).join(""),
+    "movedExports.ts": importsOf(movedExports).join(""),
+  };
+  expect(await typeErrors(files)).toBe("");
+});
+
+it("previews the examples of the manual without a finding that stops them", async () => {
+  const pack = ["--policy-pack", path.join(root, "policies")];
+  const { code, stdout, stderr, steps } = await previewRecordedWith(
+    "576cf37",
+    documentedCustomFolder(),
+    pack,
+  );
+  expect(code === 0 ? "" : `${stdout}${stderr}`).toBe("");
+  const created = steps
+    .filter(({ op }) => op === "create")
+    .map(({ urn }) => urn.split("::").at(-1));
+  expect(created).toEqual(
+    expect.arrayContaining(["hybrid-app-whoami", "team", "hybrid-app-shop", "podinfo", "echo"]),
+  );
+});
