@@ -7,6 +7,7 @@ import { registryCredentials } from "./components/apps/registry";
 import { type CustomContext, runCustom } from "./components/custom";
 import { EtcdSnapshots } from "./components/etcdSnapshots";
 import { GaleraDns } from "./components/galeraDns";
+import { guardChanges } from "./components/gate/changeGuard";
 import { GpuInference } from "./components/gpuInference";
 import { HybridCluster } from "./components/hybridCluster";
 import { PersistentAuth } from "./components/persistentAuth";
@@ -15,11 +16,12 @@ import { sharedGateway } from "./components/platform/sharedGateway";
 import { failureImpactSummary } from "./config/planning/failureImpact";
 import { Vault } from "./components/vault";
 import { gatewayApiChart } from "./config/gatewayApiChart";
-import { checkedFixedSettings } from "./config/deployedStack";
 import { loadConfig } from "./config/load";
 
 const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems);
 const { cluster, sites } = settings;
+// Before the first resource, which waits for it.
+export const fixedSettings = guardChanges(settings, upgrade);
 pulumi.runtime.registerStackTransformation(withHelmValues(settings.helmValues));
 
 const hetzner = new hcloud.Provider("hetzner", { token: secrets.hcloudToken });
@@ -105,7 +107,6 @@ const apps = settings.apps.map((app) => [app.name, createApp(app)] as const);
 
 export const { nodes, endpoints, kubeconfig, talosconfig, mtu } = hybrid;
 export const survival = failureImpactSummary(settings.nodes);
-export const fixedSettings = checkedFixedSettings(settings);
 export const nameServers = dns?.nameServers;
 export const dsCommands = dns?.dsCommands;
 export const backups = { dns: dns?.backups, secrets: vault.backups, etcd: etcd.backups };
