@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { AppInput } from "../config/appSchema";
+import type { WrittenApp } from "../config/appSchema";
 import { completeAppIn } from "../config/planning/apps";
 import { withClusterServices } from "../config/planning/readyMade";
 import type { Settings } from "../config/schema";
@@ -24,7 +24,7 @@ import { readsSecretsLabel } from "./secrets/serviceSecret";
 
 export interface AppArgs {
   /** As an entry of `hybrid:apps`. */
-  readonly app: AppInput;
+  readonly app: WrittenApp;
   readonly settings: Pick<
     Settings,
     "appBackups" | "apps" | "dns" | "gateway" | "sharedStorage" | "vault"

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type { AppInput } from "../config/appSchema";
+import type { WrittenApp } from "../config/appSchema";
 import type { Settings } from "../config/schema";
 import type { App } from "./app";
 import type { HybridCluster } from "./hybridCluster";
@@ -20,7 +20,7 @@ export interface CustomContext {
   /** Providers of Hetzner and of Proxmox. */
   readonly providers: Readonly<Record<"hetzner" | "home", pulumi.ProviderResource>>;
   /** Creates an application, as an entry of `hybrid:apps` does. */
-  readonly createApp: (app: AppInput, opts?: pulumi.ComponentResourceOptions) => App;
+  readonly createApp: (app: WrittenApp, opts?: pulumi.ComponentResourceOptions) => App;
 }
 
 const entry = "custom/index.ts";

@@ -1,5 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type AppInput, type AppSettings, appSchema } from "../../config/appSchema";
+import {
+  type AppInput,
+  type AppSettings,
+  appSchema,
+  cleanApp,
+  type WrittenApp,
+} from "../../config/appSchema";
 import { apps as checkApps } from "../../config/checks/apps";
 import { type App, completeApp } from "../../config/planning/apps";
 import type { Problem } from "../../config/problem";
@@ -33,7 +39,8 @@ function invalidApp(
  *
  * @throws RunError if no objects can be rendered from it
  */
-export function declareApp(input: AppInput, settings: ClusterSettings): AppSettings {
+export function declareApp(written: WrittenApp, settings: ClusterSettings): AppSettings {
+  const input = cleanApp(written);
   const { data: app } = appSchema.safeParse(input);
   if (app === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }));
   if (app.use === undefined && (app.image === undefined || app.site === undefined)) {

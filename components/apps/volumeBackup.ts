@@ -41,6 +41,8 @@ function podSpec(
     valueFrom: { secretKeyRef: { name: backupSecret.name, key } },
   });
   const claims = backedUpPaths(app).map(volumeName);
+  // No claim has two hyphens in a row.
+  const scratch = claims.includes("tmp") ? "tmp--job" : "tmp";
   return {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
@@ -75,7 +77,7 @@ function podSpec(
         // Root needs its capabilities to read and restore the files of other users.
         securityContext: user === 0 ? { ...unprivileged, capabilities: {} } : unprivileged,
         volumeMounts: [
-          { name: "tmp", mountPath: "/tmp" },
+          { name: scratch, mountPath: "/tmp" },
           ...claims.map((claim) => ({
             name: claim,
             mountPath: `${volumeDirectory}/${claim}`,
@@ -85,7 +87,7 @@ function podSpec(
       },
     ],
     volumes: [
-      { name: "tmp", emptyDir: {} },
+      { name: scratch, emptyDir: {} },
       ...claims.map((claim) => ({ name: claim, persistentVolumeClaim: { claimName: claim } })),
     ],
   };
