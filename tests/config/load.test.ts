@@ -200,7 +200,7 @@ test("the error lists all problems with path, value and fix", () => {
       '  hybrid:gatway: unknown key; did you mean "gateway"?',
       "    fix: in Pulumi.stack.yaml, move what you need to hybrid:gateway, then remove this key",
       '  hybrid:nodes[1].serverType: expected one of cpx11, cpx21, cpx31, cpx41, cpx51, ccx13, ccx23, ccx33, cpx22, cpx32, cpx42, cpx52, cpx62, cx23, cx33, cx43, cx53, got "cx99"',
-      "    fix: pulumi config set --stack stack --path 'hybrid:nodes[1].serverType' '<one of cpx11, cpx21, cpx31, cpx41, cpx51, ccx13, ccx23, ccx33, cpx22, cpx32, cpx42, cpx52, cpx62, cx23, cx33, cx43, cx53>'",
+      "    fix: pulumi config set --stack stack --path 'hybrid:nodes[1].serverType' cpx31",
       '  hybrid:cluster.talosVersion: expected a release of Talos 1.13, got "v1.14.6"; the Talos provider does not support newer releases yet',
       "    fix: pulumi config set --stack stack --path hybrid:cluster.talosVersion v1.13.9",
       "  hybrid:cluster.etcd.electionMilliseconds: expected at least 2500 (ten heartbeats of 250), got 1000",
