@@ -46,6 +46,8 @@ export const configBytes = (config: Entries): number =>
     1,
   );
 
+const namedKeys = 5;
+
 interface Part {
   readonly path: Path;
   readonly bytes: number;
@@ -61,19 +63,20 @@ function largeParts(value: unknown, path: Path): readonly Part[] {
   const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
   const parts = entries.flatMap(([name, one]) => largeParts(one, [...path, name]));
   const covered = parts.reduce((sum, part) => sum + part.bytes, 0);
-  return covered > bytes / 2 ? parts : [{ path, bytes }];
+  const isSpecific = covered > bytes / 2 && (parts.length <= namedKeys || path.length === 1);
+  return isSpecific ? parts : [{ path, bytes }];
 }
 
 /** A path below `config` as messages name it, such as `hybrid:apps[0].files`. */
 export const labelOf = ([key = "", ...below]: Path): string =>
   String(key) + z.core.toDotPath(["_", ...below]).slice(1);
 
-/** Names the five largest keys with their sizes and lines. */
+/** Names the largest keys with their sizes and lines. */
 export function largestKeys(config: Entries, lineOf: (path: Path) => number | undefined): string {
   const parts = Object.entries(config).flatMap(([key, value]) => largeParts(value, [key]));
   const largest = parts
     .sort((one, other) => other.bytes - one.bytes)
-    .slice(0, 5)
+    .slice(0, namedKeys)
     .map(
       ({ path, bytes }) => `${labelOf(path)} (${formatCount(bytes)} bytes, line ${lineOf(path)})`,
     );

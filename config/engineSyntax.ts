@@ -4,7 +4,7 @@ import { formatValue } from "./problem";
 import { holdsAppSecrets } from "./secrets";
 import { shortKey } from "./stackKeys";
 import { engineNumber, engineTimestamp, keyProblem } from "./unquotedValues";
-import { type Path, pathOf, type YamlText } from "./yamlText";
+import { maximumErrors, type Path, pathOf, type YamlText } from "./yamlText";
 
 /*
  * Valid YAML 1.2 that the engine's parser, gopkg.in/yaml.v3, rejects or splits differently.
@@ -207,8 +207,6 @@ function subjectOf(path: Path, node: Node): { readonly place: string; readonly g
     got: value ? `, got ${formatValue(value)}` : "",
   };
 }
-
-const maximumErrors = 20;
 
 /** Errors with line and fix for a text that our parser accepts, but not the engine's. */
 export function engineSyntaxErrors(

@@ -49,7 +49,7 @@ const startsValue = /scalar$|^alias$|^flow-(map|seq)-start$/;
 function* tokensOf(text: string, lineCounter: LineCounter): Generator<CST.Token> {
   const parser = new Parser(lineCounter.addNewLine);
   lineCounter.addNewLine(0);
-  let values = 0;
+  let [values, separators] = [0, 0];
   for (const lexeme of new Lexer().lex(text)) {
     for (const token of parser.next(lexeme)) {
       yield token;
@@ -57,7 +57,11 @@ function* tokensOf(text: string, lineCounter: LineCounter): Generator<CST.Token>
     }
     // The stack also holds the document and the current scalar.
     if (parser.stack.length > yamlLimits.depth + 2) throw new LimitExceeded(tooDeep, parser.offset);
-    if (startsValue.test(CST.tokenType(lexeme) ?? "") && ++values > yamlLimits.values) {
+    const type = CST.tokenType(lexeme) ?? "";
+    if (startsValue.test(type)) values++;
+    // Each of them belongs to another value, which may be empty.
+    else if (type === "comma" || type === "seq-item-ind") separators++;
+    if (Math.max(values, separators) > yamlLimits.values) {
       throw new LimitExceeded(`${tooMany}. ${shorten}`, parser.offset);
     }
   }

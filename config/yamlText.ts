@@ -17,6 +17,9 @@ import { parseWithinLimits } from "./yamlLimits";
 
 export type Path = readonly PropertyKey[];
 
+/** Of one kind in one message. */
+export const maximumErrors = 20;
+
 /** A key that a map has twice. */
 interface DuplicateKey {
   readonly path: Path;
@@ -184,10 +187,13 @@ export function parseYaml(text: string): YamlText {
   );
   return {
     document,
-    duplicates,
+    duplicates: duplicates.slice(0, maximumErrors),
     lineOfNode,
     lineAt,
-    errors: limitError === undefined ? (spaces.length > 0 ? spaces : errors) : [limitError],
+    errors:
+      limitError === undefined
+        ? (spaces.length > 0 ? spaces : errors).slice(0, maximumErrors)
+        : [limitError],
     nodeAt: (path) => stepsTo(document, path)[path.length - 1]?.value,
     keyRange: (path) => {
       const key = stepsTo(document, path)[path.length - 1]?.key;

@@ -66,8 +66,8 @@ describe.each<[string, (text: string) => unknown]>([
   });
 });
 
-it("rejects more than 100,000 values before it builds them", () => {
-  expect(() => parseStackFile(`a: ${list(100_000, "b")}`)).toThrow(
+it.each(["b", ""])("rejects more than 100,000 values %j before it builds them", (item) => {
+  expect(() => parseStackFile(`a: ${list(100_002, item)}`)).toThrow(
     /^line 1: expected at most 100,000 keys and values, got more\. Fix: /,
   );
 });
