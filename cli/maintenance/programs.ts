@@ -92,11 +92,18 @@ export const pulumi = (
   options: ProgramOptions = {},
 ): Promise<string> => outputOf(stack, "pulumi", onStack(stack, args), options);
 
+/** The same for a command whose failure the caller explains. */
+export const tryPulumi = (
+  stack: Stack,
+  args: readonly string[],
+  options: ProgramOptions = {},
+): Promise<EngineResult> => execute(stack, "pulumi", onStack(stack, args), options);
+
 /** Removes the lock that a killed Pulumi run of this machine has left. */
 export async function unlockStack(stack: Stack): Promise<void> {
   const { url } = jsonOf(await outputOf(stack, "pulumi", ["whoami", "--json"], {})) as {
     readonly url: string;
   };
-  const { done } = await unlock((args) => execute(stack, "pulumi", onStack(stack, args)), url);
+  const { done } = await unlock((args) => tryPulumi(stack, args), url);
   for (const line of done) stack.log(line);
 }

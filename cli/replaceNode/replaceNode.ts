@@ -2,7 +2,8 @@ import { messageOf } from "../../config/messageOf";
 import { nearest } from "../../config/nearest";
 import { replaceVariable } from "../../config/replaceRun";
 import { confirm } from "../maintenance/confirm";
-import { type ProgramOptions, pulumi, unlockStack } from "../maintenance/programs";
+import { otherChanges } from "../maintenance/otherChanges";
+import { type ProgramOptions, pulumi, tryPulumi, unlockStack } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
@@ -20,8 +21,21 @@ export interface ReplaceRequest extends Consent {
 /** The program accepts changes of this node that a running node cannot take. */
 const replacing = ({ name }: DeployedNode): ProgramOptions => ({
   variables: { [replaceVariable]: name },
-  isShown: true,
 });
+
+const refused = ({ name }: DeployedNode, reasons: readonly string[]): Error =>
+  new Error([`${name} cannot be replaced now:`, ...reasons].join("\n  "));
+
+/** Prints the preview at its end, unless its errors have a cause with a message of its own. */
+async function preview(stack: Stack, node: DeployedNode, replaces: boolean): Promise<void> {
+  stack.log("previewing the replacement …");
+  const args = ["preview", "--suppress-progress", ...pulumiOptions(node, replaces)];
+  const { code, output } = await tryPulumi(stack, args, replacing(node));
+  const pending = code === 0 ? [] : otherChanges(stack, output);
+  if (pending.length > 0) throw refused(node, pending);
+  stack.log(output);
+  if (code !== 0) throw new Error("'pulumi preview' failed: see its output above");
+}
 
 function nodeNamed({ name, nodes }: Stack, nodeName: string): DeployedNode {
   const node = nodes.find((one) => one.name === nodeName);
@@ -41,7 +55,7 @@ async function checkedPlan(stack: Stack, node: DeployedNode, consent: Consent): 
     ...refusals(plan, consent, stack.command),
   ];
   if (found.length === 0) return plan;
-  throw new Error([`${node.name} cannot be replaced now:`, ...found].join("\n  "));
+  throw refused(node, found);
 }
 
 /** Checks, previews and asks, and changes nothing. @throws Error unless the plan is safe and confirmed */
@@ -51,8 +65,7 @@ async function confirmedPlan(
   request: ReplaceRequest,
 ): Promise<Plan> {
   const text = describePlan(await checkedPlan(stack, node, request));
-  stack.log("previewing the replacement …");
-  await pulumi(stack, ["preview", ...pulumiOptions(node, true)], replacing(node));
+  await preview(stack, node, true);
   stack.log(text);
   if (!request.isConfirmed && !(await confirm(`Replace ${node.name}?`, stack.signal))) {
     throw new Error(`Not confirmed. Without a question: ${stack.command} YES=1`);
@@ -79,8 +92,9 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
   try {
     if (plan !== undefined) await retire(stack, plan);
     // The stack file may have changed since the first run, so a continued run has its own preview.
-    const up = ["up", "--yes", ...(isOld ? ["--skip-preview"] : [])];
-    await pulumi(stack, [...up, ...pulumiOptions(node, isOld)], replacing(node));
+    if (!isOld) await preview(stack, node, false);
+    const up = ["up", "--yes", "--skip-preview", ...pulumiOptions(node, isOld)];
+    await pulumi(stack, up, { ...replacing(node), isShown: true });
     await awaitNewNode(stack, node.name);
   } catch (error) {
     const reason = stack.signal.aborted ? "Interrupted." : messageOf(error);

@@ -4,8 +4,9 @@ import { messageOf } from "../../config/messageOf";
 import { readStackFile } from "../../config/stackFile";
 import { parseStackFile } from "../../config/stackText";
 import { valueAt } from "../../config/values";
-import { healthProblems } from "../maintenance/health";
-import { policyPack, pulumi } from "../maintenance/programs";
+import { configurationUrn, healthProblems } from "../maintenance/health";
+import { otherChanges } from "../maintenance/otherChanges";
+import { policyPack, pulumi, tryPulumi } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
 import { snapshotCommand } from "../renderedFiles";
 import { deprecatedApis } from "./deprecatedApis";
@@ -45,6 +46,20 @@ export async function showDeprecatedApis(stack: Stack, steps: readonly Step[]): 
   stack.log(
     `Deprecated APIs in use since the API servers started:\n  ${apis.join("\n  ") || "none"}\n`,
   );
+}
+
+/** Each step of Kubernetes is a Pulumi run for one node. Some other edits of the stack file would make it fail. */
+export async function otherChangeRefusals(
+  stack: Stack,
+  steps: readonly Step[],
+): Promise<readonly string[]> {
+  const nodes = new Set(steps.filter(({ part }) => part !== "talos").map(({ node }) => node));
+  if (nodes.size === 0) return [];
+  const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(stack, node)]);
+  const { output } = await tryPulumi(stack, ["preview", ...targets], {
+    variables: wholeStack.variables,
+  });
+  return otherChanges(stack, output);
 }
 
 /** Shows what the last step changes, including other edits of the stack file. */

@@ -10,7 +10,14 @@ import { describeTarget, earlierRunRefusals, schematicRefusals } from "./earlier
 import { execute } from "./execute";
 import { pullImages } from "./images";
 import type { Journal } from "./journal";
-import { forecastDrains, healthRefusals, showDeprecatedApis, showPreview, targetOf } from "./plan";
+import {
+  forecastDrains,
+  healthRefusals,
+  otherChangeRefusals,
+  showDeprecatedApis,
+  showPreview,
+  targetOf,
+} from "./plan";
 import { planText } from "./planText";
 import {
   gpuRefusals,
@@ -84,8 +91,10 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     ...(consent.gpu ? [] : gpuRefusals(settings, steps, command)),
   ];
   const settingsHash = createHash("sha256").update(JSON.stringify(settings)).digest("hex");
-  if (refusals.length === 0 && settingsHash !== earlier?.settingsHash)
+  if (refusals.length === 0 && settingsHash !== earlier?.settingsHash) {
+    refuse(await otherChangeRefusals(stack, steps));
     await showPreview(stack, steps);
+  }
   const goal = describeTarget(target, steps);
   if (!isNew) log(`The upgrade to ${goal} is unfinished, and continues.`);
   log(`\n${planText(settings, steps, drains)}\n`);

@@ -24,7 +24,7 @@ it.each([defaultVersions.talos, "v1.13.100", "v1.20.0"])("accepts talosctl %s", 
 });
 
 it.each([
-  ["upgrade", () => upgrade(stack, {} as Journal, { yes: true, gpu: true })],
+  ["upgrade", () => upgrade(stack, {} as unknown as Journal, { yes: true, gpu: true })],
   ["replace-node", () => replaceNode(stack, {} as ReplaceRequest)],
 ])("%s refuses an older talosctl before any other step", async (_, command) => {
   install("v1.13.8");
