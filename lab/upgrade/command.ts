@@ -3,12 +3,12 @@ import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
+import { parse, stringify } from "yaml";
 import { program, root } from "../../config/root";
+import type { DrillContext } from "../drills/drill";
 import type { Stage } from "../drills/stage";
 import { pulumiScript } from "../drills/terminal";
 import type { Finished, Lab } from "../lab";
-
-const upgradeProgram = program("cli/upgrade/main.ts");
 
 /** Where an operator's command finds the stack file, the state and the `pulumi` of a lab. */
 export function inLab(lab: Lab): { readonly cwd: string; readonly env: NodeJS.ProcessEnv } {
@@ -21,19 +21,25 @@ export function inLab(lab: Lab): { readonly cwd: string; readonly env: NodeJS.Pr
   return { cwd: lab.directory, env: { ...env, PATH: `${bin}:${env["PATH"] ?? ""}` } };
 }
 
-interface UpgradeRun {
+interface CommandRun {
   readonly options?: readonly string[];
   /** To the command's question. */
   readonly answer?: string;
   readonly onLine?: (line: string, command: ChildProcess) => void;
 }
 
-/** Runs the command of `make upgrade` in a drill. */
-export async function runUpgrade(
+/** Runs the file of an operator's make target in a drill. */
+export async function runCommand(
   { lab, signal }: Stage,
-  { options = ["--gpu"], answer = "yes", onLine }: UpgradeRun = {},
+  file: string,
+  { options = [], answer = "yes", onLine }: CommandRun,
+  variables: NodeJS.ProcessEnv = {},
 ): Promise<Finished> {
-  const child = spawn(process.execPath, [...upgradeProgram, "lab", ...options], inLab(lab));
+  const { cwd, env } = inLab(lab);
+  const child = spawn(process.execPath, [...program(file), ...options], {
+    cwd,
+    env: { ...env, ...variables },
+  });
   const stop = (): void => void child.kill();
   signal.addEventListener("abort", stop);
   child.stdin.end(`${answer}\n`);
@@ -47,8 +53,44 @@ export async function runUpgrade(
   const [code] = (await once(child, "close")) as [number | null];
   signal.removeEventListener("abort", stop);
   signal.throwIfAborted();
-  writeFileSync(path.join(lab.directory, "log", "upgrade.log"), output, { flag: "a" });
+  writeFileSync(path.join(lab.directory, "log", "commands.log"), output, { flag: "a" });
   return { code: code ?? 128, output };
+}
+
+/** Runs the command of `make upgrade` in a drill. */
+export const runUpgrade = (
+  stage: Stage,
+  { options = ["--gpu"], ...run }: CommandRun = {},
+): Promise<Finished> =>
+  runCommand(stage, "cli/upgrade/main.ts", { ...run, options: ["lab", ...options] });
+
+/** Checks the exit code of a command and a text in its output. */
+export function checkEnd(
+  context: DrillContext,
+  { code, output }: Finished,
+  text: string,
+  succeeds = false,
+): void {
+  context.check(
+    `prints "${text}"`,
+    ((code === 0) === succeeds && output.includes(text)) || output,
+    true,
+  );
+}
+
+/** The sections of a stack file that drills edit. */
+export interface Sections {
+  "hybrid:sites": Record<"vps" | "home", { extensions?: readonly string[] }>;
+  "hybrid:nodes": object[];
+  "hybrid:apps"?: readonly object[];
+  "hybrid:appBackups"?: object;
+}
+
+/** A stack file after an edit of its sections. */
+export function edited(stackFile: string, edit: (sections: Sections) => void): string {
+  const file = parse(stackFile) as { readonly config: Sections };
+  edit(file.config);
+  return stringify(file);
 }
 
 /** A stack file with other values; `undefined` removes a key. */

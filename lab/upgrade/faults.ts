@@ -10,7 +10,7 @@ import { readyTimeoutSeconds } from "../daemons/timeouts";
 import type { Cluster } from "../drills/cluster";
 import type { Drill, DrillContext } from "../drills/drill";
 import type { Finished } from "../lab";
-import { inLab, runUpgrade, withValues } from "./command";
+import { checkEnd, inLab, runUpgrade, withValues } from "./command";
 import { machinesOf } from "./observer";
 
 const next = "v1.13.99";
@@ -18,19 +18,6 @@ const [worker, controlPlane] = ["lab-pve-worker-0", "lab-vps-cp-0"];
 
 function configure({ stage }: DrillContext, values: Parameters<typeof withValues>[1] = {}): void {
   stage.lab.configure(withValues(stage.stackFile, { talosVersion: next, ...values }));
-}
-
-function checkEnd(
-  context: DrillContext,
-  { code, output }: Finished,
-  text: string,
-  succeeds = false,
-): void {
-  context.check(
-    `prints "${text}"`,
-    ((code === 0) === succeeds && output.includes(text)) || output,
-    true,
-  );
 }
 
 const upgraded = ({ stage }: DrillContext): readonly string[] =>

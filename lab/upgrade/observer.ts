@@ -10,7 +10,6 @@ import type { Stage } from "../drills/stage";
 import { ApiClient } from "../kubernetes/apiClient";
 
 const pauseMilliseconds = 1_000;
-const label = "drill-upgrade";
 
 /** The nodes as the simulated machines run them. */
 export const machinesOf = ({ lab }: Stage): readonly SimulatedNode[] =>
@@ -45,6 +44,8 @@ export async function observe(
   const vps = cluster.named(({ site }) => site === "vps");
   const clients = vps.map((name) => ApiClient.fromKubeconfig(kubeconfig, `lab-${name}`));
   const earlierEvents = etcdEvents(stage.lab.world).length;
+  // Drills that share a cluster count their own writes.
+  const label = `drill-upgrade-${Date.now()}`;
   const oldVersions = versionsOf(stage).flat();
   const count = { samples: 0, writes: 0, answers: 0 };
   const violations = new Set<string>();

@@ -6,16 +6,21 @@ import { deleteServer, protectServer } from "../../../simulation/hetzner/servers
 import { Outages } from "../../../simulation/outages";
 import { etcdEvents } from "../../../simulation/talos/records";
 import { withHetznerApi } from "../../runbooks/hetznerApi";
+import { runReplaceNode } from "../../replaceNode/command";
 import type { Variables } from "../../runbooks/runCommands";
 import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
 import type { DrillCase } from "../stage";
 import { Terminal } from "../terminal";
 
-interface Replacement extends DrillCase {
+export interface Replacement extends DrillCase {
   readonly node: string;
+  /** Switches of the command that succeeds, such as `LOST=1`. */
+  readonly switches?: readonly string[];
   /** What happens before the command that succeeds. */
   readonly prepare?: (context: DrillContext, terminal: Terminal, cluster: Cluster) => Promise<void>;
+  /** More checks after it. */
+  readonly verify?: (context: DrillContext, cluster: Cluster) => Promise<void>;
 }
 
 /** Runs `make replace-node`. @returns its output if it fails, otherwise nothing */
@@ -101,10 +106,11 @@ const idsOf = (cluster: Cluster): ReadonlyMap<string, string> =>
     ...cluster.etcd().members.map(({ name, id }) => [`etcd member ${name}`, id] as const),
   ]);
 
-async function replace(
+/** Replaces a node, and checks that nothing else has changed. */
+export async function replace(
   context: DrillContext,
   cluster: Cluster,
-  { node, prepare }: Replacement,
+  { node, switches, prepare, verify }: Replacement,
 ): Promise<void> {
   const { lab } = context.stage;
   const terminal = await Terminal.open(context, {
@@ -115,9 +121,14 @@ async function replace(
   const before = idsOf(cluster);
   const eventCount = etcdEvents(lab.world).length;
   await prepare?.(context, terminal, cluster);
-  const failure = await replaceNode(context, terminal);
+  const failure = await (switches === undefined
+    ? replaceNode(context, terminal)
+    : runReplaceNode(context.stage, node, switches).then(({ code, output }) =>
+        code === 0 ? "" : output,
+      ));
   if (failure !== "") throw new Error(failure);
   await context.stage.cluster();
+  await verify?.(context, cluster);
   await terminal.run("replace-control-plane#nothing-left");
   const after = idsOf(cluster);
   context.check(

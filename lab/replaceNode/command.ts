@@ -1,0 +1,20 @@
+import type { Stage } from "../drills/stage";
+import type { Finished } from "../lab";
+import { withHetznerApi } from "../runbooks/hetznerApi";
+import { runCommand } from "../upgrade/command";
+
+/**
+ * Runs the command of `make replace-node` in a drill, and confirms its plan.
+ *
+ * @param switches such as `LOST=1`
+ */
+export function runReplaceNode(
+  stage: Stage,
+  node: string,
+  switches: readonly string[] = [],
+): Promise<Finished> {
+  const options = ["STACK=lab", `NODE=${node}`, ...switches];
+  return withHetznerApi(stage.lab, (HCLOUD_ENDPOINT) =>
+    runCommand(stage, "cli/replaceNode/main.ts", { options }, { HCLOUD_ENDPOINT }),
+  );
+}
