@@ -22,6 +22,7 @@ import {
 } from "../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../simulation/plugins/install";
 import { run } from "../simulation/engine/run";
+import { checkBeforePreview } from "./previewChecks";
 import { previewReport } from "./previewReport";
 import { shellWord } from "./shell";
 
@@ -84,12 +85,13 @@ async function runPreview(
  *
  * @returns the exit code of `pulumi preview`
  */
-export function livePreview(request: PreviewRequest): Promise<number> {
+export async function livePreview(request: PreviewRequest): Promise<number> {
   const { root } = request;
   const stack = path.basename(request.stack);
-  readStackFile(root, stack);
+  const written = readStackFile(root, stack);
   // The engine writes a stack file that has no salt. The program prints the warnings.
   refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined);
+  await checkBeforePreview(decryptSettings(root, stack, written), stack, { isLive: true });
   return runPreview(request, [], process.env);
 }
 
@@ -105,6 +107,7 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written);
   refuseSecretsInClear(text, stack);
+  await checkBeforePreview(text, stack, { isLive: false });
   const work = path.join(root, ".lab", "preview");
   const directories: OfflineDirectories = {
     home: path.join(work, "home"),

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { defaultVersions } from "../catalog/images";
 import { bucket } from "./bucketSchema";
-import { dnsLabel, dnsName, imageVersion } from "./formats";
+import { dnsLabel, dnsName, imageRelease, imageVersion } from "./formats";
 
 /** Record types in the stack file. `kubectl` can create records of other types. */
 export const recordTypes = ["A", "AAAA", "CAA", "CNAME", "MX", "NS", "SRV", "TXT"] as const;
@@ -117,7 +117,9 @@ export const dnsSchema = z.strictObject({
   galera: galera.prefault({}).describe("Timing and queues between the Galera nodes."),
   versions: z
     .strictObject({
-      mariaDb: imageVersion.default(defaultVersions.mariaDb).describe("MariaDB release."),
+      mariaDb: imageRelease(defaultVersions.mariaDb)
+        .default(defaultVersions.mariaDb)
+        .describe("MariaDB release."),
       powerDns: imageVersion.default(defaultVersions.powerDns).describe("PowerDNS release."),
     })
     .prefault({})

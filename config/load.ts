@@ -8,6 +8,7 @@ import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedVersions } from "./deployedVersions";
 import { withFilesBeside } from "./filesBeside";
 import { messageOf } from "./messageOf";
+import { placeholdersOfRun } from "./placeholdersOfRun";
 import { appSecretKeys } from "./planning/apps";
 import type { Problem } from "./problem";
 import { type Settings, settingsSchema } from "./schema";
@@ -119,6 +120,7 @@ export function loadConfig(onRejected?: (valid: PartialSettings) => unknown): Lo
     ...(file === undefined ? [] : encryptionWarnings(file)),
     ...unknownKeys(),
     ...settingProblems,
+    ...placeholdersOfRun(valid),
     ...missingSecrets(config, required),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];

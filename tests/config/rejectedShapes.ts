@@ -100,7 +100,7 @@ export const rejectedShapes: readonly Rejection[] = [
     { cluster: { kubernetesVersion: "v1.36.03" }, dns: { versions: { mariaDb: "11.08.8" } } },
     [
       "cluster.kubernetesVersion: expected a release such as 'v1.36.3', got \"v1.36.03\"",
-      "dns.versions.mariaDb: expected a release such as '5.0.8', got \"11.08.8\"",
+      "dns.versions.mariaDb: expected a release such as '11.8.8', got \"11.08.8\"",
     ],
   ],
   [

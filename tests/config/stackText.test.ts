@@ -171,10 +171,10 @@ describe("parseSettings", () => {
   });
 
   it("reports problems of the text and of the settings for the given stack", () => {
-    const text = 'config:\n  hybrid:nodes: [{vmId: "100", site: home}, {vmId: 0100}]\n';
+    const text = "config:\n  hybrid:nodes: [{vmId: many, site: home}, {vmId: 0100}]\n";
     expect(() => parseSettings(text, "mine")).toThrow(ConfigError);
     expect(() => parseSettings(text, "mine")).toThrow(
-      /nodes\[1\]\.vmId: .* reads as .*\n.*in line 2 of Pulumi\.mine\.yaml[^]*in line 2 of Pulumi\.mine\.yaml, write 100 without quotes at hybrid:nodes\[0\]\.vmId\n/,
+      /nodes\[1\]\.vmId: .* reads as .*\n.*in line 2 of Pulumi\.mine\.yaml[^]*in line 2 of Pulumi\.mine\.yaml, make hybrid:nodes\[0\]\.vmId a number/,
     );
   });
 });
