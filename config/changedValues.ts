@@ -65,7 +65,8 @@ const problemAt = (path: Path, line: number, found: Finding): Problem => ({
 });
 
 /** An unknown key of the namespace may be a misspelt secret. */
-const mayBeSecret = (path: Path): boolean => path.length < 2 || holdsAppSecrets(path);
+const mayBeSecret = (path: Path): boolean =>
+  path.length < 2 || (holdsAppSecrets(path) && path.slice(2).join() !== "pullSecret,username");
 
 function valueProblems({ sections, yaml, documentPath }: StackText): readonly Problem[] {
   return leafPaths(sections).flatMap((path): Problem[] => {

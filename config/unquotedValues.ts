@@ -113,13 +113,13 @@ export function unquotedProblem(
     const isDay = schema instanceof z.ZodPipe && schema.in === day.in;
     return isDay ? undefined : notAString("a timestamp");
   }
-  const isVariable = keys[0] === "apps" && keys.at(-2) === "env";
+  const isVariable = keys[0] === "apps" && keys.slice(-3, -1).includes("env");
   const warning = isVariable ? variableWarning(source) : undefined;
   if (warning !== undefined) return warning;
   const value = engineNumber(source);
   if (value === undefined) return isPassedOn(keys) ? wordWarning(source, keys) : undefined;
   if (String(value) === source) return undefined;
-  const isFreeForm = schema === undefined || schema instanceof z.ZodUnknown;
+  const isFreeForm = !isVariable && (schema === undefined || schema instanceof z.ZodUnknown);
   if (!isFreeForm && !(schema instanceof z.ZodNumber)) return notAString(`the number ${value}`);
   if (/^[-+]?0[\d_]+$/.test(source)) {
     const isClear = isFreeForm

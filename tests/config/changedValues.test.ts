@@ -47,6 +47,7 @@ describe("a value without a schema", () => {
     ["env", "V: .5", /^warning 4: .*receives as 0\.5/],
     ["env", "V: 1.1", /^warning 4: got the unquoted fraction 1\.1/],
     ["env", "PW: !Marker123", /^error 4: .*write "!Marker123"/],
+    ["env", "- {name: V, value: 1.10}", /^error 4: .*write "1\.10"/],
     ["env", "NULL: a", /^error 4: .*key, got NULL/],
   ])("in %s is reported: %s", (place, entry, finding) => {
     expect(findings(place, entry)).toEqual([expect.stringMatching(finding)]);
@@ -59,6 +60,11 @@ describe("a value without a schema", () => {
     ["env", 'A: "1.1"\n      B: 8080\n      C: true\n      D: yes'],
   ])("in %s passes without a message: %s", (place, entry) => {
     expect(findings(place, entry)).toEqual([]);
+  });
+
+  it("is reported in the user name of a registry", () => {
+    const { problems } = parseStackFile("config: {apps: [{pullSecret: {username: 007}}]}");
+    expect(problems).toMatchObject([{ path: "apps[0].pullSecret.username", isMisread: true }]);
   });
 
   it("is reported in an anchor outside config", () => {
