@@ -28,7 +28,7 @@ const refused = (reason: string, steps: string) =>
 
 const replaceNode = "run `make replace-node STACK=<stack> NODE=<node>` with the new value";
 const otherNode =
-  "add a node with another name, and remove this one (docs/runbooks/replace-nodes.md#remove-a-node)";
+  "prepare the removal of the node (docs/runbooks/replace-nodes.md#remove-a-node, steps 1 to 4), then give its entry the new value and another name; a VM also needs another `vmId` and `address`";
 const otherCluster =
   "create another cluster, and move the data there (docs/runbooks/leave.md#export)";
 const moveAppVolumes =
@@ -163,10 +163,7 @@ const rules = {
       steps: "follow docs/runbooks/replace-nodes.md#remove-a-node",
     },
   },
-  "nodes[].role": refused(
-    "a running node neither joins nor leaves etcd",
-    `${replaceNode}; a control plane must leave etcd first (docs/runbooks/replace-nodes.md#remove-a-node, steps 1 to 3)`,
-  ),
+  "nodes[].role": refused("a running node neither joins nor leaves etcd", otherNode),
   "nodes[].localPathGiB": refused("Talos partitions the disk only once", replaceNode),
   "nodes[].quorumMember": {
     ...nodeByNode,

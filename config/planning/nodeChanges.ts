@@ -133,7 +133,7 @@ function takenOver(
   const old = removed.find((one) => one.address === address || hasId(one));
   if (old === undefined) return [];
   const path = `${entry}.name`;
-  const found = `${old.name} still has the ${hasId(old) ? "VM id" : "address"} of this entry, got ${formatValue(node.name)}, which removes ${old.name} only after the creation of the new node`;
+  const found = `${old.name} still has the ${hasId(old) ? "VM id" : "address"} of this entry, got ${formatValue(node.name)}, which needs another one, because a run removes ${old.name} last`;
   return [refusedChange("nodes[].name", { path, found, fix: setCommand(path, old.name) })];
 }
 

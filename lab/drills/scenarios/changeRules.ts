@@ -1,6 +1,7 @@
 import { parseDocument } from "yaml";
 import { parsePath } from "../../../config/problem";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
+import { protectPrimaryIp } from "../../../simulation/hetzner/primaryIps";
 import { powerOff } from "../../../simulation/hetzner/serverActions";
 import { Faults } from "../../../simulation/faults";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
@@ -30,12 +31,14 @@ class Operator {
     this.#stackFile = context.stage.stackFile;
   }
 
-  /** Sets values by their path. @returns a function that reverts the edit */
+  /** Sets or removes values by their path. @returns a function that reverts the edit */
   public edit(values: Readonly<Record<string, unknown>>): () => void {
     const before = this.#stackFile;
     const document = parseDocument(before);
     for (const [path, value] of Object.entries(values)) {
-      document.setIn(["config", ...parsePath(`hybrid:${path}`)], value);
+      const keys = ["config", ...parsePath(`hybrid:${path}`)];
+      if (value === undefined) document.deleteIn(keys);
+      else document.setIn(keys, value);
     }
     const write = (text: string): void => {
       this.#stackFile = text;
@@ -70,12 +73,13 @@ class Operator {
 
 async function refusals(operator: Operator): Promise<void> {
   const { lab } = operator.context.stage;
+  const outputNames = async (): Promise<unknown> => Object.keys(await lab.outputs());
   const atVendors = (): unknown => [
     new HetznerCloud(lab.world).all("server"),
     new HetznerCloud(lab.world).all("firewall"),
     new ProxmoxCluster(lab.world).all("vm"),
   ];
-  const before = atVendors();
+  const before = [atVendors(), await outputNames()];
   const revert = operator.edit({
     "nodes[0].serverType": "ccx13",
     "nodes[3]": {
@@ -95,7 +99,7 @@ async function refusals(operator: Operator): Promise<void> {
   });
   const texts = ["has 4 problems", "move-vms.md", "has a disk of 160 GB", "#remove-a-node"];
   operator.expect("an update without a preview is refused", await lab.upAgain(), false, ...texts);
-  operator.context.check("it has changed nothing", atVendors(), before);
+  operator.context.check("it has changed nothing", [atVendors(), await outputNames()], before);
   revert();
 }
 
@@ -207,6 +211,61 @@ async function smallerDisk(operator: Operator): Promise<void> {
   await converge(operator.context);
 }
 
+/** Makes an edit that removes protected resources, and runs the command of its refusal. */
+async function remove(
+  operator: Operator,
+  values: Readonly<Record<string, unknown>>,
+): Promise<void> {
+  const { lab } = operator.context.stage;
+  operator.edit(values);
+  const refusal = await lab.upAgain();
+  operator.expect("the removal is refused", refusal, false, "pulumi state unprotect --stack lab");
+  const urns = [...refusal.output.matchAll(/'(urn:\S+)'/g)].map(([, urn = ""]) => urn);
+  await lab.pulumi(["state", "unprotect", "--yes", ...urns]);
+  await converge(operator.context);
+}
+
+async function workersOnVps(operator: Operator): Promise<void> {
+  const { context } = operator;
+  const { lab } = context.stage;
+  const names = ["lab-vps-worker-0", "lab-vps-worker-1"];
+  const each = (values: object): Record<string, object> =>
+    Object.fromEntries(
+      names.map((name, index) => [
+        `nodes[${5 + index}]`,
+        { name, site: "vps", role: "worker", ...values },
+      ]),
+    );
+  operator.edit({
+    ...each({ serverType: "cpx21" }),
+    policy: { budget: { totalEuros: 999, vpsEuros: 999 } },
+  });
+  operator.expect("two workers are added", await lab.upAgain(), true);
+  await context.stage.cluster();
+  operator.edit(each({ serverType: "cpx31" }));
+  const waits = "waiting for the change of lab-vps-worker-";
+  operator.expect("they get their new type one at a time", await lab.upAgain(), true, waits);
+  operator.edit(each({ serverType: "cpx31", role: "controlplane" }));
+  operator.expect("another role is refused", await lab.upAgain(), false, "another name");
+  const hetzner = new HetznerCloud(lab.world);
+  for (const { id, name } of hetzner.all("primary_ip")) {
+    if (names.includes(name)) protectPrimaryIp(hetzner, id, false);
+  }
+  await remove(operator, { "nodes[5].name": "lab-vps-cp-2", "nodes[6].name": "lab-vps-cp-3" });
+  context.check("both are etcd members", operator.cluster.etcd().members.length, 5);
+}
+
+async function removals(operator: Operator): Promise<void> {
+  await remove(operator, { "inference.gpuStack": "gpu-operator" });
+  await remove(operator, {
+    inference: {},
+    "nodes[4].name": "lab-pve-worker-1",
+    "nodes[4].vmId": 2_203,
+    "nodes[4].address": "127.20.1.13",
+    "nodes[4].gpu": undefined,
+  });
+}
+
 const steps: Readonly<Record<string, (operator: Operator) => Promise<void>>> = {
   "refused changes": refusals,
   "a server and a VM are off": switchedOff,
@@ -215,6 +274,8 @@ const steps: Readonly<Record<string, (operator: Operator) => Promise<void>>> = {
   "other addresses": otherAddress,
   "a server type with a smaller disk": smallerDisk,
   "another Proxmox host": otherHost,
+  "workers on VPS": workersOnVps,
+  "removals of protected resources": removals,
 };
 
 export const changeRules: Drill = {
