@@ -31,7 +31,7 @@ const secret = z.union(
   [
     z.strictObject({ generate: z.int().min(16).max(128) }),
     z.strictObject({ config: configKey }),
-    z.strictObject({ vault: z.string().regex(/^[A-Za-z0-9._/#-]{1,253}$/) }),
+    z.strictObject({ vault: z.string().regex(/^(?!\.\.|\.$)[A-Za-z0-9._/#-]{1,253}$/) }),
   ],
   "{generate: <length from 16 to 128>}, {config: <key>} or {vault: <key>}",
 );
@@ -93,7 +93,7 @@ const entry = z.strictObject({
     ),
   ...containerFields,
   secrets: z
-    .record(variableName, secret)
+    .record(variableName.max(253), secret)
     .optional()
     .describe(
       "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `pulumi config set --secret apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault.",

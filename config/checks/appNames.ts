@@ -23,10 +23,13 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
       : `expected a path of 1 to ${maximumNameLength} letters, digits and separators, got ${formatValue(volume)}`;
     return [appProblem(path, "volumes", message, "change the path")];
   });
-  const containers = duplicates([app, ...app.containers], ({ name }) => name).map(([{ name }]) => {
-    const message = `expected a name that neither the application nor another container has, got ${formatValue(name)}`;
-    return appProblem(path, "containers", message, "rename the container");
-  });
+  const setup = app.setupScript === undefined ? [] : [{ name: `${app.name}-setup` }];
+  const containers = duplicates([app, ...setup, ...app.containers], ({ name }) => name).map(
+    ([{ name }]) => {
+      const message = `expected a name that neither the application nor another container has, got ${formatValue(name)}`;
+      return appProblem(path, "containers", message, "rename the container");
+    },
+  );
   return [
     ...sameName("volumes", volumeName),
     ...unusable,
@@ -35,11 +38,37 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
   ];
 }
 
+/** Whether the program creates a Secret for variables. */
+const hasOwnSecret = ({ secrets }: Pick<App, "secrets">): boolean =>
+  Object.values(secrets).some((source) => !("vault" in source));
+
 /** Resources whose names can equal those of an application with a longer name. */
-function resourcesOf({ name, volumes }: App, hasBackups: boolean): readonly string[] {
+function resourcesOf({ name, volumes, secrets }: App, hasBackups: boolean): readonly string[] {
   const claims = Object.keys(volumes).map((path) => `claim ${name}-${volumeName(path)}`);
   const backup = hasBackups && claims.length > 0 ? [`network policy ${name}-backup`] : [];
-  return [...claims, ...backup, `network policy ${name}`];
+  const generated = Object.entries(secrets).flatMap(([variable, source]) =>
+    "generate" in source ? [variable] : [],
+  );
+  const salt = hasOwnSecret({ secrets }) ? ["digest-salt"] : [];
+  const passwords = [...generated, ...salt].map((noun) => `random text ${name}-${noun}`);
+  return [...claims, ...backup, ...passwords, `network policy ${name}`];
+}
+
+/** The Secret with the values from Vault has the name of the application. */
+function namesOfSecrets({ path, app }: AppEntry<App>): readonly Problem[] {
+  const { name, secrets, pullSecret } = app;
+  const isTaken =
+    (name === "program" && hasOwnSecret(app)) || (name === "pull" && pullSecret !== undefined);
+  if (!isTaken || !Object.values(secrets).some((source) => "vault" in source)) return [];
+  const message = `expected another name, got ${formatValue(name)}; its values from Vault would overwrite its Secret ${formatValue(name)}`;
+  return [
+    appProblem(
+      path,
+      "name",
+      message,
+      "use {config: <key>} in place of {vault: <key>}, or rename the application if it is new,",
+    ),
+  ];
 }
 
 /** Volume backups add the network policy `backup` and the CronJobs `backup` and `restore` to a namespace. */
@@ -74,5 +103,10 @@ export const appNames: Check = (settings) => {
       return appProblem(path, "name", message, "rename the application that is new");
     });
   const ofBackups = settings.appBackups === undefined ? [] : entries.flatMap(namesOfBackups);
-  return [...entries.flatMap(namesInPod), ...shared, ...ofBackups];
+  return [
+    ...entries.flatMap(namesInPod),
+    ...entries.flatMap(namesOfSecrets),
+    ...shared,
+    ...ofBackups,
+  ];
 };

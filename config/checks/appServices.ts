@@ -41,10 +41,6 @@ export const appServices: Check = (settings) => {
       const message = `expected "home", got ${formatValue(site)}; a VPS cannot reach shared directories`;
       refuse("site", message, `set 'site' to home, or remove 'shared' ${at}`);
     }
-    for (const twice of sharedPaths.filter((one) => one in volumes)) {
-      const message = `expected another path, got ${formatValue(twice)}, which is also a volume`;
-      refuse("shared", message, `choose another path ${at}`);
-    }
   }
   return problems;
 };

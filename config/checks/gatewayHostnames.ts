@@ -7,6 +7,9 @@ import type { Check } from "./check";
 /** A Gateway has at most 64 listeners, one of which is for HTTP. */
 const maximumHostnames = 63;
 
+/** The name of a Secret has 253 characters, with the end `-tls` or `.0-wildcard-tls` in place of `*.`. */
+const maximumLengths = { host: 249, wildcard: 240 };
+
 /** Checks that the shared Gateway can serve every host name and get a certificate for it. */
 export const gatewayHostnames: Check = (settings) => {
   const { gateway, network, dns } = settings;
@@ -28,6 +31,14 @@ export const gatewayHostnames: Check = (settings) => {
     { gateway: { hostnames: hostnames.map((name) => name ?? "") }, dns: dns ?? {} },
     appsOf(settings).flatMap(({ app }) => app.hostname ?? []),
   );
+  for (const name of listeners) {
+    const maximum = maximumLengths[name.startsWith("*.") ? "wildcard" : "host"];
+    if (name.length <= maximum) continue;
+    const user = appsOf(settings).find(({ app }) => [app.hostname].flat().includes(name));
+    const path = user === undefined ? "gateway.hostnames" : `${user.path}.hostname`;
+    const message = `expected at most ${maximum} characters, got ${name.length} in ${formatValue(name)}; the Secret of its certificate has a longer name`;
+    problems.push({ path, message, fix: `in the stack file, shorten the name in hybrid:${path}` });
+  }
   if (listeners.length > maximumHostnames) {
     const path = "gateway.hostnames";
     const message = `expected at most ${maximumHostnames} host names, got ${listeners.length}${listeners.length > hostnames.length ? " with those of hybrid:apps" : ""}`;

@@ -1,6 +1,9 @@
 import { addresses } from "./addresses";
 import { adminNetworks } from "./adminNetworks";
+import { appAttachments } from "./appAttachments";
 import { appHostnames } from "./appHostnames";
+import { appLimits } from "./appLimits";
+import { appMounts } from "./appMounts";
 import { appNames } from "./appNames";
 import { appPorts } from "./appPorts";
 import { apps } from "./apps";
@@ -73,4 +76,7 @@ export const checks: readonly Check[] = [
   appNames,
   appPorts,
   appServices,
+  appMounts,
+  appLimits,
+  appAttachments,
 ];

@@ -1,6 +1,10 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { attachmentLimit, attachmentsLabel } from "../../config/planning/volumeAttachments";
+import { eligibleNodes, programNodes, toleratedNodes } from "../placement";
 import {
   classOf,
   type ClassPlace,
+  eachMount,
   eachProgramClaim,
   gibOf,
   withClassPlaces,
@@ -17,6 +21,26 @@ const subjects: Readonly<Record<ClassPlace, string>> = {
   home: "volumes of site home",
   node: "local volumes of a node",
 };
+
+/** Volumes that the nodes of a site can attach. A node with a taint counts with the volumes that need it. */
+function attachable(
+  inputs: readonly ResourceValidationArgs[],
+  classes: ReadonlyMap<string, ClassPlace>,
+  site: "vps" | "home",
+): number {
+  const nodes = programNodes(inputs).filter((node) => node.site === site);
+  const open = toleratedNodes({}, nodes);
+  let count = open.reduce(
+    (sum, { labels }) => sum + attachmentLimit(site, labels[attachmentsLabel]),
+    0,
+  );
+  if (open.length === nodes.length) return count;
+  eachMount(inputs, ({ podSpec }, _claim, spec) => {
+    const isOfSite = classes.get(classOf(spec) ?? "") === site;
+    if (isOfSite && eligibleNodes(podSpec, open).length === 0) count += 1;
+  });
+  return count;
+}
 
 /** A server takes 16 volumes, a VM 24, and a local disk has a fixed size. */
 export const claimsPerSiteAreBounded = programRule(
@@ -66,6 +90,16 @@ export const claimsPerSiteAreBounded = programRule(
           if (volumes <= mostVolumes && size <= mostGib) return;
           const actual = `are ${volumes} of ${size} GiB`;
           const expected = `${mostVolumes} of ${mostGib} GiB at most`;
+          // A higher limit would only leave pods pending.
+          const most =
+            place === "node" || volumes <= mostVolumes
+              ? Infinity
+              : attachable(inputs, classes, place);
+          if (volumes > most) {
+            const fix = `request fewer volumes, or add a worker to the site: its nodes attach ${most}.`;
+            report({ subject: subjects[place], actual, expected, fix });
+            return;
+          }
           const allowedBy = {
             [`${place}Volumes`]: Math.max(volumes, mostVolumes),
             [`${place}Gib`]: Math.max(Math.ceil(size), mostGib),
