@@ -20,7 +20,7 @@ function sizes(schema: z.ZodType, text: string, key: string): readonly unknown[]
     (_, size: string, unit: string) => `${size}${unit.toUpperCase()}i`,
   );
   const size = cleanForm(schema, binary, key);
-  return typeof size === "number" && /[KMGT]i$/.test(binary) ? [size, Math.ceil(size)] : [];
+  return typeof size === "number" && /[KMGT]i$/.test(binary) ? [Math.ceil(size)] : [];
 }
 
 /** Keys of hosts, for which people paste a URL. */
@@ -53,6 +53,7 @@ function guessesForText(schema: z.ZodType, written: string, key: string): readon
 function guessesFor(schema: z.ZodType, written: unknown, key: string): readonly unknown[] {
   if (typeof written === "string") return guessesForText(schema, written, key);
   if (written === undefined || written === null) return [];
+  if (typeof written === "number" && /(iB|^volumes)$/.test(key)) return [Math.ceil(written)];
   // An entry without its dash.
   if (!Array.isArray(written)) return [[written]];
   const entries: readonly unknown[] = written;

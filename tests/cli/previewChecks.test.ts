@@ -1,0 +1,51 @@
+import { checkBeforePreview } from "../../cli/previewChecks";
+import { generateSecrets, TalosctlMissing } from "../../simulation/talos/talosctl";
+import { stackText } from "../config/fixes/faultyFiles";
+
+jest.mock("../../simulation/talos/talosctl", () => {
+  const actual = jest.requireActual<{ generateSecrets: typeof generateSecrets }>(
+    "../../simulation/talos/talosctl",
+  );
+  return { ...actual, generateSecrets: jest.fn(actual.generateSecrets) };
+});
+
+const labelled = (value: string): object => ({
+  talosPatches: { worker: [{ machine: { nodeLabels: { t: value } } }] },
+});
+
+/** What the checks print. */
+async function notesOf(overrides: object, isLive = true): Promise<string> {
+  const write = jest.spyOn(process.stderr, "write").mockReturnValue(true);
+  try {
+    await checkBeforePreview(stackText(overrides), "mine", { isLive });
+    return write.mock.calls.map(([text]) => String(text)).join("");
+  } finally {
+    write.mockRestore();
+  }
+}
+
+it("rejects a patch that Talos rejects, and names its key and its nodes", async () => {
+  await expect(notesOf(labelled("12:30"))).rejects.toThrow(
+    /hybrid:talosPatches\.worker: .* for talos-pve-worker-0, talos-pve-gpu-0, got: .*"12:30" is invalid\n {4}fix: in Pulumi\.mine\.yaml/,
+  );
+});
+
+it("accepts a valid patch, and lists the example values in an offline preview", async () => {
+  expect(await notesOf(labelled("12-30"), false)).toBe(
+    "note: before a deployment, replace the example values in hybrid:network.adminCidrs[0], hybrid:certificates.email\n",
+  );
+});
+
+it("does not reject a patch for the stand-in of an encrypted value", async () => {
+  const talosPatches = { all: [{ machine: { acceptedCAs: [{ crt: "dummy" }] } }] };
+  expect(await notesOf({ talosPatches })).toContain(
+    "not validated, hybrid:talosPatches has encrypted values",
+  );
+});
+
+it("reports that nothing was validated without talosctl", async () => {
+  jest.mocked(generateSecrets).mockRejectedValueOnce(new TalosctlMissing("not found"));
+  expect(await notesOf(labelled("12:30"))).toBe(
+    "note: machine configs: not validated, talosctl is missing. Fix: make tools\n",
+  );
+});

@@ -1,0 +1,93 @@
+import type { Problem } from "../../../config/problem";
+import { serverTypes } from "../../../config/serverTypes";
+import { validate } from "../../../config/validate";
+import { settingsInput } from "../../support/settings";
+import { node } from "../fixture";
+import { withApp } from "../otherForms";
+import { edited } from "./edits";
+import { printedProblems, stackText } from "./faultyFiles";
+
+/** The file after all printed edits, from its end, so that the other lines keep their numbers. */
+const afterFixes = (text: string): string =>
+  printedProblems(text)
+    .map(({ path, fix }) => {
+      const [, line, sentence = fix] = /^in line (\d+) of \S+, (.*)$/.exec(fix) ?? [];
+      return { line: Number(line), sentence, path };
+    })
+    .toSorted((one, other) => other.line - one.line)
+    .reduce((file, { line, sentence, path }) => edited(file, line, sentence, path), text);
+
+it.each<[object, string]>([
+  [withApp({ image: "https://ghcr.io/me/a:1.0.0" }), '"ghcr.io/me/a:1.0.0"'],
+  [withApp({ image: "ghcr.io/Me/A:V1" }), '"ghcr.io/me/a:V1"'],
+  [withApp({ name: "My_Blog" }), '"my-blog"'],
+  [withApp({ env: { A: null } }), 'to ""'],
+  [withApp({ memoryMiB: "2G" }), "to 2048"],
+  [withApp({ memoryMiB: "512m" }), "to 512"],
+  [withApp({ volumes: { "/a": "1500Mi" } }), "to 2"],
+  [withApp({ volumes: { data: 1 } }), "to /data"],
+  [withApp({ command: "serve --port 80" }), '["serve","--port","80"]'],
+  [withApp({ command: "a && b" }), '["sh","-c","a && b"]'],
+  [withApp({ ports: ["2222:22"] }), '{"port":22,"publish":2222}'],
+  [withApp({ port: 80, health: "healthz" }), '"/healthz"'],
+  [withApp({ port: 80, hostname: "https://A.example.org/" }), '"a.example.org"'],
+  [
+    withApp({ egress: ["internet", "https://a.example.net:8443/"] }),
+    '["internet","a.example.net"]',
+  ],
+  [{ sites: { home: { nameservers: "10.2.0.1, 10.2.0.3" } } }, '["10.2.0.1","10.2.0.3"]'],
+  [{ sites: { home: { proxmox: { endpoint: "10.2.0.2:8006" } } } }, '"https://10.2.0.2:8006"'],
+  [{ sites: { vps: { extensions: ["qemu-guest-agent"] } } }, '"siderolabs/qemu-guest-agent"'],
+  [{ cluster: { kubernetesVersion: "latest" } }, "such as v1.36."],
+  [node("homeWorker0", { memoryMiB: 1_024 }), "to 3200"],
+  [node("homeWorker0", { localPathGiB: 9_000 }), "to 108"],
+  [{ cluster: { etcd: { electionMilliseconds: 100 } } }, "to 2500"],
+])("the fix of %j names %s, and the stack passes with it", (overrides, value) => {
+  const text = stackText(overrides);
+  expect(printedProblems(text).map(({ fix }) => fix)).toEqual([expect.stringContaining(value)]);
+  expect(printedProblems(afterFixes(text))).toEqual([]);
+});
+
+function problemsOfType(serverType: string, location: string): readonly Problem[] {
+  const change = { serverType, orderedOn: undefined };
+  const nodes = node("vpsCp0", change, { vpsCp1: change });
+  return validate(settingsInput({ sites: { vps: { location } }, ...nodes })).problems;
+}
+
+it("an ARM type is answered with an x86 type of its size", () => {
+  const [first] = problemsOfType("cax21", "fsn1");
+  expect(first?.message).toContain("ARM servers are not supported");
+  expect(first?.fix).toMatch(/ cx33$/);
+});
+
+it.each(["hil", "fsn1", "sin"])("every server type that a fix names in %s passes", (location) => {
+  const proposed = ["cax11", "cax41", "cx22", "large", ...Object.keys(serverTypes)]
+    .flatMap((type) => problemsOfType(type, location))
+    .flatMap(({ fix }) => /serverType(?:'|, such as) (\w+)/.exec(fix)?.[1] ?? []);
+  expect(proposed.length).toBeGreaterThan(8);
+  for (const type of new Set(proposed)) expect(problemsOfType(type, location)).toEqual([]);
+});
+
+it("the fix of too little memory names a server type", () => {
+  expect(problemsOfType("cpx22", "fsn1")[0]?.fix).toContain("a larger serverType, such as c");
+});
+
+it.each([
+  [{ network: { adminCidrs: "10.0.0.1" } }, "hybrid:network.adminCidrs[0]"],
+  [withApp({ ports: [70_000] }), "hybrid:apps[0].ports[0].port"],
+])(
+  "the fix below another form, as in %j, is an edit: a command cannot reach it",
+  (overrides, path) => {
+    const [problem] = printedProblems(`${stackText(overrides)}encryptionsalt: v1:x\n`);
+    expect(problem?.fix).toMatch(/^in line \d+ of /);
+    expect(problem?.fix).toContain(path);
+  },
+);
+
+it("no fix shows a value that may be a secret", () => {
+  const problems = printedProblems(
+    stackText(withApp({ pullSecret: { registry: "a", username: "b", config: "Hunter 2" } })),
+  );
+  expect(problems).toHaveLength(1);
+  expect(JSON.stringify(problems)).not.toMatch(/hunter/i);
+});
