@@ -15,6 +15,9 @@ import {
 import { nodeConfiguration } from "./nodeConfiguration";
 import { isOlder, versionIn } from "./version";
 
+/** The keys of later releases include an RSA key, which takes a second to generate. Talos accepts both. */
+const releaseOfKeys = "v1.6.0";
+
 /** Whether the only `talosctl` is one on PATH that predates the documents of a release. */
 function isOutdated(release: string): boolean {
   const own = ["talos-config", "talosctl"].map((name) => path.join(toolDirectory, name));
@@ -56,7 +59,7 @@ export async function validateMachineConfigs(
   settings: Settings,
   stack: string,
 ): Promise<string | undefined> {
-  const secrets = await generateSecrets(settings.cluster.talosVersion).catch((error: unknown) => {
+  const secrets = await generateSecrets(releaseOfKeys).catch((error: unknown) => {
     if (!(error instanceof TalosctlMissing)) throw error;
   });
   if (secrets === undefined) {
