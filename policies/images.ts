@@ -17,8 +17,13 @@ export function isExactTag(tag: string): boolean {
   return tag.split(/[-._]/).some((part) => isCommit(part) || isBuildNumber(part));
 }
 
+/** Images of PostgreSQL, whose releases have two numbers from 10 on: `17.6` is a full version. */
+const twoPartReleases = ["postgres", "cloudnative-pg/postgresql"];
+
 /** Whether an image always names the same build. */
 export function isPinned(image: string): boolean {
+  const isTwoPart = twoPartReleases.includes(repositoryOf(image));
+  if (isTwoPart && /^[1-9]\d\.\d+(-|$)/.test(tagOf(image) ?? "")) return true;
   return /@sha256:[0-9a-f]{64}$/.test(image) || isExactTag(tagOf(image) ?? "");
 }
 

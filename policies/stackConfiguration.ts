@@ -1,22 +1,18 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
 import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
+import { cleanForm } from "../config/cleanForm";
 import { portText, publicPortsOf } from "../config/planning/appPorts";
 import { policySchema } from "../config/policySettings";
 import { settingsSchema } from "../config/schema";
 import { parseSection } from "../config/stackText";
 import { clusterPorts } from "./firewalls";
-import { policyKey, shortKeys } from "./stackFileLine";
+import { shortKeys } from "./stackFileLine";
 import { formerRules, noteUnknownRules } from "./unknownSettings";
 import { elementReaders, valueAt } from "../config/values";
 
 type RuleSettings = Record<string, unknown>;
 type Section = Readonly<Record<string, unknown>>;
-
-/** Sections that the pack reads. None of them has a secret. */
-const networkKey = "hybrid:network";
-const vaultKey = "hybrid:vault";
-const nodesKey = "hybrid:nodes";
 
 const isPositiveInteger = (value: unknown): value is number =>
   Number.isInteger(value) && Number(value) > 0;
@@ -33,25 +29,27 @@ export function rulesConfiguration(config: Readonly<Record<string, string>>): Po
     settings[rule] = { ...settings[rule], ...values };
   };
 
-  const network = settingsSchema.shape.network.safeParse(parseSection(config[networkKey])).data;
+  const section = (name: keyof typeof settingsSchema.shape): unknown =>
+    cleanForm(settingsSchema.shape[name], parseSection(config[`hybrid:${name}`]));
+
+  const network = settingsSchema.shape.network.safeParse(section("network")).data;
   if (network !== undefined) {
-    const apps =
-      settingsSchema.shape.apps.safeParse(parseSection(config["hybrid:apps"])).data ?? [];
+    const apps = settingsSchema.shape.apps.safeParse(section("apps")).data ?? [];
     const published = [...network.publishedPorts, ...publicPortsOf(apps)].map(portText);
     const publicPorts = [...clusterPorts, ...published];
     const { adminCidrs } = network;
     set("open-ports-are-allowlisted", { publicPorts, adminCidrs });
   }
 
-  const apiKeySeconds = valueAt(parseSection(config[vaultKey]), "refresh", "apiKeySeconds");
+  const apiKeySeconds = valueAt(section("vault"), "refresh", "apiKeySeconds");
   if (isPositiveInteger(apiKeySeconds))
     set("external-secrets-are-refreshed-as-agreed", { apiKeySeconds });
-  const localSizes = elementReaders(parseSection(config[nodesKey]))
+  const localSizes = elementReaders(section("nodes"))
     .map((read) => valueAt(read(), "localPathGiB"))
     .filter(isPositiveInteger);
   if (localSizes.length > 0)
     set("claims-per-site-are-bounded", { nodeGib: Math.min(...localSizes) });
-  const policy = policySchema.safeParse(parseSection(config[policyKey]) ?? {}).data;
+  const policy = policySchema.safeParse(section("policy") ?? {}).data;
   if (policy === undefined) return settings;
   for (const [rule, values] of Object.entries(policy.rules)) {
     set(rule, typeof values === "string" ? { enforcementLevel: values } : values);

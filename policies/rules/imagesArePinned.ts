@@ -28,7 +28,7 @@ export const imagesArePinned = resourceRule(
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps:
-      "use a full version, a date, a build number or a commit as the tag, or append `@sha256:<digest>`.",
+      "use a full version, a date, a build number or a commit as the tag. If the image has no such tag, append `@sha256:<digest>`.",
     thresholds: {},
   },
   (resource, _settings, report) => {
