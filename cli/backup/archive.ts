@@ -14,7 +14,7 @@ const archiveSchema = z.strictObject({
   pulumiVersion: z.string(),
   /** The unchanged output of `pulumi stack export`. Its secrets are encrypted. */
   state: contentSchema,
-  /** Pulumi.yaml and the stack file with its salt, by file name. */
+  /** Pulumi.yaml, the stack file with its salt, and the files that it names, by path. */
   files: z.record(z.string(), contentSchema),
 });
 

@@ -1,5 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { withFilesBeside } from "../../config/filesBeside";
+import { messageOf } from "../../config/messageOf";
+import { readStackFileAt } from "../../config/stackFile";
 import { decodeText } from "../../config/stackText";
 import type { Archive } from "./archive";
 import { BackupError } from "./backupError";
@@ -9,16 +12,35 @@ import type { StackInfo } from "./pulumiCli";
 import { isEmpty, pendingOperations, readState } from "./state";
 import { type BackupContext, removeExpired, uploadVerified } from "./upload";
 
-/** Pulumi.yaml and the stack file, as far as they exist. */
+/** The files that the stack file names. A fault of one must not prevent the backup of the state. */
+function filesBeside(file: string, log: (line: string) => void): Readonly<Record<string, string>> {
+  try {
+    const { texts, locate } = withFilesBeside(path.dirname(file), readStackFileAt(file).sections);
+    const unread = locate([]).filter(({ label }) => label === undefined);
+    for (const { path: key, message } of unread)
+      log(`not in the backup: hybrid:${key}: ${message}`);
+    return texts;
+  } catch (error) {
+    log(`the backup contains no files beside the stack file: ${messageOf(error)}`);
+    return {};
+  }
+}
+
+/** Pulumi.yaml, the stack file and the files that it names, as far as they exist. */
 function projectFiles(directory: string, stack: string, log: (line: string) => void) {
   const names = [projectFile(directory), stackFileOf(directory, stack)];
   const existing = names.filter((name) => existsSync(path.join(directory, name)));
   for (const name of names.filter((one) => !existing.includes(one))) {
     log(`${stack}: ${name} does not exist, so the backup does not contain it`);
   }
-  return Object.fromEntries(
-    existing.map((name) => [name, decodeText(readFileSync(path.join(directory, name)))]),
+  const stackFile = path.join(directory, stackFileOf(directory, stack));
+  const texts = existing.map(
+    (name) => [name, decodeText(readFileSync(path.join(directory, name)))] as const,
   );
+  return {
+    ...(existsSync(stackFile) && filesBeside(stackFile, log)),
+    ...Object.fromEntries(texts),
+  };
 }
 
 /** @returns false if the stack has no resources */

@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parse } from "yaml";
 import { z } from "zod";
-import { decodeText } from "../../config/stackText";
+import { readYaml } from "../yamlFile";
 import { BackupError } from "./backupError";
 
 const projectSchema = z.looseObject({ name: z.string() });
@@ -22,7 +21,9 @@ export function projectName(directory: string): string {
   if (!existsSync(file)) {
     throw new BackupError(`${file}: does not exist. Fix: run the command in the project directory`);
   }
-  const result = projectSchema.safeParse(parse(decodeText(readFileSync(file))));
+  const { value, problems } = readYaml(readFileSync(file));
+  if (problems.length > 0) throw new BackupError(`${file}: ${problems.join("\n")}`);
+  const result = projectSchema.safeParse(value);
   if (!result.success) throw new BackupError(`${file}: has no name. Fix: add 'name: hybrid'`);
   return result.data.name;
 }

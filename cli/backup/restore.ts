@@ -1,10 +1,14 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { refuseMisreadValues } from "../../config/rewriteGuard";
 import { BackupError } from "./backupError";
 import { removeStaleLocks } from "./locks";
+import { stackFileOf } from "./projectFiles";
 import type { PulumiCli } from "./pulumiCli";
 import type { BackupStore } from "./remote";
 import { readBackup, requireRestorable, selectBackup } from "./selectBackup";
-import { restoreStackFile, secretsProviderOf } from "./stackFile";
+import { restoreFilesBeside, restoreStackFile, secretsProviderOf } from "./stackFile";
 import { comparableState, isEmpty, readState } from "./state";
 
 export interface RestoreRequest {
@@ -27,7 +31,12 @@ export interface RestoreContext {
 }
 
 /** Creates the stack with the encryption settings of its stack file. */
-async function createStack(pulumi: PulumiCli, stack: string, directory: string): Promise<void> {
+export async function createStack(
+  stack: string,
+  { pulumi, directory, log }: Omit<RestoreContext, "remote">,
+): Promise<void> {
+  const file = path.join(directory, stackFileOf(directory, stack));
+  if (existsSync(file)) refuseMisreadValues(file, stack, log);
   // The engine reads the salt from the stack file, but not the secrets provider.
   const provider = secretsProviderOf(directory, stack);
   const options = provider === undefined ? [] : ["--secrets-provider", provider];
@@ -46,7 +55,7 @@ async function createStack(pulumi: PulumiCli, stack: string, directory: string):
  * @throws BackupError
  */
 export async function restore(request: RestoreRequest, context: RestoreContext): Promise<void> {
-  const { pulumi, log, remote, directory } = context;
+  const { pulumi, log, remote } = context;
   const { stack } = request;
   log(`searching for backups on ${remote.root} …`);
   const backup = await selectBackup(request, context);
@@ -69,7 +78,8 @@ export async function restore(request: RestoreRequest, context: RestoreContext):
     );
   }
   restoreStackFile(archive, context);
-  if (!exists) await createStack(pulumi, stack, directory);
+  restoreFilesBeside(archive, context);
+  if (!exists) await createStack(stack, context);
   log(`importing ${archivedState.deployment.resources.length} resources …`);
   await pulumi.output(["stack", "import", "--stack", stack], archive.state);
   if (!isDeepStrictEqual(comparableState(await exportState()), expected)) {

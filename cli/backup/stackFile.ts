@@ -1,8 +1,8 @@
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { parse } from "yaml";
-import { decodeText } from "../../config/stackText";
+import { staysInside } from "../../config/projectFile";
+import { decodeText, parseYaml } from "../../config/yamlText";
 import type { Archive } from "./archive";
 import { BackupError } from "./backupError";
 import { stackFileOf } from "./projectFiles";
@@ -11,18 +11,25 @@ import type { RestoreContext } from "./restore";
 /** Keys of a stack file that determine how its secrets are encrypted. */
 const encryptionKeys = ["encryptionsalt", "secretsprovider", "encryptedkey"];
 
-const parseStackFile = (text: string) => (parse(text) ?? {}) as Readonly<Record<string, unknown>>;
+/** @throws BackupError if the text is not YAML */
+function topLevelValues(name: string, text: string, keys: readonly string[]): readonly unknown[] {
+  const { document, errors } = parseYaml(text);
+  if (errors.length > 0) throw new BackupError(`${name}: ${errors.join("\n")}`);
+  return keys.map((key) => document.get(key));
+}
 
-const encryptionOf = (text: string): unknown => {
-  const content = parseStackFile(text);
-  return encryptionKeys.map((key) => content[key]);
-};
+/** An interrupted restore must not leave an incomplete file. */
+function writeComplete(file: string, text: string): void {
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(`${file}.part`, text);
+  renameSync(`${file}.part`, file);
+}
 
 /** The secrets provider of a stack, such as `awskms://alias/state`; undefined for a passphrase. */
 export function secretsProviderOf(directory: string, stack: string): string | undefined {
   const file = path.join(directory, stackFileOf(directory, stack));
   if (!existsSync(file)) return undefined;
-  const provider = parseStackFile(decodeText(readFileSync(file)))["secretsprovider"];
+  const [provider] = topLevelValues(file, decodeText(readFileSync(file)), ["secretsprovider"]);
   return typeof provider === "string" ? provider : undefined;
 }
 
@@ -40,14 +47,13 @@ export function restoreStackFile(
   if (text === undefined) return;
   const file = path.join(directory, name);
   if (!existsSync(file)) {
-    // An interrupted restore must not leave an incomplete stack file.
-    writeFileSync(`${file}.part`, text);
-    renameSync(`${file}.part`, file);
+    writeComplete(file, text);
     log(`${name}: restored`);
     return;
   }
   const current = decodeText(readFileSync(file));
   if (current === text) return;
+  const encryptionOf = (one: string): unknown => topLevelValues(name, one, encryptionKeys);
   if (!isDeepStrictEqual(encryptionOf(current), encryptionOf(text))) {
     throw new BackupError(
       `${name}: its secrets are encrypted with another key than those of the backup. Fix: rename this ` +
@@ -55,4 +61,17 @@ export function restoreStackFile(
     );
   }
   log(`${name}: kept, because it differs from the backup. The preview shows the resulting changes`);
+}
+
+/** Restores the files that the stack file names, unless they exist. */
+export function restoreFilesBeside(
+  { files }: Archive,
+  { directory, log }: Pick<RestoreContext, "directory" | "log">,
+): void {
+  for (const [name, text] of Object.entries(files)) {
+    const file = path.join(directory, name);
+    if (/^Pulumi\.(.+\.)?ya?ml$/.test(name) || !staysInside(name) || existsSync(file)) continue;
+    writeComplete(file, text);
+    log(`${name}: restored`);
+  }
 }

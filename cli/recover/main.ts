@@ -1,3 +1,6 @@
+import { existsSync } from "node:fs";
+import { refuseMisreadValues } from "../../config/rewriteGuard";
+import { printWarning } from "../../config/stackSettings";
 import { runMain } from "../command";
 import { RecoveryError } from "./engine";
 import { recoverStack } from "./recoverStack";
@@ -12,5 +15,7 @@ runMain(() => {
   if (stack === undefined) {
     throw new RecoveryError("stack: missing. Fix: make recover STACK=<name>");
   }
+  const file = `Pulumi.${stack}.yaml`;
+  if (existsSync(file)) refuseMisreadValues(file, stack, printWarning);
   return recoverStack(stack, (line) => void process.stdout.write(`${line}\n`));
 });

@@ -122,6 +122,21 @@ describe("make state-backup", () => {
     expect(files["Pulumi.prod.yaml"]).toBe("encryptionsalt: v1:a\n");
   });
 
+  it("includes the files that the stack file names, and reports a missing one", async () => {
+    const stackFile = path.join(directory, "Pulumi.prod.yaml");
+    writeFileSync(stackFile, "config: {apps: [{files: {/a: {file: ./a.conf}, /b: {file: b}}}]}\n");
+    writeFileSync(path.join(directory, "a.conf"), "a");
+    const identity = await generateX25519Identity();
+    recipients = [await identityToRecipient(identity)];
+    const remote = new MemoryRemote();
+    const { context, logged } = contextWith(pulumiWith([{ name: "prod" }]), remote);
+    await backUp(context);
+    rmSync(stackFile);
+    const [content = Buffer.alloc(0)] = [...remote.objects.values()];
+    expect(readArchive(await decrypt(content, [identity])).files["a.conf"]).toBe("a");
+    expect(logged.join()).toContain('got "b", which does not exist');
+  });
+
   it("deletes expired backups after the new one is verified", async () => {
     const remote = new MemoryRemote();
     remote.objects.set(earlier, Buffer.from("old"));

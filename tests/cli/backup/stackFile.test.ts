@@ -2,7 +2,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Archive } from "../../../cli/backup/archive";
-import { restoreStackFile, secretsProviderOf } from "../../../cli/backup/stackFile";
+import type { PulumiCli } from "../../../cli/backup/pulumiCli";
+import { createStack } from "../../../cli/backup/restore";
+import {
+  restoreFilesBeside,
+  restoreStackFile,
+  secretsProviderOf,
+} from "../../../cli/backup/stackFile";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-stack-file-"));
 const file = path.join(directory, "Pulumi.prod.yaml");
@@ -64,6 +70,29 @@ describe("the stack file of a backup", () => {
     restore({ ...archive, files: {} });
     expect(existsSync(file)).toBe(false);
   });
+});
+
+it("restores the missing files beside the stack file, inside the project only", () => {
+  const project = path.join(directory, "project");
+  const restoreAll = (files: Archive["files"]): void => {
+    restoreFilesBeside({ ...archive, files }, { directory: project, log: () => undefined });
+  };
+  restoreAll({ "zones/a.zone": "a", "../outside": "b", "Pulumi.yaml": "c" });
+  restoreAll({ "zones/a.zone": "older" });
+  expect(readFileSync(path.join(project, "zones/a.zone"), "utf8")).toBe("a");
+  expect([readdirSync(directory), readdirSync(project)]).toEqual([["project"], ["zones"]]);
+  rmSync(project, { recursive: true });
+});
+
+it("creates no stack while Pulumi would change a value of its file", async () => {
+  const run = jest.fn(() => Promise.resolve({ code: 0, stdout: "", stderr: "" }));
+  const context = { pulumi: { run } as unknown as PulumiCli, directory, log: () => undefined };
+  writeFileSync(file, "config: {apps: [{env: {VERSION: 1.10}}]}\n");
+  await expect(createStack("prod", context)).rejects.toThrow('write "1.10"');
+  expect(run).not.toHaveBeenCalled();
+  writeFileSync(file, 'config: {apps: [{env: {VERSION: "1.10"}}]}\n');
+  await createStack("prod", context);
+  expect(run).toHaveBeenCalledTimes(1);
 });
 
 describe("the secrets provider", () => {
