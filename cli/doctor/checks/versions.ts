@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { defaultVersions } from "../../../catalog/images";
 import { root } from "../../../config/root";
 import { shellWord } from "../../shell";
 import { isOlder, type Version, versionIn } from "../../version";
@@ -38,7 +39,7 @@ const pathCommand = (directory: string): string =>
   `export PATH=${shellWord(path.join(root, directory))}:"$PATH"`;
 
 function requiredTools({ settings }: CheckContext): readonly Tool[] {
-  const { talosVersion, kubernetesVersion } = settings.cluster;
+  const { kubernetesVersion } = settings.cluster;
   const makeTools = `make tools && ${pathCommand(".tools/bin")}`;
   return [
     {
@@ -51,12 +52,12 @@ function requiredTools({ settings }: CheckContext): readonly Tool[] {
       fix: `curl -fsSL https://get.pulumi.com | sh -s -- --version ${pulumiVersion()}`,
     },
     {
-      ...{
-        name: "talosctl",
-        args: ["version", "--client"],
-        required: `the minor version of ${talosVersion}`,
-      },
-      ...{ isSupported: sameMinor, fix: makeTools },
+      name: "talosctl",
+      args: ["version", "--client"],
+      required: `${defaultVersions.talos} or a newer patch release`,
+      isSupported: (installed, required) =>
+        sameMinor(installed, required) && atLeast(installed, required),
+      fix: makeTools,
     },
     {
       ...{

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import path from "node:path";
+import { defaultVersions } from "../../../catalog/images";
 import { checks } from "../../../cli/doctor/checks";
 import { requiredPrivileges } from "../../../cli/doctor/checks/proxmoxToken";
 import { UnavailableError } from "../../../cli/doctor/checkContext";
@@ -265,6 +266,13 @@ describe("the check of the tools", () => {
   ])("compares each version with the supported ones: %s", async (output, outcomes) => {
     const found = await check("versions", printing(output));
     expect(found.map(({ outcome }) => outcome)).toEqual(outcomes);
+  });
+
+  it.each([
+    ["v1.13.6", "problem"],
+    [defaultVersions.talos, "ok"],
+  ])("requires the talosctl that upgrades need: %s", async (output, outcome) => {
+    expect((await check("versions", printing(output)))[2]?.outcome).toBe(outcome);
   });
 
   it("reports missing tools", async () => {
