@@ -1,5 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { cleanArguments } from "../config/cleanForm";
+import { dnsName } from "../config/formats";
 import { listenersFor } from "../config/planning/apps";
 import type { Settings } from "../config/schema";
 import { type RoutePods, declarationsOf } from "./apps/declarations";
@@ -24,7 +26,7 @@ export function publicRoute(
   { settings, hostname, namespace, service, port, pods }: PublicRouteArgs,
   opts: pulumi.CustomResourceOptions,
 ): k8s.apiextensions.CustomResource {
-  const hostnames = [hostname].flat();
+  const hostnames = [hostname].flat().map((one) => cleanArguments(dnsName, one) as string);
   const listeners = listenersFor(settings, hostnames);
   const declarations = declarationsOf(settings);
   if (listeners.some((listener) => declarations.listeners?.includes(listener) === false)) {

@@ -9,6 +9,7 @@ import { dataWarnings, volumeProblems } from "../../config/planning/appChanges";
 import { portText, publicPortsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { type Problem, formatValue } from "../../config/problem";
+import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
 import { publishedPorts } from "../publishedPorts";
@@ -77,7 +78,8 @@ async function checkApps(settings: Settings): Promise<void> {
       ? checks.flatMap((check) => check(all)).filter(({ isWarning }) => !isWarning)
       : []),
     ...closedPorts(settings, inCode),
-    ...volumeProblems(deployed, entries),
+    // The replacement of a node changes no application.
+    ...(replacedNode() === undefined ? volumeProblems(deployed, entries) : []),
   ].map((problem) => withCodeNames(problem, settings.apps.length, inCode));
   const apps = entries.map(({ app }) => app);
   problems.push(...repeatedHostnames(settings, hostnames, apps));

@@ -124,7 +124,7 @@ describe("the owner's TypeScript", () => {
       await new Promise(setImmediate);
       publicRoute(
         "chart",
-        { settings, hostname: "chart.example.org", namespace: "a", service: "b", port: 3000 },
+        { settings, hostname: "Chart.Example.org", namespace: "a", service: "b", port: 3000 },
         opts,
       );
     });
@@ -133,6 +133,7 @@ describe("the owner's TypeScript", () => {
     );
     expect(listeners.slice(-2)).toEqual(["blog.example.net", "*.example.org"]);
     expect(spec("chart")).toMatchObject({
+      hostnames: ["chart.example.org"],
       parentRefs: [{ sectionName: "example.org.0-wildcard" }],
       rules: [{ backendRefs: [{ name: "b", port: 3000 }] }],
     });
