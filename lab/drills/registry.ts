@@ -3,24 +3,27 @@ import { upgrade } from "../upgrade/drill";
 import { upgradeFaults } from "../upgrade/faults";
 import type { Drill } from "./drill";
 import { again } from "./scenarios/again";
+import { changeRules } from "./scenarios/changeRules";
 import { charts } from "./scenarios/charts";
 import { faults } from "./scenarios/faults";
 import { identity } from "./scenarios/identity";
 import { interrupted, interruptedSoak } from "./scenarios/interrupted";
 import { leave } from "./scenarios/leave";
 import { losses } from "./scenarios/losses";
+import { release } from "./scenarios/release";
 import { renew } from "./scenarios/renew";
 import { replacements } from "./scenarios/replacements";
 import { rotateSecrets } from "./scenarios/rotations";
 import { grow, scale } from "./scenarios/scale";
 import { secrets } from "./scenarios/secrets";
+import { updates } from "./scenarios/updates";
 import { serviceDrills } from "./services";
 
 /** Every drill, in the order of the list that `make drill` prints. */
 export const drills: readonly Drill[] = [
   ...[again, ...losses, ...replacements, interrupted, identity, faults, secrets],
-  ...[upgrade, upgradeFaults, renew, charts],
-  ...[rotateSecrets, leave, grow, scale, interruptedSoak, ...serviceDrills],
+  ...[upgrade, upgradeFaults, renew, charts, changeRules],
+  ...[updates, release, rotateSecrets, leave, grow, scale, interruptedSoak, ...serviceDrills],
 ];
 
 const namesOf = ({ name, aliases = [] }: Drill): readonly string[] => [name, ...aliases];

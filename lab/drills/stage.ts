@@ -97,14 +97,15 @@ export class Stage {
 
   /**
    * Deploys the cluster at the first call, and waits until every pod is ready.
+   * @param options of a first `pulumi up` without the policy pack
    * @throws LabError if the deployment fails, or a pod does not become ready
    */
-  public async cluster(stackFile = this.stackFile): Promise<Cluster> {
+  public async cluster(stackFile = this.stackFile, options?: readonly string[]): Promise<Cluster> {
     if (this.#cluster === undefined) {
       await this.lab.start();
       this.lab.configure(stackFile);
       this.signal.throwIfAborted();
-      const { code, output } = await this.lab.up();
+      const { code, output } = await (options ? this.lab.upAgain(...options) : this.lab.up());
       this.signal.throwIfAborted();
       if (code !== 0) throw new LabError(`'pulumi up' failed with exit code ${code}:\n${output}`);
       this.#cluster = new Cluster(this.options.root, this.lab, await this.lab.outputs());
