@@ -77,8 +77,10 @@ help: ## list the commands
 	@echo '  OPTIONS=<options> are passed to pulumi preview: --diff, --json, --policy-pack-config <file> …'
 	@echo '  Switches such as YES=1 take 1, yes, true, 0, no or false. They count only on the command line.'
 
+TEST_LAB_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(MESH_TOOLS) $(ACME_TOOLS) $(STATE_TOOLS) $(RESTIC)
+
 .PHONY: setup
-setup: build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(MESH_TOOLS) $(ACME_TOOLS) $(VAULT_TOOLS) $(STATE_TOOLS) $(RESTIC) ## install packages and build every tool (minutes, once)
+setup: $(TEST_LAB_TOOLS) $(VAULT_TOOLS) ## install packages and build every tool (minutes, once)
 
 .PHONY: tools
 tools: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(BIN)/helm ## install what production needs: Pulumi CLI, talosctl, kubectl and helm
@@ -125,7 +127,7 @@ $(call cluster_drills,,cut-link lose-home-control-plane)
 $(call cluster_drills,kubectl,rotate-secrets identity bootstrap-twice lost-state old-data release updates)
 $(call cluster_drills,kubectl talosctl,lose-vps lose-both-vps lose-home renew leave replace-worker)
 $(call cluster_drills,kubectl talosctl etcdctl,replace-control-plane replace-control-planes replace-lost-vps)
-$(call cluster_drills,kubectl talosctl etcdctl,upgrade upgrade-faults change-rules)
+$(call cluster_drills,kubectl talosctl etcdctl,upgrade upgrade-faults upgrade-extensions replace-switches change-rules)
 DRILL_mesh := $(MESH_TOOLS) $(BIN)/etcd $(BIN)/etcdctl
 DRILL_galera :=
 DRILL_dns :=
@@ -160,7 +162,7 @@ soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS
 	@SOAK=1 node start.js lab/state/main.ts
 	@SOAK=1 node start.js lab/registry/main.ts
 	@SOAK=1 node start.js lab/volumes/main.ts
-	@SOAK=1 jest --selectProjects clusters
+	@SOAK=1 jest lab/tests/drills/quick.test.ts lab/tests/clusters
 	@SOAK=1 jest --selectProjects unit policy
 	@SOAK=1 jest tests/engine/fixes.test.ts
 	@node start.js lab/drills/main.ts interrupted-soak
@@ -235,11 +237,11 @@ test: build $(LAB_PACKAGES) $(PULUMI) $(BIN)/talos-config ## test the program, t
 	@tools/test.sh program
 
 .PHONY: test-lab
-test-lab: setup ## test the lab, and run every drill once; long drills in their short form
+test-lab: $(TEST_LAB_TOOLS) ## test the lab, and run the quick drills
 	@tools/test.sh lab
 
 .PHONY: test-clusters
-test-clusters: setup ## run the drills of whole clusters in their long form, and the Vault drill
+test-clusters: setup ## run the long drills of whole clusters, and the Vault drill
 	@tools/test.sh clusters
 
 .PHONY: clean

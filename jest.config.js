@@ -47,17 +47,11 @@ module.exports = {
     // `make test-lab`
     layer("simulation", ["<rootDir>/tests/simulation/**/*.test.ts"]),
     layer("lab", ["<rootDir>/lab/tests/**/*.test.ts"], {
-      testPathIgnorePatterns: [
-        "<rootDir>/lab/tests/(mesh|services)/",
-        "<rootDir>/lab/tests/drills/(changes|faults|interrupted|maintenance|upgrade)\\.test\\.ts$",
-      ],
+      testPathIgnorePatterns: ["<rootDir>/lab/tests/(clusters|mesh|services)/"],
     }),
     layer("mesh", ["<rootDir>/lab/tests/mesh/**/*.test.ts"]),
-    layer("drills", ["<rootDir>/lab/tests/services/**/!(vault).test.ts"]),
-    // Also `make test-clusters`
-    layer("clusters", [
-      "<rootDir>/lab/tests/drills/{changes,faults,interrupted,maintenance,upgrade}.test.ts",
-      "<rootDir>/lab/tests/services/vault.test.ts",
-    ]),
+    layer("drills", ["<rootDir>/lab/tests/services/**/*.test.ts"]),
+    // `make test-clusters`
+    layer("clusters", ["<rootDir>/lab/tests/clusters/*.test.ts"]),
   ],
 };

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # test.sh program|lab|clusters [jest options]
 #
-# Runs one group of tests: the program with the policy pack and the commands, the lab with every drill, or the
-# long form of the cluster drills. Continues after a failure. The last line counts all results.
+# Runs one group of tests: the program with the policy pack and the commands, the lab with the quick drills, or the
+# long drills of whole clusters. Continues after a failure. The last line counts all results.
 set -u
 group=$1
 shift
@@ -37,8 +37,7 @@ lab)
   vet talos-config "the Talos configuration tool"
   echo "testing the language host …"
   go_module pulumi test -json >"$log/go-test.json" 2>"$log/go-test.log" || cat "$log/go-test.log"
-  export SHORT_DRILLS=1
-  projects=(simulation lab mesh drills clusters)
+  projects=(simulation lab mesh drills)
   ;;
 clusters)
   tools/packages.sh lab

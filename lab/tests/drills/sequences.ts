@@ -1,12 +1,18 @@
-/** The cluster drills of `make test-lab`. The drills of one list run in sequence on one lab. */
+/** The cluster drills of the tests. The drills of one list run in sequence on one lab. */
 export const sequences = {
+  // `make test-lab`. `secrets` is the first, because it watches the deployment.
+  quick: ["secrets", "again", "lose-vps", "lose-home"],
+
+  // `make test-clusters`
   changes: [
-    // The first, because it watches the deployment.
-    "secrets",
-    "again",
     "renew",
-    ...["lose-vps", "lose-both-vps", "lose-home", "lose-home-control-plane", "cut-link"],
-    ...["replace-worker", "replace-control-plane", "replace-control-planes", "replace-lost-vps"],
+    "lose-both-vps",
+    "lose-home-control-plane",
+    "cut-link",
+    "replace-worker",
+    "replace-control-plane",
+    "replace-control-planes",
+    "replace-lost-vps",
   ],
   // `grow` is the last, because its nodes stay.
   faults: ["faults", "identity", "grow"],
@@ -16,4 +22,8 @@ export const sequences = {
   secrets: ["rotate-secrets", "leave"],
   // `upgrade` is the first, because it deploys older versions.
   upgrade: ["upgrade", "upgrade-faults"],
+  // Each of these deploys a stack file of its own.
+  updates: ["updates"],
+  release: ["release"],
+  changeRules: ["change-rules"],
 } as const;

@@ -1,5 +1,5 @@
 import { vaultNeeds } from "../../vault/configuration";
-import { describeDrill, reportOf } from "./ownProcess";
+import { describeDrill, reportOf } from "../services/ownProcess";
 
 describeDrill(
   "the vault drill",

@@ -1,0 +1,6 @@
+import { describeDrills } from "../drills/describeDrills";
+import { sequences } from "../drills/sequences";
+
+describeDrills("a cluster that takes broken and killed updates", sequences.updates);
+describeDrills("a cluster of the newest release", sequences.release);
+describeDrills("a cluster whose machines change", sequences.changeRules);

@@ -1,4 +1,0 @@
-import { describeDrills } from "./describeDrills";
-import { sequences } from "./sequences";
-
-describeDrills("a cluster with faults", sequences.faults);
