@@ -1,5 +1,7 @@
 import { nearest } from "../../config/nearest";
+import { replaceSwitches } from "../replaceNode/drill";
 import { upgrade } from "../upgrade/drill";
+import { upgradeExtensions } from "../upgrade/extensions";
 import { upgradeFaults } from "../upgrade/faults";
 import type { Drill } from "./drill";
 import { again } from "./scenarios/again";
@@ -21,9 +23,28 @@ import { serviceDrills } from "./services";
 
 /** Every drill, in the order of the list that `make drill` prints. */
 export const drills: readonly Drill[] = [
-  ...[again, ...losses, ...replacements, interrupted, identity, faults, secrets],
-  ...[upgrade, upgradeFaults, renew, charts, changeRules],
-  ...[updates, release, rotateSecrets, leave, grow, scale, interruptedSoak, ...serviceDrills],
+  again,
+  updates,
+  release,
+  changeRules,
+  ...losses,
+  ...replacements,
+  replaceSwitches,
+  interrupted,
+  identity,
+  faults,
+  secrets,
+  upgrade,
+  upgradeExtensions,
+  upgradeFaults,
+  renew,
+  charts,
+  rotateSecrets,
+  leave,
+  grow,
+  scale,
+  interruptedSoak,
+  ...serviceDrills,
 ];
 
 const namesOf = ({ name, aliases = [] }: Drill): readonly string[] => [name, ...aliases];

@@ -21,16 +21,8 @@ export interface StageOptions {
   readonly timingProfile?: TimingProfile;
   /** Text of the stack file, by default `drillStackFile`. */
   readonly stackFile?: string;
-  /** Whether long drills run their short form, as in `make test-lab`. */
-  readonly isShort?: boolean;
   /** Ends the drill at its next wait. */
   readonly signal?: AbortSignal;
-}
-
-/** One of several similar parts of a drill. */
-export interface DrillCase {
-  /** Whether the short form of the drill leaves it out. */
-  readonly isLong?: boolean;
 }
 
 /** Address of an administrator who is not at home. */
@@ -112,11 +104,6 @@ export class Stage {
     }
     await this.#settled(this.#cluster);
     return this.#cluster;
-  }
-
-  /** The cases of a drill that run on this stage. */
-  public cases<T extends DrillCase>(all: readonly T[]): readonly T[] {
-    return all.filter(({ isLong }) => !(isLong && this.options.isShort));
   }
 
   async #settled(cluster: Cluster): Promise<void> {

@@ -87,8 +87,7 @@ async function run(context: DrillContext): Promise<void> {
     deployOldCluster(context),
   );
   const seed = Number(process.env["SEED"] ?? 1);
-  const count = stage.options.isShort ? 2 : 4;
-  const moments = interruptions(seed, process.env["SOAK"] === "1" ? 2 * stepCount : count);
+  const moments = interruptions(seed, process.env["SOAK"] === "1" ? 2 * stepCount : 4);
   let output = "";
 
   await context.step(

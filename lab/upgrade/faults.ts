@@ -105,7 +105,6 @@ async function run(context: DrillContext): Promise<void> {
     checkEnd(context, await runUpgrade(stage, { options: ["--abandon"] }), "is abandoned", true);
     await stage.cluster();
   });
-  if (stage.options.isShort) return;
 
   await context.step("another attempt", async () => {
     configure(context);

@@ -10,10 +10,9 @@ import { runReplaceNode } from "../../replaceNode/command";
 import type { Variables } from "../../runbooks/runCommands";
 import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
-import type { DrillCase } from "../stage";
 import { Terminal } from "../terminal";
 
-export interface Replacement extends DrillCase {
+export interface Replacement {
   readonly node: string;
   /** Switches of the command that succeeds, such as `LOST=1`. */
   readonly switches?: readonly string[];
@@ -41,7 +40,7 @@ function checkFailure(context: DrillContext, what: string, output: string, messa
 const [firstVps, secondVps] = ["lab-vps-cp-0", "lab-vps-cp-1"] as const;
 
 const healthyVps: Replacement = { node: firstVps };
-const homeControlPlane: Replacement = { node: "lab-pve-cp-0", isLong: true };
+const homeControlPlane: Replacement = { node: "lab-pve-cp-0" };
 const worker: Replacement = {
   node: "lab-pve-worker-0",
   prepare: async (context, terminal) => {
@@ -89,7 +88,6 @@ const deadVps: Replacement = {
 };
 const deletedVps: Replacement = {
   node: secondVps,
-  isLong: true,
   prepare: async (context, _, cluster) => {
     const cloud = new HetznerCloud(context.stage.lab.world);
     const id = cloud.all("server").find(({ name }) => name === secondVps)?.id ?? 0;
@@ -154,7 +152,7 @@ const drillOf = (
   ...{ name, description },
   run: async (context) => {
     const cluster = await context.step("every pod is ready", () => context.stage.cluster());
-    for (const replacement of context.stage.cases(replacements)) {
+    for (const replacement of replacements) {
       await context.step(`replace ${replacement.node}`, () =>
         replace(context, cluster, replacement),
       );

@@ -4,10 +4,9 @@ import { uidOf } from "../../kubernetes/apiObject";
 import type { ApiObject } from "../../kubernetes/apiObject";
 import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
-import type { DrillCase } from "../stage";
 import { Terminal } from "../terminal";
 
-interface Rotation extends DrillCase {
+interface Rotation {
   readonly secret: string;
   /** Steps of the runbook, with what they read. */
   readonly steps: readonly (readonly [step: string, input?: string])[];
@@ -39,10 +38,7 @@ const rotations: readonly Rotation[] = [
     restarts: ["kube-system/hcloud-csi-controller", "kube-system/sealed-secrets-controller"],
   },
   renewed("lab-auth-dns-api-key", ["dns/external-dns", "dns/pdns-api", "dns/powerdns-operator"]),
-  {
-    ...renewed("lab-auth-database-pdns-reader", ["dns/pdns-lab-vps-cp-0", "dns/pdns-lab-vps-cp-1"]),
-    isLong: true,
-  },
+  renewed("lab-auth-database-pdns-reader", ["dns/pdns-lab-vps-cp-0", "dns/pdns-lab-vps-cp-1"]),
   renewed("lab-auth-database-root", ["dns/galera"], "restart-galera"),
 ];
 
@@ -111,7 +107,7 @@ export const rotateSecrets: Drill = {
   run: async (context) => {
     await context.step("every pod is ready", () => context.stage.cluster());
     const terminal = await Terminal.open(context);
-    for (const one of context.stage.cases(rotations))
+    for (const one of rotations)
       await context.step(one.secret, () => rotate(context, terminal, one));
     await context.step("the passphrase", () => changePassphrase(context, terminal));
   },

@@ -7,9 +7,6 @@ import { drillNamed } from "../../drills/registry";
 import { Stage } from "../../drills/stage";
 import { describeWithKubectl } from "../kubernetes/liveCluster";
 
-/** Set by `make test-lab`. */
-const isShort = process.env["SHORT_DRILLS"] === "1";
-
 export const labDirectory = (): string => mkdtempSync(path.join(tmpdir(), "hybrid-drill-"));
 
 /** Runs drills on one lab, because its deployment takes longer than most of them. */
@@ -25,7 +22,6 @@ export function describeDrills(
       stage = await Stage.open({
         root,
         directory,
-        isShort,
         ...(stackFile !== undefined && { stackFile }),
       });
     });

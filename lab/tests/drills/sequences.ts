@@ -20,8 +20,8 @@ export const sequences = {
   charts: ["charts"],
   // `leave` is the last, because it destroys the cluster.
   secrets: ["rotate-secrets", "leave"],
-  // `upgrade` is the first, because it deploys older versions.
-  upgrade: ["upgrade", "upgrade-faults"],
+  // `upgrade` is the first, because it deploys older versions. `upgrade-faults` leaves newer ones.
+  upgrade: ["upgrade", "upgrade-extensions", "replace-switches", "upgrade-faults"],
   // Each of these deploys a stack file of its own.
   updates: ["updates"],
   release: ["release"],
