@@ -62,7 +62,7 @@ const keptKinds = [
 /** The objects that an update must not replace, each with its unique id. */
 async function keptObjects(client: ApiClient): Promise<readonly string[]> {
   const lists = await Promise.all(keptKinds.map(([version, kind]) => client.list(version, kind)));
-  return lists.flat().map((one) => `${one.metadata.name ?? ""} ${uidOf(one)}`);
+  return lists.flat().map((one) => `${one.metadata.name} ${uidOf(one)}`);
 }
 
 async function run(context: DrillContext): Promise<void> {
