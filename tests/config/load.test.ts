@@ -53,6 +53,22 @@ describe("loadConfig", () => {
     }
   });
 
+  test("reads the files that the configuration names, and reports their lines", () => {
+    const [start, directory] = [process.cwd(), mkdtempSync(path.join(tmpdir(), "hybrid-load-"))];
+    const zones = [{ name: "example.org", file: "a.zone" }];
+    try {
+      process.chdir(directory);
+      setConfig({ ...settingsInput(), dns: { ...(settingsInput()["dns"] as object), zones } });
+      writeFileSync("a.zone", "a A 192.0.2.1\n");
+      expect(loadConfig().settings.dns.zones[0]?.records).toMatchObject([{ name: "a" }]);
+      writeFileSync("a.zone", "\na A none\n");
+      expect(loadError().message).toContain("a.zone, line 2: expected an IPv4 address");
+    } finally {
+      process.chdir(start);
+      rmSync(directory, { recursive: true });
+    }
+  });
+
   test("warns that an encrypted setting is in clear in the state, and not of a secret", () => {
     const [start, directory] = [process.cwd(), mkdtempSync(path.join(tmpdir(), "hybrid-load-"))];
     const warn = jest
