@@ -11,7 +11,7 @@ import { identityOf, pulumiOptions } from "./machine";
 import { type Consent, describePlan, type Plan, readPlan, refusals } from "./plan";
 import { createRecord, deleteRecord, recordedIdentity } from "./record";
 import { awaitNewNode, retire } from "./steps";
-import { versionRefusals } from "./versions";
+import { schematicRefusals, versionRefusals } from "./versions";
 
 export interface ReplaceRequest extends Consent {
   readonly nodeName: string;
@@ -52,6 +52,7 @@ async function checkedPlan(stack: Stack, node: DeployedNode, consent: Consent): 
   const plan = await readPlan(stack, node, consent);
   const found = [
     ...(await versionRefusals(stack, targetOf(stack))),
+    ...schematicRefusals(stack, node),
     ...refusals(plan, consent, stack.command),
   ];
   if (found.length === 0) return plan;

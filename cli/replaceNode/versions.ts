@@ -1,5 +1,9 @@
+import { imageKind } from "../../components/schematic";
+import { configuredInstaller, nodeInstaller } from "../../components/talos/installer";
 import { deployedVersions, versionKeys } from "../../config/deployedVersions";
-import type { Stack } from "../maintenance/stack";
+import { schematicIdOf, shortSchematic } from "../../config/schematicId";
+import { configurationUrn } from "../maintenance/health";
+import type { DeployedNode, Stack } from "../maintenance/stack";
 import { Journal } from "../upgrade/journal";
 import type { Target } from "../upgrade/steps";
 
@@ -26,4 +30,22 @@ export async function versionRefusals(
       `Fix: set ${old} in Pulumi.${name}.yaml, and upgrade after the replacement`
     );
   });
+}
+
+/** The policy pack rejects a new node with another schematic than the machine configs of the nodes of its kind. */
+export function schematicRefusals(stack: Stack, node: DeployedNode): readonly string[] {
+  const { name, settings, nodes, resources } = stack;
+  const wanted = schematicIdOf(nodeInstaller(settings, node));
+  const old = nodes
+    .filter((other) => other.name !== node.name && imageKind(other) === imageKind(node))
+    .map((other) => resources.find(({ urn }) => urn === configurationUrn(stack, other.name)))
+    .map((configuration) =>
+      schematicIdOf(configuredInstaller(configuration?.inputs?.["configPatches"])),
+    )
+    .find((id) => id !== "" && id !== wanted);
+  if (old === undefined) return [];
+  return [
+    `hybrid:sites.${node.site}.extensions: the other nodes have the schematic ${shortSchematic(old)}, got ${shortSchematic(wanted)}. ` +
+      `Fix: undo that edit of Pulumi.${name}.yaml, and upgrade after the replacement`,
+  ];
 }

@@ -1,14 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { parseAllDocuments } from "yaml";
-import { isList, type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
 import { mayConnectTo } from "../../config/offlineRun";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
 import { schematicAnnotation, schematicIdOf, shortSchematic } from "../../config/schematicId";
 import { deployedResources } from "../../config/stackState";
 import { Connection } from "../kubernetes/connection";
-import { nodeInstaller } from "./installer";
-import { imageIn } from "./versions";
+import { configuredInstaller, nodeInstaller } from "./installer";
 
 /** Schematic ids by node name. */
 type Schematics = ReadonlyMap<string, string>;
@@ -22,11 +20,7 @@ function configuredSchematics(resources: JsonObject): Schematics {
     Object.entries(resources)
       .filter(([, resource]) => textAt(resource, "type") === resourceType.configurationApply)
       .map(([urn, resource]) => {
-        const patches = valueAt(resource, "outputs", "configPatches");
-        const documents = (isList(patches) ? patches : [])
-          .flatMap((text) => (typeof text === "string" ? parseAllDocuments(text) : []))
-          .map((document) => document.toJS() as Json);
-        const installer = imageIn(documents, "machine", "install");
+        const installer = configuredInstaller(valueAt(resource, "outputs", "configPatches"));
         return [urn.slice(urn.lastIndexOf(":") + 1), schematicIdOf(installer)];
       }),
   );

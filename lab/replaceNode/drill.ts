@@ -29,9 +29,13 @@ function addApp(sections: Sections): void {
 function addControlPlanes({ "hybrid:nodes": nodes }: Sections): void {
   const [onVps, , atHome] = nodes;
   nodes.push(
-    { ...onVps, name: "lab-vps-cp-2" },
+    { ...onVps, name: "lab-vps-cp-2", localPathGiB: 0 },
     { ...atHome, name: "lab-pve-cp-1", address: "127.20.1.2", vmId: 2_102 },
   );
+}
+
+function addExtension({ "hybrid:sites": sites }: Sections): void {
+  sites.home.extensions = ["siderolabs/qemu-guest-agent", "siderolabs/iscsi-tools"];
 }
 
 /** `kubectl drain` does not evict a pod without a controller. */
@@ -180,9 +184,11 @@ async function run(context: DrillContext): Promise<void> {
     lab.configure(edited(withApp, addControlPlanes));
     checkEnd(
       context,
-      await runReplaceNode(stage, worker),
+      await runReplaceNode(stage, worker, ["LOST=1"]),
       "Pulumi.lab.yaml adds ConfigurationApply lab-",
     );
+    lab.configure(edited(withApp, addExtension));
+    checkEnd(context, await runReplaceNode(stage, worker), "the other nodes have the schematic");
     context.check("the VM is kept", cluster.machine(worker).id, machine);
     lab.configure(withApp);
     checkEnd(context, await runUpgrade(stage), "Nothing to upgrade", true);

@@ -1,7 +1,10 @@
 import { ApiError } from "../../../cli/kubernetes/connection";
 import type { Stack } from "../../../cli/maintenance/stack";
-import { versionRefusals } from "../../../cli/replaceNode/versions";
+import { schematicRefusals, versionRefusals } from "../../../cli/replaceNode/versions";
+import { serializeDocument } from "../../../components/talos/document";
+import { machinePatch } from "../../../components/talos/machine";
 import { resourceType } from "../../../config/resourceTypes";
+import { homeNode, settings, vpsNode } from "../../support/settings";
 
 const cluster = { talosVersion: "v1.13.9", kubernetesVersion: "v1.35.4" };
 const resources = [{ type: resourceType.hybridCluster, inputs: { cluster } }];
@@ -21,4 +24,37 @@ it("refuses a version that is not deployed", async () => {
 it("refuses during an upgrade", async () => {
   const upgrading = stack(() => Promise.resolve({ data: { progress: "{}" } }));
   expect(await versionRefusals(upgrading, cluster)).toEqual([expect.stringContaining("ABANDON=1")]);
+});
+
+it("refuses other extensions than those of the nodes of the same kind", () => {
+  const old = settings();
+  const nodes = [
+    homeNode({ name: "a" }),
+    homeNode({ name: "b" }),
+    vpsNode({ name: "c" }),
+    vpsNode({ name: "d" }),
+  ].map((node) => ({ ...node, address: "" }));
+  const configurations = nodes.map((node) => ({
+    urn: `${resourceType.configurationApply}::${node.name}`,
+    inputs: { configPatches: [serializeDocument(machinePatch(old, node))] },
+  }));
+  const home = {
+    ...old.sites.home,
+    extensions: [...old.sites.home.extensions, "siderolabs/iscsi-tools"],
+  };
+  const edited = {
+    name: "mine",
+    nodes,
+    resources: configurations,
+    settings: { ...old, sites: { ...old.sites, home } },
+  } as unknown as Stack;
+  const refusal: unknown = expect.stringContaining(
+    "sites.home.extensions: the other nodes have the schematic ce4c980550dd",
+  );
+  expect(nodes.map((node) => schematicRefusals(edited, node))).toEqual([
+    [refusal],
+    [refusal],
+    [],
+    [],
+  ]);
 });
