@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { withFilesBeside } from "../../config/filesBeside";
 import { readStackFile } from "../../config/stackFile";
 import { parseStackFile } from "../../config/stackText";
 
@@ -8,10 +9,13 @@ import { parseStackFile } from "../../config/stackText";
  * @returns a function that throws if the settings have changed since this call
  */
 export function guardStackFile(root: string, stack: string): () => void {
-  const read = (): unknown => parseStackFile(readStackFile(root, stack)).sections;
+  const read = (): unknown =>
+    withFilesBeside(root, parseStackFile(readStackFile(root, stack)).sections).sections;
   const planned = read();
   return () => {
     if (isDeepStrictEqual(read(), planned)) return;
-    throw new Error(`Pulumi.${stack}.yaml has changed since the plan, and needs a new preview.`);
+    throw new Error(
+      `Pulumi.${stack}.yaml has changed since the plan, or a file that it names has. This needs a new preview.`,
+    );
   };
 }

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { guardStackFile } from "../../../cli/upgrade/stackFileGuard";
 import { readStackFile } from "../../../config/stackFile";
 
@@ -12,4 +15,15 @@ it("stops after a change of a setting, but not of a comment or the salt", () => 
   expect(check).not.toThrow();
   file.mockReturnValue(text.replace("35", "36"));
   expect(check).toThrow("Pulumi.mine.yaml has changed");
+});
+
+it("stops after a change of a file beside the stack file", () => {
+  const root = mkdtempSync(path.join(tmpdir(), "hybrid-guard-"));
+  jest.mocked(readStackFile).mockReturnValue("config: {apps: [{files: {/a: {file: a}}}]}");
+  writeFileSync(path.join(root, "a"), "old");
+  const check = guardStackFile(root, "mine");
+  expect(check).not.toThrow();
+  writeFileSync(path.join(root, "a"), "new");
+  expect(check).toThrow("a file that it names");
+  rmSync(root, { recursive: true });
 });
