@@ -15,6 +15,8 @@ export interface Consent {
 /** A node before its replacement, and the rest of its cluster. */
 export interface Plan {
   readonly node: DeployedNode;
+  /** The stack file can give a VM another address. */
+  readonly newAddress?: string | undefined;
   /** Whether it can be drained, and can leave etcd by itself. */
   readonly responds: boolean;
   readonly volumes: readonly LocalVolume[];
@@ -32,6 +34,12 @@ export const volumesOn = async (
     await api.list("/api/v1/pods"),
   );
 
+/** The address of the new server or VM. */
+export function addressAfter({ settings }: Stack, { name, address }: DeployedNode): string {
+  const entry = settings.nodes.find((one) => one.name === name);
+  return entry?.site === "home" ? entry.address : address;
+}
+
 export async function readPlan(
   stack: Stack,
   node: DeployedNode,
@@ -44,7 +52,7 @@ export async function readPlan(
     clusterStatus(controlPlanes, clients),
     healthProblems(stack, node.name),
   ]);
-  return { node, responds, volumes, etcd, otherProblems };
+  return { node, newAddress: addressAfter(stack, node), responds, volumes, etcd, otherProblems };
 }
 
 function etcdProblems({ node, etcd }: Plan): readonly string[] {
@@ -95,7 +103,7 @@ export function refusals(plan: Plan, consent: Consent, command: string): readonl
 }
 
 /** The steps for the operator to confirm. */
-export function describePlan({ node, responds, volumes }: Plan): string {
+export function describePlan({ node, newAddress = node.address, responds, volumes }: Plan): string {
   const onControlPlane = (step: string): readonly string[] =>
     node.role === "controlplane" ? [step] : [];
   const steps = [
@@ -107,7 +115,7 @@ export function describePlan({ node, responds, volumes }: Plan): string {
     ),
     node.site === "vps"
       ? `delete the server, and order a ${node.serverType} at today's price with the address ${node.address}`
-      : `delete the VM ${node.vmId}, and create it again with the address ${node.address}`,
+      : `delete the VM ${node.vmId}, and create it again with the address ${newAddress}`,
     "wait until the new node and its pods are ready" +
       (responds ? "" : ". KubeSpan may not reach it until 30 minutes after the old one stopped"),
   ];

@@ -8,7 +8,7 @@ import type { DeployedNode, Stack } from "../maintenance/stack";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
 import { identityOf, pulumiOptions } from "./machine";
-import { type Consent, describePlan, type Plan, readPlan, refusals } from "./plan";
+import { addressAfter, type Consent, describePlan, type Plan, readPlan, refusals } from "./plan";
 import { createRecord, deleteRecord, recordedIdentity } from "./record";
 import { awaitNewNode, retire } from "./steps";
 import { schematicRefusals, versionRefusals } from "./versions";
@@ -96,7 +96,10 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
     if (!isOld) await preview(stack, node, false);
     const up = ["up", "--yes", "--skip-preview", ...pulumiOptions(node, isOld)];
     await pulumi(stack, up, { ...replacing(node), isShown: true });
-    await awaitNewNode(stack, node.name);
+    const controlPlanes = stack.controlPlanes.map((one) =>
+      one.name === node.name ? { ...one, address: addressAfter(stack, node) } : one,
+    );
+    await awaitNewNode({ ...stack, controlPlanes }, node.name);
   } catch (error) {
     const reason = stack.signal.aborted ? "Interrupted." : messageOf(error);
     throw new Error(
