@@ -1,5 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { checkWithEngine } from "../config/engineParser";
+import { readStackFile } from "../config/stackFile";
 import { loadSettings } from "../config/stackSettings";
 import { runMain } from "./command";
 import { validateMachineConfigs } from "./machineConfigs";
@@ -19,6 +21,7 @@ function write(directory: string, { name, text }: RenderedFile): void {
 
 runMain(async () => {
   const stack = process.argv[2] ?? "prod";
+  checkWithEngine(stack, readStackFile(".", stack));
   const settings = loadSettings(".", stack);
   const note = await validateMachineConfigs(settings, stack);
   if (note !== undefined) console.log(note);
