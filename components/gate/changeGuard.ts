@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { completeAppsOf } from "../../config/checks/appEntries";
 import { checkedFixedSettings, deployedStack } from "../../config/deployedStack";
+import { textAt } from "../../config/json";
 import { volumeProblems } from "../../config/planning/appChanges";
-import { type DeployedNode, patchValue } from "../../config/planning/deployedNodes";
+import type { DeployedNode } from "../../config/planning/deployedNodes";
 import type { FixedSettings } from "../../config/planning/fixedSettings";
 import { withStack } from "../../config/printedFix";
 import { replacedNode } from "../../config/replaceRun";
@@ -23,10 +24,17 @@ export function pendingUpgrade(
       kubelet: { image: `kubelet:${cluster.kubernetesVersion}` },
     },
   };
-  const errors = nodes.map((node) => {
-    const image = /image: (\S+\/kubelet:\S+)/.exec(node.generatedConfiguration)?.[1] ?? "";
-    const install = patchValue(node, "machine", "install") ?? {};
-    return versionChange([{ machine: { install, kubelet: { image } } }], [wanted], stack);
+  const errors = nodes.map(({ generatedConfiguration, patches }) => {
+    const imagesOf = (field: string): readonly string[] =>
+      patches.map((patch) => textAt(patch, "machine", field, "image")).filter(Boolean);
+    const kubelet = /image: (\S+\/kubelet:\S+)/.exec(generatedConfiguration)?.[1] ?? "";
+    const [installer = "", ...overrides] = imagesOf("install");
+    // The hook of the machine config judges an image that `talosPatches` or an unfinished upgrade overrides.
+    const machine = {
+      install: { image: overrides.length === 0 ? installer : "" },
+      kubelet: { image: imagesOf("kubelet").length === 0 ? kubelet : "" },
+    };
+    return versionChange([{ machine }], [wanted], stack);
   });
   return errors.find((error) => error !== undefined);
 }

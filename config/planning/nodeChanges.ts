@@ -60,16 +60,13 @@ function otherPrimaryIp(
     ? `the primary IP ${address}, which the program has created and would delete`
     : `the primary IP ${address} with the id ${primaryIpId}`;
   return [
-    refusedChange(
-      primaryIpv4?.id === primaryIpId ? "nodes[].primaryIpv4.address" : "nodes[].primaryIpv4.id",
-      {
-        path,
-        found: `${name} has ${has}, got ${formatValue(primaryIpv4)}`,
-        fix: ownsPrimaryIp
-          ? removeCommand(path)
-          : `${setCommand(`${path}.id`, primaryIpId)} && ${setCommand(`${path}.address`, address)}`,
-      },
-    ),
+    refusedChange("nodes[].primaryIpv4.id", {
+      path,
+      found: `${name} has ${has}, got ${formatValue(primaryIpv4)}`,
+      fix: ownsPrimaryIp
+        ? removeCommand(path)
+        : `${setCommand(`${path}.id`, primaryIpId)} && ${setCommand(`${path}.address`, address)}`,
+    }),
   ];
 }
 

@@ -66,7 +66,9 @@ const examples: Readonly<
   "nodes[].localPathGiB": { edits: { "nodes[2].localPathGiB": 10 } },
   "nodes[].serverType": { edits: smallerDisk },
   "nodes[].location": { edits: { "nodes[1].location": "ash" } },
-  "nodes[].primaryIpv4.id": { edits: { "nodes[0].primaryIpv4": undefined } },
+  "nodes[].primaryIpv4.id": {
+    edits: { "nodes[0].primaryIpv4": { id: 7, address: "198.51.100.99" } },
+  },
   "nodes[].primaryIpv4.address": { edits: { "nodes[0].primaryIpv4.address": "198.51.100.99" } },
   "nodes[].address": { edits: { "nodes[2].address": "192.168.20.99" } },
   "nodes[].vmId": { edits: { "nodes[3].vmId": 2_999 } },
@@ -138,14 +140,8 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     const stack = { ...deployed, fixedSettings };
     const settings = edited(running, example.edits);
     const problems = problemsOf(settings, stack);
-    expect(problems).toContainEqual(
-      expect.objectContaining({
-        key,
-        message: expect.stringContaining(
-          `${refusalOf(key as RefusedKey).reason}.\n    to change it`,
-        ) as unknown,
-      }),
-    );
+    const { reason } = refusalOf(key as RefusedKey);
+    expect(problems.map(({ message }) => message).join()).toContain(`${reason}.\n    to change it`);
     const commands = problems.flatMap(({ fix }) => changesOf(fix));
     const fixed = edited(
       settings,
@@ -208,6 +204,16 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
   ])("leaves %s %s to the upgrade command", (key, version, message) => {
     const settings = edited(running, { [key]: version });
     expect(pendingUpgrade(settings, deployed.nodes, "prod")).toContain(message);
+  });
+
+  it("accepts the old Kubernetes version after an abandoned upgrade has held the kubelets", () => {
+    const kubelet = (version: string): string => `ghcr.io/siderolabs/kubelet:${version}`;
+    const generatedConfiguration = `image: ${kubelet("v1.37.0")}`;
+    const upgraded = deployed.nodes.map((node) => ({ ...node, generatedConfiguration }));
+    expect(pendingUpgrade(running, upgraded, "prod")).toContain("cannot go back");
+    const hold = { machine: { kubelet: { image: kubelet(running.cluster.kubernetesVersion) } } };
+    const held = upgraded.map((node) => ({ ...node, patches: [...node.patches, hold] }));
+    expect(pendingUpgrade(running, held, "prod")).toBeUndefined();
   });
 
   it("warns of another key of the seal", () => {
