@@ -80,7 +80,8 @@ export class ProxmoxCluster {
     return kinds.flatMap((kind) =>
       this.objects(kind)
         .entries()
-        .map(([id]) => ({ kind, id })),
+        // Files on two hosts have the same id, but different keys.
+        .map(([key, object]) => ({ kind, id: "fileName" in object ? object.id : key })),
     );
   }
 
