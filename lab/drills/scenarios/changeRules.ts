@@ -273,8 +273,9 @@ const steps: Readonly<Record<string, (operator: Operator) => Promise<void>>> = {
   "another VLAN": otherVlan,
   "other addresses": otherAddress,
   "a server type with a smaller disk": smallerDisk,
-  "another Proxmox host": otherHost,
   "workers on VPS": workersOnVps,
+  // From here on, the model server is pending: its volume stays on the old host.
+  "another Proxmox host": otherHost,
   "removals of protected resources": removals,
 };
 

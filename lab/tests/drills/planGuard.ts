@@ -30,7 +30,7 @@ const plans: readonly Plan[] = [
   },
   {
     what: "the type of a control plane changes, with a gate",
-    change: (stackFile) => withType(stackFile, "lab-vps-cp-1", "ccx13"),
+    change: (stackFile) => withType(stackFile, "lab-vps-cp-1", "ccx23"),
     refusals: [],
     says: "(3 voters): a change of serverType; one at a time, and a gate waits",
   },
