@@ -254,7 +254,10 @@ const rules = {
   "dns.serverMemoryMiB": nodeByNode,
 
   "vault.flavor": otherVaultStorage,
-  "vault.memoryMiB": nodeByNode,
+  "vault.memoryMiB": {
+    ...nodeByNode,
+    note: "With `unseal.by: shamir`, restart the pods yourself.",
+  },
   "vault.storage.backend": otherVaultStorage,
   "vault.storage.sizeGiB": refused("a local volume cannot be resized", largerLocalVolume),
   "vault.storage.performanceMultiplier": atVaultStart,

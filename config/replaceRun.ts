@@ -2,4 +2,7 @@
 export const replaceVariable = "HYBRID_REPLACE_NODE";
 
 /** The node that this run replaces. Such a run changes no other node and no service. */
-export const replacedNode = (): string | undefined => process.env[replaceVariable] || undefined;
+export function replacedNode(): string | undefined {
+  const name = process.env[replaceVariable];
+  return name === "" ? undefined : name;
+}
