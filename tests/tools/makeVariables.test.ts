@@ -48,7 +48,9 @@ afterAll(() => {
 });
 
 const withoutTools = [
-  ...["PULUMI", "TALOSCTL", "PACKAGES", "LAB_PACKAGES", "LAB_TOOLS"].map((name) => `${name}=`),
+  ...["PULUMI", "TALOSCTL", "PACKAGES", "LAB_PACKAGES", "LAB_TOOLS", "TEST_LAB_TOOLS"].map(
+    (name) => `${name}=`,
+  ),
   ...["build", "setup", "requirements"].map((name) => `--old-file=${name}`),
   ...["kubectl", "helm", "etcdctl", "talos-config"].map((name) => `--old-file=.tools/bin/${name}`),
   "MAKE=./second-make",
