@@ -4,6 +4,7 @@ import { isValid, parseZoneName } from "./planning/zones/names";
 import { parseZoneFile } from "./planning/zones/zoneFile";
 import { formatValue, type Problem } from "./problem";
 import { readProjectFile } from "./projectFile";
+import { wholeNumbers } from "./spellings";
 import { isRecord, textOrEmpty, valueAt } from "./values";
 import { formatCount } from "./yamlLimits";
 import { withZoneFileLines, type ZoneSource } from "./zoneFileProblems";
@@ -17,6 +18,12 @@ const maximumTextBytes = 900_000;
 const maximumZoneBytes = 4 * 1_048_576;
 /** Each name and type is a resource. */
 const maximumZoneRecords = 10_000;
+
+/** The `file` of an entry, in each form that the schema accepts; empty without one. */
+function fileOf(entry: unknown): string {
+  const written = valueAt(entry, "file");
+  return textOrEmpty(wholeNumbers.read(written) ?? written);
+}
 
 interface Resolved {
   /** With the texts and records of the files, as if the stack file contained them. */
@@ -50,7 +57,7 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
   const withTexts = (app: unknown, index: number): unknown => {
     if (!isRecord(app) || !isRecord(app["files"])) return app;
     const files = Object.entries(app["files"]).map(([target, content]) => {
-      const name = textOrEmpty(valueAt(content, "file"));
+      const name = fileOf(content);
       if (name === "" || Object.keys(content ?? {}).length > 1) return [target, content] as const;
       return [
         target,
@@ -61,9 +68,10 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
   };
 
   const withRecords = (zone: unknown, index: number): unknown => {
-    if (!isRecord(zone)) return zone;
-    const { file, records: own = [], ...rest } = zone;
-    if (typeof file !== "string" || file === "") return zone;
+    const file = fileOf(zone);
+    if (!isRecord(zone) || file === "") return zone;
+    const { file: _file, records, ...rest } = zone;
+    const own = records ?? [];
     const text = read(["dns", "zones", index], file, maximumZoneBytes);
     const name = parseZoneName(textOrEmpty(zone["name"]));
     if (text === undefined || !isValid(name) || !Array.isArray(own)) return zone;

@@ -28,6 +28,7 @@ const hostKeys = /^(host|egress$|registry|server$|gateway$|nameservers$)/;
 
 function guessesForText(schema: z.ZodType, written: string, key: string): readonly unknown[] {
   const text = written.replaceAll(/\p{Cf}/gu, "").trim();
+  if (text === "") return [];
   if (key === "command" || key === "args") return commandLines(text, key);
   const address = text.replace(/^[a-z][a-z0-9+.-]*:\/\//i, "");
   const isUrl = address !== text;

@@ -47,7 +47,7 @@ const savedForms: readonly (readonly [string, (text: string) => Buffer])[] = [
 ];
 
 describe("a file of an application", () => {
-  const filesOf = (file: string): unknown => {
+  const filesOf = (file: string | number): unknown => {
     const files = { "/etc/a.conf": { file }, "/etc/b.conf": "b" };
     return load({ apps: [{ name: "a", image: "a:1.0.0", site: "home", files }] }).apps[0]?.files;
   };
@@ -56,6 +56,11 @@ describe("a file of an application", () => {
     const text = `\n\tgröße: 1.10 😀\n${"<p>\n".repeat(32_500)}`;
     writeFileSync(path.join(root, "files/a.conf"), encode(text));
     expect(filesOf("./files/a.conf")).toEqual({ "/etc/a.conf": text, "/etc/b.conf": "b" });
+  });
+
+  it("can have a number as its name", () => {
+    writeFileSync(path.join(root, "404"), "not found");
+    expect(filesOf(404)).toMatchObject({ "/etc/a.conf": "not found" });
   });
 
   describe("is rejected", () => {
@@ -147,6 +152,7 @@ far NS ns.example.net.
     ["the TTL of the record before", "@ 90 NS ns.example.net.\na A 192.0.2.1", 90],
     ["the TTL of the SOA record", "@ SOA a. b. 1 2 3 4 2m\na A 192.0.2.1", 120],
     ["no TTL", "a A 192.0.2.1", 300],
+    ["the no-break spaces of a web page", "a\u00a060 \u00a0A\u00a0192.0.2.1\u00a0", 60],
   ])("with %s is read", (_name, text, ttl) => {
     expect(recordsOf(text)).toEqual([`a.example.org. ${ttl} A 192.0.2.1`]);
   });
@@ -182,6 +188,8 @@ far NS ns.example.net.
     ["b CH A 192.0.2.1", /got "CH"/],
     ["b A", /a value after A/],
     ["b TXT v=spf1 -all", /a text in double quotes/],
+    ["b TXT v=DMARC1;p=reject", /a text in double quotes, got "v=DMARC1", after which ; begins/],
+    ['b TXT ""', /at least 1 character, got ""\n.*write the value <at least 1 character>$/],
     ['b TXT "\\255"', /escapes of UTF-8/],
     ['b TXT "open\nc TXT "d"', /a closing "/],
     ['b TXT ( "c"\nd A 192.0.2.1', /a \) for the \(/],
@@ -195,6 +203,12 @@ far NS ns.example.net.
     expect(error).toMatch(/1 problem:\n {2}a\.zone, line 3: .*\n {4}fix: in line 3 of a\.zone, /);
     expect(error).toMatch(message);
     expect(error).not.toContain("pulumi config");
+  });
+
+  it.each([{ file: "2026", records: null }, { file: 2026 }])("is read with %j", (keys) => {
+    writeFileSync(path.join(root, "2026"), "a A 192.0.2.1\n");
+    const zones = [{ name: "example.org", ...keys }];
+    expect(load({ dns: { ...dns, zones } }).dns.zones[0]?.records).toMatchObject([{ name: "a" }]);
   });
 
   it("is rejected if it is empty or missing", () => {

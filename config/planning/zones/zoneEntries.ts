@@ -1,11 +1,13 @@
 import { isUtf8 } from "node:buffer";
 
-/* The syntax of a zone file: RFC 1035, 5.1. */
+/* The syntax of a zone file: RFC 1035, 5.1. A no-break space, as web pages have it, also separates words. */
 
 /** A word or a quoted string. Its escapes are not resolved. */
 export interface Field {
   readonly text: string;
   readonly isQuoted: boolean;
+  /** Whether a comment follows without a space. */
+  readonly touchesComment: boolean;
 }
 
 /** A record or a directive. Parentheses continue it over several lines. */
@@ -25,7 +27,7 @@ export interface ZoneFileProblem {
 }
 
 /** A line end, a comment, a parenthesis, a quoted string, a word, or the start of an incomplete one. */
-const token = /\n|;[^\n]*|[()]|"(?:[^"\\\n]|\\[^\n])*"|(?:[^ \t\n;()"\\]|\\[^\n])+|["\\]/g;
+const token = /\n|;[^\n]*|[()]|"(?:[^"\\\n]|\\[^\n])*"|(?:[^ \t\u00a0\n;()"\\]|\\[^\n])+|["\\]/g;
 
 /** Splits a zone file into its entries. It stops at a syntax error, after which no line is certain. */
 export function zoneEntries(text: string): readonly Entry[] | ZoneFileProblem {
@@ -33,7 +35,7 @@ export function zoneEntries(text: string): readonly Entry[] | ZoneFileProblem {
   let entry: Entry | undefined;
   let openedIn: number | undefined;
   let line = 1;
-  let isIndented = /^[ \t]/.test(text);
+  let isIndented = /^[ \t\u00a0]/.test(text);
   const unclosed = (opened: number): ZoneFileProblem => ({
     line: opened,
     message: "expected a ) for the ( of this line, got none",
@@ -44,7 +46,7 @@ export function zoneEntries(text: string): readonly Entry[] | ZoneFileProblem {
       line++;
       if (openedIn !== undefined) continue;
       entry = undefined;
-      isIndented = /[ \t]/.test(text.charAt(index + 1));
+      isIndented = /[ \t\u00a0]/.test(text.charAt(index + 1));
     } else if (word === "(") {
       if (openedIn !== undefined) return unclosed(openedIn);
       openedIn = line;
@@ -63,7 +65,8 @@ export function zoneEntries(text: string): readonly Entry[] | ZoneFileProblem {
     } else if (!word.startsWith(";")) {
       if (entry === undefined) entries.push((entry = { line, isIndented, fields: [] }));
       const isQuoted = word.startsWith('"');
-      entry.fields.push({ text: isQuoted ? word.slice(1, -1) : word, isQuoted });
+      const touchesComment = text.charAt(index + word.length) === ";";
+      entry.fields.push({ text: isQuoted ? word.slice(1, -1) : word, isQuoted, touchesComment });
     }
   }
   return openedIn === undefined ? entries : unclosed(openedIn);

@@ -187,6 +187,12 @@ class ZoneReader {
       this.#reject(message, "write the characters themselves");
       return undefined;
     }
+    const cut = data.find(({ isQuoted, touchesComment }) => !isQuoted && touchesComment);
+    if (cut !== undefined) {
+      const message = `expected a text in double quotes, got ${formatValue(cut.text)}, after which ; begins a comment`;
+      this.#reject(message, "put the whole text in double quotes");
+      return undefined;
+    }
     if (data.length > 1 && data.some(({ isQuoted }) => !isQuoted)) {
       const words = data.map((one) => one.text).join(" ");
       const message = `expected a text in double quotes, got ${formatValue(words)}, whose spaces DNS would drop`;
