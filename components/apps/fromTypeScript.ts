@@ -20,7 +20,7 @@ type ClusterSettings = Pick<Settings, "apps" | "gateway">;
 
 function invalidApp(
   { use, name = use ?? "" }: AppInput,
-  problems: readonly Problem[],
+  problems: readonly Pick<Problem, "path" | "message">[],
 ): pulumi.RunError {
   const lines = problems
     .filter(({ path }) => path.startsWith("apps[0]."))
@@ -46,6 +46,13 @@ export function declareApp(written: WrittenApp, settings: ClusterSettings): AppS
   if (app.use === undefined && (app.image === undefined || app.site === undefined)) {
     throw invalidApp(input, checkApps({ apps: [{ ...app, calls: [] }] }));
   }
+  const unread = Object.entries<unknown>(app.files ?? {})
+    .filter(([, content]) => typeof content !== "string")
+    .map(([target]) => ({
+      path: `apps[0].files["${target}"]`,
+      message: "expected a text, got {file: …}, which only the stack file has; use readFileSync",
+    }));
+  if (unread.length > 0) throw invalidApp(input, unread);
   if (app.use === "registry") throw registryOutsideStackFile();
   declarationsOf(settings).apps.push(app);
   return app;

@@ -26,3 +26,10 @@ it("the type of an application has the other forms, and a list of variables keep
     await resourcesOf({ ...base, ...clean }),
   );
 });
+
+it("App rejects {file: …}, which only the stack file resolves", async () => {
+  const files: object = { "/a.conf": { file: "a.conf" } };
+  await expect(resourcesOf({ ...base, files: { ...files } })).rejects.toThrow(
+    /files\["\/a\.conf"\]: expected a text.*readFileSync/,
+  );
+});
