@@ -69,12 +69,13 @@ function invalidKey(issue: z.core.$ZodIssueInvalidKey, input: unknown): Problem 
   };
 }
 
+const isVariable = (path: Path): boolean => path[0] === "apps" && path.at(-2) === "env";
+
 /** A fix that names the right value; undefined if none is likely. */
 function exactFix(issue: Issue, input: unknown, path: string): string | undefined {
   const found = valueAtPath(input, issue.path);
   const schema = schemaAt(settingsSchema, input, issue.path)?.schema;
-  const isVariable = issue.path[0] === "apps" && issue.path.at(-2) === "env";
-  const guess = found === null && isVariable ? "" : guessFor(issue.path, schema, found);
+  const guess = found === null && isVariable(issue.path) ? "" : guessFor(issue.path, schema, found);
   if (guess === undefined) return undefined;
   if (typeof guess === "string" && typeof found === "string") return setCommand(path, guess);
   const json = JSON.stringify(guess);
@@ -124,10 +125,15 @@ function problemsOf(issue: Issue, input: unknown, written: unknown): Problem[] {
   const shown = isHidden
     ? "a value that may be a secret"
     : formatValue(typeof found === "object" ? found : (valueAtPath(written, issue.path) ?? found));
+  // `{A: a,b}` and `A: #fff` leave a variable without a value.
+  const cause =
+    found === null && isVariable(issue.path)
+      ? "; a value needs quotes if it begins with # or &, or has a comma inside {…}"
+      : "";
   const message =
     found === undefined
       ? `is missing, expected ${issue.message}`
-      : `expected ${issue.message}, got ${shown}`;
+      : `expected ${issue.message}, got ${shown}${cause}`;
   return [{ path, message, fix: fixFor(issue, input, path) }];
 }
 

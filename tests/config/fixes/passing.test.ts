@@ -17,6 +17,13 @@ const afterFixes = (text: string): string =>
     .toSorted((one, other) => other.line - one.line)
     .reduce((file, { line, sentence, path }) => edited(file, line, sentence, path), text);
 
+it("names what leaves a variable without a value", () => {
+  const { problems } = validate(settingsInput(withApp({ env: { A: "a", b: null } })));
+  expect(problems.map(({ message }) => message)).toEqual([
+    expect.stringMatching(/got null; a value needs quotes .* comma/),
+  ]);
+});
+
 it.each<[object, string]>([
   [withApp({ image: "https://ghcr.io/me/a:1.0.0" }), '"ghcr.io/me/a:1.0.0"'],
   [withApp({ image: "ghcr.io/Me/A:V1" }), '"ghcr.io/me/a:V1"'],
