@@ -76,9 +76,12 @@ function recordOf(schema: z.ZodRecord, map: object, place: Place): unknown {
   return Object.fromEntries(result);
 }
 
-/** The engine sorts the keys of the maps in a stack file. A map from another form gets the same order. */
+/**
+ * The engine sorts the keys of the maps in a stack file. A map from another form gets the same order, unless
+ * it has a `$(NAME)`, which finds only earlier variables.
+ */
 const sorted = (value: unknown): unknown =>
-  isRecord(value)
+  isRecord(value) && !JSON.stringify(value).includes("$(")
     ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
     : value;
 

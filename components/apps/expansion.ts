@@ -63,26 +63,44 @@ function notes(text: string, variables: readonly string[], wasUnescaped: boolean
   return found;
 }
 
+/** Kubernetes replaces only earlier variables in a value of `env`, and those of `secrets` come last. */
+function earlyReferences(env: App["env"], secrets: readonly string[]): readonly string[] {
+  const names = Object.keys(env);
+  return Object.entries(env).flatMap(([key, value], index) => {
+    const references: readonly string[] = String(value).match(tokens) ?? [];
+    return [...names.slice(index + 1), ...secrets]
+      .filter((name) => references.includes(`$(${name})`))
+      .map((name) => {
+        const reason = secrets.includes(name)
+          ? "it is a secret. Fix: make the whole value a secret, or refer to it in 'args'"
+          : `it is defined later. Fix: write 'env' as a list, with ${name} before ${key}`;
+        return `env.${key}: '$(${name})' reaches the container as typed, because ${reason}`;
+      });
+  });
+}
+
 /**
  * Warnings for texts that do not reach their container as typed, and for those that reach it differently than
  * in the deployed pods.
  */
 export function dollarWarnings(app: App, deployed: readonly ContainerText[]): readonly string[] {
   return [app, ...app.containers].flatMap(({ name, command, args, env = {} }, position) => {
-    const variables = Object.keys({ ...env, ...(position === 0 && app.secrets) });
+    const secrets = position === 0 ? Object.keys(app.secrets) : [];
+    const variables = [...Object.keys(env), ...secrets];
     const texts = [
       ...listTexts(name, "command", command),
       ...listTexts(name, "args", args),
       ...Object.entries(env).map(([key, value]) => ({ path: `env.${key}`, text: String(value) })),
     ];
     const prefix = position === 0 ? "" : `containers[${position - 1}].`;
-    return texts.flatMap(({ path, text }) => {
+    const changed = texts.flatMap(({ path, text }) => {
       const wasUnescaped = deployed.some(
         (one) => one.container === name && one.path === path && one.text === text,
       );
-      return [...notes(text, variables, wasUnescaped)].map(
-        (note) => `Application '${app.name}', ${prefix}${path}: ${note}`,
-      );
+      return [...notes(text, variables, wasUnescaped)].map((note) => `${path}: ${note}`);
     });
+    return [...changed, ...earlyReferences(env, secrets)].map(
+      (note) => `Application '${app.name}', ${prefix}${note}`,
+    );
   });
 }

@@ -6,10 +6,11 @@ import { guardApps } from "../../components/apps/guard";
 import type { AppSettings } from "../../config/appSchema";
 import { type JsonObject, objectAt } from "../../config/json";
 import { completeApp } from "../../config/planning/apps";
+import { validate } from "../../config/validate";
 import { expandVariables } from "../support/expansion";
 import fc from "../support/properties";
 import { record } from "../support/record";
-import { settings as settingsWith } from "../support/settings";
+import { settingsInput, settings as settingsWith } from "../support/settings";
 
 const base = { name: "a", image: "a:1", site: "home" } as const;
 const defined = new Map([["PASSWORD", "secret"]]);
@@ -68,6 +69,33 @@ describe("variables, commands and arguments", () => {
         expect(escapeDollars(text)).toBe(text);
       }),
     );
+  });
+});
+
+describe("a reference in a variable", () => {
+  const warningsFor = (fields: Partial<AppSettings>): readonly string[] =>
+    dollarWarnings(completeApp({ ...base, ...fields }), []);
+  const secrets = { KEY: { generate: 32 } };
+
+  it("gets a warning if Kubernetes does not know the variable yet", () => {
+    expect(warningsFor({ env: { DSN: "db://$(HOST)", HOST: "db" } })).toEqual([
+      expect.stringMatching(/env\.DSN: '\$\(HOST\)' reaches the container as typed.*list/),
+    ]);
+    expect(warningsFor({ env: { URL: "db://a:$(KEY)@db" }, secrets })).toEqual([
+      expect.stringMatching(/env\.URL: '\$\(KEY\)' reaches the container as typed.*secret/),
+    ]);
+  });
+
+  it("gets none if it is escaped, unknown or replaced", () => {
+    const env = { A: "$$(B) $(date)", B: "$(A)" };
+    expect(warningsFor({ env, secrets, args: ["$(B) $(KEY)"] })).toEqual([]);
+  });
+
+  it("keeps the order of a list in the stack file", () => {
+    const { apps } = validate(
+      settingsInput({ apps: [{ ...base, env: ["HOST=db", "DSN=db://$(HOST)"] }] }),
+    ).settings ?? { apps: [] };
+    expect(Object.keys(apps[0]?.env ?? {})).toEqual(["HOST", "DSN"]);
   });
 });
 
