@@ -58,7 +58,7 @@ const internet = [
   gateway,
 ];
 
-function egressRules({ egress, calls }: App, routes: readonly Route[]) {
+function egressRules({ egress, calls, site }: App, routes: readonly Route[]) {
   const targets = [egress].flat();
   const networks = targets.filter((target) => target.includes("/"));
   const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
@@ -76,7 +76,8 @@ function egressRules({ egress, calls }: App, routes: readonly Route[]) {
     ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
     ...(hosts.length > 0 ? [{ toFQDNs: hosts.map((matchName) => ({ matchName })) }] : []),
     ...(calls.length > 0 ? [{ toEndpoints: calls.map(namespaced) }] : []),
-    ...backendRules(called),
+    // The Gateway runs only on the VPS.
+    ...(site === "vps" ? backendRules(called) : []),
   ];
 }
 

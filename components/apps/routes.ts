@@ -4,18 +4,6 @@ import { type Route, allDeclared } from "./declarations";
 
 export type RouteSettings = Pick<Settings, "gateway"> & Partial<Pick<Settings, "inference">>;
 
-/** The routes of the Gateway, once the program has created all of them. Sorted, for a stable policy. */
-export async function allRoutes(settings: RouteSettings): Promise<readonly Route[]> {
-  const routes = [...(await allDeclared(settings)).routes];
-  const hostname = settings.inference?.hostname;
-  if (hostname !== undefined) {
-    const pods = { labels: inferenceLabels, port: proxyPort };
-    routes.push({ hostnames: [hostname], namespace: inferenceNamespace, pods });
-  }
-  const key = ({ namespace, hostnames }: Route): string => [namespace, ...hostnames].join(" ");
-  return routes.toSorted((left, right) => (key(left) < key(right) ? -1 : 1));
-}
-
 /** The routes that serve one of these host names. The wildcard of a route matches one label or more. */
 export const routesFor = (hosts: readonly string[], routes: readonly Route[]): readonly Route[] =>
   hosts.flatMap((host) => {
@@ -25,3 +13,20 @@ export const routesFor = (hosts: readonly string[], routes: readonly Route[]): r
       hostnames.some((name) => name.startsWith("*.") && host.endsWith(name.slice(1))),
     );
   });
+
+/** The routes of the Gateway, once the program has created all of them. Sorted, for a stable policy. */
+export async function allRoutes(settings: RouteSettings): Promise<readonly Route[]> {
+  const routes = [...(await allDeclared(settings)).routes];
+  const hostname = settings.inference?.hostname;
+  if (hostname !== undefined) {
+    const pods = { labels: inferenceLabels, port: proxyPort };
+    routes.push({ hostnames: [hostname], namespace: inferenceNamespace, pods });
+  }
+  // Routes that the program does not create, such as with kubectl. A wildcard also covers hosts elsewhere.
+  const others = settings.gateway.hostnames.filter(
+    (name) => !name.startsWith("*.") && routesFor([name], routes).length === 0,
+  );
+  routes.push({ hostnames: others, namespace: "", pods: undefined });
+  const key = ({ namespace, hostnames }: Route): string => [namespace, ...hostnames].join(" ");
+  return routes.toSorted((left, right) => (key(left) < key(right) ? -1 : 1));
+}

@@ -54,7 +54,7 @@ async function cluster(apps: readonly AppInput[], more: object = {}, ownCode?: O
 
 describe("an application that may connect to the internet", () => {
   it("calls the cluster's host names on both VPS, also its own", async () => {
-    const { network, pod } = await cluster([client, login, s3]);
+    const { network, pod } = await cluster([client, { ...login, site: "vps" }, s3]);
     expect(network.callsRoute(pod("client"), pod("login"), 9000)).toEqual(works);
     expect(network.callsRoute(pod("client"), pod("s3"), 8333)).toEqual(works);
     expect(network.callsRoute(pod("login"), pod("login"), 9000)).toEqual(works);
@@ -68,6 +68,15 @@ describe("an application that may connect to the internet", () => {
     expect(network.connects(pod("client"), { entity: "host" }, 6443)).toBe(false);
     const atHome = { entity: "world", address: "10.2.0.2" } as const;
     expect(network.connects(pod("client"), atHome, 9000)).toBe(false);
+  });
+
+  it("gets no backend at home, where no Gateway runs", async () => {
+    const inference = { hostname: "llm.example.org" };
+    const gateway = { hostnames: [inference.hostname] };
+    const { network, pod } = await cluster([login], { inference, gateway });
+    const proxy = { namespace: inferenceNamespace, labels: inferenceLabels };
+    expect(network.callsRoute(pod("login"), proxy, proxyPort)).toEqual(deniedOnOwnNode);
+    expect(network.connects(pod("login"), proxy, proxyPort)).toBe(false);
   });
 
   it("calls the proxy of the model API, and no other port or pod of it", async () => {
@@ -90,6 +99,15 @@ describe("an application with a list of hosts", () => {
     expect(network.connects(pod("client"), { entity: "remote-node" }, 50_000)).toBe(false);
     const outside = { entity: "world", address: "198.51.100.1" } as const;
     expect(network.connects(pod("client"), outside, 443)).toBe(false);
+  });
+
+  it.each([
+    ["www.example.org", true],
+    ["smtp.example.org", false],
+  ])("reaches the Gateway for %s without a route in the program: %s", async (host, isOpen) => {
+    const gateway = { hostnames: ["www.example.org"] };
+    const { network, pod } = await cluster([{ ...client, egress: [host] }], { gateway });
+    expect(network.connects(pod("client"), { entity: "remote-node" }, 443)).toBe(isOpen);
   });
 
   it.each<Partial<AppInput>>([{ egress: "none" }, { egress: ["smtp.example.org"] }])(
