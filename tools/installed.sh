@@ -23,7 +23,8 @@ fi
 # Ignore the tools that this project installed.
 elsewhere=:$PATH:
 elsewhere=${elsewhere//:"$PWD/.tools/bin":/:}
-path=$(PATH=${elsewhere:1:-1} command -v "$tool") || exit 0
+elsewhere=${elsewhere#:}
+path=$(PATH=${elsewhere%:} command -v "$tool") || exit 0
 
 case $tool in
   pulumi)

@@ -8,6 +8,7 @@ const newerFeatures: readonly (readonly [RegExp, string])[] = [
   [/\b(mapfile|readarray|coproc|globstar|lastpipe|inherit_errexit)\b/, "mapfile lines"],
   [/\b(declare|local) -\w*[Agnlu]/, "declare -A table"],
   [/\$\{\w+(\^|,|@[A-Za-z]\}|\[-\d)/, "${name,,}"],
+  [/\$\{\w+:\d+:-\d/, "${list:1:-1}"],
   [/\{\w+\}[<>]/, "exec {file}>log"],
   [/\|&|&>>|;;?&/, "make |& tee"],
   [/\bwait -n|\[\[ -v /, "wait -n"],
