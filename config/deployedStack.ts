@@ -44,7 +44,7 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
     refuse(replacementProblems(settings, stack, replaced));
     return fixedSettingsAfterReplacement(settings, stack);
   }
-  const removed = removals(settings, stack.urns);
+  const removed = removals(settings, stack);
   refuse([
     ...fixedSettingProblems(settings, stack),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),

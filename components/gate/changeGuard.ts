@@ -12,10 +12,10 @@ import type { HeldVersions } from "../../config/upgradeRun";
 import { deployedApps } from "../apps/deployedApps";
 import { versionChange } from "../talos/versions";
 
-/** The error for versions that only `make upgrade` may apply to these nodes. */
+/** The error for versions that only `make upgrade` may apply to the deployed nodes of the stack file. */
 export function pendingUpgrade(
-  { cluster }: Settings,
-  nodes: readonly DeployedNode[],
+  { cluster, nodes: listed }: Settings,
+  deployed: readonly DeployedNode[],
   stack: string,
 ): string | undefined {
   const wanted = {
@@ -24,6 +24,7 @@ export function pendingUpgrade(
       kubelet: { image: `kubelet:${cluster.kubernetesVersion}` },
     },
   };
+  const nodes = deployed.filter(({ name }) => listed.some((node) => node.name === name));
   const errors = nodes.map(({ generatedConfiguration, patches }) => {
     const imagesOf = (field: string): readonly string[] =>
       patches.map((patch) => textAt(patch, "machine", field, "image")).filter(Boolean);

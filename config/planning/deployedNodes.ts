@@ -17,7 +17,7 @@ import type { Role } from "../schema";
 interface Common {
   readonly name: string;
   readonly role: Role;
-  /** The address to which its machine config was applied. */
+  /** The public address of a server, or the address to which the machine config of a VM was applied. */
   readonly address: string;
   readonly localPathGiB: number;
   /** The program's own patches of its machine config come before those of the stack file. */
@@ -33,6 +33,7 @@ export interface DeployedServer extends Common {
   /** Size of the disk, which can be smaller than that of the type; 0 if it is unknown. */
   readonly diskGiB: number;
   readonly orderedOn: string | undefined;
+  /** 0 if it is unknown: the import of a server does not read it. */
   readonly primaryIpId: number;
   /** Whether the program has created the primary IP. */
   readonly ownsPrimaryIp: boolean;
@@ -70,7 +71,9 @@ function commonOf(name: string, configuration: JsonObject): Omit<Common, "role">
   const patches = (isList(texts) ? texts : []).map((text) => parse(templateText(text)) as Json);
   const volume = patches.find(
     (patch) =>
-      textAt(patch, "kind") === "UserVolumeConfig" && textAt(patch, "name") === "local-path",
+      textAt(patch, "kind") === "UserVolumeConfig" &&
+      textAt(patch, "name") === "local-path" &&
+      textAt(patch, "provisioning", "diskSelector", "match") === "system_disk",
   );
   return {
     name,
@@ -85,6 +88,8 @@ function serverOf(common: Common, server: JsonObject, ownsPrimaryIp: boolean): D
   return {
     ...common,
     site: "vps",
+    // After a failed run, a new server can have the machine config of a lost one in the state.
+    address: textAt(server, "ipv4Address") || common.address,
     serverType: textAt(server, "serverType"),
     location: textAt(server, "location"),
     diskGiB: numberAt(server, "primaryDiskSize"),
@@ -106,7 +111,8 @@ function vmOf(common: Common, vm: JsonObject): DeployedVm {
     zone: textAt(labels, "topology.kubernetes.io/zone"),
     bridge: textAt(device, "bridge"),
     vlanId: numberAt(device, "vlanId") || undefined,
-    systemDiskGiB: numberAt(disk, "size") || undefined,
+    // A killed run can leave a stopped VM with the size of its image, which `make recover` replaces.
+    systemDiskGiB: vm["started"] === false ? undefined : numberAt(disk, "size") || undefined,
     diskDatastore: textAt(disk, "datastoreId") || undefined,
     hasGpu: textAt(labels, gpuLabelKey) === "true",
   };

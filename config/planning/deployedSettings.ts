@@ -87,6 +87,7 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
   const vault = find(fixedResources.vaultServers);
   const ha = objectAt(vault, "values", "server", "ha");
   const vaultConfiguration = textAt(ha, "raft", "config") || textAt(ha, "config");
+  const outputs = find(/::pulumi:pulumi:Stack::/);
   const fixedSettings: Record<string, string | number> = {
     ...withValues({
       ...ofCluster(urns, nodes),
@@ -95,7 +96,7 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
       ...ofServices(find),
       "nodes.quorumMember": quorumMembersOf(vault),
     }),
-    ...(objectAt(find(/::pulumi:pulumi:Stack::/), "fixedSettings") as FixedSettings),
+    ...(objectAt(outputs, "fixedSettings") as FixedSettings),
   };
   // A run with `--target` writes the whole output, but changes only some servers.
   for (const server of nodes.filter((node) => node.site === "vps")) {
@@ -103,5 +104,6 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
       fixedSettings[`nodes.${server.name}.${key}`] = server[key] ?? "";
     }
   }
-  return { fixedSettings, urns, nodes, vaultConfiguration };
+  const listedNodes = objectsAt(outputs, "nodes").map((node) => textAt(node, "name"));
+  return { fixedSettings, urns, nodes, listedNodes, vaultConfiguration };
 }

@@ -20,6 +20,8 @@ export interface DeployedStack {
   readonly fixedSettings: FixedSettings;
   readonly urns: readonly string[];
   readonly nodes?: readonly DeployedNode[];
+  /** The names in `hybrid:nodes`. The owner's code can create further nodes. */
+  readonly listedNodes?: readonly string[];
   /** The configuration file of the Vault servers. */
   readonly vaultConfiguration?: string;
 }

@@ -53,19 +53,21 @@ function otherPrimaryIp(
   { name, address, primaryIpId, ownsPrimaryIp }: DeployedServer,
   entry: string,
 ): readonly RefusedChange[] {
-  const isSame = primaryIpv4?.id === primaryIpId && primaryIpv4.address === address;
+  const isKnown = primaryIpId !== 0;
+  const isSame = primaryIpv4?.address === address && (!isKnown || primaryIpv4.id === primaryIpId);
   if (primaryIpv4 === undefined ? ownsPrimaryIp : isSame && !ownsPrimaryIp) return [];
   const path = `${entry}.primaryIpv4`;
   const has = ownsPrimaryIp
     ? `the primary IP ${address}, which the program has created and would delete`
-    : `the primary IP ${address} with the id ${primaryIpId}`;
+    : `the primary IP ${address}${isKnown ? ` with the id ${primaryIpId}` : ""}`;
+  const restored = isKnown
+    ? `${setCommand(`${path}.id`, primaryIpId)} && ${setCommand(`${path}.address`, address)}`
+    : `in the stack file, restore 'primaryIpv4' of ${name}`;
   return [
     refusedChange("nodes[].primaryIpv4.id", {
       path,
       found: `${name} has ${has}, got ${formatValue(primaryIpv4)}`,
-      fix: ownsPrimaryIp
-        ? removeCommand(path)
-        : `${setCommand(`${path}.id`, primaryIpId)} && ${setCommand(`${path}.address`, address)}`,
+      fix: ownsPrimaryIp ? removeCommand(path) : restored,
     }),
   ];
 }

@@ -3,6 +3,7 @@ import { formatValue, setCommand } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { belowNode } from "./deployedNodes";
+import type { DeployedStack } from "./fixedSettings";
 import { type RefusedChange, refusedChange } from "./refusedChange";
 import { planZones } from "./zones/plan";
 
@@ -17,7 +18,10 @@ export interface Removal {
 
 const nameOf = (urn: string): string => urn.slice(urn.lastIndexOf("::") + 2);
 
-function removedNodes({ nodes }: Settings, urns: readonly string[]): readonly Removal[] {
+function removedNodes(
+  { nodes }: Settings,
+  { urns, listedNodes = [] }: DeployedStack,
+): readonly Removal[] {
   const machines = [resourceType.server, resourceType.homeVm];
   const nodeOf = (urn: string): string | undefined => {
     if (urn.includes(`${belowNode}${resourceType.primaryIp}::`)) {
@@ -25,7 +29,7 @@ function removedNodes({ nodes }: Settings, urns: readonly string[]): readonly Re
     }
     return machines.some((type) => urn.includes(`${belowNode}${type}::`)) ? nameOf(urn) : undefined;
   };
-  return [...new Set(urns.flatMap((urn) => nodeOf(urn) ?? []))]
+  return listedNodes
     .filter((name) => !nodes.some((node) => node.name === name))
     .map((name) => ({
       key: "nodes[].name",
@@ -36,7 +40,7 @@ function removedNodes({ nodes }: Settings, urns: readonly string[]): readonly Re
     }));
 }
 
-function removedZones({ cluster, dns }: Settings, urns: readonly string[]): readonly Removal[] {
+function removedZones({ cluster, dns }: Settings, { urns }: DeployedStack): readonly Removal[] {
   const prefix = `${cluster.name}-dns-`;
   const wanted = planZones(dns).map(({ name }) => `${prefix}${name}`);
   const own = urns.filter((urn) => urn.includes(":GaleraDns$") && nameOf(urn).startsWith(prefix));
@@ -57,7 +61,7 @@ function removedZones({ cluster, dns }: Settings, urns: readonly string[]): read
   ];
 }
 
-function removedInference({ inference }: Settings, urns: readonly string[]): readonly Removal[] {
+function removedInference({ inference }: Settings, { urns }: DeployedStack): readonly Removal[] {
   const own = urns.filter((urn) => urn.includes(":GpuInference$"));
   if (inference.hostname === undefined) {
     const path = "inference.hostname";
@@ -72,9 +76,9 @@ function removedInference({ inference }: Settings, urns: readonly string[]): rea
 }
 
 /** The nodes, zones and services that a run would delete. */
-export const removals = (settings: Settings, urns: readonly string[]): readonly Removal[] =>
+export const removals = (settings: Settings, deployed: DeployedStack): readonly Removal[] =>
   [removedNodes, removedZones, removedInference]
-    .flatMap((find) => find(settings, urns))
+    .flatMap((find) => find(settings, deployed))
     .filter((removal) => removal.urns.length > 0);
 
 /**

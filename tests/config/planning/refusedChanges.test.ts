@@ -8,7 +8,7 @@ import {
   vmWarnings,
 } from "../../../components/machines/machineStatus";
 import { changeRules, type RefusedKey, refusalOf } from "../../../config/changeRules";
-import type { JsonObject } from "../../../config/json";
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { deployedStackOf } from "../../../config/planning/deployedSettings";
 import {
   type DeployedStack,
@@ -19,6 +19,7 @@ import {
 } from "../../../config/planning/fixedSettings";
 import { protectedRemovals, removals } from "../../../config/planning/removals";
 import { changesOf, parsePath, type Problem } from "../../../config/problem";
+import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";
 import { recordedFile, recordedReleases } from "../../support/recordedState";
@@ -107,12 +108,14 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
       deployment: { resources: readonly (JsonObject & { urn: string; protect?: boolean })[] };
     }
   ).deployment;
-  const deployed = deployedStackOf(Object.fromEntries(resources.map((one) => [one.urn, one])));
+  const stackOf = (all: typeof resources): Required<DeployedStack> =>
+    deployedStackOf(Object.fromEntries(all.map((one) => [one.urn, one])));
+  const deployed = stackOf(resources);
   const protectedUrns = new Set(resources.filter(({ protect }) => protect).map(({ urn }) => urn));
 
   const problemsOf = (settings: Settings, stack: DeployedStack = deployed): readonly Problem[] => [
     ...fixedSettingProblems(settings, stack),
-    ...protectedRemovals(removals(settings, stack.urns), protectedUrns),
+    ...protectedRemovals(removals(settings, stack), protectedUrns),
   ];
   const refused = (edits: Edits, stack?: DeployedStack): readonly string[] =>
     problemsOf(edited(running, edits), stack).map(({ path }) => path);
@@ -182,12 +185,69 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     expect(refused({}, refreshed({ vlanId: 20 }, worker))).toEqual([]);
   });
 
+  /** The state with other outputs of the resource of a node. */
+  const withOutputs = (type: string, name: string, outputs: JsonObject): DeployedStack =>
+    stackOf(
+      resources.map((one) =>
+        one.urn.endsWith(`${type}::${name}`)
+          ? { ...one, outputs: { ...objectAt(one, "outputs"), ...outputs } }
+          : one,
+      ),
+    );
+
+  it("accepts a stopped VM that a killed run has left with the size of its image", () => {
+    const disks = [{ interface: "scsi0", size: 5 }];
+    const vm = (started: boolean): DeployedStack =>
+      withOutputs(resourceType.homeVm, worker, { disks, started });
+    expect(refused({}, vm(false))).toEqual([]);
+    expect(refused({}, vm(true))).toEqual(["nodes[3].systemDiskGiB"]);
+  });
+
+  it("compares an adopted primary IP with the server, which may be imported or new", () => {
+    const primaryIpv4 = { id: 7, address: "198.51.100.99" };
+    const adopting = (outputs: JsonObject, id = primaryIpv4.id): readonly string[] => {
+      const stack = withOutputs(resourceType.server, "talos-vps-cp-0", outputs);
+      const nodes = (stack.nodes ?? []).map((node) => ({ ...node, ownsPrimaryIp: false }));
+      const edits = { "nodes[0].primaryIpv4": { ...primaryIpv4, id } };
+      return refused(edits, { ...stack, nodes }).filter((path) => path.startsWith("nodes[0]"));
+    };
+    const imported = { ipv4Address: primaryIpv4.address, publicNets: [] };
+    const created = { ...imported, publicNets: [{ ipv4: primaryIpv4.id }] };
+    expect(adopting(imported)).toEqual([]);
+    expect(adopting(created)).toEqual([]);
+    expect(adopting(created, 8)).toEqual(["nodes[0].primaryIpv4"]);
+    expect(adopting({ publicNets: [] })).toEqual(["nodes[0].primaryIpv4"]);
+  });
+
+  it("does not take a volume of talosPatches on another disk for localPathGiB", () => {
+    const provisioning = { diskSelector: { match: "!system_disk" }, maxSize: "500GiB" };
+    const patch = JSON.stringify({ kind: "UserVolumeConfig", name: "local-path", provisioning });
+    const own = deployed.nodes.find(({ name }) => name === gpuNode)?.patches ?? [];
+    const others = own.filter((one) => textAt(one, "kind") !== "UserVolumeConfig");
+    const configPatches = [...others.map((one) => JSON.stringify(one)), patch];
+    const stack = withOutputs(resourceType.configurationApply, gpuNode, { configPatches });
+    expect(refused({ "nodes[4].localPathGiB": 0 }, stack)).toEqual([]);
+  });
+
+  it("leaves a node alone that the owner's code creates below the cluster", () => {
+    const own = resources
+      .filter(({ urn }) => urn.endsWith(`::${gpuNode}`))
+      .map((one) => ({ ...one, urn: one.urn.replace(gpuNode, "extra") }));
+    const stack = stackOf([...resources, ...own]);
+    expect(removals(running, stack)).toEqual([]);
+    const generatedConfiguration = "image: ghcr.io/siderolabs/kubelet:v1.20.0";
+    const nodes = stack.nodes.map((node) =>
+      node.name === "extra" ? { ...node, generatedConfiguration } : node,
+    );
+    expect(pendingUpgrade(running, nodes, "prod")).toBeUndefined();
+  });
+
   it("refuses a new name for a VM, whose id is still in use", () => {
     expect(refused({ "nodes[3].name": "renamed" })).toEqual(["nodes[3].name", "nodes"]);
   });
 
   it("accepts a removal after the steps of its message", () => {
-    const removed = removals(edited(running, { "nodes[1]": undefined }), deployed.urns);
+    const removed = removals(edited(running, { "nodes[1]": undefined }), deployed);
     const [problem] = protectedRemovals(removed, protectedUrns);
     const named = [...(problem?.message ?? "").matchAll(/'(urn:.*?)'/g)].map(([, urn = ""]) => urn);
     expect(named.map((urn) => urn.split("::").at(-1)).toSorted()).toEqual([
