@@ -207,7 +207,7 @@ function configurationReference(): string {
   });
   return [
     "# Configuration",
-    "Every key of the stack file. `make schema` writes this page from `config/schema.ts`. Units are part of the names: `…MiB` and `…GiB` are binary, `…Bytes` counts octets. `Pulumi.prod.yaml` is a complete example.",
+    "Every key of the stack file. `make schema` writes this page from `config/schema.ts`. Units are part of the names: `…MiB` and `…GiB` are binary, `…Bytes` counts octets. `Pulumi.prod.yaml` is a complete example. [values.md](values.md) lists other forms of a value, such as `2Gi`.",
     "## Changes of a running cluster",
     ruleDescriptions,
     ...sections,
