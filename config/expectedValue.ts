@@ -1,4 +1,4 @@
-import type { z } from "zod";
+import { z } from "zod";
 
 const typeNames: Readonly<Record<string, string>> = {
   array: "a list",
@@ -53,3 +53,9 @@ export function expectedValue(issue: z.core.$ZodRawIssue): string | undefined {
       return undefined;
   }
 }
+
+/** What a schema of texts expects in place of a text; undefined if quotes around it are enough. */
+export const expectedText = (schema: unknown, text: string): string | undefined =>
+  schema instanceof z.ZodString
+    ? schema.safeParse(text, { error: expectedValue }).error?.issues[0]?.message
+    : undefined;

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { cleanForm } from "./cleanForm";
-import { allowedValues, expectedValue } from "./expectedValue";
+import { allowedValues, expectedText, expectedValue } from "./expectedValue";
 import { guessedValue } from "./guessedValue";
 import { nearest, nearestKey } from "./nearest";
 import { formatValue, type Problem, setCommand } from "./problem";
@@ -97,7 +97,11 @@ function fixFor(issue: Issue, input: unknown, path: string): string {
       return `in the stack file, make hybrid:${path} ${issue.message}`;
     }
     if (issue.expected === "string" && ["number", "boolean"].includes(typeof found)) {
-      return `in the stack file, write the value of hybrid:${path} in quotes`;
+      const schema = schemaAt(settingsSchema, input, issue.path)?.schema;
+      const expected = expectedText(schema, String(found));
+      return expected === undefined
+        ? `in the stack file, write the value of hybrid:${path} in quotes`
+        : setCommand(path, `<${expected.replaceAll("'", "")}>`);
     }
   }
   const isText = typeof found === "string";

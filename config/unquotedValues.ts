@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { expectedText } from "./expectedValue";
 import { day } from "./formats";
 import type { Problem } from "./problem";
 import type { Path } from "./yamlText";
@@ -107,7 +108,7 @@ export function unquotedProblem(
   const key = String(keys.at(-1));
   const notAString = (reading: string): Finding => ({
     message: `expected a string, got ${source}, which Pulumi reads as ${reading}`,
-    fix: `write "${source}"`,
+    fix: `write ${expectedText(schema, source) ?? `"${source}"`}`,
   });
   if (engineTimestamp(source) !== undefined) {
     const isDay = schema instanceof z.ZodPipe && schema.in === day.in;

@@ -17,6 +17,13 @@ const afterFixes = (text: string): string =>
     .toSorted((one, other) => other.line - one.line)
     .reduce((file, { line, sentence, path }) => edited(file, line, sentence, path), text);
 
+it("proposes no quotes for a number that is invalid as a text too", () => {
+  const text = stackText({ cluster: { kubernetesVersion: 1.31 } }).replace("1.31", "1.30");
+  expect(printedProblems(text).map(({ fix }) => fix)).toEqual([
+    expect.stringContaining("write a release such as 'v1.36."),
+  ]);
+});
+
 it("names what leaves a variable without a value", () => {
   const { problems } = validate(settingsInput(withApp({ env: { A: "a", b: null } })));
   expect(problems.map(({ message }) => message)).toEqual([
@@ -46,6 +53,7 @@ it.each<[object, string]>([
   [{ sites: { home: { proxmox: { endpoint: "10.2.0.2:8006" } } } }, '"https://10.2.0.2:8006"'],
   [{ sites: { vps: { extensions: ["qemu-guest-agent"] } } }, '"siderolabs/qemu-guest-agent"'],
   [{ cluster: { kubernetesVersion: "latest" } }, "such as v1.36."],
+  [{ cluster: { kubernetesVersion: 1.36 } }, "such as v1.36."],
   [node("homeWorker0", { memoryMiB: 1_024 }), "to 3200"],
   [node("homeWorker0", { localPathGiB: 9_000 }), "to 108"],
   [{ cluster: { etcd: { electionMilliseconds: 100 } } }, "to 2500"],
