@@ -1,2 +1,6 @@
 /** Environment variable of an engine with simulated vendors. The endpoints of its stack file do not exist. */
 export const simulatedVariable = "HYBRID_SIMULATED_VENDORS";
+
+/** Whether the program may connect to a URL. Simulated nodes exist only on loopback addresses. */
+export const mayConnectTo = (url: string): boolean =>
+  process.env[simulatedVariable] === undefined || new URL(url).hostname.startsWith("127.");

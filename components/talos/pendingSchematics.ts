@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
-import { mayConnectTo } from "../../config/offlineRun";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
 import { schematicAnnotation, schematicIdOf, shortSchematic } from "../../config/schematicId";
+import { mayConnectTo } from "../../config/simulatedRun";
 import { deployedResources } from "../../config/stackState";
 import { Connection } from "../kubernetes/connection";
 import { configuredInstaller, nodeInstaller } from "./installer";
