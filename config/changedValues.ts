@@ -8,7 +8,7 @@ import { holdsAppSecrets, isEncrypted } from "./secrets";
 import { shortKey } from "./stackKeys";
 import type { ParsedStackFile } from "./stackText";
 import { type Finding, keyProblem, unquotedProblem } from "./unquotedValues";
-import { type Path, pathOf } from "./yamlText";
+import { parseYaml, type Path, pathOf } from "./yamlText";
 
 /* Keys and values that do not reach the program as they are written. */
 
@@ -82,6 +82,22 @@ function valueProblems({ sections, yaml, documentPath }: StackText): readonly Pr
   });
 }
 
+/** Numbers in the sections that are written as JSON text, which the program parses itself. */
+function jsonProblems({ sections, yaml, documentPath }: StackText): readonly Problem[] {
+  return Object.entries(sections).flatMap(([section, value]) => {
+    const text = yaml.nodeAt(documentPath([section]));
+    if (!isScalar(text) || typeof text.value !== "string" || typeof value !== "object") return [];
+    const json = parseYaml(text.value);
+    return leafPaths(value, [section]).flatMap((path) => {
+      const node = json.nodeAt(path.slice(1));
+      if (mayBeSecret(path) || !isScalar(node) || typeof node.value !== "number") return [];
+      const schema = schemaAt(settingsSchema, sections, path)?.schema;
+      const found = unquotedProblem(node.source ?? "", path, schema);
+      return found === undefined ? [] : [problemAt(path, yaml.lineOfNode(text), found)];
+    });
+  });
+}
+
 /** Keys, and tags of maps and lists. Those of an anchor outside `config` count too. */
 function structureProblems({ sections, yaml }: StackText): readonly Problem[] {
   const problems: Problem[] = [];
@@ -108,4 +124,5 @@ function structureProblems({ sections, yaml }: StackText): readonly Problem[] {
 export const changedValueProblems = (file: StackText): readonly Problem[] => [
   ...structureProblems(file),
   ...valueProblems(file),
+  ...jsonProblems(file),
 ];

@@ -105,14 +105,18 @@ export const addresses = texts(/^(\d+(\.\d+){3}|[\dA-Fa-f]*:[\dA-Fa-f:]*)$/, (ad
   address.includes(":") ? `${address}/128` : `${address}/32`,
 );
 
-function variableOf(entry: unknown): readonly [name: string, value: string] | undefined {
+const variableTypes = ["string", "number", "boolean"];
+
+function variableOf(entry: unknown): readonly [name: string, value: unknown] | undefined {
   if (typeof entry === "string") {
     const end = entry.indexOf("=");
     return end === -1 ? undefined : [entry.slice(0, end), entry.slice(end + 1)];
   }
   if (!isRecord(entry) || Object.keys(entry).length !== 2) return undefined;
   const { name, value } = entry;
-  return typeof name === "string" && typeof value === "string" ? [name, value] : undefined;
+  return typeof name === "string" && variableTypes.includes(typeof value)
+    ? [name, value]
+    : undefined;
 }
 
 /** Environment variables as Compose lists them, `[A=b]`, or as Kubernetes does, `[{name: A, value: b}]`. */
@@ -129,7 +133,10 @@ export const variableLists: Spelling = {
         { type: "string", pattern: "=" },
         {
           type: "object",
-          properties: { name: { type: "string" }, value: { type: "string" } },
+          properties: {
+            name: { type: "string" },
+            value: { anyOf: variableTypes.map((type) => ({ type })) },
+          },
           required: ["name", "value"],
           additionalProperties: false,
         },

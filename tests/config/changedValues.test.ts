@@ -123,3 +123,18 @@ describe("before Pulumi writes a stack file", () => {
     expect(new ConfigError([secret], "mine", parsed).message).not.toContain(advice);
   });
 });
+
+describe("a section as JSON text", () => {
+  const problemsOf = (value: string) =>
+    parseStackFile(`config:\n  hybrid:apps: '[{"env": {"A": ${value}}}]'\n`).problems;
+
+  it("reports a number that would change", () => {
+    expect(problemsOf("1.10")).toMatchObject([
+      { path: "apps[0].env.A", line: 2, fix: 'in the stack file, write "1.10"' },
+    ]);
+  });
+
+  it.each(['"1.10"', "10", "true"])("accepts %s", (value) => {
+    expect(problemsOf(value)).toEqual([]);
+  });
+});

@@ -102,3 +102,13 @@ it("every message names what is expected, for every key with a value of each wro
     ),
   ).toEqual([]);
 });
+
+it("accepts a number and a boolean in a list of variables, also in an editor", () => {
+  const env = [
+    { name: "A", value: 1 },
+    { name: "B", value: true },
+  ];
+  const input = settingsInput(withApp({ env }));
+  expect(validate(input).settings?.apps[0]?.env).toEqual({ A: 1, B: true });
+  expect(inEditor.safeParse(input).error).toBeUndefined();
+});
