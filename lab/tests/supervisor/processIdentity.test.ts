@@ -3,8 +3,10 @@ import { once } from "node:events";
 import { identityOf, isAlive } from "../../../cli/recover/processIdentity";
 
 it("distinguishes a process from a later one with the same pid", async () => {
-  const child = spawn("sleep", ["600"]);
-  await once(child, "spawn");
+  // The command line is empty for a moment after the start, but not once the program has answered.
+  const child = spawn("cat");
+  child.stdin.write("\n");
+  await once(child.stdout, "data");
   const identity = identityOf(child.pid ?? 0);
   if (identity === undefined) throw new Error("the process has no identity");
   expect(isAlive(identity)).toBe(true);
