@@ -89,9 +89,10 @@ export class Etcd {
 
   /** Removes a member that leaves itself (`left`) or that an operator removes (`removed`). */
   public remove(memberId: string, kind: "left" | "removed"): void {
-    const member = this.#cluster.members.find(({ id }) => id === memberId);
+    // The API sends a number, which has no leading zeros.
+    const member = this.#cluster.members.find(({ id }) => id === memberId.padStart(16, "0"));
     if (member === undefined) return;
-    const others = this.#cluster.members.filter(({ id }) => id !== memberId);
+    const others = this.#cluster.members.filter((other) => other !== member);
     this.#update(others, { kind, member: member.name });
   }
 
