@@ -1,4 +1,4 @@
-import type { Network } from "../../simulation/network/network";
+import { Network } from "../../simulation/network/network";
 import { Etcd } from "../../simulation/talos/etcd";
 import type { Cluster } from "../../simulation/talos/records";
 
@@ -11,7 +11,11 @@ it("removes a member whose id has a leading zero, which the Talos API does not s
     isAlive: false,
   }));
   const cluster: Partial<Cluster> = { members, group: [], margin: 0, leastMargin: 0 };
-  const etcd = new Etcd(cluster as Cluster, [], {} as Network);
+  const etcd = new Etcd(
+    cluster as Cluster,
+    [],
+    new Network({ vendors: [], outages: [], homeAddress: "203.0.113.7" }),
+  );
   etcd.remove("a00000000000001", "removed");
   expect(etcd.cluster.members).toEqual(members.slice(1));
 });
