@@ -9,7 +9,7 @@ import { refuseMisreadValues } from "../config/rewriteGuard";
 import { StackFileError, readStackFile } from "../config/stackFile";
 import { printWarning } from "../config/stackSettings";
 import { parseSection, parseStackFile } from "../config/stackText";
-import { policyKey } from "../policies/stackFileLine";
+import { policyKey } from "../policies/engine/stackFileLine";
 import {
   dummyStackFile,
   encryptionSaltOf,

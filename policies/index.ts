@@ -1,9 +1,9 @@
 import { PolicyPack } from "@pulumi/policy";
-import { readPropertiesOnce } from "./readOnce";
+import { readPropertiesOnce } from "./engine/readOnce";
 import { rules } from "./rules";
-import { skipRemediation } from "./skipRemediation";
-import { stackConfiguration } from "./stackConfiguration";
-import { suppressUnknownWarnings } from "./suppressUnknownWarnings";
+import { skipRemediation } from "./engine/skipRemediation";
+import { stackConfiguration } from "./engine/stackConfiguration";
+import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 
 readPropertiesOnce();
 skipRemediation(rules);

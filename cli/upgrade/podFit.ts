@@ -1,5 +1,10 @@
 import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { eligibleNodes, meets, type ProgramNode, toleratedNodes } from "../../policies/placement";
+import {
+  eligibleNodes,
+  meets,
+  type ProgramNode,
+  toleratedNodes,
+} from "../../policies/read/placement";
 import { nameOf, namespaceOf } from "../maintenance/objects";
 
 const labelsOf = (object: Json): Readonly<Record<string, string>> =>

@@ -11,7 +11,7 @@ import type { AppInput } from "../../config/appSchema";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import { clusterMtu } from "../../config/planning/mtuChain";
 import type { Settings } from "../../config/schema";
-import { rulesConfiguration } from "../../policies/stackConfiguration";
+import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { record } from "../support/record";
 import { settings as settingsWith } from "../support/settings";
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { snapshotSummary } from "../../components/vault/snapshots";
-import { holdsCredential } from "../../policies/literalCredentials";
+import { holdsCredential } from "../../policies/read/literalCredentials";
 import type { Recorded } from "../support/record";
 import { settings } from "../support/settings";
 import { opened } from "./dns/recordedDns";

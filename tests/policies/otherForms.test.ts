@@ -1,4 +1,4 @@
-import { rulesConfiguration } from "../../policies/stackConfiguration";
+import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { otherForms } from "../config/otherForms";
 import { settingsInput } from "../support/settings";
 

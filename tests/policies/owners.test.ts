@@ -1,9 +1,9 @@
 import { rules } from "../../policies/rules";
-import { claimsNameTheirClass } from "../../policies/rules/claimsNameTheirClass";
-import { containersHaveMemoryLimits } from "../../policies/rules/containersHaveMemoryLimits";
-import { heavyServicesStayAtHome } from "../../policies/rules/heavyServicesStayAtHome";
-import { openPortsAreAllowlisted } from "../../policies/rules/openPortsAreAllowlisted";
-import { singleWritersAreRecreated } from "../../policies/rules/singleWritersAreRecreated";
+import { claimsNameTheirClass } from "../../policies/rules/storage/claimsNameTheirClass";
+import { containersHaveMemoryLimits } from "../../policies/rules/pods/containersHaveMemoryLimits";
+import { heavyServicesStayAtHome } from "../../policies/rules/placement/heavyServicesStayAtHome";
+import { openPortsAreAllowlisted } from "../../policies/rules/network/openPortsAreAllowlisted";
+import { singleWritersAreRecreated } from "../../policies/rules/pods/singleWritersAreRecreated";
 import { type Subject, violationsOf } from "../support/violationsOf";
 import {
   claim,

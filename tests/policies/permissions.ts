@@ -1,5 +1,5 @@
-import { rulesConfiguration } from "../../policies/stackConfiguration";
-import { policyKey, stackFileLine } from "../../policies/stackFileLine";
+import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
+import { policyKey, stackFileLine } from "../../policies/engine/stackFileLine";
 
 const lead = "\nTo allow it, write in the stack file: ";
 

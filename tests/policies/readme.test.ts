@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { rules } from "../../policies/rules";
-import { formerRules } from "../../policies/unknownSettings";
+import { formerRules } from "../../policies/engine/unknownSettings";
 
 const readme = readFileSync(join(__dirname, "../../policies/README.md"), "utf8");
 

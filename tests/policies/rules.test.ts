@@ -1,19 +1,20 @@
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
-import { isExempt } from "../../policies/exemptions";
+import { globSync } from "node:fs";
+import { basename, join } from "node:path";
+import { isExempt } from "../../policies/engine/exemptions";
 import * as registry from "../../policies/rules";
-import { exemptionsAreCurrent } from "../../policies/rules/exemptionsAreCurrent";
-import { uncheckedValuesAreListed } from "../../policies/rules/uncheckedValuesAreListed";
-import { collectUnknowns } from "../../policies/unknown";
-import { resourceRule, stackRule } from "../../policies/rule";
+import { exemptionsAreCurrent } from "../../policies/rules/pack/exemptionsAreCurrent";
+import { uncheckedValuesAreListed } from "../../policies/rules/pack/uncheckedValuesAreListed";
+import { collectUnknowns } from "../../policies/engine/unknown";
+import { resourceRule, stackRule } from "../../policies/engine/rule";
 import { unknown, violationsOf } from "../support/violationsOf";
 import { node } from "./subjects";
 
 const { rules } = registry;
 const directory = join(__dirname, "../../policies/rules");
-const files = readdirSync(directory)
-  .filter((file) => file !== "index.ts")
-  .map((file) => file.replace(/\.ts$/, ""));
+/** The file of each rule, by its name without subject and extension. */
+const files = new Map(
+  globSync("*/*.ts", { cwd: directory }).map((file) => [basename(file, ".ts"), file]),
+);
 
 /** Rules without exemptions. */
 const speaking = ["exemptions-are-current", "unchecked-values-are-listed"];
@@ -24,10 +25,13 @@ const fileOf = (name: string): string =>
 
 describe("the pack's rules", () => {
   it("are all in the index, each in a file with its name", async () => {
-    expect(rules.map(({ name }) => fileOf(name)).sort()).toEqual(files.sort());
+    expect(rules.map(({ name }) => fileOf(name)).sort()).toEqual([...files.keys()].sort());
     for (const rule of rules) {
       const file = fileOf(rule.name);
-      const module = (await import(join(directory, file))) as Record<string, unknown>;
+      const module = (await import(join(directory, files.get(file) ?? ""))) as Record<
+        string,
+        unknown
+      >;
       expect(Object.entries(module)).toEqual([[file, rule]]);
     }
   });

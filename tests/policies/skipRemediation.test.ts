@@ -1,6 +1,6 @@
 import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
 import { AnalyzeRequest } from "@pulumi/pulumi/proto/analyzer_pb";
-import { skipRemediation } from "../../policies/skipRemediation";
+import { skipRemediation } from "../../policies/engine/skipRemediation";
 
 it("decodes requests for remediation only if a rule remediates, and always those for validation", () => {
   const bytes = Buffer.from(new AnalyzeRequest().setName("server").serializeBinary());

@@ -5,11 +5,11 @@ import {
   EnforcementLevel,
 } from "@pulumi/pulumi/proto/analyzer_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
-import { rulesConfiguration } from "../../policies/stackConfiguration";
-import { stackFileLine } from "../../policies/stackFileLine";
+import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
+import { stackFileLine } from "../../policies/engine/stackFileLine";
 import { answer } from "./packCalls";
 import { type PackProcess, startPack } from "./packProcess";
-import { formerRules } from "../../policies/unknownSettings";
+import { formerRules } from "../../policies/engine/unknownSettings";
 
 const section = (policy: unknown) => ({ "hybrid:policy": JSON.stringify(policy) });
 const exemption = { resource: "node 'a'", reason: "replaced in March", expires: "2999-03-01" };

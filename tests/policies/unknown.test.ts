@@ -1,4 +1,4 @@
-import { known, collectUnknowns, unchecked } from "../../policies/unknown";
+import { known, collectUnknowns, unchecked } from "../../policies/engine/unknown";
 
 const unknownAt = (path: string) => (): void => {
   throw unchecked([`${path} can't be known`]);

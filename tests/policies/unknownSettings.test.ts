@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseStackFile } from "../../config/stackText";
-import { openPortsAreAllowlisted } from "../../policies/rules/openPortsAreAllowlisted";
-import { serversAreAsAgreed } from "../../policies/rules/serversAreAsAgreed";
-import { rulesConfiguration } from "../../policies/stackConfiguration";
+import { openPortsAreAllowlisted } from "../../policies/rules/network/openPortsAreAllowlisted";
+import { serversAreAsAgreed } from "../../policies/rules/nodes/serversAreAsAgreed";
+import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import {
   noteUnknownRules,
   noteUnknownSettings,
   takeUnknownNames,
-} from "../../policies/unknownSettings";
+} from "../../policies/engine/unknownSettings";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-policy-"));
 afterAll(() => {

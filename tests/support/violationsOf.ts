@@ -1,5 +1,5 @@
 import * as policy from "@pulumi/policy";
-import { programInputs } from "../../policies/program";
+import { programInputs } from "../../policies/engine/program";
 import type { rules } from "../../policies/rules";
 import { withoutNulls } from "../../config/values";
 

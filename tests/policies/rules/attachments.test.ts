@@ -1,4 +1,4 @@
-import { claimsPerSiteAreBounded } from "../../../policies/rules/claimsPerSiteAreBounded";
+import { claimsPerSiteAreBounded } from "../../../policies/rules/storage/claimsPerSiteAreBounded";
 import { type Subject, violationsOf } from "../../support/violationsOf";
 import { offeredIn } from "../permissions";
 import {

@@ -1,6 +1,6 @@
-import { certificatesComeFromOneAuthority } from "../../../policies/rules/certificatesComeFromOneAuthority";
-import { publishedNamesHaveCertificates } from "../../../policies/rules/publishedNamesHaveCertificates";
-import { zonesAreProvedByDns } from "../../../policies/rules/zonesAreProvedByDns";
+import { certificatesComeFromOneAuthority } from "../../../policies/rules/network/certificatesComeFromOneAuthority";
+import { publishedNamesHaveCertificates } from "../../../policies/rules/network/publishedNamesHaveCertificates";
+import { zonesAreProvedByDns } from "../../../policies/rules/dns/zonesAreProvedByDns";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { manifest } from "../subjects";

@@ -1,6 +1,6 @@
 import { noteUnpinned } from "../../../catalog/chartVersion";
-import { chartsAreKnown } from "../../../policies/rules/chartsAreKnown";
-import { chartsArePinned } from "../../../policies/rules/chartsArePinned";
+import { chartsAreKnown } from "../../../policies/rules/pods/chartsAreKnown";
+import { chartsArePinned } from "../../../policies/rules/pods/chartsArePinned";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, release } from "../subjects";

@@ -1,7 +1,7 @@
-import { ciliumIsNotManagedByFlux } from "../../../policies/rules/ciliumIsNotManagedByFlux";
-import { ciliumTunnelsWithVxlan } from "../../../policies/rules/ciliumTunnelsWithVxlan";
-import { ciliumVersionIsSupported } from "../../../policies/rules/ciliumVersionIsSupported";
-import { metadataServiceIsDenied } from "../../../policies/rules/metadataServiceIsDenied";
+import { ciliumIsNotManagedByFlux } from "../../../policies/rules/network/ciliumIsNotManagedByFlux";
+import { ciliumTunnelsWithVxlan } from "../../../policies/rules/network/ciliumTunnelsWithVxlan";
+import { ciliumVersionIsSupported } from "../../../policies/rules/network/ciliumVersionIsSupported";
+import { metadataServiceIsDenied } from "../../../policies/rules/network/metadataServiceIsDenied";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { manifest, release, server } from "../subjects";

@@ -1,10 +1,10 @@
-import { claimsKeepAgreedSizes } from "../../../policies/rules/claimsKeepAgreedSizes";
-import { claimsPerSiteAreBounded } from "../../../policies/rules/claimsPerSiteAreBounded";
-import { localPathIsForReplicatedData } from "../../../policies/rules/localPathIsForReplicatedData";
-import { proxmoxClaimsHaveOneWriter } from "../../../policies/rules/proxmoxClaimsHaveOneWriter";
-import { replicatedDataIsLocal } from "../../../policies/rules/replicatedDataIsLocal";
-import { singleWritersAreRecreated } from "../../../policies/rules/singleWritersAreRecreated";
-import { vpsHasOneDatabase } from "../../../policies/rules/vpsHasOneDatabase";
+import { claimsKeepAgreedSizes } from "../../../policies/rules/storage/claimsKeepAgreedSizes";
+import { claimsPerSiteAreBounded } from "../../../policies/rules/storage/claimsPerSiteAreBounded";
+import { localPathIsForReplicatedData } from "../../../policies/rules/storage/localPathIsForReplicatedData";
+import { proxmoxClaimsHaveOneWriter } from "../../../policies/rules/storage/proxmoxClaimsHaveOneWriter";
+import { replicatedDataIsLocal } from "../../../policies/rules/storage/replicatedDataIsLocal";
+import { singleWritersAreRecreated } from "../../../policies/rules/pods/singleWritersAreRecreated";
+import { vpsHasOneDatabase } from "../../../policies/rules/storage/vpsHasOneDatabase";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import {

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { clusterEndpointIsKubePrism } from "../../../policies/rules/clusterEndpointIsKubePrism";
+import { clusterEndpointIsKubePrism } from "../../../policies/rules/network/clusterEndpointIsKubePrism";
 import { unknown, violationsOf } from "../../support/violationsOf";
 import { configuration } from "../subjects";
 

@@ -1,4 +1,4 @@
-import { containersHaveMemoryLimits } from "../../../policies/rules/containersHaveMemoryLimits";
+import { containersHaveMemoryLimits } from "../../../policies/rules/pods/containersHaveMemoryLimits";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, manifest, mariaDb, release } from "../subjects";

@@ -1,4 +1,4 @@
-import { controlPlanesAreSplitOverSites } from "../../../policies/rules/controlPlanesAreSplitOverSites";
+import { controlPlanesAreSplitOverSites } from "../../../policies/rules/placement/controlPlanesAreSplitOverSites";
 import { type Subject, unknown, urnOf, violationsOf } from "../../support/violationsOf";
 import { toAllow } from "../permissions";
 import { cluster, compliantCluster, node } from "../subjects";

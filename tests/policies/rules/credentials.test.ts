@@ -1,5 +1,5 @@
-import { credentialsAreNotLiterals } from "../../../policies/rules/credentialsAreNotLiterals";
-import { externalSecretsAreRefreshedAsAgreed } from "../../../policies/rules/externalSecretsAreRefreshedAsAgreed";
+import { credentialsAreNotLiterals } from "../../../policies/rules/secrets/credentialsAreNotLiterals";
+import { externalSecretsAreRefreshedAsAgreed } from "../../../policies/rules/secrets/externalSecretsAreRefreshedAsAgreed";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, manifest, release } from "../subjects";

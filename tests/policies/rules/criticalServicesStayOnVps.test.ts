@@ -1,4 +1,4 @@
-import { criticalServicesStayOnVps } from "../../../policies/rules/criticalServicesStayOnVps";
+import { criticalServicesStayOnVps } from "../../../policies/rules/placement/criticalServicesStayOnVps";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import {

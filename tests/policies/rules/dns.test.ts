@@ -1,7 +1,7 @@
-import { nameServersOwnNoDatabase } from "../../../policies/rules/nameServersOwnNoDatabase";
-import { recordsComeFromRoutes } from "../../../policies/rules/recordsComeFromRoutes";
-import { routesHaveNoOtherRecords } from "../../../policies/rules/routesHaveNoOtherRecords";
-import { zonesAreNotTransferred } from "../../../policies/rules/zonesAreNotTransferred";
+import { nameServersOwnNoDatabase } from "../../../policies/rules/dns/nameServersOwnNoDatabase";
+import { recordsComeFromRoutes } from "../../../policies/rules/dns/recordsComeFromRoutes";
+import { routesHaveNoOtherRecords } from "../../../policies/rules/dns/routesHaveNoOtherRecords";
+import { zonesAreNotTransferred } from "../../../policies/rules/dns/zonesAreNotTransferred";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, manifest, release } from "../subjects";

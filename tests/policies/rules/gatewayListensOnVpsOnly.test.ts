@@ -1,4 +1,4 @@
-import { gatewayListensOnVpsOnly } from "../../../policies/rules/gatewayListensOnVpsOnly";
+import { gatewayListensOnVpsOnly } from "../../../policies/rules/placement/gatewayListensOnVpsOnly";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { release } from "../subjects";

@@ -1,4 +1,4 @@
-import { gpuIsClaimedOnce } from "../../../policies/rules/gpuIsClaimedOnce";
+import { gpuIsClaimedOnce } from "../../../policies/rules/placement/gpuIsClaimedOnce";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { node } from "../subjects";

@@ -1,5 +1,5 @@
-import { devicePluginStaysOnGpuNodes } from "../../../policies/rules/devicePluginStaysOnGpuNodes";
-import { gpuPodsRunOnGpuNodes } from "../../../policies/rules/gpuPodsRunOnGpuNodes";
+import { devicePluginStaysOnGpuNodes } from "../../../policies/rules/placement/devicePluginStaysOnGpuNodes";
+import { gpuPodsRunOnGpuNodes } from "../../../policies/rules/placement/gpuPodsRunOnGpuNodes";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import {

@@ -1,4 +1,4 @@
-import { heavyServicesStayAtHome } from "../../../policies/rules/heavyServicesStayAtHome";
+import { heavyServicesStayAtHome } from "../../../policies/rules/placement/heavyServicesStayAtHome";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, onSite, release } from "../subjects";

@@ -1,5 +1,5 @@
-import { hetznerVolumesAreCapped } from "../../../policies/rules/hetznerVolumesAreCapped";
-import { hetznerVolumesAreFew } from "../../../policies/rules/hetznerVolumesAreFew";
+import { hetznerVolumesAreCapped } from "../../../policies/rules/storage/hetznerVolumesAreCapped";
+import { hetznerVolumesAreFew } from "../../../policies/rules/storage/hetznerVolumesAreFew";
 import { type Subject, unknown, violationsOf } from "../../support/violationsOf";
 import { toAllow } from "../permissions";
 

@@ -1,6 +1,6 @@
-import { homeMachinesStayOnTheirHost } from "../../../policies/rules/homeMachinesStayOnTheirHost";
-import { nodesAreNotScripted } from "../../../policies/rules/nodesAreNotScripted";
-import { systemDisksAreNotBackedUp } from "../../../policies/rules/systemDisksAreNotBackedUp";
+import { homeMachinesStayOnTheirHost } from "../../../policies/rules/nodes/homeMachinesStayOnTheirHost";
+import { nodesAreNotScripted } from "../../../policies/rules/nodes/nodesAreNotScripted";
+import { systemDisksAreNotBackedUp } from "../../../policies/rules/nodes/systemDisksAreNotBackedUp";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { nodeOf, server } from "../subjects";

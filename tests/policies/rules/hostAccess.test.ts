@@ -1,5 +1,5 @@
-import { hostAccessIsAllowlisted } from "../../../policies/rules/hostAccessIsAllowlisted";
-import { privilegedNamespacesAreAllowlisted } from "../../../policies/rules/privilegedNamespacesAreAllowlisted";
+import { hostAccessIsAllowlisted } from "../../../policies/rules/pods/hostAccessIsAllowlisted";
+import { privilegedNamespacesAreAllowlisted } from "../../../policies/rules/pods/privilegedNamespacesAreAllowlisted";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, manifest, release } from "../subjects";

@@ -1,4 +1,4 @@
-import { identitiesOutliveTheCluster } from "../../../policies/rules/identitiesOutliveTheCluster";
+import { identitiesOutliveTheCluster } from "../../../policies/rules/secrets/identitiesOutliveTheCluster";
 import { type Subject, unknown, urnOf, violationsOf } from "../../support/violationsOf";
 import { cluster, compliantCluster } from "../subjects";
 

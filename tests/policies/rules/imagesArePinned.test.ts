@@ -1,4 +1,4 @@
-import { imagesArePinned } from "../../../policies/rules/imagesArePinned";
+import { imagesArePinned } from "../../../policies/rules/pods/imagesArePinned";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, manifest, mariaDb, release } from "../subjects";

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { kubeSpanIsEnabled } from "../../../policies/rules/kubeSpanIsEnabled";
+import { kubeSpanIsEnabled } from "../../../policies/rules/network/kubeSpanIsEnabled";
 import { unknown, violationsOf } from "../../support/violationsOf";
 import { configuration } from "../subjects";
 

@@ -1,4 +1,4 @@
-import { kubeSpanPortIsOpen } from "../../../policies/rules/kubeSpanPortIsOpen";
+import { kubeSpanPortIsOpen } from "../../../policies/rules/network/kubeSpanPortIsOpen";
 import { type Subject, unknown, urnOf, violationsOf } from "../../support/violationsOf";
 import { behind as behindAs, firewall, node, opening, server } from "../subjects";
 

@@ -1,4 +1,4 @@
-import { kubeconfigLeadsToVps } from "../../../policies/rules/kubeconfigLeadsToVps";
+import { kubeconfigLeadsToVps } from "../../../policies/rules/network/kubeconfigLeadsToVps";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 

@@ -1,4 +1,4 @@
-import { loadBalancersAreServed } from "../../../policies/rules/loadBalancersAreServed";
+import { loadBalancersAreServed } from "../../../policies/rules/network/loadBalancersAreServed";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { manifest, release } from "../subjects";

@@ -1,4 +1,4 @@
-import { losingHomeLeavesQuorum } from "../../../policies/rules/losingHomeLeavesQuorum";
+import { losingHomeLeavesQuorum } from "../../../policies/rules/placement/losingHomeLeavesQuorum";
 import { unknown, urnOf, violationsOf } from "../../support/violationsOf";
 import { cluster, compliantCluster, node } from "../subjects";
 

@@ -1,4 +1,4 @@
-import { losingOneVpsKeepsServices } from "../../../policies/rules/losingOneVpsKeepsServices";
+import { losingOneVpsKeepsServices } from "../../../policies/rules/placement/losingOneVpsKeepsServices";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import {

@@ -1,6 +1,6 @@
-import { kubeSpanEndpointsAreFiltered } from "../../../policies/rules/kubeSpanEndpointsAreFiltered";
-import { mtuFitsTheMesh } from "../../../policies/rules/mtuFitsTheMesh";
-import { trafficIsEncryptedOnce } from "../../../policies/rules/trafficIsEncryptedOnce";
+import { kubeSpanEndpointsAreFiltered } from "../../../policies/rules/network/kubeSpanEndpointsAreFiltered";
+import { mtuFitsTheMesh } from "../../../policies/rules/network/mtuFitsTheMesh";
+import { trafficIsEncryptedOnce } from "../../../policies/rules/network/trafficIsEncryptedOnce";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { configuration, release } from "../subjects";

@@ -1,4 +1,4 @@
-import { modelServerIsBehindItsProxy } from "../../../policies/rules/modelServerIsBehindItsProxy";
+import { modelServerIsBehindItsProxy } from "../../../policies/rules/pods/modelServerIsBehindItsProxy";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, manifest } from "../subjects";

@@ -1,7 +1,7 @@
 import { parse } from "yaml";
-import { monthlyCostIsShown } from "../../../policies/rules/monthlyCostIsShown";
-import { monthlyCostIsWithinBudget } from "../../../policies/rules/monthlyCostIsWithinBudget";
-import { rulesConfiguration } from "../../../policies/stackConfiguration";
+import { monthlyCostIsShown } from "../../../policies/rules/cost/monthlyCostIsShown";
+import { monthlyCostIsWithinBudget } from "../../../policies/rules/cost/monthlyCostIsWithinBudget";
+import { rulesConfiguration } from "../../../policies/engine/stackConfiguration";
 import { type Subject, type Verdict, unknown, violationsOf } from "../../support/violationsOf";
 import { toAllow } from "../permissions";
 import { server } from "../subjects";

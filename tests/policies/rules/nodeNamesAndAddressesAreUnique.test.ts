@@ -1,4 +1,4 @@
-import { nodeNamesAndAddressesAreUnique } from "../../../policies/rules/nodeNamesAndAddressesAreUnique";
+import { nodeNamesAndAddressesAreUnique } from "../../../policies/rules/nodes/nodeNamesAndAddressesAreUnique";
 import { unknown, urnOf, violationsOf } from "../../support/violationsOf";
 import { cluster, compliantCluster, node } from "../subjects";
 

@@ -1,9 +1,9 @@
-import { disksAreNamedLastingly } from "../../../policies/rules/disksAreNamedLastingly";
-import { etcdToleratesTheDistance } from "../../../policies/rules/etcdToleratesTheDistance";
-import { hostNamesArePinned } from "../../../policies/rules/hostNamesArePinned";
-import { mirrorsFallBackToUpstream } from "../../../policies/rules/mirrorsFallBackToUpstream";
-import { nodeAddressesArePinned } from "../../../policies/rules/nodeAddressesArePinned";
-import { nodeLeftoversAreAbsent } from "../../../policies/rules/nodeLeftoversAreAbsent";
+import { disksAreNamedLastingly } from "../../../policies/rules/nodes/disksAreNamedLastingly";
+import { etcdToleratesTheDistance } from "../../../policies/rules/nodes/etcdToleratesTheDistance";
+import { hostNamesArePinned } from "../../../policies/rules/nodes/hostNamesArePinned";
+import { mirrorsFallBackToUpstream } from "../../../policies/rules/nodes/mirrorsFallBackToUpstream";
+import { nodeAddressesArePinned } from "../../../policies/rules/nodes/nodeAddressesArePinned";
+import { nodeLeftoversAreAbsent } from "../../../policies/rules/nodes/nodeLeftoversAreAbsent";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { configuration, node } from "../subjects";

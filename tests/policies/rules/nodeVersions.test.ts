@@ -1,6 +1,6 @@
-import { kubernetesVersionsFit } from "../../../policies/rules/kubernetesVersionsFit";
-import { nodesRunOneTalosVersion } from "../../../policies/rules/nodesRunOneTalosVersion";
-import { schematicsFitTheirNodes } from "../../../policies/rules/schematicsFitTheirNodes";
+import { kubernetesVersionsFit } from "../../../policies/rules/nodes/kubernetesVersionsFit";
+import { nodesRunOneTalosVersion } from "../../../policies/rules/nodes/nodesRunOneTalosVersion";
+import { schematicsFitTheirNodes } from "../../../policies/rules/nodes/schematicsFitTheirNodes";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { cluster, configuration, node } from "../subjects";

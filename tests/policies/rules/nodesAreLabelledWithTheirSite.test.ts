@@ -1,4 +1,4 @@
-import { nodesAreLabelledWithTheirSite } from "../../../policies/rules/nodesAreLabelledWithTheirSite";
+import { nodesAreLabelledWithTheirSite } from "../../../policies/rules/placement/nodesAreLabelledWithTheirSite";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { configuration, node } from "../subjects";

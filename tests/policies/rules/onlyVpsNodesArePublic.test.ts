@@ -1,4 +1,4 @@
-import { onlyVpsNodesArePublic } from "../../../policies/rules/onlyVpsNodesArePublic";
+import { onlyVpsNodesArePublic } from "../../../policies/rules/nodes/onlyVpsNodesArePublic";
 import { type Subject, unknown, violationsOf } from "../../support/violationsOf";
 import { toAllow } from "../permissions";
 import { compliantCluster, node, server } from "../subjects";

@@ -1,4 +1,4 @@
-import { openPortsAreAllowlisted } from "../../../policies/rules/openPortsAreAllowlisted";
+import { openPortsAreAllowlisted } from "../../../policies/rules/network/openPortsAreAllowlisted";
 import { type Subject, unknown, violationsOf } from "../../support/violationsOf";
 import { toAllow } from "../permissions";
 import { describeRule } from "../ruleTable";

@@ -1,4 +1,4 @@
-import { podsCanBeScheduled } from "../../../policies/rules/podsCanBeScheduled";
+import { podsCanBeScheduled } from "../../../policies/rules/placement/podsCanBeScheduled";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import {

@@ -1,7 +1,7 @@
-import { disruptionBudgetsKeepQuorum } from "../../../policies/rules/disruptionBudgetsKeepQuorum";
-import { quorumMembersAreKeptApart } from "../../../policies/rules/quorumMembersAreKeptApart";
-import { quorumMembersAreOdd } from "../../../policies/rules/quorumMembersAreOdd";
-import { quorumMembersAreSplitOverSites } from "../../../policies/rules/quorumMembersAreSplitOverSites";
+import { disruptionBudgetsKeepQuorum } from "../../../policies/rules/placement/disruptionBudgetsKeepQuorum";
+import { quorumMembersAreKeptApart } from "../../../policies/rules/placement/quorumMembersAreKeptApart";
+import { quorumMembersAreOdd } from "../../../policies/rules/placement/quorumMembersAreOdd";
+import { quorumMembersAreSplitOverSites } from "../../../policies/rules/placement/quorumMembersAreSplitOverSites";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { compliantCluster, hostnames, mariaDb, release, requiring } from "../subjects";

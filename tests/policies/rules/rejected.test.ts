@@ -1,6 +1,6 @@
-import { bitnamiIsAbsent } from "../../../policies/rules/bitnamiIsAbsent";
-import { rejectedNetworksAreAbsent } from "../../../policies/rules/rejectedNetworksAreAbsent";
-import { rejectedStorageIsAbsent } from "../../../policies/rules/rejectedStorageIsAbsent";
+import { bitnamiIsAbsent } from "../../../policies/rules/pods/bitnamiIsAbsent";
+import { rejectedNetworksAreAbsent } from "../../../policies/rules/network/rejectedNetworksAreAbsent";
+import { rejectedStorageIsAbsent } from "../../../policies/rules/storage/rejectedStorageIsAbsent";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { configuration, deployment, manifest, release } from "../subjects";

@@ -1,4 +1,4 @@
-import { secretsComeFromComponents } from "../../../policies/rules/secretsComeFromComponents";
+import { secretsComeFromComponents } from "../../../policies/rules/secrets/secretsComeFromComponents";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { manifest } from "../subjects";

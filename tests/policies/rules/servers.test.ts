@@ -1,6 +1,6 @@
-import { serversAreAsAgreed } from "../../../policies/rules/serversAreAsAgreed";
-import { serversBootWithoutUserData } from "../../../policies/rules/serversBootWithoutUserData";
-import { serversKeepTheirMachine } from "../../../policies/rules/serversKeepTheirMachine";
+import { serversAreAsAgreed } from "../../../policies/rules/nodes/serversAreAsAgreed";
+import { serversBootWithoutUserData } from "../../../policies/rules/nodes/serversBootWithoutUserData";
+import { serversKeepTheirMachine } from "../../../policies/rules/nodes/serversKeepTheirMachine";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { node, server } from "../subjects";

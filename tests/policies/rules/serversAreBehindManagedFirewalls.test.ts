@@ -1,4 +1,4 @@
-import { serversAreBehindManagedFirewalls } from "../../../policies/rules/serversAreBehindManagedFirewalls";
+import { serversAreBehindManagedFirewalls } from "../../../policies/rules/network/serversAreBehindManagedFirewalls";
 import { type Subject, unknown, urnOf, violationsOf } from "../../support/violationsOf";
 import { behind, firewall, node, server } from "../subjects";
 

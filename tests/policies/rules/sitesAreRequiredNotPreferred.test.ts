@@ -1,4 +1,4 @@
-import { sitesAreRequiredNotPreferred } from "../../../policies/rules/sitesAreRequiredNotPreferred";
+import { sitesAreRequiredNotPreferred } from "../../../policies/rules/placement/sitesAreRequiredNotPreferred";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { deployment, hostnames, mariaDb, onSite, release, requiring } from "../subjects";

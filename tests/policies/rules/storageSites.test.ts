@@ -1,6 +1,6 @@
-import { claimsNameTheirClass } from "../../../policies/rules/claimsNameTheirClass";
-import { storageBelongsToItsSite } from "../../../policies/rules/storageBelongsToItsSite";
-import { storageStaysOnOneSite } from "../../../policies/rules/storageStaysOnOneSite";
+import { claimsNameTheirClass } from "../../../policies/rules/storage/claimsNameTheirClass";
+import { storageBelongsToItsSite } from "../../../policies/rules/storage/storageBelongsToItsSite";
+import { storageStaysOnOneSite } from "../../../policies/rules/storage/storageStaysOnOneSite";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import {

@@ -1,5 +1,5 @@
-import { raftMembersAreAddressable } from "../../../policies/rules/raftMembersAreAddressable";
-import { vaultKeepsOneStorage } from "../../../policies/rules/vaultKeepsOneStorage";
+import { raftMembersAreAddressable } from "../../../policies/rules/placement/raftMembersAreAddressable";
+import { vaultKeepsOneStorage } from "../../../policies/rules/secrets/vaultKeepsOneStorage";
 import { unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { release } from "../subjects";

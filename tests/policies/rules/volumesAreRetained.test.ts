@@ -1,4 +1,4 @@
-import { volumesAreRetained } from "../../../policies/rules/volumesAreRetained";
+import { volumesAreRetained } from "../../../policies/rules/storage/volumesAreRetained";
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { claimSpec, manifest, mariaDb, release, statefulSet } from "../subjects";

@@ -1,0 +1,41 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { named } from "./namedResource";
+import { resourceType } from "../../config/resourceTypes";
+
+/**
+ * Inputs of all resources of a run, collected while they register. Rules that compare resources need
+ * them: the outputs of Kubernetes resources are empty until the cluster exists.
+ */
+class ProgramInputs {
+  readonly #resources = new Map<string, ResourceValidationArgs>();
+  /** One list for all rules, which is the key of their caches. */
+  #list: readonly ResourceValidationArgs[] | undefined;
+  readonly #messages = new Set<string>();
+
+  /** Adds a resource. Every resource rule does, so that no rule depends on another one. */
+  public note(resource: ResourceValidationArgs): void {
+    // The stack is the first resource of every run.
+    if (resource.type === resourceType.stack) {
+      this.#resources.clear();
+      this.#messages.clear();
+    }
+    if (this.#resources.get(resource.urn)?.props === resource.props) return;
+    this.#resources.set(resource.urn, resource);
+    this.#list = undefined;
+  }
+
+  /** Whether a message is new in this run. */
+  public isNew(message: string): boolean {
+    const isNew = !this.#messages.has(message);
+    this.#messages.add(message);
+    return isNew;
+  }
+
+  /** The resources of this run so far, in the order in which they registered. */
+  public get resources(): readonly ResourceValidationArgs[] {
+    this.#list ??= [...this.#resources.values()].map((resource) => named({ ...resource }));
+    return this.#list;
+  }
+}
+
+export const programInputs = new ProgramInputs();

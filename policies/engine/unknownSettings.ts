@@ -1,0 +1,116 @@
+import type { Policies, PolicyPackConfig } from "@pulumi/policy";
+import { nearest } from "../../config/nearest";
+import { root } from "../../config/root";
+import { readStackFile, StackFileError } from "../../config/stackFile";
+import { type ParsedStackFile, parseStackFile } from "../../config/stackText";
+import { elementReaders, valueAt, valueAtPath } from "../../config/values";
+
+/**
+ * Removed rules of earlier releases. They checked constants of the program, which unit tests cover. Their names
+ * stay valid in settings and exemptions.
+ */
+export const formerRules: readonly string[] = [
+  "down-peer-bypass-is-decided",
+  "network-comes-first",
+  "secret-store-follows-vault",
+  "zones-follow-their-operator",
+];
+
+/** A name in the settings of the pack that has no effect, and the nearest name that has one. */
+interface UnknownName {
+  readonly what: string;
+  /** Keys below `hybrid:policy.rules`. */
+  readonly keys: readonly [rule: string, ...setting: string[]];
+  readonly suggestion: string | undefined;
+}
+
+/** Read once, when the pack gets the configuration of its stack. */
+let ofStackFile: { stack: string; names: readonly UnknownName[] } = { stack: "", names: [] };
+const unknownSettings = new Map<string, UnknownName>();
+
+function unknownSettingsOf(
+  rule: string,
+  configured: object,
+  settings: readonly string[],
+): readonly UnknownName[] {
+  const known = [...settings, "exemptions", "enforcementLevel"];
+  return Object.keys(configured)
+    .filter((name) => !known.includes(name))
+    .map((name) => ({
+      what: `setting '${name}' of ${rule}`,
+      keys: [rule, name],
+      suggestion: nearest(name, known),
+    }));
+}
+
+/** Records the unknown rule names in the stack file, and the unknown settings below them. */
+export function noteUnknownRules(settings: PolicyPackConfig, rules: Policies, stack: string): void {
+  const known = [...rules.map(({ name }) => name), ...formerRules];
+  const names = Object.entries(settings).flatMap(([name, configured]): UnknownName[] => {
+    if (known.includes(name)) return [];
+    const suggestion = nearest(name, known);
+    const schema = rules.find((rule) => rule.name === suggestion)?.configSchema;
+    const below =
+      schema && typeof configured === "object"
+        ? unknownSettingsOf(name, configured, Object.keys(schema.properties))
+        : [];
+    return [{ what: `policy '${name}'`, keys: [name], suggestion }, ...below];
+  });
+  ofStackFile = { stack, names };
+}
+
+/** Notes the settings that a rule does not have. The engine ignores them. */
+export function noteUnknownSettings(
+  rule: string,
+  configured: object,
+  settings: readonly string[],
+): void {
+  for (const one of unknownSettingsOf(rule, configured, settings))
+    unknownSettings.set(one.what, one);
+}
+
+/** A published pack has no stack file next to it. */
+function writtenFile(directory: string, stack: string): ParsedStackFile | undefined {
+  try {
+    return parseStackFile(readStackFile(directory, stack));
+  } catch (error) {
+    if (error instanceof StackFileError) return undefined;
+    throw error;
+  }
+}
+
+/** An edit for each line with the name. A name from `--policy-pack-config` has no line. */
+function fixFor({ keys, suggestion }: UnknownName, stack: string, file?: ParsedStackFile): string {
+  const edit = suggestion === undefined ? "remove it" : `write '${suggestion}'`;
+  if (file === undefined) return edit;
+  const { sections, yaml, documentPath } = file;
+  const place = (...path: readonly PropertyKey[]): string =>
+    `in line ${yaml.lineOf(documentPath(["policy", ...path])) ?? 1} of Pulumi.${stack}.yaml`;
+  const isSet = (path: readonly string[]): boolean =>
+    valueAtPath(sections, ["policy", "rules", ...path]) !== undefined;
+  const hasTwin = suggestion !== undefined && isSet([...keys.slice(0, -1), suggestion]);
+  const keyEdit = hasTwin ? `move what you need to ${suggestion}, then remove this key` : edit;
+  const exemptionEdit = suggestion === undefined ? "remove this exemption" : edit;
+  const edits = [
+    ...(isSet(keys) ? [`${place("rules", ...keys)}, ${keyEdit}`] : []),
+    ...elementReaders(valueAt(sections, "policy", "exemptions")).flatMap((read, index) =>
+      keys.length === 1 && valueAt(read(), "rule") === keys[0]
+        ? `${place("exemptions", index, "rule")}, ${exemptionEdit}`
+        : [],
+    ),
+  ];
+  return edits.join("; ") || edit;
+}
+
+/**
+ * Returns the unknown names once, with their fixes. Those of the stack file stay.
+ *
+ * @param directory of the stack files
+ */
+export function takeUnknownNames(directory = root): readonly { what: string; fix: string }[] {
+  const { stack } = ofStackFile;
+  const names = [...ofStackFile.names, ...unknownSettings.values()];
+  unknownSettings.clear();
+  const file = names.length === 0 ? undefined : writtenFile(directory, stack);
+  return names.map((name) => ({ what: name.what, fix: fixFor(name, stack, file) }));
+}

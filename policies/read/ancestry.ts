@@ -1,0 +1,44 @@
+import type { PolicyResource, ResourceValidationArgs } from "@pulumi/policy";
+import { resourceType } from "../../config/resourceTypes";
+
+/** The components above a resource, nearest first. */
+export function ancestors({ parent }: PolicyResource): readonly PolicyResource[] {
+  return parent === undefined ? [] : [parent, ...ancestors(parent)];
+}
+
+/** The nearest component of a type above a resource. */
+export function ancestorOfType(resource: PolicyResource, type: string): PolicyResource | undefined {
+  return ancestors(resource).find((ancestor) => ancestor.type === type);
+}
+
+type Resource = Pick<ResourceValidationArgs, "urn" | "opts">;
+
+/** The third part of a URN: types from the outermost component to the resource, separated by `$`. */
+const typesIn = (urn = ""): readonly string[] => (urn.split("::")[2] ?? "").split("$");
+
+/** Types of the components above a resource. Resource rules have no other way to know them. */
+export function componentTypes({ urn, opts }: Resource): readonly string[] {
+  return [...typesIn(urn).slice(0, -1), ...typesIn(opts.parent)];
+}
+
+/** Whether a server or VM is a node of the cluster, and not another machine of the owner. */
+export const isNodeMachine = (resource: Resource): boolean =>
+  componentTypes(resource).includes(resourceType.talosNode);
+
+/** Components of this program. Their pods need access to their node. */
+const programComponents: readonly string[] = [
+  resourceType.hybridCluster,
+  "hybrid:cluster:ClusterNetwork",
+  "hybrid:cluster:ClusterStorage",
+  "hybrid:cluster:EtcdSnapshots",
+  "hybrid:dns:GaleraDns",
+  "hybrid:inference:GpuInference",
+  "hybrid:secrets:Vault",
+];
+
+export const isProgramResource = (resource: Resource): boolean =>
+  componentTypes(resource).some((type) => programComponents.includes(type));
+
+/** Types and name of a resource, which are unique in a stack: the URN without stack and project. */
+export const identityOf = ({ urn }: Pick<Resource, "urn">): string =>
+  urn.split("::").slice(2).join("::");

@@ -1,0 +1,84 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { bundledObjects } from "./yamlBundles";
+import { showingOnce } from "../engine/oncePerResource";
+import { known, collectUnknowns } from "../engine/unknown";
+import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/values";
+
+/** A Kubernetes object of the program: a resource of its own, or a part of a list or YAML file. */
+export interface KubernetesObject {
+  readonly kind: string;
+  /** "" for the core group. */
+  readonly group: string;
+  /** Throws while it is unknown, as the namespace does. */
+  readonly name: string;
+  /** "" when it has none. */
+  readonly namespace: string;
+  /** Its name in messages and exemptions, as far as it is known. */
+  readonly subject: string;
+  readonly object: unknown;
+}
+
+/** Matches "kubernetes:apps/v1:Deployment", but no Helm release and no YAML file. */
+const objectType = /^kubernetes:(?!helm\.sh\/|yaml\/|kustomize\/)([^/]+)\/[^:]+:(\w+)$/;
+
+function named(group: string, kind: string, fallback: string, object: unknown): KubernetesObject {
+  const at = (key: string): string => textOrEmpty(valueAt(object, "metadata", key));
+  const nameOf = (): string => at("name") || fallback;
+  const namespaceOf = (): string => at("namespace");
+  const subjectOf = (): string => {
+    const name = known(nameOf)?.value ?? fallback;
+    const namespace = known(namespaceOf)?.value ?? "";
+    return `${kind} '${namespace === "" ? name : `${namespace}/${name}`}'`;
+  };
+  return lazyRecord({
+    ...{ kind: () => kind, group: () => group, object: () => object },
+    ...{ name: nameOf, namespace: namespaceOf, subject: subjectOf },
+  }) as unknown as KubernetesObject;
+}
+
+function showObjects(
+  { type, name, props }: ResourceValidationArgs,
+  visit: (object: KubernetesObject) => void,
+): void {
+  const [, apiGroup = "", typeName = ""] = objectType.exec(type) ?? [];
+  if (typeName === "") {
+    collectUnknowns(
+      bundledObjects({ type, name, props }).map((read) => () => {
+        const object = read();
+        const [ownGroup = "", version] = textOrEmpty(valueAt(object, "apiVersion")).split("/");
+        const kind = textOrEmpty(valueAt(object, "kind"));
+        visit(named(version === undefined ? "" : ownGroup, kind, name, object));
+      }),
+    );
+    return;
+  }
+  const group = apiGroup === "core" ? "" : apiGroup;
+  const kind = typeName.replace(/Patch$/, "");
+  if (!kind.endsWith("List")) {
+    visit(named(group, kind, name, props));
+    return;
+  }
+  collectUnknowns(
+    elementReaders(props["items"]).map((read, index) => () => {
+      const item = read();
+      // Items of a typed list may omit their kind.
+      const ofList = kind.replace(/List$/, "");
+      visit(named(group, textOrEmpty(valueAt(item, "kind")) || ofList, `${name}.${index}`, item));
+    }),
+  );
+}
+
+/** Calls `visit` for every Kubernetes object of a resource. An unknown value hides no other object. */
+export const eachObject = showingOnce(showObjects);
+
+/** The objects of these kinds. */
+export function objectsOf(
+  resource: ResourceValidationArgs,
+  kinds: readonly string[],
+): readonly KubernetesObject[] {
+  const found: KubernetesObject[] = [];
+  eachObject(resource, (object) => {
+    if (kinds.includes(object.kind)) found.push(object);
+  });
+  return found;
+}

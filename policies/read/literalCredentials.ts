@@ -1,0 +1,58 @@
+import { collectUnknowns } from "../engine/unknown";
+import { elementReaders, isRecord } from "../../config/values";
+
+const word = "(?:password|passwd|token|api[-_]?key|private[-_]?key|secret[-_]?key|access[-_]?key)";
+const credentialKey = new RegExp(`${word}s?$`, "i");
+/** Keys that refer to a credential. */
+const referenceKey = /^existing|ref$|name$|path$|file$|(?:service)?accounttoken$|secretkey$/i;
+/** In free text, "secretKey" is a field of a reference. */
+const lineWord =
+  "(?:password|passwd|token|api[-_]?key|private[-_]?key|secret[-_]key|access[-_]key)";
+/** A line that sets a credential to a literal. */
+const credentialLine = new RegExp(
+  `^[^#\\n]*\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*["']?[^\\s"'$\\\\{}<(\\[]`,
+  "im",
+);
+/** In a file of code, only quoted text is a literal. */
+const codeLine = new RegExp(`\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*["'\`][^"'\`$]`, "i");
+const codeFile = /\.js$/i;
+const privateKey = /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----|AGE-SECRET-KEY-1/;
+
+/** Annotations, which may contain the hash of a Secret. */
+const freeText = ["annotations", "podAnnotations"];
+
+/** Whether a key has a credential as its value. */
+export function isCredentialName(name: string): boolean {
+  return credentialKey.test(name) && !referenceKey.test(name);
+}
+
+/** Whether a file contains a private key or a credential. */
+export function holdsCredential(fileName: string, text: string): boolean {
+  const line = codeFile.test(fileName) ? codeLine : credentialLine;
+  return privateKey.test(text) || line.test(text);
+}
+
+const holdsPrivateKey = (text: string): boolean => privateKey.test(text);
+
+/** Calls `visit` with the path of every literal credential in a record. */
+export function eachLiteral(value: unknown, visit: (path: string) => void, path = ""): void {
+  if (Array.isArray(value)) {
+    collectUnknowns(
+      elementReaders(value).map((read, index) => () => {
+        eachLiteral(read(), visit, `${path}[${index}]`);
+      }),
+    );
+    return;
+  }
+  if (!isRecord(value)) return;
+  collectUnknowns(
+    Object.keys(value)
+      .filter((key) => !freeText.includes(key))
+      .map((key) => () => {
+        const child = value[key];
+        const at = path === "" ? key : `${path}.${key}`;
+        if (typeof child !== "string") eachLiteral(child, visit, at);
+        else if (child !== "" && (isCredentialName(key) || holdsPrivateKey(child))) visit(at);
+      }),
+  );
+}

@@ -1,0 +1,203 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { claimedGib } from "../../config/cost/quantity";
+import { eachObject, type KubernetesObject, objectsOf } from "./kubernetesObjects";
+import { releaseOf } from "./releases";
+import { known, collectUnknowns } from "../engine/unknown";
+import { elementReaders, isRecord, lazyRecord, toText, valueAt } from "../../config/values";
+import { type ClaimSpec, eachWorkload, type Workload } from "./workloads";
+
+/** A claim of the program. */
+export interface ProgramClaim extends ClaimSpec {
+  /** Its name in messages and exemptions. */
+  readonly subject: string;
+  readonly urn: string;
+  /** The workload that creates it; undefined for a PersistentVolumeClaim. */
+  readonly workload: Workload | undefined;
+}
+
+/** Calls `visit` for every claim of a resource. */
+export function eachClaim(
+  resource: ResourceValidationArgs,
+  visit: (claim: ProgramClaim) => void,
+): void {
+  const { urn } = resource;
+  collectUnknowns([
+    () => {
+      eachObject(resource, (one) => {
+        if (one.kind !== "PersistentVolumeClaim") return;
+        const { name, subject, object } = one;
+        const spec = valueAt(object, "spec");
+        visit({ name, spec, count: 1, subject, urn, workload: undefined });
+      });
+    },
+    () => {
+      eachWorkload(resource, (workload) => {
+        for (const claim of workload.claims()) {
+          visit({ ...claim, urn, workload, subject: `${workload.subject} claim '${claim.name}'` });
+        }
+      });
+    },
+  ]);
+}
+
+/** Claims that the pods of a workload mount by name; without a spec where the program does not create them. */
+export function mountedClaims(
+  workload: Workload,
+  resources: readonly ResourceValidationArgs[],
+): readonly { readonly name: string; readonly spec: unknown }[] {
+  const names = elementReaders(valueAt(workload.podSpec, "volumes")).flatMap((read) => {
+    const name = valueAt(read(), "persistentVolumeClaim", "claimName");
+    return name === undefined ? [] : [toText(name)];
+  });
+  if (names.length === 0) return [];
+  const made = resources.flatMap((resource) => objectsOf(resource, ["PersistentVolumeClaim"]));
+  // An unknown namespace counts as the same one.
+  const namespace = known(workload.namespace)?.value;
+  const isSame = (one: KubernetesObject): boolean =>
+    namespace === undefined || (known(() => one.namespace)?.value ?? namespace) === namespace;
+  return names.map((name) => {
+    const claim = made.find((one) => one.name === name && isSame(one));
+    return { name, spec: claim && valueAt(claim.object, "spec") };
+  });
+}
+
+/** Calls `visit` for every claim of the program. */
+export function eachProgramClaim(
+  resources: readonly ResourceValidationArgs[],
+  visit: (claim: ProgramClaim) => void,
+): void {
+  collectUnknowns(
+    resources.map((resource) => () => {
+      eachClaim(resource, visit);
+    }),
+  );
+}
+
+/** Calls `visit` for every claim of the program with each workload that mounts it. */
+export function eachMount(
+  resources: readonly ResourceValidationArgs[],
+  visit: (workload: Workload, claim: string, spec: unknown, urn: string) => void,
+): void {
+  collectUnknowns(
+    resources.flatMap((resource) => [
+      () => {
+        eachClaim(resource, ({ workload, name, spec, urn }) => {
+          if (workload !== undefined) visit(workload, name, spec, urn);
+        });
+      },
+      () => {
+        eachWorkload(resource, (workload) => {
+          for (const { name, spec } of mountedClaims(workload, resources)) {
+            if (spec !== undefined) visit(workload, name, spec, resource.urn);
+          }
+        });
+      },
+    ]),
+  );
+}
+
+/** Storage class of a claim; undefined without one. */
+export function classOf(spec: unknown): string | undefined {
+  const name = valueAt(spec, "storageClassName");
+  return typeof name === "string" && name !== "" ? name : undefined;
+}
+
+/** Size of a claim in GiB; undefined without one. */
+export function gibOf(spec: unknown): number | undefined {
+  return claimedGib(valueAt(spec, "resources", "requests", "storage"));
+}
+
+/** Place of a volume: a site, or the disk of its pod's node. */
+export type ClassPlace = "vps" | "home" | "node";
+
+/** Place of the volumes by provisioner. */
+export const provisionerPlaces: Readonly<Record<string, ClassPlace>> = {
+  "csi.hetzner.cloud": "vps",
+  "csi.proxmox.sinextra.dev": "home",
+  "rancher.io/local-path": "node",
+};
+
+/** A storage class of the program. */
+interface MadeClass {
+  readonly name: string;
+  readonly subject: string;
+  readonly provisioner: unknown;
+  readonly reclaimPolicy: unknown;
+  readonly bindingMode: unknown;
+  readonly isDefault: boolean;
+}
+
+const defaultClassKey = "storageclass.kubernetes.io/is-default-class";
+
+const madeClass = (readers: Readonly<Record<keyof MadeClass, () => unknown>>): MadeClass =>
+  lazyRecord(readers) as unknown as MadeClass;
+
+/** Calls `visit` for every storage class of a StorageClass or a chart. */
+export function eachClass(
+  resource: ResourceValidationArgs,
+  visit: (made: MadeClass) => void,
+): void {
+  eachObject(resource, (one) => {
+    if (one.kind !== "StorageClass") return;
+    const { object } = one;
+    visit(
+      madeClass({
+        name: () => one.name,
+        subject: () => one.subject,
+        provisioner: () => valueAt(object, "provisioner"),
+        reclaimPolicy: () => valueAt(object, "reclaimPolicy") ?? "Delete",
+        bindingMode: () => valueAt(object, "volumeBindingMode") ?? "Immediate",
+        isDefault: () => valueAt(object, "metadata", "annotations", defaultClassKey) === "true",
+      }),
+    );
+  });
+  const release = releaseOf(resource);
+  const table = release?.chart?.storageClasses;
+  if (release === undefined || table === undefined) return;
+  const value = release.value(table.path);
+  const reads = Array.isArray(value) ? elementReaders(value) : isRecord(value) ? [() => value] : [];
+  collectUnknowns(
+    reads.map((read) => () => {
+      const made = read();
+      const nameOf = (): string => toText(valueAt(made, "name") ?? "local-path");
+      visit(
+        madeClass({
+          name: nameOf,
+          subject: () => `${release.subject} class '${known(nameOf)?.value ?? "?"}'`,
+          provisioner: () => valueAt(made, "provisionerName") ?? table.provisioner,
+          reclaimPolicy: () => valueAt(made, "reclaimPolicy") ?? table.defaultReclaimPolicy,
+          bindingMode: () => valueAt(made, "volumeBindingMode") ?? "WaitForFirstConsumer",
+          isDefault: () =>
+            valueAt(made, "annotations", defaultClassKey) === "true" ||
+            valueAt(made, "defaultStorageClass") === true,
+        }),
+      );
+    }),
+  );
+}
+
+/** Runs a check with the place of each storage class. */
+export function withClassPlaces(
+  resources: readonly ResourceValidationArgs[],
+  check: (places: ReadonlyMap<string, ClassPlace>) => void,
+): void {
+  const places = new Map<string, ClassPlace>([
+    ["hcloud-volumes", "vps"],
+    ["proxmox", "home"],
+    ["local-path", "node"],
+  ]);
+  const note = ({ name, provisioner }: MadeClass): void => {
+    const place = provisionerPlaces[String(provisioner)];
+    if (place !== undefined) places.set(name, place);
+  };
+  collectUnknowns([
+    ...resources.map((resource) => () => {
+      eachClass(resource, note);
+    }),
+    () => {
+      check(places);
+    },
+  ]);
+}
+
+export const knownProvisioners: readonly string[] = Object.keys(provisionerPlaces);

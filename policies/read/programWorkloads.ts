@@ -1,0 +1,19 @@
+import { type ProgramNode, programNodes } from "./placement";
+import type { Program } from "../engine/rule";
+import { collectUnknowns } from "../engine/unknown";
+import { eachWorkload, type Workload } from "./workloads";
+
+/** Calls `visit` for every workload with the nodes of the program and the URN of its resource. */
+export function eachProgramWorkload(
+  { inputs }: Program,
+  visit: (workload: Workload, nodes: readonly ProgramNode[], urn: string) => void,
+): void {
+  const nodes = programNodes(inputs);
+  collectUnknowns(
+    inputs.map((resource) => () => {
+      eachWorkload(resource, (workload) => {
+        visit(workload, nodes, resource.urn);
+      });
+    }),
+  );
+}

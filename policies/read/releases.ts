@@ -1,0 +1,66 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { type Chart, chartNameOf, chartsByName } from "../../catalog";
+import { resourceType } from "../../config/resourceTypes";
+import { unchecked } from "../engine/unknown";
+import { isRecord, textOrEmpty, valueAt } from "../../config/values";
+
+/** A Helm release of the program. */
+export interface Release {
+  /** Its name in messages and exemptions. */
+  readonly subject: string;
+  readonly name: string;
+  readonly namespace: () => string;
+  /** Name of the chart without its repository. */
+  readonly chartName: string;
+  readonly version: unknown;
+  /** Its entry in the catalogue; undefined for any other chart. */
+  readonly chart: Chart | undefined;
+  /** Value at a path such as `a.b`; undefined without one. */
+  readonly value: (path: string) => unknown;
+}
+
+/**
+ * The Helm release of a resource; undefined for any other resource. A `helm.v4.Chart` registers without
+ * inputs, and each of its objects as a resource.
+ */
+export function releaseOf({ type, name, props }: ResourceValidationArgs): Release | undefined {
+  const isChart = type === resourceType.chart && props["chart"] !== undefined;
+  if (type !== resourceType.release && !isChart) return undefined;
+  const chartName = chartNameOf(textOrEmpty(props["chart"]));
+  const releaseName = textOrEmpty(props["name"]) || name;
+  const subject = `release '${releaseName}'`;
+  return {
+    subject,
+    name: releaseName,
+    namespace: () => textOrEmpty(props["namespace"]),
+    chartName,
+    version: props["version"],
+    chart: chartsByName.get(chartName),
+    value: (path) => {
+      if (props["valueYamlFiles"] !== undefined) {
+        throw unchecked([`the values of ${subject} are in files, which no rule reads`]);
+      }
+      const values: unknown = props["values"];
+      return path === "" ? values : valueAt(values, ...path.split("."));
+    },
+  };
+}
+
+/** Whether a switch of a chart is on. */
+export function isOn(
+  release: Release,
+  { path, default: standard }: { readonly path: string; readonly default: boolean },
+): boolean {
+  const value = release.value(path);
+  return typeof value === "boolean" ? value : standard;
+}
+
+/** Value of a key in the first record that has it. */
+export function firstOf(release: Release, paths: readonly string[], key: string): unknown {
+  for (const path of paths) {
+    const record = release.value(path);
+    const value = isRecord(record) ? record[key] : undefined;
+    if (value !== undefined) return value;
+  }
+  return undefined;
+}

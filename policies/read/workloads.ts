@@ -1,0 +1,358 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import type { ChartContainer, Placement } from "../../catalog";
+import { eachObject, type KubernetesObject } from "./kubernetesObjects";
+import { showingOnce } from "../engine/oncePerResource";
+import { firstOf, isOn, type Release, releaseOf } from "./releases";
+import { collectUnknowns } from "../engine/unknown";
+import { elementReaders, isRecord, lazyRecord, valueAt } from "../../config/values";
+import { type VisibleWorkload, visibleWorkloads } from "./visibleWorkloads";
+
+/** Pods of the program: of a manifest, of a Helm release, or of an operator's custom resource. */
+export interface Workload {
+  /** Its name in messages and exemptions. */
+  readonly subject: string;
+  readonly kind: string;
+  readonly name: string;
+  /** Its namespace. It is often unknown in the first preview, so only rules that need it read it. */
+  readonly namespace: () => string;
+  /** Chart of its release; undefined for a manifest. */
+  readonly chart?: string;
+  /** Placement of its pods by the catalogue or its operator; undefined for any other workload. */
+  readonly placement?: Placement;
+  /** False where neither a value nor a field sets the placement. */
+  readonly isPlaceable: boolean;
+  /** Key under which the owner sets a field of the pods, such as `values.webhook.nodeSelector`. */
+  readonly keyOf: (field: string) => string;
+  /** The Kubernetes PodSpec, without what a chart sets by itself. */
+  readonly podSpec: unknown;
+  readonly podMetadata: unknown;
+  /** Spec of the controller, without what a chart sets by itself. */
+  readonly spec: unknown;
+  /** Number of pods. */
+  readonly replicas: () => number;
+  /** Claims that it creates. */
+  readonly claims: () => readonly ClaimSpec[];
+}
+
+/** A PersistentVolumeClaim that a workload creates. */
+export interface ClaimSpec {
+  readonly name: string;
+  readonly spec: unknown;
+  /** Number of volumes. */
+  readonly count: number;
+  /** Key of the storage class in the values of a chart. */
+  readonly classKey?: string;
+}
+
+const replicasIn = (value: unknown): number => (typeof value === "number" ? value : 1);
+
+/** Path of the pod template by kind. */
+const templatePaths: Readonly<Record<string, readonly string[]>> = {
+  Deployment: ["spec", "template"],
+  StatefulSet: ["spec", "template"],
+  DaemonSet: ["spec", "template"],
+  ReplicaSet: ["spec", "template"],
+  ReplicationController: ["spec", "template"],
+  Job: ["spec", "template"],
+  CronJob: ["spec", "jobTemplate", "spec", "template"],
+  Pod: [],
+};
+
+function claimTemplates(spec: unknown, podSpec: unknown, count: number): readonly ClaimSpec[] {
+  const claims: ClaimSpec[] = [];
+  collectUnknowns([
+    ...elementReaders(valueAt(spec, "volumeClaimTemplates")).map((read) => () => {
+      const template = read();
+      const name = String(valueAt(template, "metadata", "name"));
+      claims.push({ name, spec: valueAt(template, "spec"), count });
+    }),
+    ...elementReaders(valueAt(podSpec, "volumes")).map((read) => () => {
+      const volume = read();
+      const claim = valueAt(volume, "ephemeral", "volumeClaimTemplate", "spec");
+      if (claim !== undefined)
+        claims.push({ name: String(valueAt(volume, "name")), spec: claim, count });
+    }),
+  ]);
+  return claims;
+}
+
+function ofManifest(manifest: KubernetesObject): Workload[] {
+  const { kind } = manifest;
+  const path = templatePaths[kind];
+  if (path === undefined || !Object.hasOwn(templatePaths, kind)) return [];
+  const { name, subject, object } = manifest;
+  const namespace = (): string => manifest.namespace;
+  const template = valueAt(object, ...path);
+  const spec = valueAt(object, "spec");
+  // A `…Patch` resource that sets metadata only.
+  if (spec === undefined) return [];
+  const podSpec = valueAt(template, "spec");
+  const replicas = (): number => replicasIn(valueAt(spec, "replicas"));
+  return [
+    {
+      ...{ subject, kind, name, namespace, spec, podSpec, replicas, isPlaceable: true },
+      podMetadata: valueAt(template, "metadata"),
+      keyOf: (field) =>
+        field.startsWith("strategy") ? `spec.${field}` : [...path, "spec", field].join("."),
+      claims: () => claimTemplates(spec, podSpec, kind === "StatefulSet" ? replicas() : 1),
+    },
+  ];
+}
+
+function chartContainer(release: Release, container: ChartContainer): unknown {
+  const { name, resources, isLimitedByDefault, isPrivileged } = container;
+  return lazyRecord({
+    name: () => name,
+    resourcesKey: () => (resources === undefined ? undefined : `values.${resources}`),
+    resources: () => {
+      const value = resources === undefined ? undefined : release.value(resources);
+      const limit = valueAt(value, "limits", "memory");
+      const usesChartDefault = limit === undefined && isLimitedByDefault === true;
+      return usesChartDefault ? { limits: { memory: "the chart's default" } } : value;
+    },
+    securityContext: () => (isPrivileged === true ? { privileged: true } : undefined),
+  });
+}
+
+function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
+  const {
+    kind,
+    name,
+    placementPaths,
+    containers,
+    enabledBy = [],
+    disabledBy,
+    replicas,
+    claim,
+  } = workload;
+  if (!enabledBy.every((one) => isOn(release, one))) return [];
+  if (disabledBy !== undefined && release.value(disabledBy) === true) return [];
+  const placed = (key: string) => () => firstOf(release, placementPaths, key);
+  const { hostNetwork } = workload;
+  const count = (): number => {
+    if (replicas?.enabledBy !== undefined && !isOn(release, replicas.enabledBy)) return 1;
+    const value = replicas && release.value(replicas.path);
+    return typeof value === "number" ? value : (replicas?.default ?? 1);
+  };
+  const podSpec = lazyRecord({
+    nodeSelector: placed("nodeSelector"),
+    affinity: placed("affinity"),
+    tolerations: placed("tolerations"),
+    topologySpreadConstraints: placed("topologySpreadConstraints"),
+    containers: () =>
+      containers.filter(({ isInit }) => !isInit).map((one) => chartContainer(release, one)),
+    initContainers: () =>
+      containers.filter(({ isInit }) => isInit).map((one) => chartContainer(release, one)),
+    hostNetwork: () =>
+      typeof hostNetwork === "string" ? release.value(hostNetwork) : hostNetwork === true,
+    hostPID: () => workload.podSpec?.["hostPID"] === true,
+  });
+  const claimed = (): readonly ClaimSpec[] => {
+    if (claim === undefined || (claim.enabled && !isOn(release, claim.enabled))) return [];
+    const spec = lazyRecord({
+      storageClassName: () => release.value(claim.storageClass),
+      accessModes: () => ["ReadWriteOnce"],
+      resources: () => ({
+        requests: { storage: release.value(claim.size) ?? claim.defaultSize },
+      }),
+    });
+    return [{ name: "data", spec, count: count(), classKey: `values.${claim.storageClass}` }];
+  };
+  return [
+    {
+      ...{ kind, name, namespace: release.namespace, chart: release.chartName, podSpec },
+      subject: `${release.subject} ${kind} '${name}'`,
+      placement: workload.placement,
+      isPlaceable: placementPaths.length > 0,
+      keyOf: (field) => {
+        if (field === "strategy.type") return `values.${workload.strategy ?? "strategy"}.type`;
+        const [at = ""] = placementPaths;
+        return ["values", at, field].filter(Boolean).join(".");
+      },
+      podMetadata: undefined,
+      spec: lazyRecord({
+        strategy: () =>
+          workload.strategy === undefined ? undefined : release.value(workload.strategy),
+      }),
+      replicas: count,
+      claims: claimed,
+    },
+  ];
+}
+
+const containerOf = (name: string, source: unknown): unknown =>
+  lazyRecord({
+    name: () => name,
+    image: () => valueAt(source, "image"),
+    resources: () => valueAt(source, "resources"),
+    securityContext: () => valueAt(source, "securityContext"),
+  });
+
+/** Affinity of the pods. The operator adds the anti-affinity unless the object has its own. */
+function mariaDbAffinity(spec: unknown, name: string): unknown {
+  const affinity = valueAt(spec, "affinity");
+  if (valueAt(affinity, "antiAffinityEnabled") !== true) return affinity;
+  const labelSelector = { matchLabels: { "app.kubernetes.io/instance": name } };
+  return lazyRecord({
+    nodeAffinity: () => valueAt(affinity, "nodeAffinity"),
+    podAntiAffinity: () =>
+      valueAt(affinity, "podAntiAffinity") ?? {
+        requiredDuringSchedulingIgnoredDuringExecution: [
+          { topologyKey: "kubernetes.io/hostname", labelSelector },
+        ],
+      },
+  });
+}
+
+/** Pods that mariadb-operator creates for a `MariaDB`, with its init and recovery jobs. */
+function ofMariaDb(manifest: KubernetesObject): Workload[] {
+  const { name, subject, object } = manifest;
+  const namespace = (): string => manifest.namespace;
+  const spec = valueAt(object, "spec");
+  const galera = valueAt(spec, "galera");
+  const isGalera = valueAt(galera, "enabled") === true;
+  const replicas = (): number => replicasIn(valueAt(spec, "replicas"));
+  const placement = {
+    nodeSelector: () => valueAt(spec, "nodeSelector"),
+    affinity: () => mariaDbAffinity(spec, name),
+    tolerations: () => valueAt(spec, "tolerations"),
+    topologySpreadConstraints: () => valueAt(spec, "topologySpreadConstraints"),
+  };
+  const claims = (): readonly ClaimSpec[] => [
+    {
+      name: "storage",
+      count: replicas(),
+      spec: lazyRecord({
+        storageClassName: () => valueAt(spec, "storage", "storageClassName"),
+        accessModes: () => ["ReadWriteOnce"],
+        resources: () => ({ requests: { storage: valueAt(spec, "storage", "size") } }),
+      }),
+    },
+  ];
+  const keyOf = (field: string): string => `spec.${field}`;
+  const common = { kind: "MariaDB", name, namespace, podMetadata: undefined, spec, keyOf };
+  const members: Workload = {
+    ...{ ...common, subject, replicas, claims, isPlaceable: true },
+    ...(isGalera && { placement: "members" as const }),
+    podSpec: lazyRecord({
+      ...placement,
+      containers: () => [
+        containerOf("mariadb", spec),
+        ...(isGalera ? [containerOf("agent", valueAt(galera, "agent"))] : []),
+      ],
+      initContainers: () =>
+        isGalera ? [containerOf("init", valueAt(galera, "initContainer"))] : [],
+    }),
+  };
+  const job = (part: string, at: unknown): Workload => ({
+    ...{ ...common, subject: `${subject} ${part}`, kind: "Job", isPlaceable: false },
+    replicas: () => 1,
+    claims: () => [],
+    podSpec: lazyRecord({
+      containers: () => [
+        lazyRecord({ name: () => "mariadb", resources: () => valueAt(at, "resources") }),
+      ],
+    }),
+  });
+  if (!isGalera) return [members];
+  return [
+    members,
+    job("init job", valueAt(galera, "initJob")),
+    job("recovery job", valueAt(galera, "recovery", "job")),
+  ];
+}
+
+/** Kinds for which mariadb-operator runs a job. */
+const mariaDbJobs = ["Backup", "PhysicalBackup", "Restore", "SqlJob"];
+
+function ofMariaDbJob(manifest: KubernetesObject): Workload[] {
+  const { kind, name, subject, object } = manifest;
+  const namespace = (): string => manifest.namespace;
+  const spec = valueAt(object, "spec");
+  const containers = (): unknown => [
+    lazyRecord({ name: () => "mariadb", resources: () => valueAt(spec, "resources") }),
+  ];
+  return [
+    {
+      ...{ kind, name, namespace, subject, spec, podMetadata: undefined, isPlaceable: false },
+      replicas: () => 1,
+      claims: () => [],
+      keyOf: (field) => `spec.${field}`,
+      podSpec: lazyRecord({ containers }),
+    },
+  ];
+}
+
+function ofObject(object: KubernetesObject): Workload[] {
+  if (object.group === "k8s.mariadb.com") {
+    if (object.kind === "MariaDB") return ofMariaDb(object);
+    return mariaDbJobs.includes(object.kind) ? ofMariaDbJob(object) : [];
+  }
+  return ofManifest(object);
+}
+
+function visitWorkloads(
+  resource: ResourceValidationArgs,
+  visit: (workload: Workload) => void,
+): void {
+  const release = releaseOf(resource);
+  if (release !== undefined) {
+    collectUnknowns(
+      (release.chart?.workloads ?? visibleWorkloads(release)).map((workload) => () => {
+        collectUnknowns(
+          ofChart(release, workload).map((one) => () => {
+            visit(one);
+          }),
+        );
+      }),
+    );
+    return;
+  }
+  eachObject(resource, (object) => {
+    collectUnknowns(
+      ofObject(object).map((workload) => () => {
+        visit(workload);
+      }),
+    );
+  });
+}
+
+/** Calls `visit` for every workload of a resource. An unknown value skips only its own workload. */
+export const eachWorkload = showingOnce(visitWorkloads);
+
+/** A container of a pod. */
+interface Container {
+  readonly name: string;
+  readonly isInit: boolean;
+  readonly container: unknown;
+}
+
+/** Whether a condition holds for any container of a pod. */
+export function someContainer(
+  podSpec: unknown,
+  isOfKind: (container: unknown) => boolean,
+): boolean {
+  const found: Container[] = [];
+  eachContainer(podSpec, (one) => {
+    if (isOfKind(one.container)) found.push(one);
+  });
+  return found.length > 0;
+}
+
+/** Calls `visit` for every container of a pod, init containers first. */
+export function eachContainer(podSpec: unknown, visit: (container: Container) => void): void {
+  const of = (key: string, isInit: boolean): readonly (() => void)[] =>
+    elementReaders(valueAt(podSpec, key)).map((read) => () => {
+      const container = read();
+      if (!isRecord(container)) return;
+      visit({ name: String(valueAt(container, "name")), isInit, container });
+    });
+  collectUnknowns([
+    () => {
+      collectUnknowns(of("initContainers", true));
+    },
+    () => {
+      collectUnknowns(of("containers", false));
+    },
+  ]);
+}

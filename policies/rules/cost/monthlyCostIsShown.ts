@@ -1,0 +1,53 @@
+import type { ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
+import { costSummary } from "../../read/costSummary";
+import { budgetOf, defaultCostSettings, takeCostSettings } from "../../engine/costSettings";
+import { type Exempting, exemptionsSchema, isExempt, noteExpired } from "../../engine/exemptions";
+import { programVolumes } from "../../read/hetznerVolumes";
+import { priceAgeDays } from "../../../config/prices/lookup";
+import { hetznerPrices } from "../../../config/prices/hetzner";
+import { programCost } from "../../read/programCost";
+import { known } from "../../engine/unknown";
+
+const subject = "monthly cost";
+
+/**
+ * Prints the monthly cost in every preview. Nothing violates it. It reads the inputs of each resource
+ * too, because only they contain the claims of volumes.
+ */
+export const monthlyCostIsShown: ResourceValidationPolicy & StackValidationPolicy = {
+  name: "monthly-cost-is-shown",
+  description: "Prints the monthly cost by item and site.",
+  enforcementLevel: "advisory",
+  severity: "medium",
+  remediationSteps: "none; `monthly-cost-is-within-budget` enforces the budget.",
+  configSchema: { properties: { exemptions: exemptionsSchema } },
+  validateResource: (resource) => {
+    // The summary contains the unknown values.
+    known(() => {
+      programVolumes.count(resource);
+    });
+  },
+  validateStack: (stack, report) => {
+    const settings = takeCostSettings();
+    const configured = stack.getConfig<Exempting>();
+    noteExpired(monthlyCostIsShown.name, configured);
+    const { bill, missingPrices, unknown } = programCost(
+      stack.resources,
+      settings ?? defaultCostSettings,
+    );
+    const isFree = bill.lines.length + bill.unpriced.length + unknown.length === 0;
+    if (isFree || isExempt(configured.exemptions ?? [], subject)) return;
+    report(
+      `${subject}: ${costSummary({
+        bill,
+        missingPrices,
+        unknown,
+        budget: settings && budgetOf(settings),
+        asOf: hetznerPrices.asOf,
+        ageDays: priceAgeDays(hetznerPrices, new Date().toISOString()),
+        maximumAgeDays: (settings ?? defaultCostSettings).maximumPriceAgeDays,
+        eurosPerDollar: hetznerPrices.eurosPerDollar.rate,
+      })}`,
+    );
+  },
+};

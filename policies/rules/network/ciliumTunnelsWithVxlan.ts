@@ -1,0 +1,24 @@
+import { chartRule } from "../../engine/chartRule";
+
+/** Native routing needs all nodes on one network. Packets between the sites are lost. */
+export const ciliumTunnelsWithVxlan = chartRule(
+  {
+    name: "cilium-tunnels-with-vxlan",
+    description: "Cilium uses VXLAN tunnels and replaces kube-proxy.",
+    severity: "critical",
+    remediationSteps:
+      "set `routingMode: tunnel`, `tunnelProtocol: vxlan` and `kubeProxyReplacement: true`, and remove `autoDirectNodeRoutes`.",
+    thresholds: {},
+  },
+  "cilium",
+  () => [
+    { path: "routingMode", expected: "tunnel", isRight: (value) => value === "tunnel" },
+    { path: "tunnelProtocol", expected: "vxlan", isRight: (value) => value === "vxlan" },
+    { path: "autoDirectNodeRoutes", expected: "false", isRight: (value) => value !== true },
+    {
+      path: "kubeProxyReplacement",
+      expected: "true",
+      isRight: (value) => String(value) === "true",
+    },
+  ],
+);

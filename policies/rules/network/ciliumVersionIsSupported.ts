@@ -1,0 +1,39 @@
+import { releaseOf } from "../../read/releases";
+import { resourceRule } from "../../engine/rule";
+import { formatJson } from "../../../config/values";
+
+const numbers = (version: string): readonly number[] => version.split(".").map(Number);
+
+/** Whether a version has the minor version of the oldest one, and is not older. */
+function isInLine(version: string, oldest: string): boolean {
+  if (!/^\d+\.\d+\.\d+$/.test(version)) return false;
+  const [major, minor, patch = 0] = numbers(version);
+  const [oldestMajor, oldestMinor, oldestPatch = 0] = numbers(oldest);
+  return major === oldestMajor && minor === oldestMinor && patch >= oldestPatch;
+}
+
+/** Another minor version needs other definitions of the Gateway API. */
+export const ciliumVersionIsSupported = resourceRule(
+  {
+    name: "cilium-version-is-supported",
+    description: "The minor version of Cilium fits the definitions of the Gateway API.",
+    severity: "high",
+    remediationSteps: "use a patch release of the same minor version.",
+    thresholds: {
+      oldestVersion: {
+        type: "string",
+        default: "1.20.2",
+        description: "Oldest version of Cilium; later patches of its line are as good.",
+      },
+    },
+  },
+  (resource, { oldestVersion }, report) => {
+    const release = releaseOf(resource);
+    if (release?.chartName !== "cilium") return;
+    const { subject, version } = release;
+    if (typeof version === "string" && isInLine(version, oldestVersion)) return;
+    const expected = `${oldestVersion} or a later patch of it`;
+    const allowedBy = typeof version === "string" ? { oldestVersion: version } : undefined;
+    report({ subject, actual: `version is ${formatJson(version)}`, expected, allowedBy });
+  },
+);

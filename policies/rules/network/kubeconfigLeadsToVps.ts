@@ -1,0 +1,65 @@
+import { nameList } from "../../engine/nameList";
+import { parse } from "yaml";
+import { privateRanges, reach } from "../../read/addresses";
+import { resourceRule } from "../../engine/rule";
+import { resourceType } from "../../../config/resourceTypes";
+import { collectUnknowns, known } from "../../engine/unknown";
+import { elementReaders, isRecord, toText, valueAt } from "../../../config/values";
+import { isProgramResource } from "../../read/ancestry";
+
+/** API servers in a kubeconfig; none in any other text. */
+function serversIn(kubeconfig: unknown): readonly string[] {
+  if (typeof kubeconfig !== "string" || !kubeconfig.includes("clusters")) return [];
+  let value: unknown;
+  try {
+    value = parse(kubeconfig);
+  } catch {
+    return [];
+  }
+  if (!isRecord(value)) return [];
+  return elementReaders(value["clusters"]).map((read) =>
+    String(valueAt(read(), "cluster", "server")),
+  );
+}
+
+const hostOf = (server: string): string =>
+  URL.canParse(server) ? new URL(server).hostname : server;
+
+/** The address of KubePrism works on a node only, and one at home only while home is online. */
+export const kubeconfigLeadsToVps = resourceRule(
+  {
+    name: "kubeconfig-leads-to-vps",
+    description: "Kubeconfigs use the public address of a VPS.",
+    severity: "high",
+    remediationSteps:
+      "use a control plane of the site vps as the endpoint, and list it first in `hybrid:nodes`.",
+    thresholds: {
+      privateCidrs: nameList("IPv4 ranges that are not public.", ...privateRanges),
+    },
+  },
+  (resource, { privateCidrs }, report) => {
+    const { type, name, props } = resource;
+    const check = (subject: string, what: string, host: string): void => {
+      const actual = `${what} ${host}`;
+      const isWrong = host === "localhost" || reach(host, privateCidrs) === "private";
+      if (isWrong) report({ subject, actual, expected: "a public address of a VPS" });
+    };
+    if (type === resourceType.kubeconfig) {
+      const subject = `kubeconfig '${name}'`;
+      collectUnknowns(
+        ["node", "endpoint"].map((key) => () => {
+          const value: unknown = props[key];
+          if (value !== undefined) check(subject, "is fetched from", toText(value));
+        }),
+      );
+    }
+    if (type === resourceType.kubernetesProvider) {
+      const read = (): unknown => props["kubeconfig"];
+      // No first preview knows the program's own kubeconfig. The update checks it.
+      const kubeconfig = isProgramResource(resource) ? known(read)?.value : read();
+      for (const server of serversIn(kubeconfig)) {
+        check(`provider '${name}'`, "leads to", hostOf(server));
+      }
+    }
+  },
+);

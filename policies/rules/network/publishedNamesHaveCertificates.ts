@@ -1,0 +1,208 @@
+import { issuerKeys } from "../../read/issuers";
+import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
+import { programRule, type Report } from "../../engine/rule";
+import { collectUnknowns } from "../../engine/unknown";
+import {
+  elementReaders,
+  formatJson,
+  textOrEmpty,
+  toStrings,
+  valueAt,
+} from "../../../config/values";
+
+const hasIssuer = (object: unknown): boolean =>
+  issuerKeys.some((key) => valueAt(object, "metadata", "annotations", key) !== undefined);
+
+function checkIngress(one: KubernetesObject, report: Report): void {
+  const { object } = one;
+  const hosts = elementReaders(valueAt(object, "spec", "tls")).flatMap((read) =>
+    elementReaders(valueAt(read(), "hosts")).map((host) => String(host())),
+  );
+  const open = elementReaders(valueAt(object, "spec", "rules"))
+    .map((read) => valueAt(read(), "host"))
+    .filter((host) => !hosts.includes(String(host)));
+  if (hosts.length === 0 || open.length > 0) {
+    const actual = `has no TLS for ${open.length === 0 ? "any name" : open.map(formatJson).join(", ")}`;
+    report({ subject: one.subject, actual, expected: "spec.tls with every host" });
+  }
+  if (hasIssuer(object)) return;
+  report({
+    subject: one.subject,
+    actual: "has no issuer",
+    expected: "cert-manager.io/cluster-issuer",
+  });
+}
+
+interface Listener {
+  readonly name: string;
+  readonly hostname: string;
+  readonly port: unknown;
+  readonly hasTls: boolean;
+}
+
+interface Gateway {
+  readonly name: string;
+  readonly namespace: string;
+  readonly listeners: readonly Listener[];
+}
+
+const listenersOf = (object: unknown): readonly Listener[] =>
+  elementReaders(valueAt(object, "spec", "listeners")).map((read) => {
+    const listener = read();
+    return {
+      name: textOrEmpty(valueAt(listener, "name")),
+      hostname: textOrEmpty(valueAt(listener, "hostname")),
+      port: valueAt(listener, "port"),
+      hasTls: valueAt(listener, "protocol") !== "HTTP",
+    };
+  });
+
+function checkGateway(one: KubernetesObject, report: Report): void {
+  const { object } = one;
+  const serving: unknown[] = [];
+  collectUnknowns(
+    elementReaders(valueAt(object, "spec", "listeners")).map((read) => () => {
+      const listener = read();
+      const protocol = valueAt(listener, "protocol");
+      if (protocol !== "HTTPS") return;
+      serving.push(listener);
+      const count = elementReaders(valueAt(listener, "tls", "certificateRefs")).length;
+      const mode = valueAt(listener, "tls", "mode") ?? "Terminate";
+      if (mode !== "Terminate" || count === 1) return;
+      const name = String(valueAt(listener, "name"));
+      const actual = `listener '${name}' has ${count} certificates`;
+      report({ subject: one.subject, actual, expected: "exactly one" });
+    }),
+  );
+  if (serving.length === 0 || hasIssuer(object)) return;
+  report({
+    subject: one.subject,
+    actual: "has no issuer",
+    expected: "cert-manager.io/cluster-issuer",
+  });
+}
+
+/** Whether a listener serves a host name. One without a host name serves all. */
+const serves = ({ hostname }: Listener, host: string): boolean =>
+  hostname === "" ||
+  hostname === host ||
+  (hostname.startsWith("*.") && host.endsWith(hostname.slice(1)));
+
+/** Whether a route only redirects to HTTPS. */
+const isRedirect = (object: unknown): boolean => {
+  const rules = elementReaders(valueAt(object, "spec", "rules")).map((read) => read());
+  const redirects = (rule: unknown): boolean =>
+    elementReaders(valueAt(rule, "filters")).some(
+      (read) => valueAt(read(), "requestRedirect", "scheme") === "https",
+    );
+  return rules.length > 0 && rules.every(redirects);
+};
+
+/** The listeners that each of a route's parentRefs selects. A Gateway outside of the program is not checked. */
+const parentsOf = (route: KubernetesObject, gateways: readonly Gateway[]) =>
+  elementReaders(valueAt(route.object, "spec", "parentRefs")).flatMap((read) => {
+    const parent = read();
+    const name = valueAt(parent, "name");
+    const namespace = valueAt(parent, "namespace") ?? route.namespace;
+    const gateway = gateways.find((one) => one.name === name && one.namespace === namespace);
+    if (gateway === undefined || isRedirect(route.object)) return [];
+    const section = valueAt(parent, "sectionName");
+    const port = valueAt(parent, "port");
+    const attached = gateway.listeners.filter(
+      (one) =>
+        (section === undefined || one.name === section) &&
+        (port === undefined || one.port === port),
+    );
+    return [{ gateway, section, attached }];
+  });
+
+function checkRoute(route: KubernetesObject, gateways: readonly Gateway[], report: Report): void {
+  const { subject, object } = route;
+  const hosts = toStrings(valueAt(object, "spec", "hostnames"));
+  const parents = parentsOf(route, gateways);
+  const allAttached = parents.flatMap(({ attached }) => attached);
+  const unattached = hosts.filter((host) => !allAttached.some((one) => serves(one, host)));
+  for (const { gateway, section, attached } of parents) {
+    const withTls = gateway.listeners.filter(({ hasTls }) => hasTls);
+    const unserved = hosts.filter((host) => !withTls.some((one) => serves(one, host)));
+    const [listener] = withTls.filter((one) => hosts.some((host) => serves(one, host)));
+    const expected = "a listener with TLS";
+    const fix =
+      listener === undefined
+        ? undefined
+        : `set sectionName ${formatJson(listener.name)} in spec.parentRefs.`;
+    if (unserved.length > 0) {
+      const actual = `no TLS listener of Gateway '${gateway.name}' serves ${unserved.join(", ")}`;
+      const add = "add the host name to `hostnames` of `hybrid:gateway`.";
+      report({ subject, actual, expected, fix: add });
+    } else if (attached.length === 0) {
+      const actual = `Gateway '${gateway.name}' has no listener ${formatJson(section)}`;
+      report({ subject, actual, expected, fix });
+    } else if (attached.some(({ hasTls }) => !hasTls)) {
+      const plain = attached.find(({ hasTls }) => !hasTls)?.name ?? "";
+      const actual = `listener '${plain}' serves it without TLS`;
+      report({ subject, actual, expected, fix });
+    } else if (unattached.length > 0) {
+      const actual = `listener ${formatJson(section)} does not serve ${unattached.join(", ")}`;
+      const missing = withTls.find((one) => unattached.some((host) => serves(one, host)));
+      const add = `add an entry with sectionName ${formatJson(missing?.name)} to spec.parentRefs.`;
+      report({
+        subject,
+        actual,
+        expected: "the listener of its host name",
+        fix: hosts.length > 1 ? add : fix,
+      });
+    }
+  }
+}
+
+/** Without TLS, passwords and keys cross the internet in clear. */
+export const publishedNamesHaveCertificates = programRule(
+  {
+    name: "published-names-have-certificates",
+    description: "Routes and Ingresses are served with TLS only, with certificates of an issuer.",
+    severity: "high",
+    remediationSteps:
+      "give the listener or Ingress a certificate and the annotation `cert-manager.io/cluster-issuer`.",
+    thresholds: {},
+  },
+  ({ inputs }, _settings, report) => {
+    const gateways: Gateway[] = [];
+    const routes: (() => void)[] = [];
+    const checks = inputs.map((resource) => () => {
+      const reportHere: Report = (finding) => {
+        report({ ...finding, urn: resource.urn });
+      };
+      eachObject(resource, (object) => {
+        const { kind, group } = object;
+        if (kind === "Ingress" && group.endsWith("networking.k8s.io")) {
+          checkIngress(object, reportHere);
+        }
+        if (group !== "gateway.networking.k8s.io") return;
+        if (kind === "HTTPRoute" || kind === "GRPCRoute") {
+          routes.push(() => {
+            checkRoute(object, gateways, reportHere);
+          });
+        }
+        if (kind !== "Gateway") return;
+        const { name, namespace } = object;
+        collectUnknowns([
+          () => {
+            gateways.push({ name, namespace, listeners: listenersOf(object.object) });
+          },
+          () => {
+            checkGateway(object, reportHere);
+          },
+        ]);
+      });
+    });
+    collectUnknowns([
+      () => {
+        collectUnknowns(checks);
+      },
+      () => {
+        collectUnknowns(routes);
+      },
+    ]);
+  },
+);

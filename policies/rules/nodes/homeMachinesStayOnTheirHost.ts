@@ -1,0 +1,46 @@
+import { isNodeMachine } from "../../read/ancestry";
+import { programRule } from "../../engine/rule";
+import { resourceType } from "../../../config/resourceTypes";
+import { collectUnknowns } from "../../engine/unknown";
+import { formatJson, toText } from "../../../config/values";
+
+const wanted = { deleteUnreferencedDisksOnDestroy: false, onBoot: true };
+
+/**
+ * High availability moves a VM away from its GPU and its disks. A VM that deletes unreferenced disks
+ * deletes the volumes of the cluster.
+ */
+export const homeMachinesStayOnTheirHost = programRule(
+  {
+    name: "home-machines-stay-on-their-host",
+    description: "Proxmox neither moves the VM of a node nor deletes the volumes of the cluster.",
+    severity: "high",
+    remediationSteps:
+      "remove the high availability resource; set `deleteUnreferencedDisksOnDestroy: false` and `onBoot: true` on the VM.",
+    thresholds: {},
+  },
+  ({ inputs }, _settings, report) => {
+    const machines = inputs.filter(
+      (resource) => resource.type === resourceType.homeVm && isNodeMachine(resource),
+    );
+    collectUnknowns([
+      ...inputs
+        .filter(({ type }) => /^proxmoxve:.*:Haresource/i.test(type))
+        .map(({ type, name, urn, props }) => () => {
+          const id = toText(props["resourceId"]);
+          const moved = machines.find((vm) => id === `vm:${toText(vm.props["vmId"])}`);
+          if (moved === undefined) return;
+          const actual = `moves VM '${moved.name}' between hosts`;
+          report({ subject: `'${name}' (${type})`, actual, expected: "no node", urn });
+        }),
+      ...machines.flatMap(({ name, urn, props }) =>
+        Object.entries(wanted).map(([key, expected]) => () => {
+          const value: unknown = props[key];
+          if (value === expected) return;
+          const actual = `${key} is ${formatJson(value)}`;
+          report({ subject: `VM '${name}'`, actual, expected: String(expected), urn });
+        }),
+      ),
+    ]);
+  },
+);

@@ -1,0 +1,27 @@
+import { machineRule } from "../../engine/machineRule";
+
+/** Without a fixed name, a node can register again under another name after an upgrade. */
+export const hostNamesArePinned = machineRule(
+  {
+    name: "host-names-are-pinned",
+    description: "Every node has a fixed host name.",
+    severity: "high",
+    remediationSteps:
+      'add the document `kind: HostnameConfig` with `auto: "off"` and the node\'s name as `hostname`.',
+    thresholds: {},
+  },
+  (_settings, name) => [
+    {
+      kind: "HostnameConfig",
+      path: ["auto"],
+      expected: "off",
+      isRight: (value) => value === "off",
+    },
+    {
+      kind: "HostnameConfig",
+      path: ["hostname"],
+      expected: name,
+      isRight: (value) => value === name,
+    },
+  ],
+);

@@ -1,0 +1,47 @@
+import { installerOf, installImage } from "../../read/installers";
+import { programMachines } from "../../read/programMachines";
+import { programRule } from "../../engine/rule";
+import { collectUnknowns } from "../../engine/unknown";
+
+const platforms: Readonly<Record<string, string>> = { vps: "hcloud", home: "nocloud" };
+
+/**
+ * After an upgrade, the installer image decides the platform and the extensions of a node. With the
+ * wrong ones, it has no address or no GPU driver.
+ */
+export const schematicsFitTheirNodes = programRule(
+  {
+    name: "schematics-fit-their-nodes",
+    description: "The installer image of every node has the platform of its site.",
+    severity: "critical",
+    remediationSteps:
+      "use `hcloud-installer` for VPS and `nocloud-installer` for home, with one schematic for each kind of node.",
+    thresholds: {},
+  },
+  (program, _settings, report) => {
+    const schematics = new Map<string, { readonly subject: string; readonly schematic: string }>();
+    collectUnknowns(
+      programMachines(program).map(({ subject, urn, site, setting }) => () => {
+        const installer = installerOf(setting(undefined, ...installImage));
+        // `nodes-run-one-talos-version` reports it.
+        if (installer === undefined) return;
+        const label = (key: string): unknown => setting(undefined, "machine", "nodeLabels", key);
+        const place = site ?? String(label("hybrid.cluster/site"));
+        const platform = platforms[place];
+        if (platform !== undefined && installer.platform !== platform) {
+          const actual = `installs platform ${installer.platform}`;
+          report({ subject, actual, expected: `${platform} on site ${place}`, urn });
+        }
+        const kind = `${place}${label("nvidia.com/gpu") === "true" ? " with a GPU" : ""}`;
+        const { schematic } = installer;
+        const other = schematics.get(kind);
+        if (other === undefined) schematics.set(kind, { subject, schematic });
+        else if (other.schematic !== schematic) {
+          const actual = `installs schematic ${schematic.slice(0, 12)}`;
+          const expected = `${other.schematic.slice(0, 12)}, as ${other.subject}`;
+          report({ subject, actual, expected, urn });
+        }
+      }),
+    );
+  },
+);

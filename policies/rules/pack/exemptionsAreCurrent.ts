@@ -1,0 +1,29 @@
+import type { ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
+import { expiredExemptions } from "../../engine/exemptions";
+import { takeUnknownNames } from "../../engine/unknownSettings";
+
+const remediationSteps = "correct the violation and remove the exemption, or set a later day.";
+
+/** Settings without an effect go unnoticed otherwise. This rule has no exemptions. */
+export const exemptionsAreCurrent: ResourceValidationPolicy & StackValidationPolicy = {
+  name: "exemptions-are-current",
+  description: "No exemption has expired, and every setting of the pack has an effect.",
+  enforcementLevel: "mandatory",
+  severity: "high",
+  remediationSteps,
+  configSchema: { properties: {} },
+  validateResource: (resource) => {
+    expiredExemptions.beginAt(resource);
+  },
+  validateStack: (_stack, report) => {
+    for (const { rule, resource, expires, reason } of expiredExemptions.take()) {
+      report(
+        `exemption of ${resource} from ${rule}: expired on ${expires} (reason: ${reason}), ` +
+          `expected a later day. Fix: ${remediationSteps}`,
+      );
+    }
+    for (const { what, fix } of takeUnknownNames()) {
+      report(`${what}: does not exist, expected a name of policies/README.md. Fix: ${fix}.`);
+    }
+  },
+};

@@ -1,0 +1,78 @@
+import { isKeptApart, eligibleNodes, nodeList, toleratedNodes } from "../../read/placement";
+import { mountedClaims } from "../../read/programClaims";
+import { eachProgramWorkload } from "../../read/programWorkloads";
+import { type Program, programRule, type Report } from "../../engine/rule";
+import { resourceType } from "../../../config/resourceTypes";
+import { isRecord, formatJson, valueAt } from "../../../config/values";
+import type { Workload } from "../../read/workloads";
+
+/** The field that decides the placement of a pod, and its value. */
+function placementOf({ podSpec, keyOf }: Workload): {
+  readonly key: string;
+  readonly text: string;
+} {
+  for (const field of ["nodeName", "nodeSelector"]) {
+    const value = valueAt(podSpec, field);
+    const isSet = isRecord(value) ? Object.keys(value).length > 0 : value !== undefined;
+    if (isSet) return { key: keyOf(field), text: `${keyOf(field)} ${formatJson(value)}` };
+  }
+  const key = keyOf("affinity");
+  return { key, text: key };
+}
+
+/** A volume is created on the node that the scheduler chooses, and `nodeName` bypasses the scheduler. */
+function checkNodeName(workload: Workload, { inputs }: Program, urn: string, report: Report): void {
+  const { subject, podSpec, keyOf } = workload;
+  const nodeName = valueAt(podSpec, "nodeName");
+  if (typeof nodeName !== "string" || nodeName === "") return;
+  const claims = [...mountedClaims(workload, inputs), ...workload.claims()];
+  const claim = claims.find(({ spec }) => valueAt(spec, "volumeName") === undefined);
+  if (claim === undefined) return;
+  report({
+    subject,
+    actual: `${keyOf("nodeName")} ${formatJson(nodeName)} bypasses the scheduler, which creates the volume of claim '${claim.name}'`,
+    expected: "a node selector",
+    fix: `replace it with ${keyOf("nodeSelector")} {"kubernetes.io/hostname": ${formatJson(nodeName)}}.`,
+    urn,
+  });
+}
+
+/** A pod without a node stays pending, and `pulumi up` fails after minutes. */
+export const podsCanBeScheduled = programRule(
+  {
+    name: "pods-can-be-scheduled",
+    description: "Every pod has a node that it can run on.",
+    severity: "high",
+    remediationSteps: "change the placement so that it matches nodes of `hybrid:nodes`.",
+    thresholds: {},
+  },
+  (program, _settings, report) => {
+    if (!program.inputs.some(({ type }) => type === resourceType.talosNode)) return;
+    eachProgramWorkload(program, (workload, nodes, urn) => {
+      const { subject, kind, podSpec, keyOf } = workload;
+      // A DaemonSet runs on as many nodes as match, which may be none.
+      if (kind === "DaemonSet") return;
+      const matching = eligibleNodes(podSpec, nodes);
+      const { key, text } = placementOf(workload);
+      if (matching.length === 0) {
+        const fix = `change ${key}; the nodes are ${nodeList(nodes)}.`;
+        report({ subject, actual: `${text} matches no node`, expected: "a node", fix, urn });
+        return;
+      }
+      checkNodeName(workload, program, urn, report);
+      const usable = toleratedNodes(podSpec, matching);
+      if (usable.length === 0) {
+        const actual = `matches only ${nodeList(matching)}, which accept no ordinary pods`;
+        const fix = `choose other nodes in ${key}, or add ${keyOf("tolerations")}.`;
+        report({ subject, actual, expected: "a node without taints", fix, urn });
+        return;
+      }
+      // A separate rule checks databases that need a quorum.
+      if (workload.placement === "members" || !isKeptApart(podSpec)) return;
+      const replicas = workload.replicas();
+      if (replicas <= usable.length) return;
+      const actual = `has ${replicas} replicas that never share a node, and ${usable.length} nodes`;
+      report({ subject, actual, expected: `${usable.length} replicas at most`, urn });
+    });
+  },
+);

@@ -1,0 +1,45 @@
+import { eachMemberGroup } from "../../read/members";
+import { eligibleNodes, nodeList, toleratedNodes } from "../../read/placement";
+import { programRule } from "../../engine/rule";
+import { resourceType } from "../../../config/resourceTypes";
+
+/**
+ * An even number of members tolerates no more failures than one fewer. Members never share a node, so
+ * those without a node of their own only raise the number that a majority needs.
+ */
+export const quorumMembersAreOdd = programRule(
+  {
+    name: "quorum-members-are-odd",
+    description:
+      "Replicated databases have three members or another odd number, each with a node of its own.",
+    severity: "critical",
+    remediationSteps:
+      "set three replicas: `replicas` of a MariaDB, `server.ha.replicas` of OpenBao and Vault, with `server.ha.enabled: true`.",
+    thresholds: {
+      minimumMembers: {
+        type: "integer",
+        minimum: 1,
+        default: 3,
+        description: "Fewest members of a replicated database.",
+      },
+    },
+  },
+  (program, { minimumMembers }, report) => {
+    const hasNodes = program.inputs.some(({ type }) => type === resourceType.talosNode);
+    eachMemberGroup(program, (group, nodes, urn) => {
+      const { subject, podSpec } = group;
+      const members = group.replicas();
+      if (members < minimumMembers || members % 2 === 0) {
+        const expected = `an odd number of at least ${minimumMembers}`;
+        report({ subject, actual: `has ${members} members`, expected, urn });
+        return;
+      }
+      if (!hasNodes) return;
+      const usable = toleratedNodes(podSpec, eligibleNodes(podSpec, nodes));
+      if (members <= usable.length) return;
+      const actual = `has ${members} members, which never share a node`;
+      const expected = `no more than its nodes (${nodeList(usable)})`;
+      report({ subject, actual, expected, urn });
+    });
+  },
+);

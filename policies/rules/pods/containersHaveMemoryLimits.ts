@@ -1,0 +1,30 @@
+import { resourceRule } from "../../engine/rule";
+import { valueAt } from "../../../config/values";
+import { eachContainer, eachWorkload } from "../../read/workloads";
+
+/** When memory is short, Talos kills pods with a container without a memory limit first. */
+export const containersHaveMemoryLimits = resourceRule(
+  {
+    name: "containers-have-memory-limits",
+    description: "Every pod or each of its containers has a memory limit.",
+    severity: "high",
+    enforcementLevel: "advisory",
+    remediationSteps: "set `resources.limits.memory` of the container, or of the pod.",
+    thresholds: {},
+  },
+  (resource, _settings, report) => {
+    eachWorkload(resource, ({ subject, podSpec }) => {
+      if (valueAt(podSpec, "resources", "limits", "memory") !== undefined) return;
+      eachContainer(podSpec, ({ name, isInit, container }) => {
+        if (valueAt(container, "resources", "limits", "memory") !== undefined) return;
+        const key = valueAt(container, "resourcesKey");
+        report({
+          fix: typeof key === "string" ? `set ${key}.limits.memory.` : undefined,
+          subject: `${subject} ${isInit ? "init container" : "container"} '${name}'`,
+          actual: "has no memory limit",
+          expected: "resources.limits.memory",
+        });
+      });
+    });
+  },
+);

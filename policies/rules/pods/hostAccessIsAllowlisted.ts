@@ -1,0 +1,95 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { identityOf, isProgramResource } from "../../read/ancestry";
+import { nameList } from "../../engine/nameList";
+import { type Report, resourceRule, type Settings } from "../../engine/rule";
+import { collectUnknowns } from "../../engine/unknown";
+import { elementReaders, toText, valueAt } from "../../../config/values";
+import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
+
+const thresholds = {
+  allowed: nameList(
+    "Resources that may access their node, as `<types>::<name>` at the end of their URN.",
+  ),
+  hostNetwork: nameList("Names of workloads that may use the network of their node."),
+  privileged: nameList("Names of workloads that may run privileged."),
+  hostPortNamespaces: nameList("Namespaces whose pods may use ports of their node."),
+} as const;
+
+/** Workloads of the program's own components that need access to their node. */
+const ownWorkloads = {
+  hostNetwork: ["cilium", "cilium-envoy", "cilium-operator", "hcloud-csi-node"],
+  privileged: [
+    ...["cilium", "hcloud-csi-node", "proxmox-csi-plugin-node"],
+    "nvidia-device-plugin-mps-control-daemon",
+  ],
+} as const;
+
+function checkPod(
+  workload: Workload,
+  resource: ResourceValidationArgs,
+  settings: Settings<typeof thresholds>,
+  report: Report,
+): void {
+  const { subject, name, podSpec } = workload;
+  const identity = identityOf(resource);
+  // Objects of a YAML file are also resources below it.
+  const parent = identityOf({ urn: resource.opts.parent ?? "" });
+  if ([identity, parent].some((one) => settings.allowed.includes(one))) return;
+  const isOwn = isProgramResource(resource);
+  const found = (actual: string, expected: string): void => {
+    const allowedBy = { allowed: [...settings.allowed, identity] };
+    report({ subject, actual, expected, allowedBy });
+  };
+  const mayUse = (list: keyof typeof ownWorkloads): boolean =>
+    settings[list].includes(name) ||
+    (isOwn && (ownWorkloads[list] as readonly string[]).includes(name));
+  const isPrivileged = mayUse("privileged");
+  collectUnknowns([
+    () => {
+      if (valueAt(podSpec, "hostNetwork") !== true || mayUse("hostNetwork")) return;
+      found("uses the network of its node", "a network of its own");
+    },
+    ...["hostPID", "hostIPC"].map((key) => () => {
+      if (valueAt(podSpec, key) !== true || isPrivileged) return;
+      found(`has ${key}`, "no namespace of its node");
+    }),
+    ...elementReaders(valueAt(podSpec, "volumes")).map((read) => () => {
+      const path = valueAt(read(), "hostPath", "path");
+      if (path === undefined || isPrivileged) return;
+      found(`mounts ${toText(path)} of its node`, "no path of its node");
+    }),
+    () => {
+      eachContainer(podSpec, ({ name: container, container: spec }) => {
+        if (valueAt(spec, "securityContext", "privileged") === true && !isPrivileged) {
+          found(`container '${container}' is privileged`, "no privileged container");
+        }
+        collectUnknowns(
+          elementReaders(valueAt(spec, "ports")).map((read) => () => {
+            const port = valueAt(read(), "hostPort");
+            if (port === undefined || isOwn) return;
+            const { hostPortNamespaces: namespaces } = settings;
+            if (namespaces.length > 0 && namespaces.includes(workload.namespace())) return;
+            const actual = `container '${container}' uses port ${toText(port)} of its node`;
+            found(actual, "no host port");
+          }),
+        );
+      });
+    },
+  ]);
+}
+
+/** A pod with access to a control plane's node has access to the whole cluster. */
+export const hostAccessIsAllowlisted = resourceRule(
+  {
+    name: "host-access-is-allowlisted",
+    description: "Only the network and the drivers of the program have access to their node.",
+    severity: "critical",
+    remediationSteps: "remove the access.",
+    thresholds,
+  },
+  (resource, settings, report) => {
+    eachWorkload(resource, (workload) => {
+      checkPod(workload, resource, settings, report);
+    });
+  },
+);

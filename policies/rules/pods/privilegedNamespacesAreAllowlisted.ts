@@ -1,0 +1,40 @@
+import { eachObject } from "../../read/kubernetesObjects";
+import { nameList } from "../../engine/nameList";
+import { resourceRule } from "../../engine/rule";
+import { formatJson, valueAt } from "../../../config/values";
+
+const enforceLabel = "pod-security.kubernetes.io/enforce";
+
+/** Talos allows access to the node only in namespaces with this label. */
+export const privilegedNamespacesAreAllowlisted = resourceRule(
+  {
+    name: "privileged-namespaces-are-allowlisted",
+    description: "Only the namespaces of drivers and name servers allow privileged pods.",
+    severity: "high",
+    remediationSteps: "remove the label.",
+    thresholds: {
+      namespaces: nameList(
+        "Namespaces of the storage drivers, the name servers and the GPU driver.",
+        "csi-proxmox",
+        "local-path-storage",
+        "dns",
+        "nvidia-device-plugin",
+        "gpu-operator",
+      ),
+    },
+  },
+  (resource, { namespaces }, report) => {
+    eachObject(resource, (one) => {
+      if (one.kind !== "Namespace" || namespaces.includes(one.name)) return;
+      const { subject, object } = one;
+      const level = valueAt(object, "metadata", "labels", enforceLabel);
+      if (level === undefined || level === "baseline" || level === "restricted") return;
+      report({
+        subject,
+        actual: `${enforceLabel} is ${formatJson(level)}`,
+        expected: "baseline or restricted",
+        allowedBy: { namespaces: [...namespaces, one.name] },
+      });
+    });
+  },
+);

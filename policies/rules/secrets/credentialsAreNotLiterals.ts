@@ -1,0 +1,86 @@
+import { eachObject } from "../../read/kubernetesObjects";
+import { eachLiteral, holdsCredential, isCredentialName } from "../../read/literalCredentials";
+import { isSecretAt } from "../../engine/readOnce";
+import { releaseOf } from "../../read/releases";
+import { resourceRule } from "../../engine/rule";
+import { collectUnknowns } from "../../engine/unknown";
+import { elementReaders, isRecord, valueAt } from "../../../config/values";
+import { eachContainer, eachWorkload } from "../../read/workloads";
+
+/**
+ * Everybody with read access to the cluster can read a ConfigMap, a variable and the values of a
+ * release. The messages never contain the value.
+ */
+export const credentialsAreNotLiterals = resourceRule(
+  {
+    name: "credentials-are-not-literals",
+    description: "No ConfigMap, environment variable or chart value contains a credential.",
+    severity: "critical",
+    remediationSteps:
+      "replace the credential, store the new one in a Secret, and refer to the Secret.",
+    thresholds: {},
+  },
+  (resource, _settings, report) => {
+    const { type, name, props } = resource;
+    const found = (subject: string, place: string): void => {
+      report({
+        subject,
+        actual: `has a credential in ${place}`,
+        expected: "a reference to a Secret",
+      });
+    };
+    collectUnknowns([
+      () => {
+        eachObject(resource, (one) => {
+          if (one.kind !== "ConfigMap") return;
+          const data = valueAt(one.object, "data");
+          if (!isRecord(data)) return;
+          collectUnknowns(
+            Object.keys(data).map((key) => () => {
+              const text = String(data[key]);
+              if (text === "" || !(isCredentialName(key) || holdsCredential(key, text))) return;
+              found(one.subject, `data.${key}`);
+            }),
+          );
+        });
+      },
+      () => {
+        eachWorkload(resource, ({ subject, podSpec, chart }) => {
+          if (chart !== undefined) return;
+          eachContainer(podSpec, ({ name: container, container: spec }) => {
+            collectUnknowns(
+              elementReaders(valueAt(spec, "env")).map((read) => () => {
+                const variable = read();
+                const key = String(valueAt(variable, "name"));
+                if (!isCredentialName(key)) return;
+                const value = valueAt(variable, "value");
+                if (value === undefined || value === "") return;
+                found(subject, `variable ${key} of container '${container}'`);
+              }),
+            );
+          });
+        });
+      },
+      () => {
+        const release = releaseOf(resource);
+        if (release === undefined) return;
+        eachLiteral(release.value(""), (path) => {
+          // The value is encrypted in the stack file, and the chart puts it into a Secret.
+          if (isSecretAt(props, `values.${path}`)) return;
+          found(release.subject, `values ${path}`);
+        });
+      },
+      () => {
+        if (!type.startsWith("hybrid:")) return;
+        const subject = `'${name}' (${type})`;
+        collectUnknowns(
+          Object.keys(props).map((key) => () => {
+            eachLiteral({ [key]: props[key] as unknown }, (path) => {
+              found(subject, path);
+            });
+          }),
+        );
+      },
+    ]);
+  },
+);

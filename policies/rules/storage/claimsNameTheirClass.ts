@@ -1,0 +1,25 @@
+import { classOf, eachClaim } from "../../read/programClaims";
+import { resourceRule } from "../../engine/rule";
+import { valueAt } from "../../../config/values";
+
+/** Which class is the default can change, and then new volumes are on another site. */
+export const claimsNameTheirClass = resourceRule(
+  {
+    name: "claims-name-their-class",
+    description: "Every claim names its storage class.",
+    severity: "medium",
+    enforcementLevel: "advisory",
+    remediationSteps: "set `storageClassName` to hcloud-volumes, proxmox or local-path.",
+    thresholds: {},
+  },
+  (resource, _settings, report) => {
+    eachClaim(resource, ({ subject, spec, classKey = "storageClassName" }) => {
+      // A claim with a volume name or an empty class uses an existing volume.
+      const isStatic = valueAt(spec, "volumeName") !== undefined;
+      if (classOf(spec) !== undefined || isStatic || valueAt(spec, "storageClassName") === "")
+        return;
+      const fix = `set ${classKey}: hcloud-volumes, proxmox or local-path.`;
+      report({ subject, actual: "has no storage class", expected: "the class of its site", fix });
+    });
+  },
+);

@@ -1,0 +1,27 @@
+import { storageClasses, volumesAbove } from "../../read/hetznerVolumes";
+import { resourceRule } from "../../engine/rule";
+
+const check = volumesAbove("or fewer");
+
+/** Warns before `hetzner-volumes-are-capped` refuses. */
+export const hetznerVolumesAreFew = resourceRule(
+  {
+    name: "hetzner-volumes-are-few",
+    description: "The program has fewer Hetzner volumes than allowed.",
+    enforcementLevel: "advisory",
+    severity: "medium",
+    remediationSteps: "plan which claim can use the storage class proxmox or local-path.",
+    thresholds: {
+      warnAboveVolumes: {
+        type: "integer",
+        minimum: 0,
+        default: 2,
+        description: "Hetzner volumes above which the rule warns.",
+      },
+      storageClasses,
+    },
+  },
+  (resource, settings, report) => {
+    check(resource, settings.warnAboveVolumes, settings.storageClasses, report);
+  },
+);

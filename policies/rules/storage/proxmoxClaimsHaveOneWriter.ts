@@ -1,0 +1,28 @@
+import { classOf, eachProgramClaim, withClassPlaces } from "../../read/programClaims";
+import { programRule } from "../../engine/rule";
+import { formatJson, toStrings, valueAt } from "../../../config/values";
+
+const single = ["ReadWriteOnce", "ReadWriteOncePod"];
+
+/** Two nodes that write to one disk destroy its file system. */
+export const proxmoxClaimsHaveOneWriter = programRule(
+  {
+    name: "proxmox-claims-have-one-writer",
+    description: "Block volumes have the access mode ReadWriteOnce.",
+    severity: "high",
+    remediationSteps: "set `accessModes: [ReadWriteOnce]`.",
+    thresholds: {},
+  },
+  ({ inputs }, _settings, report) => {
+    withClassPlaces(inputs, (places) => {
+      eachProgramClaim(inputs, ({ subject, spec, urn }) => {
+        if (!places.has(classOf(spec) ?? "")) return;
+        const value = valueAt(spec, "accessModes");
+        const modes = toStrings(value);
+        if (modes.length > 0 && modes.every((mode) => single.includes(mode))) return;
+        const actual = `accessModes is ${formatJson(value)}`;
+        report({ subject, actual, expected: "ReadWriteOnce", urn });
+      });
+    });
+  },
+);
