@@ -99,7 +99,7 @@ endif
 preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the policy pack; LIVE=1 compares it with the deployed stack
 	@$(if $(ALWAYS),+MAKEFLAGS= $(MAKE) --silent --no-print-directory AGAIN='make preview' build $(PULUMI))
 	@$(if $(call is_off,TYPES),,$(ALWAYS)tools/programTypes.sh || exit 1)
-	@$(ALWAYS)node start.js cli/preview.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
+	@$(ALWAYS)node start.js cli/preview/main.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
 
 .PHONY: plan-guard
 plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/plan-guard.md)
@@ -186,7 +186,7 @@ doctor: $(PACKAGES) ## check the requirements of a deployment, read-only: STACK=
 
 .PHONY: credentials
 credentials: build $(PULUMI) ## write kubeconfig and talosconfig with new client certificates: STACK=<name>
-	@node start.js cli/credentials.ts $(stack)
+	@node start.js cli/credentials/main.ts $(stack)
 
 .PHONY: replace-node
 replace-node: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(IS_LAB),$(BIN)/etcdctl) ## replace the server or VM of a lost or faulty node: STACK=<name> NODE=<name>
@@ -218,15 +218,15 @@ app-backups: $(PACKAGES) ## list the backups of an application: APP=<name>
 
 .PHONY: app-restore
 app-restore: $(PACKAGES) ## restore the volumes of an application: APP=<name> AT=<snapshot> VOLUME=<path> REPLACE=1
-	@node start.js cli/restoreApp.ts $(app) $(call argument,AT,latest) '$(call is_on,REPLACE)' $(call argument,VOLUME)
+	@node start.js cli/appBackups/restore.ts $(app) $(call argument,AT,latest) '$(call is_on,REPLACE)' $(call argument,VOLUME)
 
 .PHONY: render
 render: $(PACKAGES) ## write every node's machine configuration to dist/render
-	@node start.js cli/render.ts $(stack)
+	@node start.js cli/render/main.ts $(stack)
 
 .PHONY: schema
 schema: $(PACKAGES) ## write docs/configuration.md and the editors' schema from config/schema.ts
-	@node start.js cli/schema.ts
+	@node start.js cli/schema/main.ts
 
 .PHONY: check
 check: build $(LAB_PACKAGES) ## check format, lint and types

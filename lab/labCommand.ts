@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { command } from "../cli/command";
+import { command } from "../cli/shared/command";
 import { program, root } from "../config/root";
 import { Lab, LabError, labDirectory } from "./lab";
 import { withHetznerApi } from "./runbooks/hetznerApi";

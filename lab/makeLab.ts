@@ -1,4 +1,4 @@
-import { command } from "../cli/command";
+import { command } from "../cli/shared/command";
 import { root } from "../config/root";
 import { bringUp } from "./bringUp";
 import { labDirectory } from "./lab";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { command } from "../cli/command";
+import { command } from "../cli/shared/command";
 import { messageOf } from "../config/messageOf";
 import { root } from "../config/root";
 import { Stage } from "./drills/stage";

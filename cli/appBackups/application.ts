@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
-import { command } from "../command";
-import { Connection, isNotFound } from "../kubernetes/connection";
+import { command } from "../shared/command";
+import { Connection, isNotFound } from "../../components/kubernetes/connection";
 
 export const pollMilliseconds = 500;
 

@@ -1,6 +1,6 @@
 import { listScript, snapshotHosts } from "../../components/apps/backupScripts";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { table } from "../table";
+import { table } from "../shared/table";
 import type { Application } from "./application";
 import { runStep } from "./job";
 

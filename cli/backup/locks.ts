@@ -1,6 +1,6 @@
 import { backendDirectory } from "../recover/backendFiles";
 import { isDeadLocalProcess, removeCorruptAttributes } from "../recover/lock";
-import { shellWord } from "../shell";
+import { shellWord } from "../shared/shell";
 import type { Archive } from "./archive";
 import { BackupError } from "./backupError";
 import type { PulumiCli } from "./pulumiCli";

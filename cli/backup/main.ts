@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { messageOf } from "../../config/messageOf";
 import { decodeText } from "../../config/stackText";
-import { runMain } from "../command";
+import { runMain } from "../shared/command";
 import { backUp } from "./backUp";
 import { BackupError } from "./backupError";
 import { readIdentities } from "./encryption";

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
-import { readYaml } from "../yamlFile";
+import { readYaml } from "../shared/yamlFile";
 import { BackupError } from "./backupError";
 
 const projectSchema = z.looseObject({ name: z.string() });

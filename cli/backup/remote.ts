@@ -1,4 +1,4 @@
-import { shellWord } from "../shell";
+import { shellWord } from "../shared/shell";
 import { BackupError } from "./backupError";
 import type { Captured } from "./capture";
 import { type BackupName, objectPath, readObjectPath } from "./objectName";

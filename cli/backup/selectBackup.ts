@@ -1,5 +1,5 @@
-import { shellWord } from "../shell";
-import { isOlder, versionIn } from "../version";
+import { shellWord } from "../shared/shell";
+import { isOlder, versionIn } from "../shared/version";
 import { type Archive, readArchive } from "./archive";
 import { BackupError } from "./backupError";
 import { checksumOf } from "./checksum";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { z } from "zod";
 import { expectedValue } from "../../config/expectedValue";
 import { isRecord } from "../../config/values";
-import { readYaml, schemaProblems, type YamlFile } from "../yamlFile";
+import { readYaml, schemaProblems, type YamlFile } from "../shared/yamlFile";
 import { BackupError } from "./backupError";
 import { isRecipient } from "./encryption";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { signatureKey } from "../engineValues";
+import { signatureKey } from "../shared/engineValues";
 import { BackupError } from "./backupError";
 
 const deploymentSchema = z.looseObject({

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { nearest } from "../../config/nearest";
 import { loadSettings } from "../../config/stackSettings";
-import { runMain } from "../command";
+import { runMain } from "../shared/command";
 import { checks } from "./checks";
 import { createContext } from "./createContext";
 import { formatJson, formatText, maskSecrets } from "./report";

@@ -1,4 +1,4 @@
-import { table } from "../table";
+import { table } from "../shared/table";
 import { type CheckResult, exitCode } from "./runChecks";
 
 const labels = { ok: "ok", problem: "PROBLEM", unknown: "unknown" } as const;

@@ -4,7 +4,7 @@ import { awaitControlPlanes } from "../../components/gate/controlPlaneGate";
 import type { GatePhase } from "../../components/gate/gateRequest";
 import type { Json } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
-import { shellWord } from "../shell";
+import { shellWord } from "../shared/shell";
 import { isActive, isCordoned, isOfJob, isReady, nameOf, qualifiedName } from "./objects";
 import type { Stack } from "./stack";
 

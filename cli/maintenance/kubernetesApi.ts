@@ -2,7 +2,12 @@ import type { ClientCredentials } from "../../components/certificates/clientCert
 import { probeApiServer } from "../../components/gate/apiServer";
 import { apiUrl } from "../../components/kubeconfig";
 import { type Json, type JsonObject, objectsAt } from "../../config/json";
-import { ApiError, type Call, Connection, UnreachableError } from "../kubernetes/connection";
+import {
+  ApiError,
+  type Call,
+  Connection,
+  UnreachableError,
+} from "../../components/kubernetes/connection";
 
 /** The Kubernetes API through any control plane that is ready. */
 export class KubernetesApi {

@@ -13,7 +13,7 @@ import { kubeconfig } from "../../components/kubeconfig";
 import { talosconfig } from "../../components/talosconfig";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
-import { clusterFromState, exportState } from "../credentialsFromState";
+import { clusterFromState, exportState } from "../credentials/fromState";
 import type { ExportedState, StateResource } from "../recover/lock";
 import { KubernetesApi } from "./kubernetesApi";
 

@@ -1,5 +1,5 @@
 import { defaultVersions } from "../../catalog/images";
-import { isOlder, versionIn } from "../version";
+import { isOlder, versionIn } from "../shared/version";
 import { outputOf } from "./programs";
 import type { Stack } from "./stack";
 

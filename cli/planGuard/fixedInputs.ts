@@ -1,6 +1,6 @@
 import { claimedGib } from "../../config/cost/quantity";
 import { formatJson, valueAt } from "../../config/values";
-import { maskedSecret } from "../engineValues";
+import { maskedSecret } from "../shared/engineValues";
 import type { PlannedResource } from "./plan";
 
 interface FixedInput {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { expectedValue } from "../../config/expectedValue";
-import { readYaml, schemaProblems } from "../yamlFile";
+import { readYaml, schemaProblems } from "../shared/yamlFile";
 import { PlanError } from "./planError";
 import { rules, type Violation } from "./violations";
 

@@ -6,7 +6,7 @@ import {
 } from "../../config/cost/hetznerBillables";
 import { hetznerPrices } from "../../config/prices/hetzner";
 import { priceAgeDays, serverPrice, maximumPriceAgeDays } from "../../config/prices/lookup";
-import { unknownValue } from "../engineValues";
+import { unknownValue } from "../shared/engineValues";
 import type { Plan, PlannedResource, ResourceState } from "./plan";
 import { serverType } from "./restarts";
 import { requestedVolumes } from "./volumeClaims";

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { backupSecretKeys, secretKeys, vaultSecretKeys } from "../../config/secrets";
 import { dummySecrets, dummySetting } from "../../simulation/engine/dummyStack";
-import { maskedSecret, signatureKey } from "../engineValues";
+import { maskedSecret, signatureKey } from "../shared/engineValues";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, previewCommand } from "./planError";
 

@@ -5,7 +5,7 @@ import {
   hetznerStorageClasses,
   VolumeLedger,
 } from "../../config/cost/volumeLedger";
-import { maskedSecret, unknownValue } from "../engineValues";
+import { maskedSecret, unknownValue } from "../shared/engineValues";
 import { isRetained, type Plan } from "./plan";
 
 /** The plan does not contain a value: it is unknown or masked. */

@@ -1,4 +1,4 @@
-import { maskedSecret, unknownValue } from "../engineValues";
+import { maskedSecret, unknownValue } from "../shared/engineValues";
 
 /** The used part of a step of `pulumi preview --json`. Secrets are masked. */
 export interface PreviewStep {

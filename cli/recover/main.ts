@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import { printWarning } from "../../config/stackSettings";
-import { runMain } from "../command";
+import { runMain } from "../shared/command";
 import { RecoveryError } from "./engine";
 import { recoverStack } from "./recoverStack";
 

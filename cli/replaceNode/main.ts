@@ -1,6 +1,6 @@
-import { command } from "../command";
+import { command } from "../shared/command";
 import { withStack } from "../maintenance/stack";
-import { shellWord } from "../shell";
+import { shellWord } from "../shared/shell";
 import { replaceNode } from "./replaceNode";
 
 /*

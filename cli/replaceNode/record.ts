@@ -1,5 +1,5 @@
 import { textAt } from "../../config/json";
-import { isNotFound } from "../kubernetes/connection";
+import { isNotFound } from "../../components/kubernetes/connection";
 import type { Stack } from "../maintenance/stack";
 
 /*

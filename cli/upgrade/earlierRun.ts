@@ -3,7 +3,7 @@ import { nodeInstaller } from "../../components/talos/installer";
 import { versionKeys } from "../../config/deployedVersions";
 import type { Settings } from "../../config/schema";
 import { schematicIdOf } from "../../config/schematicId";
-import { isNotFound } from "../kubernetes/connection";
+import { isNotFound } from "../../components/kubernetes/connection";
 import { uncordon } from "../maintenance/drain";
 import type { Stack } from "../maintenance/stack";
 import { isDeadLocalProcess } from "../recover/lock";

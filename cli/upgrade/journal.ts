@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { textAt } from "../../config/json";
-import { ApiError, isNotFound } from "../kubernetes/connection";
+import { ApiError, isNotFound } from "../../components/kubernetes/connection";
 import type { KubernetesApi } from "../maintenance/kubernetesApi";
 import type { Step, Target } from "./steps";
 

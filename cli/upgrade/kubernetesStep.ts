@@ -2,7 +2,7 @@ import { upgradeVariable } from "../../config/upgradeRun";
 import { awaitHealthy, configurationUrn, waitFor } from "../maintenance/health";
 import { pulumi } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
-import { shellWord } from "../shell";
+import { shellWord } from "../shared/shell";
 import { runningVersions } from "./runningVersions";
 import { partNames, type Step } from "./steps";
 

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { command } from "../command";
+import { command } from "../shared/command";
 import { withStack } from "../maintenance/stack";
 import { abandon } from "./earlierRun";
 import { Journal } from "./journal";

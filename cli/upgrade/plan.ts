@@ -8,7 +8,7 @@ import { configurationUrn, healthProblems } from "../maintenance/health";
 import { otherChanges } from "../maintenance/otherChanges";
 import { policyPack, pulumi, tryPulumi } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
-import { snapshotCommand } from "../renderedFiles";
+import { snapshotCommand } from "../render/renderedFiles";
 import { deprecatedApis } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readPlacement } from "./drainForecast";
 import { wholeStack } from "./execute";

@@ -1,5 +1,5 @@
 import type { Settings } from "../../config/schema";
-import { table } from "../table";
+import { table } from "../shared/table";
 import type { DrainForecast } from "./drainForecast";
 import { describeChange, partNames, type Step } from "./steps";
 

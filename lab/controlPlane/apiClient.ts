@@ -1,4 +1,4 @@
-import { type Call, Connection } from "../../cli/kubernetes/connection";
+import { type Call, Connection } from "../../components/kubernetes/connection";
 import type { Json } from "../../config/json";
 
 /** Requests to an API server by path. */

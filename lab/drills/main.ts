@@ -2,7 +2,7 @@ import { constants } from "node:os";
 import path from "node:path";
 import { messageOf } from "../../config/messageOf";
 import { root } from "../../config/root";
-import { table } from "../../cli/table";
+import { table } from "../../cli/shared/table";
 import { formatTiming } from "../controlPlane/timing";
 import { runDrills } from "../daemons/run";
 import type { Drill } from "./drill";

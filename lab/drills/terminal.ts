@@ -55,8 +55,8 @@ export class Terminal {
       // The targets that the drills use.
       make: [
         'target="$1" stack="${2#STACK=}"; shift; case "$target" in',
-        `render) ${node("cli/render.ts")} "$stack" ;;`,
-        `credentials) ${node("cli/credentials.ts")} "$stack" ;;`,
+        `render) ${node("cli/render/main.ts")} "$stack" ;;`,
+        `credentials) ${node("cli/credentials/main.ts")} "$stack" ;;`,
         // The other checks would call the real vendors. A drill reads the report, also with problems.
         `doctor) (${node("cli/doctor/main.ts")} --stack "$stack" --only certificates) || [ $? = 1 ] ;;`,
         `replace-node) : "$HCLOUD_ENDPOINT"; ${node("cli/replaceNode/main.ts")} "$@" 1>&2 ;;`,

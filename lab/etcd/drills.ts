@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { snapshotPattern } from "../../components/etcd/names";
 import { encryptionScript } from "../../components/etcd/snapshots";
 import { bucketFolder, uploadScript } from "../../components/platform/bucketUpload";
-import { ApiError } from "../../cli/kubernetes/connection";
+import { ApiError } from "../../components/kubernetes/connection";
 import { textAt } from "../../config/json";
 import { toolDirectory } from "../../simulation/installation";
 import { type Needs, programOf } from "../daemons/prerequisites";

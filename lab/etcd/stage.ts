@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
-import { Connection } from "../../cli/kubernetes/connection";
+import { Connection } from "../../components/kubernetes/connection";
 import { newSecrets } from "../controlPlane/newSecrets";
 import { Pki } from "../controlPlane/pki";
 import { freePorts } from "../controlPlane/ports";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Call, Connection, isNotFound } from "../../cli/kubernetes/connection";
+import { type Call, Connection, isNotFound } from "../../components/kubernetes/connection";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { UnreachableError } from "../../cli/kubernetes/connection";
+import { UnreachableError } from "../../components/kubernetes/connection";
 import { messageOf } from "../../config/messageOf";
 import type { ApiClient } from "./apiClient";
 import type { WatchedClient } from "./watchedClient";

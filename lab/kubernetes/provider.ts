@@ -18,7 +18,7 @@ import {
   type Token,
 } from "../../simulation/plugins/providers/kubernetes";
 import type { Properties } from "../../simulation/plugins/values";
-import { ApiError } from "../../cli/kubernetes/connection";
+import { ApiError } from "../../components/kubernetes/connection";
 import { ApiClient } from "./apiClient";
 import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
 import { asInputs, asOutputs, withInputSpelling, withStringData } from "./drift";

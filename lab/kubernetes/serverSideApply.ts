@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { ApiError, isNotFound, UnreachableError } from "../../cli/kubernetes/connection";
+import { ApiError, isNotFound, UnreachableError } from "../../components/kubernetes/connection";
 import { textAt } from "../../config/json";
 import type { Properties } from "../../simulation/plugins/values";
 import { type ApiClient, UnknownKindError } from "./apiClient";

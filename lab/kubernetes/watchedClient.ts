@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { Connection } from "../../cli/kubernetes/connection";
+import { Connection } from "../../components/kubernetes/connection";
 import { objectsAt, textAt } from "../../config/json";
 import { ApiClient, type ListFilter, UnknownKindError } from "./apiClient";
 import { type ApiObject, uidOf } from "./apiObject";

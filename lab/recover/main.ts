@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { command } from "../../cli/command";
+import { command } from "../../cli/shared/command";
 import { recover } from "../../cli/recover/recoverStack";
 import { simulatedHetzner } from "../../cli/recover/vendors";
 import { root } from "../../config/root";

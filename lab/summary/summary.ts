@@ -1,4 +1,4 @@
-import { table } from "../../cli/table";
+import { table } from "../../cli/shared/table";
 import type { ClusterView, WorkloadView } from "./clusterView";
 
 /** Nodes with their number of pods, such as `lab-vps-cp-0, lab-vps-cp-1 ×2`. */

@@ -1,4 +1,4 @@
-import { command } from "../../cli/command";
+import { command } from "../../cli/shared/command";
 import { readDesired } from "../../simulation/desired";
 import { machineOperations } from "../../simulation/machineOperations";
 import { writeAheadLog } from "../../simulation/store";

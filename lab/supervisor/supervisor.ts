@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { writeAtomically } from "../../cli/atomicFile";
+import { writeAtomically } from "../../cli/shared/atomicFile";
 import { identityOf } from "../../cli/recover/processIdentity";
 import { messageOf } from "../../config/messageOf";
 import { type DesiredLab, emptyLab, type ReadDesired } from "../../simulation/desiredLab";

@@ -55,7 +55,7 @@ function commands(context: Context, app: string) {
       expect(code, "cli/appBackups/main.ts", ["backup", app, repairs]),
     list: () => expect(0, "cli/appBackups/main.ts", ["list", app]),
     restore: (code: number, args: readonly string[] = [], typing?: Typing) =>
-      expect(code, "cli/restoreApp.ts", [app, ...args], typing),
+      expect(code, "cli/appBackups/restore.ts", [app, ...args], typing),
     /** Checks the files, and that the application and its backups run. */
     runsWith: async (what: string, files: readonly string[]): Promise<void> => {
       context.check(what, await filesOf(app), files);

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type ServerOptions } from "node:https";
-import { Connection } from "../../cli/kubernetes/connection";
+import { Connection } from "../../components/kubernetes/connection";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import { onSite } from "../../config/siteLabel";
 import { timings } from "../controlPlane/timing";

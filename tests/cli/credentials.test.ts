@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { filesFromState } from "../../cli/credentialsFromState";
+import { filesFromState } from "../../cli/credentials/fromState";
 import { machineSecrets } from "../support/machineSecrets";
 import { settings } from "../support/settings";
 
@@ -78,7 +78,7 @@ describe("the command of make credentials", () => {
   });
 
   it("reports a missing stack file in one line", () => {
-    const command = program("cli/credentials.ts");
+    const command = program("cli/credentials/main.ts");
     const options = { cwd: directory, encoding: "utf8" } as const;
     const { status, stderr } = spawnSync(process.execPath, [...command, "mine"], options);
     expect(status).toBe(1);

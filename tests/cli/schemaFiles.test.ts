@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { generatedFiles } from "../../cli/schemaFiles";
+import { generatedFiles } from "../../cli/schema/schemaFiles";
 import { type Json, objectAt, valueAt } from "../../config/json";
 import { root } from "../../config/root";
 import { settingsSchema } from "../../config/schema";

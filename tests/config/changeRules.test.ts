@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { generatedFiles, stackFileKeys } from "../../cli/schemaFiles";
+import { generatedFiles, stackFileKeys } from "../../cli/schema/schemaFiles";
 import { nodeDocuments } from "../../components/talos/machineDocuments";
 import { changeRules } from "../../config/changeRules";
 import { isList, isObject, type Json } from "../../config/json";

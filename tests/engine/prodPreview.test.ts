@@ -14,7 +14,7 @@ let shown: Finished;
 let digest: Finished;
 
 const preview = (...args: string[]): Promise<Finished> =>
-  finished(process.execPath, [...program("cli/preview.ts"), ...args], {
+  finished(process.execPath, [...program("cli/preview/main.ts"), ...args], {
     cwd: root,
     env: { ...process.env, ...trap.env, NO_COLOR: "1" },
   });

@@ -2,7 +2,7 @@ import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { completeApp } from "../../../config/planning/apps";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import { Connection, isNotFound } from "../../kubernetes/connection";
+import { Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { maximumAgeHours } from "../backupAge";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 

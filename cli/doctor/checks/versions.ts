@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
 import { root } from "../../../config/root";
-import { shellWord } from "../../shell";
-import { isOlder, type Version, versionIn } from "../../version";
+import { shellWord } from "../../shared/shell";
+import { isOlder, type Version, versionIn } from "../../shared/version";
 import { type Check, type Finding, ok, problem } from "../check";
 import type { CheckContext } from "../checkContext";
 

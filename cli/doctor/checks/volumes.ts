@@ -1,6 +1,6 @@
 import { objectAt, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { Connection } from "../../kubernetes/connection";
+import { Connection } from "../../../components/kubernetes/connection";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 import { type CheckContext, UnavailableError } from "../checkContext";
 import { type Disks, orphanedVolumes, type VolumeSource } from "../orphanedVolumes";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { Application } from "../../../cli/appBackups/application";
-import { Connection } from "../../../cli/kubernetes/connection";
+import { Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { ApiClient } from "../../kubernetes/apiClient";
 import { type ApiObject, isReady, uidOf } from "../../kubernetes/apiObject";

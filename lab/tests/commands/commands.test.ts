@@ -46,7 +46,7 @@ function start(name: "bringUp" | "takeDown", stackFile = smallStackFile()): Comm
   const script = `
     const say = (text) => process.stdout.write(text);
     ${required("tools/typescript.js")};
-    ${required("cli/command.ts")}.command((interruption) =>
+    ${required("cli/shared/command.ts")}.command((interruption) =>
       ${required(`lab/${name}.ts`)}.${name}({ ...${JSON.stringify(options)}, say, interruption }));`;
   const child = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "pipe", "pipe"] });
   let [stdout, stderr] = ["", ""];

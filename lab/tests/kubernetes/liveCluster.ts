@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { Connection } from "../../../cli/kubernetes/connection";
+import { Connection } from "../../../components/kubernetes/connection";
 import { nodeLabels } from "../../../config/nodeLabels";
 import type { NodeSettings } from "../../../config/schema";
 import { toolDirectory } from "../../../simulation/installation";

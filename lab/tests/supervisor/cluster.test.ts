@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { Connection } from "../../../cli/kubernetes/connection";
+import { Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import type { DesiredCluster } from "../../../simulation/desiredLab";
 import { ApiClient as PathClient } from "../../controlPlane/apiClient";

@@ -1,4 +1,4 @@
-import { unknownValue } from "../../../cli/engineValues";
+import { unknownValue } from "../../../cli/shared/engineValues";
 import { planCost } from "../../../cli/planGuard/prices";
 import { readPlan } from "../../../cli/planGuard/readPlan";
 import { planText, type PlannedInput } from "./plans";

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import path from "node:path";
-import { unknownValue } from "../../../cli/engineValues";
+import { unknownValue } from "../../../cli/shared/engineValues";
 import {
   candidates,
   importFileFor,

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { unknownValue } from "../../../cli/engineValues";
+import { unknownValue } from "../../../cli/shared/engineValues";
 import type { PreviewStep } from "../../../cli/recover/candidates";
 import type { RunEngine } from "../../../cli/recover/engine";
 import type { ExportedState, StateResource } from "../../../cli/recover/lock";

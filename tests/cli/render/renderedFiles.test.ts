@@ -1,5 +1,9 @@
 import { parse, parseAllDocuments } from "yaml";
-import { nodeConfiguration, renderedFiles, snapshotCommand } from "../../../cli/renderedFiles";
+import {
+  nodeConfiguration,
+  renderedFiles,
+  snapshotCommand,
+} from "../../../cli/render/renderedFiles";
 import { prodNodes, settings, vpsNode } from "../../support/settings";
 
 const files = (stack = settings()): Record<string, string> =>

@@ -16,7 +16,7 @@ it.each([
   const stackFile = readFileSync(path.join(root, "Pulumi.prod.yaml"), "utf8");
   const patches = `  hybrid:talosPatches: { all: [{ machine: ${machine} }] }\n`;
   writeFileSync(path.join(directory, "Pulumi.own.yaml"), `${stackFile}${patches}`);
-  const args = [...program("cli/render.ts"), "own"];
+  const args = [...program("cli/render/main.ts"), "own"];
   const { code, stderr } = await finished(process.execPath, args, {
     cwd: directory,
     env: process.env,

@@ -1,4 +1,4 @@
-import { ApiError } from "../../../cli/kubernetes/connection";
+import { ApiError } from "../../../components/kubernetes/connection";
 import type { Stack } from "../../../cli/maintenance/stack";
 import { schematicRefusals, versionRefusals } from "../../../cli/replaceNode/versions";
 import { serializeDocument } from "../../../components/talos/document";

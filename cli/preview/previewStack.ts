@@ -1,30 +1,30 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { formatProblem } from "../config/configError";
-import { decryptSettings } from "../config/encryptedSettings";
-import { checkWithEngine } from "../config/engineParser";
-import { type Json, objectAt } from "../config/json";
-import { refuseMisreadValues } from "../config/rewriteGuard";
-import { StackFileError, readStackFile } from "../config/stackFile";
-import { printWarning } from "../config/stackSettings";
-import { parseSection, parseStackFile } from "../config/stackText";
-import { policyKey } from "../policies/engine/stackFileLine";
+import { formatProblem } from "../../config/configError";
+import { decryptSettings } from "../../config/encryptedSettings";
+import { checkWithEngine } from "../../config/engineParser";
+import { type Json, objectAt } from "../../config/json";
+import { refuseMisreadValues } from "../../config/rewriteGuard";
+import { StackFileError, readStackFile } from "../../config/stackFile";
+import { printWarning } from "../../config/stackSettings";
+import { parseSection, parseStackFile } from "../../config/stackText";
+import { policyKey } from "../../policies/engine/stackFileLine";
 import {
   dummyStackFile,
   encryptionSaltOf,
   refuseSecretsInClear,
-} from "../simulation/engine/dummyStack";
-import { makeStack } from "../simulation/engine/makeStack";
+} from "../../simulation/engine/dummyStack";
+import { makeStack } from "../../simulation/engine/makeStack";
 import {
   type OfflineDirectories,
   offlineEnvironment,
-} from "../simulation/engine/offlineEnvironment";
-import { installPlugins } from "../simulation/plugins/install";
-import { run } from "../simulation/engine/run";
-import { checkBeforePreview } from "./previewChecks";
-import { previewReport } from "./previewReport";
-import { shellWord } from "./shell";
+} from "../../simulation/engine/offlineEnvironment";
+import { installPlugins } from "../../simulation/plugins/install";
+import { run } from "../../simulation/engine/run";
+import { checkBeforePreview } from "./checks";
+import { previewReport } from "./report";
+import { shellWord } from "../shared/shell";
 
 interface PreviewRequest {
   /** Directory of Pulumi.yaml. */

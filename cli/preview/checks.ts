@@ -1,8 +1,8 @@
-import { placeholderProblems } from "../config/checks/placeholders";
-import { ConfigError } from "../config/configError";
-import type { Settings } from "../config/schema";
-import { parseSettings } from "../config/stackSettings";
-import { validateMachineConfigs } from "./machineConfigs";
+import { placeholderProblems } from "../../config/checks/placeholders";
+import { ConfigError } from "../../config/configError";
+import type { Settings } from "../../config/schema";
+import { parseSettings } from "../../config/stackSettings";
+import { validateMachineConfigs } from "../render/machineConfigs";
 
 /** The settings of a stack file; undefined if it has problems, which the program reports. */
 function validSettings(text: string): Settings | undefined {

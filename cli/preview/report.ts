@@ -1,6 +1,6 @@
-import { type Json, type JsonObject, objectAt, templateText, textAt } from "../config/json";
-import { fixesIn, offeredSection, withoutOffer } from "./previewFixes";
-import { table } from "./table";
+import { type Json, type JsonObject, objectAt, templateText, textAt } from "../../config/json";
+import { fixesIn, offeredSection, withoutOffer } from "./fixes";
+import { table } from "../shared/table";
 
 /** Titles of components, by the last part of their type. */
 const titles: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import { messageOf } from "../config/messageOf";
+import { messageOf } from "../../config/messageOf";
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 

@@ -1,8 +1,8 @@
-import { endpointDocument, nearestControlPlane } from "../components/talos/cluster";
-import { serializeDocument } from "../components/talos/document";
-import { addressDocument, nodeDocuments } from "../components/talos/machineDocuments";
-import { clusterMtu } from "../config/planning/mtuChain";
-import type { NodeSettings, Settings } from "../config/schema";
+import { endpointDocument, nearestControlPlane } from "../../components/talos/cluster";
+import { serializeDocument } from "../../components/talos/document";
+import { addressDocument, nodeDocuments } from "../../components/talos/machineDocuments";
+import { clusterMtu } from "../../config/planning/mtuChain";
+import type { NodeSettings, Settings } from "../../config/schema";
 
 /** Documentation network (RFC 5737), for addresses that Hetzner assigns during the deployment. */
 const placeholderPrefix = "203.0.113.";

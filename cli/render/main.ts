@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { checkWithEngine } from "../config/engineParser";
-import { readStackFile } from "../config/stackFile";
-import { loadSettings } from "../config/stackSettings";
-import { runMain } from "./command";
+import { checkWithEngine } from "../../config/engineParser";
+import { readStackFile } from "../../config/stackFile";
+import { loadSettings } from "../../config/stackSettings";
+import { runMain } from "../shared/command";
 import { validateMachineConfigs } from "./machineConfigs";
 import { type RenderedFile, renderedFiles, snapshotCommand } from "./renderedFiles";
 

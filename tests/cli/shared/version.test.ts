@@ -1,4 +1,4 @@
-import { isOlder, versionIn } from "../../cli/version";
+import { isOlder, versionIn } from "../../../cli/shared/version";
 
 it.each([
   ["3.99.0", "3.259.0", true],

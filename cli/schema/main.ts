@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../config/root";
+import { root } from "../../config/root";
 import { generatedFiles } from "./schemaFiles";
 
 /* `make schema` writes the files that are generated from `config/schema.ts`. */

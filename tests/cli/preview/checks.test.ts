@@ -1,10 +1,10 @@
-import { checkBeforePreview } from "../../cli/previewChecks";
-import { generateSecrets, TalosctlMissing } from "../../simulation/talos/talosctl";
-import { stackText } from "../config/fixes/faultyFiles";
+import { checkBeforePreview } from "../../../cli/preview/checks";
+import { generateSecrets, TalosctlMissing } from "../../../simulation/talos/talosctl";
+import { stackText } from "../../config/fixes/faultyFiles";
 
-jest.mock("../../simulation/talos/talosctl", () => {
+jest.mock("../../../simulation/talos/talosctl", () => {
   const actual = jest.requireActual<{ generateSecrets: typeof generateSecrets }>(
-    "../../simulation/talos/talosctl",
+    "../../../simulation/talos/talosctl",
   );
   return { ...actual, generateSecrets: jest.fn(actual.generateSecrets) };
 });

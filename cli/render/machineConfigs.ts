@@ -1,19 +1,19 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { dummySetting } from "../config/encryptedSettings";
-import { messageOf } from "../config/messageOf";
-import type { NodeSettings, Settings } from "../config/schema";
-import { StackFileError } from "../config/stackFile";
-import { toolDirectory } from "../simulation/installation";
+import { dummySetting } from "../../config/encryptedSettings";
+import { messageOf } from "../../config/messageOf";
+import type { NodeSettings, Settings } from "../../config/schema";
+import { StackFileError } from "../../config/stackFile";
+import { toolDirectory } from "../../simulation/installation";
 import {
   generateConfiguration,
   generateSecrets,
   TalosctlMissing,
   validationErrors,
-} from "../simulation/talos/talosctl";
+} from "../../simulation/talos/talosctl";
 import { nodeConfiguration } from "./nodeConfiguration";
-import { isOlder, versionIn } from "./version";
+import { isOlder, versionIn } from "../shared/version";
 
 /** The keys of later releases include an RSA key, which takes a second to generate. Talos accepts both. */
 const releaseOfKeys = "v1.6.0";

@@ -1,6 +1,13 @@
 import { stringify } from "yaml";
-import { isList, isObject, type Json, type JsonObject, mergeJson, ownValue } from "../config/json";
-import { policyKey } from "../policies/engine/stackFileLine";
+import {
+  isList,
+  isObject,
+  type Json,
+  type JsonObject,
+  mergeJson,
+  ownValue,
+} from "../../config/json";
+import { policyKey } from "../../policies/engine/stackFileLine";
 
 const offer = /\nTo allow it, write in the stack file: hybrid:policy: (\{.*\})$/m;
 

@@ -4,11 +4,11 @@ import {
   restoreScript,
   saveScript,
   verifyScript,
-} from "../components/apps/backupScripts";
-import { volumeName } from "../components/apps/names";
-import { type Application, applicationCommand, isOn } from "./appBackups/application";
-import { claimsOf, runStep, type Step } from "./appBackups/job";
-import { bucketFix, listSnapshots, selectSnapshot, snapshotTable } from "./appBackups/snapshots";
+} from "../../components/apps/backupScripts";
+import { volumeName } from "../../components/apps/names";
+import { type Application, applicationCommand, isOn } from "./application";
+import { claimsOf, runStep, type Step } from "./job";
+import { bucketFix, listSnapshots, selectSnapshot, snapshotTable } from "./snapshots";
 
 /*
  * `make app-restore APP=wiki` restores the volumes of an application, which is stopped meanwhile. Files that

@@ -1,12 +1,12 @@
 import { z } from "zod";
-import { type AdministratorFiles, administratorFiles } from "../components/administratorFiles";
-import type { ClientAuthorities } from "../components/certificates/credentials";
-import { resourceType } from "../config/resourceTypes";
-import type { NodeSettings, Settings } from "../config/schema";
-import { UnavailableError } from "./doctor/checkContext";
-import { pulumiJson } from "./doctor/pulumi";
-import { runProgram } from "./doctor/runProgram";
-import { signatureKey } from "./engineValues";
+import { type AdministratorFiles, administratorFiles } from "../../components/administratorFiles";
+import type { ClientAuthorities } from "../../components/certificates/credentials";
+import { resourceType } from "../../config/resourceTypes";
+import type { NodeSettings, Settings } from "../../config/schema";
+import { UnavailableError } from "../doctor/checkContext";
+import { pulumiJson } from "../doctor/pulumi";
+import { runProgram } from "../doctor/runProgram";
+import { signatureKey } from "../shared/engineValues";
 
 /** The state of a stack with its secrets. */
 export async function exportState(stack: string): Promise<unknown> {

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { shellWord } from "../../cli/shell";
+import { shellWord } from "../../../cli/shared/shell";
 
 it.each([
   "plan.json",

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { readYaml, schemaProblems } from "../../cli/yamlFile";
-import { expectedValue } from "../../config/expectedValue";
-import { edited } from "../config/fixes/edits";
+import { readYaml, schemaProblems } from "../../../cli/shared/yamlFile";
+import { expectedValue } from "../../../config/expectedValue";
+import { edited } from "../../config/fixes/edits";
 
 const text = "# größe\r\nname: zoë\r\nsize: 3\r\n";
 const withMark = Buffer.from(`\uFEFF${text}`, "utf16le");

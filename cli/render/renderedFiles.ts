@@ -1,41 +1,46 @@
-import { devicePluginValues, gpuOperatorValues } from "../components/inference/gpuChartValues";
-import { listenerHostnames } from "../config/planning/apps";
+import { devicePluginValues, gpuOperatorValues } from "../../components/inference/gpuChartValues";
+import { listenerHostnames } from "../../config/planning/apps";
 import { stringify } from "yaml";
-import { type InstalledChart, charts } from "../catalog";
-import { type ChartValues, releaseValues } from "../catalog/values";
+import { type InstalledChart, charts } from "../../catalog";
+import { type ChartValues, releaseValues } from "../../catalog/values";
 import {
   externalSecretsValues,
   reloaderValues,
   sealedSecretsValues,
-} from "../components/secrets/chartValues";
-import { flavors } from "../components/vault/flavors";
-import { vaultValues } from "../components/vault/values";
+} from "../../components/secrets/chartValues";
+import { flavors } from "../../components/vault/flavors";
+import { vaultValues } from "../../components/vault/values";
 import {
   externalDnsValues,
   mariaDbOperatorValues,
   pdnsWebhookValues,
   powerDnsOperatorValues,
-} from "../components/dns/chartValues";
-import { mariaDbSpec } from "../components/dns/mariaDb";
-import { configurationFiles } from "../components/dns/nameServerConfiguration";
-import { networkPolicies } from "../components/dns/networkPolicies";
-import { planZones } from "../config/planning/zones/plan";
-import { vpsFirewallRules } from "../components/firewallRules";
-import { certManagerValues } from "../components/platform/certManagerValues";
-import { ciliumValues } from "../components/platform/ciliumValues";
-import { clusterIssuerSpec } from "../components/platform/clusterIssuer";
-import { gatewaySpec } from "../components/platform/gateway";
-import { defaultStorageClass } from "../components/platform/defaultStorageClass";
-import { hcloudCsiValues } from "../components/platform/hcloudCsiValues";
-import { localPathNodes, localPathValues } from "../components/platform/localPathValues";
-import { metadataDeny } from "../components/platform/metadataPolicy";
-import { proxmoxCsiValues } from "../components/platform/proxmoxCsiValues";
-import { clusterMtu, type MtuChain } from "../config/planning/mtuChain";
-import { diskImageUrl, imageKind, nodeSchematic, snapshotSelector } from "../components/schematic";
-import { publishedPorts } from "../components/publishedPorts";
-import { failureImpactSummary } from "../config/planning/failureImpact";
-import type { Settings } from "../config/schema";
-import { hasOtherLocations } from "../config/nodeLabels";
+} from "../../components/dns/chartValues";
+import { mariaDbSpec } from "../../components/dns/mariaDb";
+import { configurationFiles } from "../../components/dns/nameServerConfiguration";
+import { networkPolicies } from "../../components/dns/networkPolicies";
+import { planZones } from "../../config/planning/zones/plan";
+import { vpsFirewallRules } from "../../components/firewallRules";
+import { certManagerValues } from "../../components/platform/certManagerValues";
+import { ciliumValues } from "../../components/platform/ciliumValues";
+import { clusterIssuerSpec } from "../../components/platform/clusterIssuer";
+import { gatewaySpec } from "../../components/platform/gateway";
+import { defaultStorageClass } from "../../components/platform/defaultStorageClass";
+import { hcloudCsiValues } from "../../components/platform/hcloudCsiValues";
+import { localPathNodes, localPathValues } from "../../components/platform/localPathValues";
+import { metadataDeny } from "../../components/platform/metadataPolicy";
+import { proxmoxCsiValues } from "../../components/platform/proxmoxCsiValues";
+import { clusterMtu, type MtuChain } from "../../config/planning/mtuChain";
+import {
+  diskImageUrl,
+  imageKind,
+  nodeSchematic,
+  snapshotSelector,
+} from "../../components/schematic";
+import { publishedPorts } from "../../components/publishedPorts";
+import { failureImpactSummary } from "../../config/planning/failureImpact";
+import type { Settings } from "../../config/schema";
+import { hasOtherLocations } from "../../config/nodeLabels";
 import { nodeConfiguration } from "./nodeConfiguration";
 
 /** A file below `dist/render/<stack>`. */

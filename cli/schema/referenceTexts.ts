@@ -1,5 +1,5 @@
-import type { Settings } from "../config/schema";
-import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../config/secrets";
+import type { Settings } from "../../config/schema";
+import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/secrets";
 
 /** The YAML example of each section in the configuration reference. */
 export const sectionExamples: Readonly<Record<keyof Settings, string>> = {

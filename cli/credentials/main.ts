@@ -1,8 +1,8 @@
 import { chmodSync, writeFileSync } from "node:fs";
-import { administratorValidity } from "../components/certificates/validity";
-import { loadSettings } from "../config/stackSettings";
-import { runMain } from "./command";
-import { exportState, filesFromState } from "./credentialsFromState";
+import { administratorValidity } from "../../components/certificates/validity";
+import { loadSettings } from "../../config/stackSettings";
+import { runMain } from "../shared/command";
+import { exportState, filesFromState } from "./fromState";
 
 /*
  * `make credentials STACK=prod` writes kubeconfig and talosconfig with new client certificates. They are

@@ -1,8 +1,8 @@
 import { parse } from "yaml";
-import { previewReport } from "../../cli/previewReport";
-import { failureImpactSummary } from "../../config/planning/failureImpact";
-import { toAllow } from "../policies/permissions";
-import { settings } from "../support/settings";
+import { previewReport } from "../../../cli/preview/report";
+import { failureImpactSummary } from "../../../config/planning/failureImpact";
+import { toAllow } from "../../policies/permissions";
+import { settings } from "../../support/settings";
 
 const stack = "urn:pulumi:prod::hybrid::";
 const nodeType = "hybrid:cluster:HybridCluster$hybrid:cluster:TalosNode";

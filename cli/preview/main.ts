@@ -1,11 +1,11 @@
-import { root } from "../config/root";
-import { StackFileError, stackNames } from "../config/stackFile";
-import { runMain } from "./command";
+import { root } from "../../config/root";
+import { StackFileError, stackNames } from "../../config/stackFile";
+import { runMain } from "../shared/command";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
 import { livePreview, preview } from "./previewStack";
 
 /*
- * `make preview`, or `node start.js cli/preview.ts <stack> [option of pulumi preview…]`: previews a stack without
+ * `make preview`, or `node start.js cli/preview/main.ts <stack> [option of pulumi preview…]`: previews a stack without
  * an account and without network, or with `--live` the changes to the running stack. Exit code 2: invalid stack file.
  */
 

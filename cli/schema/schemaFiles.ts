@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { type ChangeRule, changeRules } from "../config/changeRules";
-import { editorSchemas } from "../config/editorSchema";
+import { type ChangeRule, changeRules } from "../../config/changeRules";
+import { editorSchemas } from "../../config/editorSchema";
 import {
   type Json,
   type JsonObject,
@@ -9,9 +9,9 @@ import {
   objectAt,
   templateText,
   textAt,
-} from "../config/json";
-import { settingsSchema } from "../config/schema";
-import { allSecretKeys } from "../config/secrets";
+} from "../../config/json";
+import { settingsSchema } from "../../config/schema";
+import { allSecretKeys } from "../../config/secrets";
 import { ruleDescriptions, secretDescriptions, sectionExamples } from "./referenceTexts";
 
 /** JSON schemas of the sections of a stack file, with defaults and descriptions. */
