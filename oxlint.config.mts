@@ -66,10 +66,14 @@ const typeScriptRules = `
 
 export default defineConfig({
   ignorePatterns: ["bin/", "dist/", "node_modules/", "/.tools/", "/.lab/", "/custom/"],
-  plugins: ["typescript"],
+  plugins: ["typescript", "import", "unicorn"],
   options: { typeAware: true },
   categories: { correctness: "error" },
-  rules: { ...errors("eslint", generalRules), "typescript/require-array-sort-compare": "off" },
+  rules: {
+    ...errors("eslint", generalRules),
+    "typescript/require-array-sort-compare": "off",
+    "unicorn/no-useless-spread": "error",
+  },
   overrides: [
     {
       files: ["**/*.{ts,mts}"],

@@ -18,8 +18,11 @@ export const talosconfig = (
     context: clusterName,
     contexts: {
       [clusterName]: {
-        ...{ endpoints, nodes },
-        ...{ ca: caCertificate, crt: clientCertificate, key: clientKey },
+        endpoints,
+        nodes,
+        ca: caCertificate,
+        crt: clientCertificate,
+        key: clientKey,
       },
     },
   });

@@ -50,7 +50,9 @@ function decrypt(root: string, stack: string, text: string): z.infer<typeof engi
     writeFileSync(copy, text);
     const options = ["--json", "--show-secrets", "--non-interactive", "--config-file", copy];
     const result = spawnSync("pulumi", ["config", "--stack", stack, ...options], {
-      ...{ cwd: root, encoding: "utf8", maxBuffer: Infinity },
+      cwd: root,
+      encoding: "utf8",
+      maxBuffer: Infinity,
       env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" },
     });
     if (result.status === 0) return engineConfig.parse(JSON.parse(result.stdout));

@@ -286,7 +286,8 @@ export class Lab {
     appendFileSync(log, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
     let output = "";
     const code = await run("pulumi", args, {
-      ...{ cwd, isUninterrupted: !isDeployment(args[0]) },
+      cwd,
+      isUninterrupted: !isDeployment(args[0]),
       env: { ...this.#env, ...variables },
       output: (text) => {
         output += text;

@@ -31,7 +31,9 @@ function selectClaims(all: readonly string[]): readonly string[] {
 /** Prints the files that a restore would replace or delete, and returns whether there are any. */
 async function hasNewerData(app: Application, target: Target): Promise<boolean> {
   const lines = await runStep(app, {
-    ...{ ...target, title: "comparing the volumes with the backup", script: compareScript },
+    ...target,
+    title: "comparing the volumes with the backup",
+    script: compareScript,
     fix: "REPLACE=1 saves the current files and replaces them without a comparison",
     results: /^(differs|updated|deleted) /,
   });
@@ -87,7 +89,10 @@ applicationCommand(name, async (app) => {
   const variables = { SNAPSHOT: snapshot.id, CLAIMS: claims.join(" ") };
   const target = { template, claims, variables };
   await runStep(app, {
-    ...{ ...target, claims: [], title: "verifying the backup", script: verifyScript },
+    ...target,
+    claims: [],
+    title: "verifying the backup",
+    script: verifyScript,
     fix: `${anotherBackup}, or one volume with VOLUME=<path>. Nothing has changed`,
   });
   const wasRunning = await app.isRunning();
@@ -96,7 +101,9 @@ applicationCommand(name, async (app) => {
     throw error;
   });
   await runStep(app, {
-    ...{ ...target, title: "restoring the volumes", script: restoreScript },
+    ...target,
+    title: "restoring the volumes",
+    script: restoreScript,
     variables: { ...variables, OVERWRITE: overwrite },
     fix: "if a volume is full, enlarge it in the stack file",
   }).catch((error: unknown) => {

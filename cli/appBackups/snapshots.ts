@@ -22,8 +22,12 @@ export const bucketFix =
 /** The snapshots of an application, oldest first. @throws Error if it has none */
 export async function listSnapshots(app: Application): Promise<readonly Snapshot[]> {
   const [json = "[]"] = await runStep(app, {
-    ...{ title: "listing the backups", fix: bucketFix, template: await app.cronJob("restore") },
-    ...{ script: listScript, claims: [], results: /^\[[{\]]/ },
+    title: "listing the backups",
+    fix: bucketFix,
+    template: await app.cronJob("restore"),
+    script: listScript,
+    claims: [],
+    results: /^\[[{\]]/,
   });
   const snapshots = objectsAt(JSON.parse(json) as Json).map((snapshot) => ({
     id: textAt(snapshot, "id"),

@@ -39,8 +39,11 @@ const withChecksum = (text: string): z.infer<typeof contentSchema> => ({
  */
 export function writeArchive({ time, state, files, ...rest }: Archive): string {
   const document: z.infer<typeof archiveSchema> = {
-    ...{ format: "hybrid-state-1", project: rest.project, stack: rest.stack },
-    ...{ time: time.toISOString(), pulumiVersion: rest.pulumiVersion },
+    format: "hybrid-state-1",
+    project: rest.project,
+    stack: rest.stack,
+    time: time.toISOString(),
+    pulumiVersion: rest.pulumiVersion,
     state: withChecksum(state),
     files: Object.fromEntries(
       Object.keys(files)
@@ -78,7 +81,11 @@ export function readArchive(text: string): Archive {
   }
   const texts = Object.entries(files).map(([name, file]) => [name, file.text] as const);
   return {
-    ...{ project, stack, pulumiVersion, time: new Date(time) },
-    ...{ state: state.text, files: Object.fromEntries(texts) },
+    project,
+    stack,
+    pulumiVersion,
+    time: new Date(time),
+    state: state.text,
+    files: Object.fromEntries(texts),
   };
 }

@@ -61,7 +61,10 @@ async function backUpStack(stack: StackInfo, context: BackupContext): Promise<bo
     log(`  Fix: make recover STACK=${stack.name}`);
   }
   const archive: Archive = {
-    ...{ project, stack: stack.name, time: new Date(), state: text },
+    project,
+    stack: stack.name,
+    time: new Date(),
+    state: text,
     pulumiVersion: await pulumi.version(),
     files: projectFiles(directory, stack.name, log),
   };

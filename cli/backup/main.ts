@@ -33,8 +33,11 @@ function parseArguments(args: readonly string[]) {
       args: [...args],
       allowPositionals: true,
       options: {
-        ...{ stack: { type: "string" }, remote: { type: "string" }, at: { type: "string" } },
-        ...{ identity: { type: "string" }, replace: { type: "boolean" } },
+        stack: { type: "string" },
+        remote: { type: "string" },
+        at: { type: "string" },
+        identity: { type: "string" },
+        replace: { type: "boolean" },
         "forget-pending": { type: "boolean" },
       },
     });
@@ -96,7 +99,9 @@ async function runRestore(args: Arguments): Promise<number> {
   );
   await restore(
     {
-      ...{ stack, identities, at },
+      stack,
+      identities,
+      at,
       replaces: args.replace ?? false,
       forgetsPending: args["forget-pending"] ?? false,
     },

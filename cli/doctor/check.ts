@@ -24,9 +24,15 @@ export interface Check {
 export const ok = (subject: string, seen: string): Finding => ({ subject, outcome: "ok", seen });
 
 export const problem = (subject: string, seen: string, fix: string): Finding => ({
-  ...{ subject, outcome: "problem", seen, fix },
+  subject,
+  outcome: "problem",
+  seen,
+  fix,
 });
 
 export const unknown = (subject: string, seen: string, fix: string): Finding => ({
-  ...{ subject, outcome: "unknown", seen, fix },
+  subject,
+  outcome: "unknown",
+  seen,
+  fix,
 });

@@ -23,7 +23,11 @@ export function createContext(directory: string, stack: string, settings: Settin
   const engine = { stack, run: runProgram };
   const options = ["--stack", stack, "--json", "--show-secrets"];
   return {
-    ...{ ...engine, directory, project: projectName(directory), now: new Date(), settings },
+    ...engine,
+    directory,
+    project: projectName(directory),
+    now: new Date(),
+    settings,
     secrets: once(async () => {
       const config = configSchema.parse(
         await withStackFileCopy(directory, stack, (file) =>

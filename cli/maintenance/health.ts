@@ -95,7 +95,12 @@ export async function passGate(stack: Stack, nodeName: string, phase: GatePhase)
   if (!controlPlanes.some(({ name }) => name === nodeName)) return;
   await awaitControlPlanes({
     ...settings.cluster.gate,
-    ...{ nodeName, phase, clients, signal, command, mustStayReady: true },
+    nodeName,
+    phase,
+    clients,
+    signal,
+    command,
+    mustStayReady: true,
     controlPlanes: () => controlPlanes,
     updateCommand: (name) =>
       `pulumi up --stack ${stack.name} --target ${shellWord(configurationUrn(stack, name))}`,

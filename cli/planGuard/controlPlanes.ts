@@ -87,7 +87,12 @@ export function outagesOf({
     cause: string,
     options: Partial<Pick<Outage, "ends" | "isGated" | "isAtEnd">> = {},
   ): Outage => ({
-    ...{ voter: name, begins, cause, ends: undefined, isGated: false, isAtEnd: false },
+    voter: name,
+    begins,
+    cause,
+    ends: undefined,
+    isGated: false,
+    isAtEnd: false,
     ...options,
   });
   if (machine.action === "delete") return [outage(machine, "deleted", { isAtEnd: true })];

@@ -69,7 +69,9 @@ function main(args: readonly string[]): number {
   const accepted = overrides === undefined ? [] : load(overrides, readOverrides);
   const verdict = applyOverrides(violations(plan, today), accepted, today);
   const text = summary({
-    ...{ plan, verdict, today },
+    plan,
+    verdict,
+    today,
     cost: planCost(plan, today),
     clusters: clusterOutages(plan),
   });

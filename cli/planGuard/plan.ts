@@ -1,8 +1,20 @@
 /** Operations of the engine (3.259) in a preview. */
 export const operations = [
-  ...["same", "create", "update", "delete", "replace", "create-replacement", "delete-replaced"],
-  ...["read", "read-replacement", "refresh", "discard", "discard-replaced"],
-  ...["remove-pending-replace", "import", "import-replacement"],
+  "same",
+  "create",
+  "update",
+  "delete",
+  "replace",
+  "create-replacement",
+  "delete-replaced",
+  "read",
+  "read-replacement",
+  "refresh",
+  "discard",
+  "discard-replaced",
+  "remove-pending-replace",
+  "import",
+  "import-replacement",
 ] as const;
 
 /** What a plan does to a resource in all its steps. */

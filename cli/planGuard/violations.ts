@@ -94,7 +94,9 @@ function controlPlaneViolations(
   order: StepOrder,
 ): readonly Violation[] {
   const violation = (rule: Rule, { machine, name }: ControlPlane, message: string): Violation => ({
-    ...{ rule, name, message },
+    rule,
+    name,
+    message,
     resource: machine.urn,
   });
   const ungated = members.filter(isChangedWithoutGate);

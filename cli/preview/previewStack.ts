@@ -48,8 +48,14 @@ async function runPreview(
   env: NodeJS.ProcessEnv,
 ): Promise<number> {
   const command = [
-    ...["preview", "--non-interactive", "--stack", stack, ...args],
-    ...["--policy-pack", path.join(root, "policies"), ...options],
+    "preview",
+    "--non-interactive",
+    "--stack",
+    stack,
+    ...args,
+    "--policy-pack",
+    path.join(root, "policies"),
+    ...options,
   ];
   if (options.some((option) => outputOptions.includes(option))) {
     return run("pulumi", command, { cwd: root, env, output: "inherit" });
@@ -119,7 +125,9 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
 
   const configFile = path.join(work, `${stack}.config.yaml`);
   const stackFile = await makeStack({
-    ...{ root, directory: work, stack },
+    root,
+    directory: work,
+    stack,
     pulumi: async (init) => {
       const code = await run("pulumi", init, { cwd: work, env, output: "ignore" });
       if (code !== 0) {

@@ -135,7 +135,10 @@ export async function unlock(
   // The refresh is limited to the stack resource, because other resources may not respond. An empty state has
   // no stack resource. The refresh then only detects a lock.
   const refresh = [
-    ...["refresh", "--yes", "--skip-preview", "--clear-pending-creates"],
+    "refresh",
+    "--yes",
+    "--skip-preview",
+    "--clear-pending-creates",
     ...(root === undefined ? [] : ["--target", root.urn]),
   ];
   let refreshed = await run(refresh);

@@ -42,7 +42,8 @@ export function pulumiOptions(node: DeployedNode, replaces: boolean): readonly s
   return [
     ...policyPack,
     // The server or VM may have been deleted without Pulumi.
-    ...["--refresh", "--suppress-outputs"],
+    "--refresh",
+    "--suppress-outputs",
     ...targets.flatMap((target) => ["--target", target]),
     ...(replaces ? ["--replace", own(typeOf(node)), "--ignore-protect"] : []),
   ];

@@ -45,7 +45,9 @@ export function openRegistryCaches(
   operatorObject(
     `${name}-caches-policy`,
     {
-      ...{ apiVersion: "cilium.io/v2", kind: "CiliumNetworkPolicy", ...metadata },
+      apiVersion: "cilium.io/v2",
+      kind: "CiliumNetworkPolicy",
+      ...metadata,
       spec: {
         endpointSelector: { matchLabels: labelsOf(namespace) },
         ingress: [{ fromEntities: ["host", "remote-node"], toPorts: [{ ports }] }],
@@ -61,8 +63,11 @@ export function openRegistryCaches(
         type: "NodePort",
         selector: labelsOf(namespace),
         ports: registryCaches.map(({ name: cache, port }) => ({
-          ...{ name: cache, protocol: "TCP" },
-          ...{ port, targetPort: port, nodePort: port },
+          name: cache,
+          protocol: "TCP",
+          port,
+          targetPort: port,
+          nodePort: port,
         })),
       },
     },

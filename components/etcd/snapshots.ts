@@ -65,7 +65,9 @@ export function snapshotSpec(
           `--talosconfig=${talosconfigDirectory}/config`,
           "--endpoints=$(NODE_ADDRESS)",
           "--nodes=$(NODE_ADDRESS)",
-          ...["etcd", "snapshot", `${work}/${plainFile}`],
+          "etcd",
+          "snapshot",
+          `${work}/${plainFile}`,
         ],
         env: [
           { name: "NODE_ADDRESS", valueFrom: { fieldRef: { fieldPath: "status.hostIP" } } },

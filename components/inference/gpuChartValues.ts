@@ -57,6 +57,8 @@ export function gpuOperatorValues() {
     toolkit: disabled,
     devicePlugin: { enabled: true, resources },
     validator: { resources },
-    ...{ gfd: disabled, dcgmExporter: disabled, migManager: disabled },
+    gfd: disabled,
+    dcgmExporter: disabled,
+    migManager: disabled,
   };
 }

@@ -65,7 +65,9 @@ export async function derivePrivateKey(seed: Uint8Array): Promise<KeyObject> {
   const secret = p256.utils.randomSecretKey(seed);
   const point = Buffer.from(p256.getPublicKey(secret, false));
   const key = {
-    ...{ kty: "EC", crv: "P-256", d: Buffer.from(secret).toString("base64url") },
+    kty: "EC",
+    crv: "P-256",
+    d: Buffer.from(secret).toString("base64url"),
     x: point.subarray(1, 33).toString("base64url"),
     y: point.subarray(33).toString("base64url"),
   };

@@ -6,8 +6,22 @@ import type { Check } from "./check";
 
 /** Top-level domains that are reserved, or common in home networks and not delegated. */
 const privateDomains = [
-  ...["alt", "arpa", "example", "internal", "invalid", "local", "localhost", "onion", "test"],
-  ...["corp", "home", "intranet", "lan", "localdomain", "private", "fritz.box"],
+  "alt",
+  "arpa",
+  "example",
+  "internal",
+  "invalid",
+  "local",
+  "localhost",
+  "onion",
+  "test",
+  "corp",
+  "home",
+  "intranet",
+  "lan",
+  "localdomain",
+  "private",
+  "fritz.box",
 ];
 
 /** Checks that each host name has one user and can get a certificate. */

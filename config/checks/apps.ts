@@ -9,8 +9,15 @@ export { appsOf };
 
 /** Namespaces of Kubernetes and of the program. */
 export const reservedNamespaces: ReadonlySet<string> = new Set([
-  ...["default", "kube-system", "kube-public", "kube-node-lease"],
-  ...["dns", "etcd-backup", "gateway", "inference", "vault"],
+  "default",
+  "kube-system",
+  "kube-public",
+  "kube-node-lease",
+  "dns",
+  "etcd-backup",
+  "gateway",
+  "inference",
+  "vault",
   ...Object.values(charts).map(({ namespace }) => namespace),
 ]);
 

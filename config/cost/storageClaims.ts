@@ -30,8 +30,14 @@ const replicaKeys = ["replicas", "replicaCount"];
 const sizePaths = [["resources", "requests", "storage"], ["size"], ["storage"]];
 /** Keys without claims, whose values are often unknown during a preview. */
 const ignoredKeys = [
-  ...["annotations", "podAnnotations", "labels", "podLabels"],
-  ...["containers", "initContainers", "records", "externalIPs"],
+  "annotations",
+  "podAnnotations",
+  "labels",
+  "podLabels",
+  "containers",
+  "initContainers",
+  "records",
+  "externalIPs",
 ];
 
 const sizeIn = (claim: unknown, { known }: Unknowns): number | undefined =>

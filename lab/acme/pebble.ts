@@ -19,7 +19,8 @@ async function serverCertificate(address: string) {
     name: "CN=pebble",
     notBefore: new Date(Date.now() - dayMilliseconds),
     notAfter: new Date(Date.now() + dayMilliseconds),
-    ...{ keys, signingAlgorithm: ecdsa },
+    keys,
+    signingAlgorithm: ecdsa,
     extensions: [
       new x509.BasicConstraintsExtension(true, undefined, true),
       new x509.SubjectAlternativeNameExtension([{ type: "ip", value: address }]),
@@ -48,8 +49,11 @@ export async function startPebble({ server, address }: NameServer): Promise<read
   writeFileSync(keyFile, key, { mode: 0o600 });
   const pebble = {
     listenAddress: `${address}:14000`,
-    ...{ certificate: trustFile, privateKey: keyFile },
-    ...{ httpPort: 80, tlsPort: 443, keyAlgorithm: "ecdsa" },
+    certificate: trustFile,
+    privateKey: keyFile,
+    httpPort: 80,
+    tlsPort: 443,
+    keyAlgorithm: "ecdsa",
     retryAfter: { authz: 1, order: 1 },
   };
   writeFileSync(file, JSON.stringify({ pebble }));

@@ -51,7 +51,9 @@ async function measure(directory: string, stack: string, stackFile: string): Pro
     // The shell prints the processor time of the processes that it has waited for.
     const script = 'pulumi "$@" && times';
     const code = await run("sh", ["-c", script, "sh", ...args], {
-      ...{ cwd: directory, env, signalsGroup: true },
+      cwd: directory,
+      env,
+      signalsGroup: true,
       output: (text) => (output += text),
     });
     if (code !== 0) throw new Error(`'pulumi ${args.join(" ")}' failed:\n${output}`);
@@ -76,8 +78,17 @@ async function measure(directory: string, stack: string, stackFile: string): Pro
   for (let round = 0; round < rounds; round += 1) {
     for (const name of packs) {
       const output = await pulumi([
-        ...["preview", "--non-interactive", "--color", "never", "--cwd", root],
-        ...["--stack", stack, "--config-file", config, ...options[name]],
+        "preview",
+        "--non-interactive",
+        "--color",
+        "never",
+        "--cwd",
+        root,
+        "--stack",
+        stack,
+        "--config-file",
+        config,
+        ...options[name],
       ]);
       const [times = ""] = output.trimEnd().split("\n").slice(-1);
       // Bash prints the decimal separator of the locale.

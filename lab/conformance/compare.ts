@@ -40,7 +40,11 @@ interface Schema {
 /** In a preview, the engine's text for an unknown value. */
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const emptyValues: Readonly<Record<string, Value>> = {
-  ...{ array: [], boolean: false, integer: 0, number: 0, object: {} },
+  array: [],
+  boolean: false,
+  integer: 0,
+  number: 0,
+  object: {},
   // Some ids are numbers in the plugin.
   string: "1",
 };

@@ -7,8 +7,10 @@ export async function startAlone(directory: string): Promise<ControlPlane> {
   const controlPlane = await ControlPlane.start(
     {
       machineSecrets: await newSecrets(),
-      ...{ serviceCidr: "10.96.0.0/12", podCidr: "10.244.0.0/16" },
-      ...{ etcdHasQuorum: true, bootstrapId: "drill" },
+      serviceCidr: "10.96.0.0/12",
+      podCidr: "10.244.0.0/16",
+      etcdHasQuorum: true,
+      bootstrapId: "drill",
     },
     { directory, timing: timings.fast, onExit: () => undefined },
   );

@@ -71,7 +71,13 @@ export class ControlPlane {
     const pki = new Pki(path.join(directory, "pki"));
     await pki.write(machineSecrets, serviceCidr, api);
     const args = programArguments({
-      ...{ pki, ports, timing, etcdDirectory, serviceCidr, podCidr, serviceAccountIssuer },
+      pki,
+      ports,
+      timing,
+      etcdDirectory,
+      serviceCidr,
+      podCidr,
+      serviceAccountIssuer,
     });
     const processes = programNames.map((name) => {
       const logFile = path.join(directory, "log", `${name}.log`);
@@ -126,7 +132,10 @@ export class ControlPlane {
     const file = pki.file(`${randomUUID()}.snapshot`);
     try {
       await promisify(execFile)(path.join(toolDirectory, "etcdctl"), [
-        ...["snapshot", "save", file, `--endpoints=https://127.0.0.1:${ports.etcdClient}`],
+        "snapshot",
+        "save",
+        file,
+        `--endpoints=https://127.0.0.1:${ports.etcdClient}`,
         `--cacert=${pki.file("etcd-ca.crt")}`,
         `--cert=${pki.file("etcd-client.crt")}`,
         `--key=${pki.file("etcd-client.key")}`,

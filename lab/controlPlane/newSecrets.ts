@@ -17,7 +17,9 @@ export function controlPlaneSecrets(file: string): ControlPlaneSecrets {
   const { certs, secrets } = parse(file) as TalosSecrets;
   const pair = ({ crt, key }: TalosSecrets["certs"]["etcd"]): KeyPair => ({ cert: crt, key });
   return {
-    ...{ etcd: pair(certs.etcd), k8s: pair(certs.k8s), k8sAggregator: pair(certs.k8saggregator) },
+    etcd: pair(certs.etcd),
+    k8s: pair(certs.k8s),
+    k8sAggregator: pair(certs.k8saggregator),
     serviceAccountKey: certs.k8sserviceaccount.key,
     secretboxEncryptionSecret: secrets.secretboxencryptionsecret,
   };

@@ -37,8 +37,12 @@ export async function localHosts(names: readonly string[]) {
   await run("mount", ["--bind", `${etc}/hosts`, "/etc/hosts"]);
   const key = await run("openssl", [
     ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=drill".split(" "),
-    ...["-addext", `subjectAltName=${names.map((name) => `DNS:${name}`).join()}`],
-    ...["-keyout", "-", "-out", certificateFile],
+    "-addext",
+    `subjectAltName=${names.map((name) => `DNS:${name}`).join()}`,
+    "-keyout",
+    "-",
+    "-out",
+    certificateFile,
   ]);
   return { key, cert: readFileSync(certificateFile, "utf8"), certificateFile };
 }
@@ -111,7 +115,9 @@ export function startContainer(plan: ContainerPlan): ChildProcess {
   const mounts = [
     ...Object.entries(programs).flatMap(([name, file]) => [file, `/bin/${name}`, "ro"]),
     ...objectsAt(container, "volumeMounts").flatMap((mount) => [
-      ...[sourceOf(mount), textAt(mount, "mountPath"), mount["readOnly"] === true ? "ro" : "rw"],
+      sourceOf(mount),
+      textAt(mount, "mountPath"),
+      mount["readOnly"] === true ? "ro" : "rw",
     ]),
   ];
   const user = hasUsers() ? String(numberAt(pod, "securityContext", "runAsUser")) : "";

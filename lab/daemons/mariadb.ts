@@ -32,10 +32,16 @@ export class MariaDbServer {
     const configuration = path.join(directory, "conf.d");
     mkdirSync(configuration, { recursive: true });
     const ownOptions = [
-      ...["[mariadb]", "user=root", `datadir=${this.dataDirectory}`],
-      ...[`socket=${this.socket}`, `pid-file=${directory}/pid`, `log-error=${this.errorLog}`],
+      "[mariadb]",
+      "user=root",
+      `datadir=${this.dataDirectory}`,
+      `socket=${this.socket}`,
+      `pid-file=${directory}/pid`,
+      `log-error=${this.errorLog}`,
       // Otherwise, each state transfer leaves logs in /tmp.
-      ...["[sst]", "sst-log-archive=0", ""],
+      "[sst]",
+      "sst-log-archive=0",
+      "",
     ];
     const files = { ...options.configuration, "9-drill.cnf": ownOptions.join("\n") };
     for (const [name, text] of Object.entries(files)) {
@@ -57,7 +63,10 @@ export class MariaDbServer {
   public async format(): Promise<void> {
     if (!existsSync(template)) {
       await run("mariadb-install-db", [
-        ...["--no-defaults", `--datadir=${template}`, "--user=root", "--skip-test-db"],
+        "--no-defaults",
+        `--datadir=${template}`,
+        "--user=root",
+        "--skip-test-db",
         "--auth-root-authentication-method=normal",
       ]);
     }

@@ -55,8 +55,17 @@ const exists = (pattern: string): boolean =>
 
 /** The command that starts another one as root of its own namespaces. */
 export const unshare = (isRoot: boolean): readonly string[] => [
-  ...["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork"],
-  ...["--kill-child", "--mount-proc", ...(isRoot ? [] : ["--user", "--map-root-user"])],
+  "setpriv",
+  "--pdeathsig",
+  "KILL",
+  "unshare",
+  "--net",
+  "--mount",
+  "--pid",
+  "--fork",
+  "--kill-child",
+  "--mount-proc",
+  ...(isRoot ? [] : ["--user", "--map-root-user"]),
 ];
 
 function canUnshare(): boolean {

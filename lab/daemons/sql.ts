@@ -35,8 +35,14 @@ function client(connection: Connection) {
   const { host, port = 3_306, socket, user, password, database, from } = connection;
   const [command, args] = from === undefined ? ["mariadb", []] : inside(from, "mariadb");
   const options = [
-    ...["--no-defaults", "--batch", "--raw", "--skip-column-names", "--unbuffered"],
-    ...["--skip-reconnect", "--connect-timeout=30", `--user=${user}`],
+    "--no-defaults",
+    "--batch",
+    "--raw",
+    "--skip-column-names",
+    "--unbuffered",
+    "--skip-reconnect",
+    "--connect-timeout=30",
+    `--user=${user}`,
     ...(socket === undefined ? [`--host=${host ?? ""}`, `--port=${port}`] : [`--socket=${socket}`]),
     ...(database === undefined ? [] : [database]),
   ];

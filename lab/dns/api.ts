@@ -41,7 +41,9 @@ export class PowerDnsApi {
   public async recordSets(zone: string): Promise<readonly RecordSet[]> {
     const { rrsets } = (await (await this.call("GET", this.zoneUrl(zone))).json()) as ApiZone;
     return rrsets.map(({ name, type, ttl, records }) => ({
-      ...{ name, type, ttl },
+      name,
+      type,
+      ttl,
       records: records.map(({ content }) => content),
     }));
   }

@@ -30,7 +30,10 @@ export interface NameServer {
 
 /** One or more A records. */
 export const addressRecord = (name: string, ...records: readonly string[]): RecordSet => ({
-  ...{ name, type: "A", ttl: 60, records },
+  name,
+  type: "A",
+  ttl: 60,
+  records,
 });
 
 /** Whether the API accepts a change of the zone. */
@@ -73,9 +76,14 @@ export async function startPowerDns(
     host,
     `${dnsDirectory}/${role}-${host.name}`,
     {
-      ...{ role, databaseHost, version: /\d+\.\d+\.\d+/.exec(stdout + stderr)?.[0] ?? "" },
-      ...{ listenAddress: "0.0.0.0", listenPort: ports.dns, dnssec: true },
-      ...{ webserverAddress: "0.0.0.0", webserverPort: ports.web },
+      role,
+      databaseHost,
+      version: /\d+\.\d+\.\d+/.exec(stdout + stderr)?.[0] ?? "",
+      listenAddress: "0.0.0.0",
+      listenPort: ports.dns,
+      dnssec: true,
+      webserverAddress: "0.0.0.0",
+      webserverPort: ports.web,
       webserverAllowFrom: ["127.0.0.0/8", "10.53.0.0/24"],
       defaultSoa: { nameServer: nameServers[0], hostmaster: "hostmaster.@" },
     },
@@ -136,7 +144,12 @@ export async function openDnsStage() {
   return {
     signal: new AbortController().signal,
     tables: new Map<string, never>(),
-    ...{ galera, home, primary, writer, api, otherHost },
+    galera,
+    home,
+    primary,
+    writer,
+    api,
+    otherHost,
     servers: await Promise.all([startNameServer(first), startNameServer(second)]),
   };
 }

@@ -152,7 +152,9 @@ export async function runDrill<On extends Interruptible = Stage>(
   );
   return {
     seconds: secondsSince(start),
-    ...{ checkCount: context.checkCount, problems: context.problems, isSkipped },
+    checkCount: context.checkCount,
+    problems: context.problems,
+    isSkipped,
     ...(failure !== undefined && { failure }),
   };
 }

@@ -26,7 +26,8 @@ export const serviceDrills: readonly Drill[] = Object.entries(services).map(
     description,
     run: async (context) => {
       const child = spawn(process.execPath, program(`lab/${name}/main.ts`), {
-        ...{ cwd: context.stage.options.root, stdio: "inherit" },
+        cwd: context.stage.options.root,
+        stdio: "inherit",
       });
       const end = (): void => void child.kill("SIGTERM");
       context.stage.signal.addEventListener("abort", end);

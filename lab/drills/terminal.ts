@@ -82,7 +82,9 @@ export class Terminal {
       PATH: `${bin}:${env["PATH"] ?? ""}`,
       PULUMI_SKIP_CONFIRMATIONS: "true",
       ...(Object.fromEntries(access) as Variables),
-      ...{ STACK: "lab", CLUSTER: "lab", ...values },
+      STACK: "lab",
+      CLUSTER: "lab",
+      ...values,
     });
   }
 

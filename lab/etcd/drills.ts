@@ -22,8 +22,10 @@ const temporaryDirectory = (): string => mkdtempSync(`${etcdDirectory}/work-`);
 /** Writes a Secret. @returns its resource version */
 async function writeSecret({ api }: EtcdStage, value: string): Promise<string> {
   const secret = await api.ask({
-    ...{ method: "PATCH", path: "/api/v1/namespaces/default/secrets/drill" },
-    ...{ query: { fieldManager: "drill" }, contentType: "application/apply-patch+yaml" },
+    method: "PATCH",
+    path: "/api/v1/namespaces/default/secrets/drill",
+    query: { fieldManager: "drill" },
+    contentType: "application/apply-patch+yaml",
     body: { apiVersion: "v1", kind: "Secret", metadata: { name: "drill" }, stringData: { value } },
   });
   return textAt(secret, "metadata", "resourceVersion");
@@ -41,8 +43,11 @@ async function createSnapshot({ first }: EtcdStage): Promise<Variables> {
   const recipients = await Promise.all(keys.map((key) => run("age-keygen", ["-y", key])));
   const folder = bucketFolder({ bucket: "drill", prefix: "etcd" });
   const variables = {
-    ...{ RCLONE_CONFIG_STORE_TYPE: "alias", RCLONE_CONFIG_STORE_REMOTE: temporaryDirectory() },
-    ...{ COPIES: folder, KEY: keys[1] ?? "", WORK: temporaryDirectory() },
+    RCLONE_CONFIG_STORE_TYPE: "alias",
+    RCLONE_CONFIG_STORE_REMOTE: temporaryDirectory(),
+    COPIES: folder,
+    KEY: keys[1] ?? "",
+    WORK: temporaryDirectory(),
     PATH: `${toolDirectory}:${process.env["PATH"] ?? ""}`,
   };
   const pod = temporaryDirectory();
@@ -102,8 +107,11 @@ const totalLoss: Drill<EtcdStage> = {
       await stage.apiServer.kill();
       await first.lose();
       await runCommands(etcdRestore.begin, {
-        ...{ ...variables, MEMBER: first.name, CLUSTER: `${first.name}=${first.peerUrl}` },
-        ...{ PEER_URL: first.peerUrl, DATA: first.data },
+        ...variables,
+        MEMBER: first.name,
+        CLUSTER: `${first.name}=${first.peerUrl}`,
+        PEER_URL: first.peerUrl,
+        DATA: first.data,
       });
       await first.start([first], "new");
       context.check("content of the restored member", await first.content(), content);

@@ -126,7 +126,10 @@ export class EtcdStage implements DaemonStage {
     const cidrs = { serviceCidr: "10.96.0.0/12", podCidr: "10.244.0.0/16" };
     await pki.write(await newSecrets(), cidrs.serviceCidr, api);
     const planOf = (index: number): ProgramPlan => ({
-      ...{ ...cidrs, pki, timing: timings.fast, serviceAccountIssuer: "https://localhost:7445" },
+      ...cidrs,
+      pki,
+      timing: timings.fast,
+      serviceAccountIssuer: "https://localhost:7445",
       ports: { api, etcdClient: ports[2 * index] ?? 0, etcdPeer: ports[2 * index + 1] ?? 0 },
       etcdDirectory: `${etcdDirectory}/data-${index}`,
     });

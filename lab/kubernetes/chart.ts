@@ -52,7 +52,14 @@ async function withHelm(request: ReleaseRequest): Promise<readonly ApiObject[]> 
     const { stdout } = await promisify(execFile)(
       "helm",
       [
-        ...["template", name, chart, "--namespace", namespace, "--values", file, "--include-crds"],
+        "template",
+        name,
+        chart,
+        "--namespace",
+        namespace,
+        "--values",
+        file,
+        "--include-crds",
         ...(repository === undefined ? [] : ["--repo", repository]),
         ...(version === "" ? [] : ["--version", version]),
       ],

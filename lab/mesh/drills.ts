@@ -168,11 +168,20 @@ function startEtcd({ etcd }: MeshStage): void {
   for (const node of controlPlanes) {
     const command = [
       programOf("etcd"),
-      ...["--name", node.name, "--data-dir", `/run/etcd/${node.name}`],
-      ...["--listen-peer-urls", url(node), "--initial-advertise-peer-urls", url(node)],
-      ...["--initial-cluster", controlPlanes.map((one) => `${one.name}=${url(one)}`).join()],
-      ...["--heartbeat-interval", String(etcd.heartbeatMilliseconds)],
-      ...["--election-timeout", String(etcd.electionMilliseconds)],
+      "--name",
+      node.name,
+      "--data-dir",
+      `/run/etcd/${node.name}`,
+      "--listen-peer-urls",
+      url(node),
+      "--initial-advertise-peer-urls",
+      url(node),
+      "--initial-cluster",
+      controlPlanes.map((one) => `${one.name}=${url(one)}`).join(),
+      "--heartbeat-interval",
+      String(etcd.heartbeatMilliseconds),
+      "--election-timeout",
+      String(etcd.electionMilliseconds),
     ];
     Daemon.start(node, command, `/run/etcd-${node.name}.log`);
   }

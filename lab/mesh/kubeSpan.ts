@@ -41,10 +41,14 @@ async function configure(node: Host, keys: ReadonlyMap<Host, Keys>): Promise<voi
   const peers = [...keys].filter(([peer]) => peer !== node);
   const socket = connect(socketPath);
   const request = [
-    ...["set=1", `private_key=${keys.get(node)?.privateKey ?? ""}`],
-    ...["listen_port=51820", `fwmark=${outerMark}`],
+    "set=1",
+    `private_key=${keys.get(node)?.privateKey ?? ""}`,
+    "listen_port=51820",
+    `fwmark=${outerMark}`,
     ...peers.flatMap(([{ address }, { publicKey }]) => [
-      ...[`public_key=${publicKey}`, `endpoint=${address}:51820`, `allowed_ip=${address}/32`],
+      `public_key=${publicKey}`,
+      `endpoint=${address}:51820`,
+      `allowed_ip=${address}/32`,
       "persistent_keepalive_interval=25",
     ]),
   ];

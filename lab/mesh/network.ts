@@ -40,8 +40,18 @@ export const nft = (machine: string, rules: string): Promise<string> =>
 
 async function connect(machine: string, to: string): Promise<void> {
   await run("ip", [
-    ...["link", "add", machine, "netns", to, "type", "veth"],
-    ...["peer", "name", "eth0", "netns", machine],
+    "link",
+    "add",
+    machine,
+    "netns",
+    to,
+    "type",
+    "veth",
+    "peer",
+    "name",
+    "eth0",
+    "netns",
+    machine,
   ]);
   // Without offloading, each packet has the size that it has on a wire.
   await ip(to, `link set ${machine} gso_max_segs 1 up`);

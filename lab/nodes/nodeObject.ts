@@ -51,7 +51,9 @@ export function nodeStatus(node: SimulatedNode, live?: ApiObject): Json {
     ...Object.fromEntries(
       Object.keys(objectAt(live, "status", "capacity")).map((resource) => [resource, null]),
     ),
-    ...{ cpu: `${cpu}`, memory: `${memoryMiB}Mi`, pods: `${pods}` },
+    cpu: `${cpu}`,
+    memory: `${memoryMiB}Mi`,
+    pods: `${pods}`,
     ...Object.fromEntries(Object.entries(extended).map(([key, count]) => [key, `${count}`])),
   };
   return {
@@ -63,9 +65,16 @@ export function nodeStatus(node: SimulatedNode, live?: ApiObject): Json {
       { type: "Hostname", address: name },
     ],
     nodeInfo: {
-      ...{ architecture: "amd64", operatingSystem: "linux", osImage: `Talos (${talosVersion})` },
-      ...{ kubeletVersion, kubeProxyVersion: kubeletVersion, machineID: name, systemUUID: name },
-      ...{ bootID: bootId, containerRuntimeVersion: "containerd://lab", kernelVersion: "lab" },
+      architecture: "amd64",
+      operatingSystem: "linux",
+      osImage: `Talos (${talosVersion})`,
+      kubeletVersion,
+      kubeProxyVersion: kubeletVersion,
+      machineID: name,
+      systemUUID: name,
+      bootID: bootId,
+      containerRuntimeVersion: "containerd://lab",
+      kernelVersion: "lab",
     },
   };
 }

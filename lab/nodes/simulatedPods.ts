@@ -6,14 +6,18 @@ import { hasBrokenImage } from "./brokenImages";
 import { runningNodesSelector } from "./nodeObject";
 
 const condition = (type: string, isTrue: boolean, now: string) => ({
-  ...{ type, status: isTrue ? "True" : "False", lastTransitionTime: now },
+  type,
+  status: isTrue ? "True" : "False",
+  lastTransitionTime: now,
 });
 
 /** Conditions that a kubelet reports while its node has enough resources. */
 function nodeConditions(now: string): Json {
   return ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"].map((type) => ({
     ...condition(type, type === "Ready", now),
-    ...{ lastHeartbeatTime: now, reason: "Simulated", message: "" },
+    lastHeartbeatTime: now,
+    reason: "Simulated",
+    message: "",
   }));
 }
 
@@ -33,10 +37,19 @@ function startedStatus(pod: ApiObject, hostIP: string, podIP: string, now: strin
   return {
     phase: isRunning ? "Running" : "Succeeded",
     conditions: podConditions(pod, isRunning, now),
-    ...{ startTime: now, hostIP, hostIPs: [{ ip: hostIP }], podIP, podIPs: [{ ip: podIP }] },
+    startTime: now,
+    hostIP,
+    hostIPs: [{ ip: hostIP }],
+    podIP,
+    podIPs: [{ ip: podIP }],
     containerStatuses: objectsAt(pod, "spec", "containers").map((container) => ({
-      ...{ name: textAt(container, "name"), image: textAt(container, "image"), imageID: "" },
-      ...{ restartCount: 0, ready: isRunning, started: isRunning, state },
+      name: textAt(container, "name"),
+      image: textAt(container, "image"),
+      imageID: "",
+      restartCount: 0,
+      ready: isRunning,
+      started: isRunning,
+      state,
     })),
   };
 }

@@ -31,7 +31,10 @@ export async function open(call: Call): Promise<IncomingMessage> {
   const { body, headers, retries = 0, ...options } = call;
   const length = body === undefined ? {} : { "Content-Length": Buffer.byteLength(body) };
   const request = httpRequest({
-    ...{ host, port: ports.proxy, agent: false, timeout: requestTimeoutSeconds * 1_000 },
+    host,
+    port: ports.proxy,
+    agent: false,
+    timeout: requestTimeoutSeconds * 1_000,
     ...options,
     headers: { ...length, ...headers },
   });

@@ -31,7 +31,10 @@ export interface Proxy {
 }
 
 const common = ({ origins = [], clientSeconds = 10 }: ProxyOptions) => ({
-  ...{ requestMiB: 32, silenceSeconds: 600, origins, headerTimeoutSeconds: clientSeconds },
+  requestMiB: 32,
+  silenceSeconds: 600,
+  origins,
+  headerTimeoutSeconds: clientSeconds,
 });
 const place = ({ state }: Directories) => ({
   listen: `${host}:${ports.proxy}`,
@@ -54,7 +57,9 @@ export const nginx: Proxy = {
       place(at),
       options.usesSessions
         ? {
-            ...{ by: "sessions", adminGroup: "admins", socket: `${at.state}/models.sock` },
+            by: "sessions",
+            adminGroup: "admins",
+            socket: `${at.state}/models.sock`,
             oauth2Proxy: `${host}:${ports.oauth2Proxy}`,
           }
         : { by: "keys", scriptDirectory: at.configuration, script: "keys.js" },

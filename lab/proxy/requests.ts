@@ -8,10 +8,16 @@ import { bearer, clients, keys } from "./stage";
 type Case = readonly [name: string, call: Call, expected: string];
 
 const chat = (headers: Headers): Call => ({
-  ...{ method: "POST", path: "/v1/chat/completions", headers, body: "{}" },
+  method: "POST",
+  path: "/v1/chat/completions",
+  headers,
+  body: "{}",
 });
 const post = (path: string, key: string, body: string | Buffer = "{}"): Call => ({
-  ...{ method: "POST", path, headers: bearer(key), body },
+  method: "POST",
+  path,
+  headers: bearer(key),
+  body,
 });
 const mebibytes = (count: number): Buffer => Buffer.alloc(count * 1_048_576, " ");
 /** The proxy answers and closes while the client still writes. If the write fails first, Node drops the answer. */
@@ -65,9 +71,15 @@ function casesOf({ path: prefix, rest, methods, role }: Route): readonly Case[] 
 
 /** Spellings of `/api/pull`, which only administrators may request. */
 const spellings = [
-  ...["//api//pull", "/./api/./pull", "/v1/../api/pull", "/healthz/../api/pull"],
-  ...["/v1/models/%2e%2e/%2e%2e/api/pull", "/v1/models/..%2f..%2fapi%2fpull"],
-  ...["/api/%70ull", "/api%2fpull", "/api/pull?x=/v1/models"],
+  "//api//pull",
+  "/./api/./pull",
+  "/v1/../api/pull",
+  "/healthz/../api/pull",
+  "/v1/models/%2e%2e/%2e%2e/api/pull",
+  "/v1/models/..%2f..%2fapi%2fpull",
+  "/api/%70ull",
+  "/api%2fpull",
+  "/api/pull?x=/v1/models",
 ];
 const unknownPaths = ["/v1", "/v1/files", "/metrics", "/api/pull/", "/API/PULL", "/api%252fpull"];
 

@@ -35,7 +35,10 @@ async function oauth2Proxy(): Promise<Server> {
 
 const models = (headers: Headers): Call => ({ path: "/v1/models", headers });
 const pull = (headers: Headers, path = "/api/pull"): Call => ({
-  ...{ method: "POST", path, headers, body: "{}" },
+  method: "POST",
+  path,
+  headers,
+  body: "{}",
 });
 const [alice, olga] = [bearer("alice"), bearer("olga")];
 const spoofed = { "X-Session-User": "olga@example.org", "X-Session-Groups": "admins" };

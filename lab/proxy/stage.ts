@@ -31,7 +31,10 @@ export const clients = {
   carol: `${keys.carolOld}\n${keys.carolNew}\n`,
   hashed: `sha256:${createHash("sha256").update(keys.hashed).digest("hex")}\n`,
   // Not valid keys.
-  ...{ empty: "", blank: "\n\n", short: "short", broken: "sha256:abc" },
+  empty: "",
+  blank: "\n\n",
+  short: "short",
+  broken: "sha256:abc",
 };
 
 export const bearer = (key: string): Headers => ({ Authorization: `Bearer ${key}` });
@@ -88,7 +91,8 @@ export class ProxyStage implements DaemonStage {
     fs.fchmodSync(log, 0o666);
     const user = ["--reuid", "65534", "--regid", "65534", "--clear-groups"];
     const child = spawn("setpriv", [...user, "--pdeathsig", "KILL", ...proxy.command], {
-      ...{ cwd: at.configuration, stdio: ["ignore", log, log] },
+      cwd: at.configuration,
+      stdio: ["ignore", log, log],
       env: { PATH: searchPath, HOME: at.state },
     });
     const exited = once(child, "exit");

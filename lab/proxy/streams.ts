@@ -6,7 +6,9 @@ import type { ProxyDrill } from "./drills";
 import { bearer, keys } from "./stage";
 
 const streamed = (path: string): Call => ({
-  ...{ method: "POST", path, headers: bearer(keys.alice) },
+  method: "POST",
+  path,
+  headers: bearer(keys.alice),
   body: JSON.stringify({ stream: true }),
 });
 

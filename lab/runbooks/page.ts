@@ -30,7 +30,9 @@ export function blocksOf(page: string): readonly Block[] {
     const step = /^drill=([a-z-]+#[a-z-]+)$/.exec(info)?.[1];
     return {
       place: `${page}:${text.slice(0, found.index).split("\n").length}`,
-      ...{ language, info, content: content.replaceAll(new RegExp(`^${indent}`, "gm"), "") },
+      language,
+      info,
+      content: content.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
       ...(step !== undefined && { step }),
     };
   });

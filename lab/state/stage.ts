@@ -91,13 +91,27 @@ export function loseEverything(): void {
 }
 
 export const backupCommand = (remote: string = places.remote): readonly string[] => [
-  ...["node", places.program, "backup", "--stack", "prod", "--remote", remote],
+  "node",
+  places.program,
+  "backup",
+  "--stack",
+  "prod",
+  "--remote",
+  remote,
 ];
 export const backUp = (remote?: string): Promise<Finished> => attempt("env", backupCommand(remote));
 
 export const restoreCommand = (...options: readonly string[]): readonly string[] => [
-  ...["node", places.program, "restore", "--stack", "prod"],
-  ...["--identity", places.identity, "--remote", places.remote, ...options],
+  "node",
+  places.program,
+  "restore",
+  "--stack",
+  "prod",
+  "--identity",
+  places.identity,
+  "--remote",
+  places.remote,
+  ...options,
 ];
 
 /** Restores the newest backup. Of repeated options, the last one is used. */
@@ -134,10 +148,15 @@ export async function openStage(): Promise<DaemonStage> {
   process.chdir(places.project);
   process.env = {
     ...offlineEnvironment(root, { home, state: places.backend }, process.env),
-    ...{ HOME: home, NO_COLOR: "1", AWS_REGION: "us-east-1" },
-    ...{ AWS_ACCESS_KEY_ID: "drill", AWS_SECRET_ACCESS_KEY: "drill" },
-    ...{ RCLONE_CONFIG_STORE_TYPE: "s3", RCLONE_CONFIG_STORE_PROVIDER: "Other" },
-    ...{ RCLONE_CONFIG_STORE_ENV_AUTH: "true", RCLONE_CONFIG_STORE_ENDPOINT: `http://${s3}` },
+    HOME: home,
+    NO_COLOR: "1",
+    AWS_REGION: "us-east-1",
+    AWS_ACCESS_KEY_ID: "drill",
+    AWS_SECRET_ACCESS_KEY: "drill",
+    RCLONE_CONFIG_STORE_TYPE: "s3",
+    RCLONE_CONFIG_STORE_PROVIDER: "Other",
+    RCLONE_CONFIG_STORE_ENV_AUTH: "true",
+    RCLONE_CONFIG_STORE_ENDPOINT: `http://${s3}`,
   };
   installPlugins({ home });
   const requires = (...files: readonly string[]): string =>

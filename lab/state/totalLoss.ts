@@ -28,8 +28,12 @@ export const totalLoss: Drill<DaemonStage> = {
     const second = await state.decryptedState();
     await state.backUp();
     const variables = {
-      ...{ PROGRAM: places.program, REMOTE: places.remote, IDENTITY: places.identity, TIME },
-      ...{ STACK: "prod", BACKUP: state.backups().at(-1) ?? "" },
+      PROGRAM: places.program,
+      REMOTE: places.remote,
+      IDENTITY: places.identity,
+      TIME,
+      STACK: "prod",
+      BACKUP: state.backups().at(-1) ?? "",
     };
     await context.step("from S3 to files by the runbook, to an earlier time", async () => {
       state.loseEverything();

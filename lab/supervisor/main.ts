@@ -19,7 +19,10 @@ command(async (interruption) => {
   await killControlPlane(directory);
   const changes = new Changes();
   const supervisor = new Supervisor({
-    ...{ directory, say, changes, timingProfile: timingProfile as TimingProfile },
+    directory,
+    say,
+    changes,
+    timingProfile: timingProfile as TimingProfile,
     readDesired: readDesired(directory),
     machineOperations: machineOperations(directory),
     runOperators: (client, signal) => simulateOperators(client, { signal, say }),

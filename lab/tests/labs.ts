@@ -23,6 +23,9 @@ export function labStackFile(changes: JsonObject): string {
 
 export const testLab = (stackFile: string): Lab =>
   new Lab({
-    ...{ root, stackFile, networks: networks(), timingProfile: "fast" },
+    root,
+    stackFile,
+    networks: networks(),
+    timingProfile: "fast",
     directory: mkdtempSync(path.join(tmpdir(), "hybrid-lab-")),
   });

@@ -91,9 +91,14 @@ it("never stops all pods of a service at once when 'pulumi up' changes its workl
   }
   expect([...services.keys()]).toEqual(
     expect.arrayContaining([
-      ...["cert-manager/cert-manager-webhook", "external-secrets/external-secrets"],
-      ...["dns/galera", "dns/pdns-api", "dns/pdns-servers", "vault/openbao"],
-      ...["kube-system/cilium-envoy", "kube-system/cilium-operator"],
+      "cert-manager/cert-manager-webhook",
+      "external-secrets/external-secrets",
+      "dns/galera",
+      "dns/pdns-api",
+      "dns/pdns-servers",
+      "vault/openbao",
+      "kube-system/cilium-envoy",
+      "kube-system/cilium-operator",
     ]),
   );
   const waits = (one: Request, other: Request): boolean =>

@@ -49,8 +49,10 @@ export async function flipBit(app: string): Promise<number> {
 /** Runs restic on the repository of an application, outside the cluster. */
 export async function restic(app: string, ...args: readonly string[]): Promise<string> {
   const env = {
-    ...{ RESTIC_REPOSITORY: `s3:${url}/apps/${app}`, RESTIC_PASSWORD: password },
-    ...{ AWS_ACCESS_KEY_ID: password, AWS_SECRET_ACCESS_KEY: password },
+    RESTIC_REPOSITORY: `s3:${url}/apps/${app}`,
+    RESTIC_PASSWORD: password,
+    AWS_ACCESS_KEY_ID: password,
+    AWS_SECRET_ACCESS_KEY: password,
   };
   const result = await attempt(programOf(resticProgram), ["--no-cache", ...args], "", { env });
   if (result.code !== 0) throw new Error(`restic ${args.join(" ")}: ${result.stderr}`);

@@ -20,8 +20,12 @@ export const resticProgram = "../restic/bin/restic";
 export const nodeName = "worker";
 
 const node = {
-  ...{ name: nodeName, labels: onSite("home"), taints: [], isAlive: true },
-  ...{ addresses: { internal: "127.0.0.1" }, kubeletVersion: "v1.36.3" },
+  name: nodeName,
+  labels: onSite("home"),
+  taints: [],
+  isAlive: true,
+  addresses: { internal: "127.0.0.1" },
+  kubeletVersion: "v1.36.3",
   capacity: { cpu: 8, memoryMiB: 16_384, pods: 110 },
 };
 
@@ -60,8 +64,11 @@ export async function startKubelet(
       } else if (!started.has(name) && textAt(pod, "spec", "nodeName") !== "") {
         await report(pod, "Running");
         const child = startContainer({
-          ...{ namespace: textAt(pod, "metadata", "namespace"), objects, logFile: logOf(name) },
-          ...{ pod: objectAt(pod, "spec"), container: containerOf(pod) },
+          namespace: textAt(pod, "metadata", "namespace"),
+          objects,
+          logFile: logOf(name),
+          pod: objectAt(pod, "spec"),
+          container: containerOf(pod),
           programs: { restic: programOf(resticProgram) },
         });
         child.on("exit", (code) => void report(pod, code === 0 ? "Succeeded" : "Failed"));

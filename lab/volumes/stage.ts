@@ -33,8 +33,11 @@ const apps = [
 
 const sharedStorage = { server: "127.0.0.1", path: "/shared" };
 const storageClass = {
-  ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "proxmox" } },
-  ...{ provisioner: "drill", volumeBindingMode: "WaitForFirstConsumer" },
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: "proxmox" },
+  provisioner: "drill",
+  volumeBindingMode: "WaitForFirstConsumer",
 };
 
 /** What the owner types in a terminal once a text appears. */

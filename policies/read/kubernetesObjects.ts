@@ -31,8 +31,12 @@ function named(group: string, kind: string, fallback: string, object: unknown): 
     return `${kind} '${namespace === "" ? name : `${namespace}/${name}`}'`;
   };
   return lazyRecord({
-    ...{ kind: () => kind, group: () => group, object: () => object },
-    ...{ name: nameOf, namespace: namespaceOf, subject: subjectOf },
+    kind: () => kind,
+    group: () => group,
+    object: () => object,
+    name: nameOf,
+    namespace: namespaceOf,
+    subject: subjectOf,
   }) as unknown as KubernetesObject;
 }
 

@@ -25,7 +25,10 @@ export function machineOf(resource: ResourceValidationArgs): Machine | undefined
   const { name, urn } = resource;
   const { documents, requireAll } = machineDocuments(resource);
   return {
-    ...{ name, urn, requireAll, subject: `node '${name}'` },
+    name,
+    urn,
+    requireAll,
+    subject: `node '${name}'`,
     setting: (kind, ...path) => {
       const value = settingAt(ofKind(documents, kind), ...path);
       if (value === undefined) requireAll();

@@ -4,8 +4,18 @@ import { root } from "../../config/root";
 
 /** Folders without an owner's own resources. */
 const otherFolders: readonly string[] = [
-  ...["catalog", "cli", "config", "dist", "docs", "lab", "node_modules", "policies"],
-  ...["sdks", "simulation", "tests", "tools"],
+  "catalog",
+  "cli",
+  "config",
+  "dist",
+  "docs",
+  "lab",
+  "node_modules",
+  "policies",
+  "sdks",
+  "simulation",
+  "tests",
+  "tools",
 ];
 
 function sourceFiles(directory: string): readonly string[] {

@@ -90,7 +90,14 @@ function ofManifest(manifest: KubernetesObject): Workload[] {
   const replicas = (): number => replicasIn(valueAt(spec, "replicas"));
   return [
     {
-      ...{ subject, kind, name, namespace, spec, podSpec, replicas, isPlaceable: true },
+      subject,
+      kind,
+      name,
+      namespace,
+      spec,
+      podSpec,
+      replicas,
+      isPlaceable: true,
       podMetadata: valueAt(template, "metadata"),
       keyOf: (field) =>
         field.startsWith("strategy") ? `spec.${field}` : [...path, "spec", field].join("."),
@@ -160,7 +167,11 @@ function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
   };
   return [
     {
-      ...{ kind, name, namespace: release.namespace, chart: release.chartName, podSpec },
+      kind,
+      name,
+      namespace: release.namespace,
+      chart: release.chartName,
+      podSpec,
       subject: `${release.subject} ${kind} '${name}'`,
       placement: workload.placement,
       isPlaceable: placementPaths.length > 0,
@@ -232,7 +243,11 @@ function ofMariaDb(manifest: KubernetesObject): Workload[] {
   const keyOf = (field: string): string => `spec.${field}`;
   const common = { kind: "MariaDB", name, namespace, podMetadata: undefined, spec, keyOf };
   const members: Workload = {
-    ...{ ...common, subject, replicas, claims, isPlaceable: true },
+    ...common,
+    subject,
+    replicas,
+    claims,
+    isPlaceable: true,
     ...(isGalera && { placement: "members" as const }),
     podSpec: lazyRecord({
       ...placement,
@@ -245,7 +260,10 @@ function ofMariaDb(manifest: KubernetesObject): Workload[] {
     }),
   };
   const job = (part: string, at: unknown): Workload => ({
-    ...{ ...common, subject: `${subject} ${part}`, kind: "Job", isPlaceable: false },
+    ...common,
+    subject: `${subject} ${part}`,
+    kind: "Job",
+    isPlaceable: false,
     replicas: () => 1,
     claims: () => [],
     podSpec: lazyRecord({
@@ -274,7 +292,13 @@ function ofMariaDbJob(manifest: KubernetesObject): Workload[] {
   ];
   return [
     {
-      ...{ kind, name, namespace, subject, spec, podMetadata: undefined, isPlaceable: false },
+      kind,
+      name,
+      namespace,
+      subject,
+      spec,
+      podMetadata: undefined,
+      isPlaceable: false,
       replicas: () => 1,
       claims: () => [],
       keyOf: (field) => `spec.${field}`,

@@ -14,7 +14,11 @@ export interface StackRequest {
 
 /** `pulumi stack init` without selecting the stack. */
 export const initArguments = (stack: string): readonly string[] => [
-  ...["stack", "init", stack, "--no-select", "--non-interactive"],
+  "stack",
+  "init",
+  stack,
+  "--no-select",
+  "--non-interactive",
 ];
 
 /**

@@ -30,7 +30,11 @@ function billables(store: Store): readonly Billable[] {
     ...cloud
       .all("server")
       .map(({ name, serverType, location, orderedAt, hasBackups }): Billable => ({
-        ...{ kind: "server", name, serverType, location, hasBackups },
+        kind: "server",
+        name,
+        serverType,
+        location,
+        hasBackups,
         orderedOn: orderedAt,
       })),
     ...cloud.all("primary_ip").map(({ name }): Billable => ({ kind: "primaryIpv4", name })),

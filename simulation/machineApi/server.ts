@@ -127,7 +127,9 @@ export function serveMachineApi(
   operations?: Partial<MachineOperations>,
 ): Promise<Listener> {
   const server = http2.createSecureServer({
-    ...{ ca: credentials.ca, cert: credentials.cert, key: credentials.key },
+    ca: credentials.ca,
+    cert: credentials.cert,
+    key: credentials.key,
     requestCert: true,
     rejectUnauthorized: true,
   });

@@ -7,12 +7,31 @@ export const ownerPrivilegesSetting = "proxmox.ownerPrivileges";
 
 /** Privileges of the role in docs/production.md. */
 export const ownerPrivileges: readonly string[] = [
-  ...["VM.Allocate", "VM.Audit", "VM.Config.CDROM", "VM.Config.CPU", "VM.Config.Cloudinit"],
-  ...["VM.Config.Disk", "VM.Config.HWType", "VM.Config.Memory", "VM.Config.Network"],
-  ...["VM.Config.Options", "VM.GuestAgent.Audit", "VM.PowerMgmt", "Datastore.Allocate"],
-  ...["Datastore.AllocateSpace", "Datastore.AllocateTemplate", "Datastore.Audit"],
-  ...["Mapping.Audit", "Mapping.Modify", "Mapping.Use", "SDN.Use", "Sys.Audit", "Sys.Modify"],
-  ...["Permissions.Modify", "User.Modify", "Realm.AllocateUser"],
+  "VM.Allocate",
+  "VM.Audit",
+  "VM.Config.CDROM",
+  "VM.Config.CPU",
+  "VM.Config.Cloudinit",
+  "VM.Config.Disk",
+  "VM.Config.HWType",
+  "VM.Config.Memory",
+  "VM.Config.Network",
+  "VM.Config.Options",
+  "VM.GuestAgent.Audit",
+  "VM.PowerMgmt",
+  "Datastore.Allocate",
+  "Datastore.AllocateSpace",
+  "Datastore.AllocateTemplate",
+  "Datastore.Audit",
+  "Mapping.Audit",
+  "Mapping.Modify",
+  "Mapping.Use",
+  "SDN.Use",
+  "Sys.Audit",
+  "Sys.Modify",
+  "Permissions.Modify",
+  "User.Modify",
+  "Realm.AllocateUser",
 ];
 
 /** The caller's privileges at a path, including inherited ones. */

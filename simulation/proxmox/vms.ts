@@ -38,10 +38,19 @@ const defaults: VmConfig = {
 
 /** Suffix of the `VM.Config.*` privilege that each setting requires. */
 const privileges: Readonly<Record<string, string>> = {
-  ...{ cores: "CPU", memoryMiB: "Memory", nics: "Network", mappings: "HWType" },
-  ...{ name: "Options", tags: "Options", isProtected: "Options" },
-  ...{ agent: "Options", bios: "Options", description: "Options", operatingSystem: "Options" },
-  ...{ machine: "HWType", scsiHardware: "HWType" },
+  cores: "CPU",
+  memoryMiB: "Memory",
+  nics: "Network",
+  mappings: "HWType",
+  name: "Options",
+  tags: "Options",
+  isProtected: "Options",
+  agent: "Options",
+  bios: "Options",
+  description: "Options",
+  operatingSystem: "Options",
+  machine: "HWType",
+  scsiHardware: "HWType",
 };
 
 function checkSettings(

@@ -173,9 +173,24 @@ export function clusterKeys(text: string): ClusterKeys {
 
 /** Fields of `machine` that Talos applies without a reboot. */
 const fieldsWithoutReboot = [
-  ...["acceptedCAs", "ca", "certSANs", "controlPlane", "install", "kernel", "kubelet", "logging"],
-  ...["network", "nodeAnnotations", "nodeLabels", "nodeTaints", "pods", "registries"],
-  ...["seccompProfiles", "sysctls", "sysfs", "time"],
+  "acceptedCAs",
+  "ca",
+  "certSANs",
+  "controlPlane",
+  "install",
+  "kernel",
+  "kubelet",
+  "logging",
+  "network",
+  "nodeAnnotations",
+  "nodeLabels",
+  "nodeTaints",
+  "pods",
+  "registries",
+  "seccompProfiles",
+  "sysctls",
+  "sysfs",
+  "time",
 ];
 
 /** Whether a change of the configuration needs a reboot. */

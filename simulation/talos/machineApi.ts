@@ -103,9 +103,15 @@ export class MachineApi {
       const etcd = { clusterId: bootstrapId, memberId: member.id };
       machines.put(machine.id, { ...record, etcd });
       clusters.put(clusterId, {
-        ...{ bootstrapId, podCidr, serviceCidr, serviceAccountIssuer },
+        bootstrapId,
+        podCidr,
+        serviceCidr,
+        serviceAccountIssuer,
         keys: clusterKeys(configurations.get(machine.id)?.running ?? ""),
-        ...{ members: [member], group: [member.id], margin: 0, leastMargin: 0 },
+        members: [member],
+        group: [member.id],
+        margin: 0,
+        leastMargin: 0,
       });
       const event = { kind: "bootstrapped", member: name, memberCount: 1, margin: 0 } as const;
       events.put(`${this.store.next("etcd event")}`, event);

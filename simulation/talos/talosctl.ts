@@ -109,21 +109,36 @@ export interface GenerateRequest {
 /** Generates a machine configuration as YAML. */
 export const generateConfiguration = (request: GenerateRequest): Promise<string> =>
   output(
-    ...["gen", "config", request.clusterName, request.endpoint],
-    ...["--with-secrets", { text: request.secrets }, "--output-types", request.role],
+    "gen",
+    "config",
+    request.clusterName,
+    request.endpoint,
+    "--with-secrets",
+    { text: request.secrets },
+    "--output-types",
+    request.role,
     ...version("--talos-version", request.talosVersion),
     ...version("--kubernetes-version", request.kubernetesVersion.replace(/^v/, "")),
     `--with-docs=${request.hasDocs}`,
     `--with-examples=${request.hasExamples}`,
     ...request.patches.flatMap((text) => ["--config-patch", { text, prefix: "@" as const }]),
-    ...["--output", "-"],
+    "--output",
+    "-",
   );
 
 /** Generates an administrator's talosconfig. */
 export const generateTalosconfig = (secrets: string): Promise<string> =>
   output(
-    ...["gen", "config", "cluster", "https://localhost:6443", "--with-secrets", { text: secrets }],
-    ...["--output-types", "talosconfig", "--output", "-"],
+    "gen",
+    "config",
+    "cluster",
+    "https://localhost:6443",
+    "--with-secrets",
+    { text: secrets },
+    "--output-types",
+    "talosconfig",
+    "--output",
+    "-",
   );
 
 /**
@@ -135,7 +150,9 @@ export async function patchConfiguration(
   patches: readonly string[],
 ): Promise<string> {
   const result = await cached(
-    ...["machineconfig", "patch", { text: configuration }],
+    "machineconfig",
+    "patch",
+    { text: configuration },
     ...patches.flatMap((text) => ["--patch", { text, prefix: "@" as const }]),
   );
   return succeeded(result);

@@ -3,7 +3,12 @@ import { selectSnapshot } from "../../cli/appBackups/snapshots";
 import { checkContext, outcomes, runCheck } from "./doctor/checkContext";
 
 const snapshot = (id: string, time: string, isBeforeRestore = false) => ({
-  ...{ id, originalId: `f${id}`, time, isBeforeRestore, sizeMiB: 1, isIncomplete: false },
+  id,
+  originalId: `f${id}`,
+  time,
+  isBeforeRestore,
+  sizeMiB: 1,
+  isIncomplete: false,
 });
 const snapshots = [
   snapshot("a1", "2026-12-01T03:13:00Z"),

@@ -8,7 +8,10 @@ import { record } from "../support/record";
 import { settings } from "../support/settings";
 
 const blog = {
-  ...{ name: "blog", image: "ghcr.io/me/blog:1.4.2", site: "vps", port: 8080 },
+  name: "blog",
+  image: "ghcr.io/me/blog:1.4.2",
+  site: "vps",
+  port: 8080,
   hostname: "blog.example.org",
 } as const satisfies AppSettings;
 
@@ -34,7 +37,11 @@ describe("an application of five keys", () => {
     const { recorded } = await objectsOf(blog);
     const kinds = recorded.filter(({ custom }) => custom).map(({ type }) => type.split(":").at(-1));
     expect(kinds.toSorted()).toEqual([
-      ...["CiliumNetworkPolicy", "Deployment", "HTTPRoute", "Namespace", "Service"],
+      "CiliumNetworkPolicy",
+      "Deployment",
+      "HTTPRoute",
+      "Namespace",
+      "Service",
     ]);
   });
 
@@ -116,7 +123,9 @@ describe("the volume backup of an application", () => {
     expect(JSON.stringify(templateOf(backup)["affinity"])).toContain("podAffinity");
     const [container] = objectsAt(templateOf(backup), "containers");
     expect(objectsAt(container, "volumeMounts")).toContainEqual({
-      ...{ name: "data", mountPath: "/volumes/data", readOnly: true },
+      name: "data",
+      mountPath: "/volumes/data",
+      readOnly: true,
     });
     expect(objectsAt(container, "env")[0]).toEqual({
       name: "RESTIC_REPOSITORY",
@@ -175,8 +184,10 @@ describe("an application with secrets and files", () => {
     const [container] = objectsAt(podOf(one("Deployment")), "containers");
     expect(objectsAt(container, "volumeMounts")).toEqual([
       {
-        ...{ name: "files", mountPath: "/etc/api/config.yaml" },
-        ...{ subPath: "etc__api__config.yaml", readOnly: true },
+        name: "files",
+        mountPath: "/etc/api/config.yaml",
+        subPath: "etc__api__config.yaml",
+        readOnly: true,
       },
     ]);
   });

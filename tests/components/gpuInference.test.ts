@@ -101,14 +101,19 @@ describe("GpuInference", () => {
     const [server] = containersOf(only("Deployment"));
     const [, , script = ""] = valueAt(
       server,
-      ...["lifecycle", "preStop", "exec", "command"],
+      "lifecycle",
+      "preStop",
+      "exec",
+      "command",
     ) as string[];
     const connectionPattern = new RegExp(/grep -q '(.+)'/.exec(script)?.[1] ?? "^$");
     const listening = "   0: 0100007F:2CAA 00000000:0000 0A 00000000:00000000";
     const established = "   1: 0100007F:D431 0100007F:2CAA 01 00000000:00000000";
     const closed = "   2: 0100007F:D431 0100007F:2CAA 06 00000000:00000000";
     expect([listening, established, closed].map((line) => connectionPattern.test(line))).toEqual([
-      ...[false, true, false],
+      false,
+      true,
+      false,
     ]);
   });
 
@@ -196,7 +201,11 @@ describe("GpuInference", () => {
     const hash = () =>
       textAt(
         only("Deployment"),
-        ...["spec", "template", "metadata", "annotations", "hybrid.cluster/config-hash"],
+        "spec",
+        "template",
+        "metadata",
+        "annotations",
+        "hybrid.cluster/config-hash",
       );
     const before = hash();
     recorded = await recordInference({ proxy: { kind: "nginx", requestMiB: 5 } });

@@ -230,7 +230,14 @@ describe("HybridCluster", () => {
       readonly port?: string;
     }[];
     expect(rules.map(({ protocol, port }) => port ?? protocol)).toEqual([
-      ...["51820", "6443", "50000", "80", "443", "53", "53", "icmp"],
+      "51820",
+      "6443",
+      "50000",
+      "80",
+      "443",
+      "53",
+      "53",
+      "icmp",
     ]);
   });
 
@@ -267,7 +274,8 @@ describe("HybridCluster", () => {
     ]);
     for (const { inputs, dependsOn } of files) {
       expect(inputs).toMatchObject({
-        ...{ contentType: "import", overwrite: false },
+        contentType: "import",
+        overwrite: false,
         // Otherwise the file of an interrupted run fails the deployment.
         overwriteUnmanaged: true,
       });

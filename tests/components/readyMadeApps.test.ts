@@ -51,7 +51,9 @@ describe("the registry", () => {
       nodeMirrors(settingsOf({ apps: [registry], registryMirrors: own })),
     );
     expect(docker?.endpoints.map(({ url }) => url)).toEqual([
-      ...["https://mirror.example.org", "http://127.0.0.1:30051", "https://registry-1.docker.io"],
+      "https://mirror.example.org",
+      "http://127.0.0.1:30051",
+      "https://registry-1.docker.io",
     ]);
     expect(nodeMirrors(settingsOf({ apps: [jellyfin], registryMirrors: own }))).toEqual(own);
   });
@@ -89,7 +91,8 @@ describe("Jellyfin", () => {
     expect(volume).toMatchObject({ nfs: sharedStorage, accessModes: ["ReadWriteMany"] });
     expect(mounts).toContainEqual({ name, mountPath: "/media", subPath: "media" });
     expect(valueAt(pod, "volumes")).toContainEqual({
-      ...{ name, persistentVolumeClaim: { claimName: name } },
+      name,
+      persistentVolumeClaim: { claimName: name },
     });
   });
 

@@ -2,7 +2,10 @@ import { homeCp1, moreVps, node, nodes, without, type Rejection } from "./fixtur
 import { homeNode, prodNodes, vpsNode } from "../support/settings";
 
 const homeWorker1 = homeNode({
-  ...{ name: "talos-pve-worker-1", address: "10.2.2.3", vmId: 2_203, quorumMember: true },
+  name: "talos-pve-worker-1",
+  address: "10.2.2.3",
+  vmId: 2_203,
+  quorumMember: true,
 });
 
 /** Versions, timeouts and nodes that contradict each other. */

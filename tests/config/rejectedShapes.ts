@@ -45,8 +45,11 @@ export const rejectedShapes: readonly Rejection[] = [
       cluster: {
         etcd: {
           snapshots: {
-            ...{ bucket: "b-1", endpoint: "https://s3.example.org" },
-            ...{ cron: "hourly", retentionDays: 0, recipients: ["ssh-ed25519 AAAA"] },
+            bucket: "b-1",
+            endpoint: "https://s3.example.org",
+            cron: "hourly",
+            retentionDays: 0,
+            recipients: ["ssh-ed25519 AAAA"],
           },
         },
       },

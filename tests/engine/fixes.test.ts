@@ -86,7 +86,10 @@ it("the engine and parseStackFile read the same values", async () => {
   const values = [
     ..."0644 089 0o17 0O17 -0x1F 0X1_F 0b11 -0b11 8_192 1_ +5 1. .5 1e3 1_0.5e1".split(" "),
     ..."1.10 123e4567 12:30 1,5 yes off True TRUE tRUE 2026-13-45 1.2.3 _1 ~".split(" "),
-    ...["2026-01-03 is a day", "!!str 010", "{<<: {a: 1, b: 2}, b: 3}", "{a: null}"],
+    "2026-01-03 is a day",
+    "!!str 010",
+    "{<<: {a: 1, b: 2}, b: 3}",
+    "{a: null}",
   ];
   const text = `config:\n  values:\n${values.map((value) => `    - ${value}\n`).join("")}`;
   writeFileSync(file, text + salt);

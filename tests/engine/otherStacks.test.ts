@@ -27,8 +27,10 @@ const stacks = [
       },
       "hybrid:inference": {
         proxy: {
-          ...{ kind: "oauth2-proxy", issuerUrl: "https://id.example.org" },
-          ...{ clientId: "models", adminGroup: "owners" },
+          kind: "oauth2-proxy",
+          issuerUrl: "https://id.example.org",
+          clientId: "models",
+          adminGroup: "owners",
         },
       },
     },
@@ -41,7 +43,8 @@ const stacks = [
         flavor: "vault",
         unseal: { by: "awskms", region: "us-west-2", kmsKeyId: "key" },
         oidc: {
-          ...{ issuer: "https://id.example.org", clientId: "vault" },
+          issuer: "https://id.example.org",
+          clientId: "vault",
           groups: { admin: ["owners"] },
         },
       },
@@ -53,7 +56,8 @@ const stacks = [
     what: "Vault on PostgreSQL with Shamir unseal keys",
     settings: {
       "hybrid:vault": {
-        ...{ flavor: "vault", storage: { backend: "postgresql" } },
+        flavor: "vault",
+        storage: { backend: "postgresql" },
         unseal: { by: "shamir" },
       },
     },

@@ -69,9 +69,12 @@ export class EngineAnalysis {
       return file;
     };
     const options = [
-      ...["--file", fileOf("state.json", stateOf(program))],
-      ...["--policy-pack", path.join(root, "policies")],
-      ...["--policy-pack-config", fileOf("config.json", config)],
+      "--file",
+      fileOf("state.json", stateOf(program)),
+      "--policy-pack",
+      path.join(root, "policies"),
+      "--policy-pack-config",
+      fileOf("config.json", config),
     ];
     const { code, stdout, stderr } = await finished(
       "pulumi",

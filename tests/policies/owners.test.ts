@@ -37,7 +37,10 @@ const base: readonly Subject[] = [
         listeners: [
           { name: "http", protocol: "HTTP", port: 80 },
           {
-            ...{ name: "www", protocol: "HTTPS", port: 443, hostname: "www.example.org" },
+            name: "www",
+            protocol: "HTTPS",
+            port: 443,
+            hostname: "www.example.org",
             tls: { certificateRefs: [{ name: "www-tls" }] },
           },
         ],
@@ -78,7 +81,10 @@ const galera = (replicas: number): Subject =>
     ...limits,
     galera: {
       enabled: true,
-      ...{ agent: limits, initContainer: limits, initJob: limits, recovery: { job: limits } },
+      agent: limits,
+      initContainer: limits,
+      initJob: limits,
+      recovery: { job: limits },
     },
     podDisruptionBudget: { maxUnavailable: 1 },
     storage: { size: "1Gi", storageClassName: "local-path" },
@@ -334,7 +340,8 @@ describe("a danger that an owner adds", () => {
       add: [
         {
           ...server("vps-0", { deleteProtection: true, rebuildProtection: true }),
-          ...{ protect: true, ignoreChanges: ["image", "userData", "sshKeys"] },
+          protect: true,
+          ignoreChanges: ["image", "userData", "sshKeys"],
           propertyDependencies: {},
         },
       ],

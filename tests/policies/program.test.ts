@@ -208,7 +208,8 @@ describe("the program without Hetzner, with its preset", () => {
   it("passes on the real engine, and is refused with a server in the cloud", async () => {
     const settings = preset as Readonly<Record<string, object>>;
     const server = {
-      ...{ type: "hcloud:index/server:Server", name: "cloud" },
+      type: "hcloud:index/server:Server",
+      name: "cloud",
       inputs: { name: "cloud", serverType: "cpx31", location: "hil" },
     };
     const alone = await engine.verdictOf({ program: atHome, config: settings });

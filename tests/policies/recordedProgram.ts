@@ -23,8 +23,12 @@ function subjectsOf(resources: readonly RecordedResource[]): readonly Subject[] 
   return resources.map(({ type, name, parent, opts, inputs, outputs, ...links }) => {
     const above = named.get(parent ?? "");
     return {
-      ...{ type, name, inputs, outputs },
-      ...{ protect: opts.protect, ignoreChanges: opts.ignoreChanges },
+      type,
+      name,
+      inputs,
+      outputs,
+      protect: opts.protect,
+      ignoreChanges: opts.ignoreChanges,
       ...(above && { parent: above }),
       dependencies: all(links.dependencies),
       propertyDependencies: Object.fromEntries(

@@ -164,7 +164,9 @@ export const requiring = (...matchExpressions: readonly unknown[]) => ({
 
 /** A requirement of a node affinity. */
 export const inList = (key: string, ...values: readonly string[]) => ({
-  ...{ key, operator: "In", values },
+  key,
+  operator: "In",
+  values,
 });
 
 export const hostnames = (...names: readonly string[]) =>

@@ -90,7 +90,9 @@ it.each([
     let output = "";
     const script = `sleep ${isUninterrupted ? 1 : 600} & trap 'kill $!; exit 7' INT; echo ready; wait; echo done`;
     const code = await run("sh", ["-c", script], {
-      ...{ cwd: "/", env: process.env, isUninterrupted },
+      cwd: "/",
+      env: process.env,
+      isUninterrupted,
       output: (text) => {
         if (output === "") process.emit("SIGINT", "SIGINT");
         output += text;
@@ -103,7 +105,9 @@ it.each([
 it("forwards interrupts to the children of a command with signalsGroup", async () => {
   let output = "";
   await run("sh", ["-c", "trap : INT; node -e 'console.log(); setTimeout(Date, 30000)'; echo $?"], {
-    ...{ cwd: "/", env: process.env, signalsGroup: true },
+    cwd: "/",
+    env: process.env,
+    signalsGroup: true,
     output: (text) => {
       if (output === "") process.emit("SIGINT", "SIGINT");
       output += text;

@@ -41,7 +41,9 @@ async function vps(): Promise<readonly [Resource, Resource, Resource, Resource]>
     firewallIds: [Number(firewall.id)],
     placementGroupId: Number(group.id),
     publicNets: [{ ipv4Enabled: true, ipv4: Number(primaryIp.id), ipv6Enabled: false }],
-    ...{ backups: true, deleteProtection: true, rebuildProtection: true },
+    backups: true,
+    deleteProtection: true,
+    rebuildProtection: true,
     labels: { "hybrid.cluster/role": "controlplane" },
   });
   return [primaryIp, firewall, group, server];

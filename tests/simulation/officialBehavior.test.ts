@@ -20,7 +20,10 @@ const lifecycleOf = (type: string): ProviderWorld["lifecycle"] => {
 };
 
 const vm = {
-  ...{ name: "home-1", vmId: 2101, nodeName: "atlas", tags: ["prod", "talos"] },
+  name: "home-1",
+  vmId: 2101,
+  nodeName: "atlas",
+  tags: ["prod", "talos"],
   efiDisk: { datastoreId: "local-lvm", type: "4m" },
   initialization: { type: "nocloud", ipConfigs: [{ ipv4: { address: "192.0.2.5/24" } }] },
   networkDevices: [{ bridge: "vmbr0" }],
@@ -49,7 +52,10 @@ it("adds the defaults and nulls of the official plugin to a VM", () => {
     lifecycleOf(vmType).check({ type: vmType, name: "home-1" }, {}, inputs, "");
   const checked = check({ ...vm, bios: null });
   expect(checked).toMatchObject({
-    ...{ acpi: true, bios: "seabios", cdrom: { fileId: "", interface: "ide3" }, clone: null },
+    acpi: true,
+    bios: "seabios",
+    cdrom: { fileId: "", interface: "ide3" },
+    clone: null,
     initialization: {
       __defaults: ["datastoreId", "dns", "userAccount"],
       ipConfigs: [{ __defaults: ["ipv6"], ipv6: null }],

@@ -28,12 +28,19 @@ afterEach(() => {
 
 const device = { id: "10de:2b85", subsystemId: "1043:8a30", iommuGroup: 14, path: "0000:01:00" };
 const vmInputs: Properties = {
-  ...{ name: "gpu", vmId: 2_201, nodeName: "atlas", bios: "ovmf", machine: "q35", tags: ["talos"] },
+  name: "gpu",
+  vmId: 2_201,
+  nodeName: "atlas",
+  bios: "ovmf",
+  machine: "q35",
+  tags: ["talos"],
   cpu: { cores: 8, type: "host" },
   memory: { dedicated: 16_384, floating: 0 },
   disks: [
     {
-      ...{ interface: "scsi0", datastoreId: "local-zfs", size: 128 },
+      interface: "scsi0",
+      datastoreId: "local-zfs",
+      size: 128,
       importFrom: "local:import/talos.qcow2",
     },
   ],
@@ -41,11 +48,16 @@ const vmInputs: Properties = {
   networkDevices: [{ bridge: "vmbr0", model: "virtio", firewall: false }],
   initialization: { ipConfigs: [{ ipv4: { address: "10.2.2.1/16", gateway: "10.2.0.1" } }] },
   hostpcis: [{ device: "hostpci0", mapping: "gpu", pcie: true }],
-  ...{ started: true, stopOnDestroy: true, deleteUnreferencedDisksOnDestroy: false },
+  started: true,
+  stopOnDestroy: true,
+  deleteUnreferencedDisksOnDestroy: false,
 };
 
 const image = {
-  ...{ nodeName: "atlas", datastoreId: "local", contentType: "import", overwrite: false },
+  nodeName: "atlas",
+  datastoreId: "local",
+  contentType: "import",
+  overwrite: false,
   url: "https://factory.talos.dev/talos.qcow2",
 };
 
@@ -62,11 +74,13 @@ async function createHome(): Promise<readonly Resource[]> {
   return [
     await world.create("proxmoxve:download/file:File", image),
     await world.create("proxmoxve:hardware/mapping/pci:Pci", {
-      ...{ name: "gpu", maps: [{ ...device, node: "atlas" }] },
+      name: "gpu",
+      maps: [{ ...device, node: "atlas" }],
     }),
     await world.create(vmType, vmInputs),
     await world.create("proxmoxve:index/roleLegacy:RoleLegacy", {
-      ...{ roleId: "csi", privileges: ["VM.Audit", "Datastore.Audit"] },
+      roleId: "csi",
+      privileges: ["VM.Audit", "Datastore.Audit"],
     }),
     await world.create("proxmoxve:index/userLegacy:UserLegacy", { userId, comment: "no password" }),
     await world.create("proxmoxve:index/acl:Acl", { path: "/vms", roleId: "csi", userId }),
@@ -78,8 +92,13 @@ it("creates the program's resources without drift, and deletes them", async () =
   const all = await createHome();
   expect(proxmoxMachines(world.store).machines()).toMatchObject([
     {
-      ...{ id: "proxmox/atlas/2201#1", site: "home", addresses: ["10.2.2.1"], isPoweredOn: true },
-      ...{ memoryMiB: 16_384, gpuCount: 1, providerId: "proxmox://home/2201" },
+      id: "proxmox/atlas/2201#1",
+      site: "home",
+      addresses: ["10.2.2.1"],
+      isPoweredOn: true,
+      memoryMiB: 16_384,
+      gpuCount: 1,
+      providerId: "proxmox://home/2201",
     },
   ]);
   const [token = ""] = secretTexts(all.at(-1)?.outputs ?? {});
@@ -154,10 +173,24 @@ describe("the role of the program's API token", () => {
   });
 
   it.each([
-    ...["VM.Allocate", "VM.Config.CPU", "VM.Config.Memory", "VM.Config.Network", "VM.PowerMgmt"],
-    ...["VM.Config.HWType", "VM.Config.Options", "VM.Config.Disk", "Datastore.AllocateSpace"],
-    ...["Datastore.AllocateTemplate", "Mapping.Modify", "Mapping.Use", "SDN.Use", "Sys.Modify"],
-    ...["Sys.Audit", "User.Modify", "Realm.AllocateUser", "Permissions.Modify"],
+    "VM.Allocate",
+    "VM.Config.CPU",
+    "VM.Config.Memory",
+    "VM.Config.Network",
+    "VM.PowerMgmt",
+    "VM.Config.HWType",
+    "VM.Config.Options",
+    "VM.Config.Disk",
+    "Datastore.AllocateSpace",
+    "Datastore.AllocateTemplate",
+    "Mapping.Modify",
+    "Mapping.Use",
+    "SDN.Use",
+    "Sys.Modify",
+    "Sys.Audit",
+    "User.Modify",
+    "Realm.AllocateUser",
+    "Permissions.Modify",
   ])("requires %s, and the error contains the fix", async (privilege) => {
     const others = ownerPrivileges.filter((one) => one !== privilege);
     changeSetting(world.store, ownerPrivilegesSetting, others);

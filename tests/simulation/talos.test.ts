@@ -88,7 +88,9 @@ describe("a cluster", () => {
 
   it("is bootstrapped once", () => {
     expect(lastEvents(9)).toEqual([
-      ...["bootstrapped talos-vps-cp-0", "joined talos-vps-cp-1", "joined talos-pve-cp-0"],
+      "bootstrapped talos-vps-cp-0",
+      "joined talos-vps-cp-1",
+      "joined talos-pve-cp-0",
     ]);
     for (const key of ["vps0", "vps1"] as const) {
       expect(() => {
@@ -107,7 +109,9 @@ describe("a cluster", () => {
   it("returns the desired state for the real control plane", () => {
     const { apiAddresses, cluster: desiredCluster, machineApis, nodes: registered } = desired();
     expect(desiredCluster).toMatchObject({
-      ...{ serviceCidr: "10.96.0.0/12", podCidr: "10.244.0.0/16", etcdHasQuorum: true },
+      serviceCidr: "10.96.0.0/12",
+      podCidr: "10.244.0.0/16",
+      etcdHasQuorum: true,
       serviceAccountIssuer: "https://localhost:7445",
     });
     expect(authority.secrets).toContain(desiredCluster?.machineSecrets.k8s.key);
@@ -120,7 +124,9 @@ describe("a cluster", () => {
       taints: [{ key: "nvidia.com/gpu", value: "true", effect: "NoSchedule" }],
       // Talos reserves 384 MiB and the kubelet 100 MiB.
       capacity: { cpu: 3.95, memoryMiB: 7_708, extended: { "nvidia.com/gpu": 1 } },
-      ...{ addresses: { internal: "127.20.1.3" }, kubeletVersion: "v1.36.3", isAlive: true },
+      addresses: { internal: "127.20.1.3" },
+      kubeletVersion: "v1.36.3",
+      isAlive: true,
     });
   });
 
@@ -154,7 +160,9 @@ describe("a cluster", () => {
     world.power("home", true);
     update();
     expect(lastEvents(3)).toEqual([
-      ...["quorumRegained", "removed talos-vps-cp-1", "joined talos-vps-cp-1"],
+      "quorumRegained",
+      "removed talos-vps-cp-1",
+      "joined talos-vps-cp-1",
     ]);
     expect(cluster()).toMatchObject({ margin: 1, leastMargin: -1 });
   });

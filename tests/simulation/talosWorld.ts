@@ -19,7 +19,10 @@ import { generateConfiguration, patchConfiguration } from "../../simulation/talo
 import { homeNode, settings, vpsNode } from "../support/settings";
 
 const gpu = {
-  ...{ pciPath: "0000:01:00", deviceId: "10de:2b85", subsystemId: "1043:8a30", iommuGroup: 14 },
+  pciPath: "0000:01:00",
+  deviceId: "10de:2b85",
+  subsystemId: "1043:8a30",
+  iommuGroup: 14,
   ...({ driverBranch: "production", allowReboot: false } as const),
 };
 const controlPlane = { role: "controlplane", vmId: 2_101 } as const;
@@ -51,8 +54,14 @@ export async function newAuthority(): Promise<Authority> {
   const configurations = nodeKeys.map(async (key) => {
     const [node, address] = nodes[key];
     const generated = await generateConfiguration({
-      ...{ clusterName: "hybrid", endpoint: kubePrismUrl, secrets, role: node.role, patches: [] },
-      ...{ talosVersion: "v1.13.9", kubernetesVersion: "v1.36.3", hasDocs: false },
+      clusterName: "hybrid",
+      endpoint: kubePrismUrl,
+      secrets,
+      role: node.role,
+      patches: [],
+      talosVersion: "v1.13.9",
+      kubernetesVersion: "v1.36.3",
+      hasDocs: false,
       hasExamples: false,
     });
     const documents = machineDocuments(stack, node, mtuChain([1_500]));
@@ -93,8 +102,15 @@ export class TalosWorld implements MachineVendor {
     const { name, site } = node;
     this.#machineCount += 1;
     const machine: Machine = {
-      ...{ id: `${name}#${this.#machineCount}`, site, name, location: site, addresses: [address] },
-      ...{ isPoweredOn: true, cpuCount: 4, memoryMiB: 8_192, gpuCount: key === "gpu" ? 1 : 0 },
+      id: `${name}#${this.#machineCount}`,
+      site,
+      name,
+      location: site,
+      addresses: [address],
+      isPoweredOn: true,
+      cpuCount: 4,
+      memoryMiB: 8_192,
+      gpuCount: key === "gpu" ? 1 : 0,
       providerId: name,
     };
     this.#machines.set(key, machine);

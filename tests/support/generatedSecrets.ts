@@ -11,8 +11,13 @@ import type { Simulation } from "./record";
 /** Names of the secrets that providers generate. */
 export const generatedNames = [
   ...["etcd", "k8sAggregator", "k8sServiceaccount"].map((name) => `key of ${name}`),
-  ...["cluster secret", "bootstrap token", "secretbox secret", "trustd token"],
-  ...["proxmox token", "unseal key", "password"],
+  "cluster secret",
+  "bootstrap token",
+  "secretbox secret",
+  "trustd token",
+  "proxmox token",
+  "unseal key",
+  "password",
 ];
 export type Generated = Readonly<Record<string, Planted>>;
 
@@ -57,7 +62,9 @@ export async function providerMocks(generated: Generated): Promise<Simulation> {
     "talos:machine/secrets:Secrets": {
       machineSecrets: {
         certs: {
-          ...{ etcd: pair("etcd"), k8s: signing(k8s), os: signing(os) },
+          etcd: pair("etcd"),
+          k8s: signing(k8s),
+          os: signing(os),
           k8sAggregator: pair("k8sAggregator"),
           k8sServiceaccount: { key: secret(made("key of k8sServiceaccount")) },
         },

@@ -17,7 +17,9 @@ export async function machineSecrets() {
   const unused = { cert: base64("certificate"), key: base64("key") };
   return {
     certs: {
-      ...{ etcd: unused, k8s: kubernetes, k8sAggregator: unused },
+      etcd: unused,
+      k8s: kubernetes,
+      k8sAggregator: unused,
       k8sServiceaccount: { key: unused.key },
       os: encoded(await certificateAuthority(ed25519, [], authorityEnd)),
     },

@@ -44,9 +44,19 @@ export class Talosctl {
       return ["--config-patch", `@${patchFile}`];
     });
     const { status, stdout, stderr } = this.#run([
-      ...["gen", "config", "hybrid", kubePrismUrl, "--with-secrets", this.#secrets],
-      ...["--output-types", machineType, "--output", "-", "--with-docs=false"],
-      ...["--with-examples=false", ...patchArguments],
+      "gen",
+      "config",
+      "hybrid",
+      kubePrismUrl,
+      "--with-secrets",
+      this.#secrets,
+      "--output-types",
+      machineType,
+      "--output",
+      "-",
+      "--with-docs=false",
+      "--with-examples=false",
+      ...patchArguments,
     ]);
     if (status !== 0) return { error: stderr };
     writeFileSync(file, stdout);

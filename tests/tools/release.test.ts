@@ -67,7 +67,9 @@ const install = (
   );
   const env = {
     ...Object.fromEntries(inherited),
-    ...{ RELEASE_MIRROR: mirror, XDG_CACHE_HOME: path.join(directory, "cache"), ...environment },
+    RELEASE_MIRROR: mirror,
+    XDG_CACHE_HOME: path.join(directory, "cache"),
+    ...environment,
   };
   return finished("tools/release.sh", args, { cwd: directory, env });
 };

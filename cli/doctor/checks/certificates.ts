@@ -81,7 +81,8 @@ async function run({ directory, outputs, now, stack }: CheckContext): Promise<re
           ]
         : []),
       checkExpiry(`authority of ${name}`, authority, {
-        ...{ now, minimumDays: minimumAuthorityDays },
+        now,
+        minimumDays: minimumAuthorityDays,
         fix: "rotate the authority: docs/runbooks/rotate-secrets.md",
       }),
     ];

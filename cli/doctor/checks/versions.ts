@@ -43,11 +43,16 @@ function requiredTools({ settings }: CheckContext): readonly Tool[] {
   const makeTools = `make tools && ${pathCommand(".tools/bin")}`;
   return [
     {
-      ...{ name: "node", args: ["--version"], required: "22.0 or newer", isSupported: atLeast },
+      name: "node",
+      args: ["--version"],
+      required: "22.0 or newer",
+      isSupported: atLeast,
       fix: `install Node.js 22 or newer, or: ${pathCommand("node_modules/.bin")}`,
     },
     {
-      ...{ name: "pulumi", args: ["version"], required: `${pulumiVersion()} or newer` },
+      name: "pulumi",
+      args: ["version"],
+      required: `${pulumiVersion()} or newer`,
       isSupported: atLeast,
       fix: `curl -fsSL https://get.pulumi.com | sh -s -- --version ${pulumiVersion()}`,
     },
@@ -60,23 +65,31 @@ function requiredTools({ settings }: CheckContext): readonly Tool[] {
       fix: makeTools,
     },
     {
-      ...{
-        name: "kubectl",
-        args: ["version", "--client"],
-        required: `${kubernetesVersion} ± one minor version`,
-      },
-      ...{ isSupported: adjacentMinor, fix: makeTools },
+      name: "kubectl",
+      args: ["version", "--client"],
+      required: `${kubernetesVersion} ± one minor version`,
+      isSupported: adjacentMinor,
+      fix: makeTools,
     },
     {
-      ...{ name: "helm", args: ["version", "--short"], required: "3.14 or newer" },
-      ...{ isSupported: atLeast, fix: makeTools },
+      name: "helm",
+      args: ["version", "--short"],
+      required: "3.14 or newer",
+      isSupported: atLeast,
+      fix: makeTools,
     },
     {
-      ...{ name: "rclone", args: ["version"], required: "1.60 or newer", isSupported: atLeast },
+      name: "rclone",
+      args: ["version"],
+      required: "1.60 or newer",
+      isSupported: atLeast,
       fix: "apt-get install -y rclone",
     },
     {
-      ...{ name: "age", args: ["--version"], required: "1.0 or newer", isSupported: atLeast },
+      name: "age",
+      args: ["--version"],
+      required: "1.0 or newer",
+      isSupported: atLeast,
       fix: "apt-get install -y age",
     },
   ];

@@ -61,7 +61,9 @@ const roleOptions = ({ role, defaultSoa }: PowerDnsSettings): Options => {
       "default-soa-content": soaContent(defaultSoa),
       "default-api-rectify": true,
       // No caches, so API clients read their own writes.
-      ...{ "cache-ttl": 0, "query-cache-ttl": 0, "negquery-cache-ttl": 0 },
+      "cache-ttl": 0,
+      "query-cache-ttl": 0,
+      "negquery-cache-ttl": 0,
       "zone-cache-refresh-interval": 0,
       "gmysql-timeout": 10,
     };
@@ -73,11 +75,14 @@ const roleOptions = ({ role, defaultSoa }: PowerDnsSettings): Options => {
     "negquery-cache-ttl": cacheSeconds.negative,
     "zone-cache-refresh-interval": cacheSeconds.zones,
     // Two threads with a socket each, so a flood on one leaves the other available.
-    ...{ "receiver-threads": 2, reuseport: true },
+    "receiver-threads": 2,
+    reuseport: true,
     // When the database hangs, queries beyond `overload-queue-length` are answered only from the cache.
     // PowerDNS exits when the queue reaches `max-queue-length`.
-    ...{ "overload-queue-length": 2_500, "max-queue-length": 5_000 },
-    ...{ "max-tcp-connections": 250, "max-tcp-connections-per-client": 25 },
+    "overload-queue-length": 2_500,
+    "max-queue-length": 5_000,
+    "max-tcp-connections": 250,
+    "max-tcp-connections-per-client": 25,
     "gmysql-timeout": 3,
   };
 };
@@ -107,15 +112,23 @@ export function powerDnsConfiguration(settings: PowerDnsSettings): string {
     "include-dir": settings.secretDirectory,
     "socket-dir": settings.socketDirectory,
     // Galera replicates the zones, so zone transfers, notifications and dynamic updates are disabled.
-    ...{ "disable-axfr": true, "allow-axfr-ips": "", "allow-notify-from": "", dnsupdate: false },
+    "disable-axfr": true,
+    "allow-axfr-ips": "",
+    "allow-notify-from": "",
+    dnsupdate: false,
     // Hides version and pod name from clients, and disables the version check over DNS.
-    ...{ "version-string": "anonymous", "server-id": "disabled", "security-poll-suffix": "" },
+    "version-string": "anonymous",
+    "server-id": "disabled",
+    "security-poll-suffix": "",
     webserver: true,
     "webserver-address": settings.webserverAddress,
     "webserver-port": settings.webserverPort,
     "webserver-allow-from": settings.webserverAllowFrom.join(","),
     "webserver-hash-plaintext-credentials": true,
-    ...{ daemon: false, guardian: false, "disable-syslog": true, "write-pid": false },
+    daemon: false,
+    guardian: false,
+    "disable-syslog": true,
+    "write-pid": false,
     ...roleOptions(settings),
     ...versionOptions(settings.version),
   };

@@ -54,8 +54,15 @@ function forwardToModelServer(
         request: {
           // The model server receives no API keys and no origins.
           delete: [
-            ...["Authorization", "X-Api-Key", "Origin", "Cookie", "Referer", clientIdHeader],
-            ...["X-Forwarded-*", "Accept-Encoding", "Via"],
+            "Authorization",
+            "X-Api-Key",
+            "Origin",
+            "Cookie",
+            "Referer",
+            clientIdHeader,
+            "X-Forwarded-*",
+            "Accept-Encoding",
+            "Via",
           ],
           set: { Host: ["localhost:11434"], "User-Agent": [""] },
         },

@@ -71,9 +71,15 @@ async function bootstrapAgain(
 /** Installs the machine config of another cluster. */
 async function giveToOtherCluster(api: MachineApi, target: Target): Promise<void> {
   const configuration = await generateConfiguration({
-    ...{ clusterName: "old", endpoint: "https://192.0.2.1:6443", role: "worker", patches: [] },
-    ...{ secrets: await generateSecrets(""), talosVersion: "", kubernetesVersion: "" },
-    ...{ hasDocs: false, hasExamples: false },
+    clusterName: "old",
+    endpoint: "https://192.0.2.1:6443",
+    role: "worker",
+    patches: [],
+    secrets: await generateSecrets(""),
+    talosVersion: "",
+    kubernetesVersion: "",
+    hasDocs: false,
+    hasExamples: false,
   });
   api.reset(target, { isGraceful: true, reboots: true });
   await api.applyConfiguration(target, configuration, "auto");

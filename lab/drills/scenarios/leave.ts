@@ -13,7 +13,9 @@ export const leave: Drill = {
     const vps = cluster.named(({ site }) => site === "vps");
     const [NODE = ""] = vps;
     const terminal = await Terminal.open(context, {
-      ...{ NODE, ADDRESS: cluster.addressOf(NODE), ZONE: "example.org" },
+      NODE,
+      ADDRESS: cluster.addressOf(NODE),
+      ZONE: "example.org",
     });
     await context.step("everything is exported", async () => {
       for (const step of ["directory", "state", "access", "render", "objects", "volumes"]) {

@@ -115,7 +115,9 @@ async function lose(context: DrillContext, { isLost, during, afterwards }: Loss)
   const cluster = await context.step("every pod is ready", () => context.stage.cluster());
   const [NODE = "", OTHER = ""] = cluster.named(isVps);
   const terminal = await Terminal.open(context, {
-    ...{ NODE, OTHER, OTHER_ADDRESS: cluster.addressOf(OTHER) },
+    NODE,
+    OTHER,
+    OTHER_ADDRESS: cluster.addressOf(OTHER),
     LEFT_ADDRESS: cluster.addressOf("lab-pve-cp-0"),
   });
   const homePods = await podsAtHome(cluster);
@@ -161,6 +163,7 @@ async function lose(context: DrillContext, { isLost, during, afterwards }: Loss)
 }
 
 export const losses: readonly Drill[] = cases.map((loss) => ({
-  ...{ name: loss.name, description: loss.description },
+  name: loss.name,
+  description: loss.description,
   run: (context) => lose(context, loss),
 }));

@@ -149,7 +149,8 @@ const drillOf = (
   description: string,
   ...replacements: readonly Replacement[]
 ): Drill => ({
-  ...{ name, description },
+  name,
+  description,
   run: async (context) => {
     const cluster = await context.step("every pod is ready", () => context.stage.cluster());
     for (const replacement of replacements) {

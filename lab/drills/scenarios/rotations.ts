@@ -17,7 +17,9 @@ interface Rotation {
 }
 
 const renewed = (secret: string, restarts: readonly string[], ...more: string[]): Rotation => ({
-  ...{ secret, replaced: secret, restarts },
+  secret,
+  replaced: secret,
+  restarts,
   steps: [["urn"], ["renew"], ...more.map((step) => [step] as const)],
 });
 

@@ -15,12 +15,20 @@ export function largeStackFile(stackFile: string, nodeCount: number): string {
   const vpsCount = own.filter(({ site }) => site === "vps").length;
   const addedVps = Math.min(vpsLimit - vpsCount, Math.floor(added / 2));
   const vps = Array.from({ length: addedVps }, (_, index) => ({
-    ...{ name: `scale-vps-${index}`, site: "vps", role: "worker", serverType: "cpx31" },
+    name: `scale-vps-${index}`,
+    site: "vps",
+    role: "worker",
+    serverType: "cpx31",
   }));
   const home = Array.from({ length: added - addedVps }, (_, index) => ({
-    ...{ name: `scale-pve-${index}`, site: "home", role: "worker" },
-    ...{ address: `127.20.1.${20 + index}`, vmId: 3_000 + index },
-    ...{ cores: 2, memoryMiB: 2_048, systemDiskGiB: 20 },
+    name: `scale-pve-${index}`,
+    site: "home",
+    role: "worker",
+    address: `127.20.1.${20 + index}`,
+    vmId: 3_000 + index,
+    cores: 2,
+    memoryMiB: 2_048,
+    systemDiskGiB: 20,
   }));
   return stringify({
     ...stack,

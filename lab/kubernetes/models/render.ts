@@ -76,8 +76,11 @@ const container = (
   });
 
 const placementKeys = [
-  ...["affinity", "tolerations", "topologySpreadConstraints"],
-  ...["priorityClassName", "runtimeClassName"],
+  "affinity",
+  "tolerations",
+  "topologySpreadConstraints",
+  "priorityClassName",
+  "runtimeClassName",
 ];
 
 function podSpec(workload: ChartWorkload, { values }: ReleaseContext): JsonObject {

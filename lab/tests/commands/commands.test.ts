@@ -40,7 +40,11 @@ interface Command {
 /** Runs `make lab` or `make lab-down` in another process, on the lab of this test. */
 function start(name: "bringUp" | "takeDown", stackFile = smallStackFile()): Command {
   const options: LabOptions = {
-    ...{ root, directory, stackFile, networks: networks(), timingProfile: "fast" },
+    root,
+    directory,
+    stackFile,
+    networks: networks(),
+    timingProfile: "fast",
   };
   const required = (file: string): string => `require(${JSON.stringify(path.join(root, file))})`;
   const script = `

@@ -38,8 +38,11 @@ const plans: readonly Plan[] = [
     what: "two control planes are replaced",
     replaced: ["lab-vps-cp-0", "lab-vps-cp-1"],
     refusals: [
-      ...["several-control-planes lab-vps-cp-0", "several-control-planes lab-vps-cp-1"],
-      ...["protected lab-vps-cp-0", "protected lab-vps-cp-1", "held-price lab-vps-cp-0"],
+      "several-control-planes lab-vps-cp-0",
+      "several-control-planes lab-vps-cp-1",
+      "protected lab-vps-cp-0",
+      "protected lab-vps-cp-1",
+      "held-price lab-vps-cp-0",
     ],
   },
 ];

@@ -86,7 +86,11 @@ describe("a bootstrap", () => {
     const supervisor = identityOf(process.pid);
     if (supervisor === undefined) throw new Error("this process has no identity");
     const status: LabStatus = {
-      ...{ supervisor, phase, timingProfile: "fast", timing: {}, processes: [] },
+      supervisor,
+      phase,
+      timingProfile: "fast",
+      timing: {},
+      processes: [],
       forwarders: [{ address: "127.20.0.1", isOpen, ...(problem !== undefined && { problem }) }],
       nodes: { known: 0, alive: 0 },
       problems: phase === "failed" ? ["etcd died too often"] : [],

@@ -7,12 +7,17 @@ const condition = (type: string, status: string, message = "") => ({
 });
 
 const node = (name: string, status = "True"): ApiObject => ({
-  ...{ apiVersion: "v1", kind: "Node", metadata: { name } },
+  apiVersion: "v1",
+  kind: "Node",
+  metadata: { name },
   status: condition("Ready", status),
 });
 
 const workload = (kind: string, name: string, replicas: number): ApiObject => ({
-  ...{ apiVersion: "apps/v1", kind, metadata: { name, namespace: "apps" }, spec: { replicas } },
+  apiVersion: "apps/v1",
+  kind,
+  metadata: { name, namespace: "apps" },
+  spec: { replicas },
 });
 
 const pod = (owner: string, nodeName: string, status = condition("Ready", "True")): ApiObject => {

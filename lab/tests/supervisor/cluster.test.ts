@@ -44,7 +44,9 @@ const create = (object: ApiObject): Promise<ApiObject> => client.apply(object, {
 
 const deploy = (app: string, replicas: number): Promise<ApiObject> =>
   create({
-    ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: app } },
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: app },
     spec: { replicas, selector: { matchLabels: { app } }, template: template(app) },
   });
 
@@ -140,7 +142,9 @@ describeWithControlPlane("the control plane of the lab", () => {
 
   it("watches the endpoints of a Service until a pod is ready", async () => {
     const service = await create({
-      ...{ apiVersion: "v1", kind: "Service", metadata: { name: "late" } },
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "late" },
       spec: { selector: { app: "late" }, ports: [{ port: 80 }] },
     });
     const watches = jest.spyOn(client, "awaitMatch");

@@ -29,8 +29,10 @@ export const newCluster = (): DesiredCluster => ({
       encoding: "utf8",
     }),
   ),
-  ...{ serviceCidr: "10.96.0.0/12", podCidr: "10.244.0.0/16" },
-  ...{ etcdHasQuorum: true, bootstrapId: "first" },
+  serviceCidr: "10.96.0.0/12",
+  podCidr: "10.244.0.0/16",
+  etcdHasQuorum: true,
+  bootstrapId: "first",
   serviceAccountIssuer: "https://localhost:7445",
 });
 
@@ -38,7 +40,11 @@ export const simulatedNode = (
   name: string,
   overrides: Partial<SimulatedNode> = {},
 ): SimulatedNode => ({
-  ...{ name, labels: {}, taints: [], isAlive: true, kubeletVersion: "v1.36.3" },
+  name,
+  labels: {},
+  taints: [],
+  isAlive: true,
+  kubeletVersion: "v1.36.3",
   capacity: { cpu: 4, memoryMiB: 8_192, pods: 110 },
   addresses: { internal: "10.2.2.1" },
   ...overrides,
@@ -76,7 +82,8 @@ export class TestLab {
 
   public start(): void {
     const supervisor = new Supervisor({
-      ...{ directory: this.directory, timingProfile: "fast" },
+      directory: this.directory,
+      timingProfile: "fast",
       changes: this.#changes,
       readDesired: () => {
         this.reads += 1;

@@ -19,7 +19,9 @@ import { elementReaders, formatJson, toStrings, valueAt } from "../../../config/
 const thresholds = {
   publicPorts: nameList(
     "Ports that may be open to everyone. Default: those of the cluster and `hybrid:network.publishedPorts`.",
-    ...[...clusterPorts, "80/tcp", "443/tcp"],
+    ...clusterPorts,
+    "80/tcp",
+    "443/tcp",
   ),
   openPorts: nameList(
     "Further ports, such as `25/tcp`, or `22/tcp from 203.0.113.7/32` for one client.",
@@ -27,7 +29,8 @@ const thresholds = {
   adminCidrs: nameList("Networks of `hybrid:network.adminCidrs`."),
   adminPorts: nameList(
     "Ports that may be open to administrators' networks only: Kubernetes and Talos.",
-    ...["6443/tcp", "50000/tcp"],
+    "6443/tcp",
+    "50000/tcp",
   ),
   shortestAdminPrefixIpv4: {
     type: "integer",
@@ -53,8 +56,18 @@ const thresholds = {
 
 /** Messages never suggest opening these services to the internet. */
 const internalPorts = [
-  ...["22/tcp", "2379-2380/tcp", "3306/tcp", "3389/tcp", "4240-4245/tcp", "5432/tcp", "6379/tcp"],
-  ...["7445/tcp", "8472/udp", "10250-10259/tcp", "11434/tcp", "50001/tcp"],
+  "22/tcp",
+  "2379-2380/tcp",
+  "3306/tcp",
+  "3389/tcp",
+  "4240-4245/tcp",
+  "5432/tcp",
+  "6379/tcp",
+  "7445/tcp",
+  "8472/udp",
+  "10250-10259/tcp",
+  "11434/tcp",
+  "50001/tcp",
 ].map(portSpan);
 
 /** Sources by administrators' port. */

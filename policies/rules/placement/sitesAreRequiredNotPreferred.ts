@@ -21,7 +21,9 @@ export const sitesAreRequiredNotPreferred = resourceRule(
       const isSelected = isRecord(selector) && Object.keys(selector).length > 0;
       const required = valueAt(
         podSpec,
-        ...["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution"],
+        "affinity",
+        "nodeAffinity",
+        "requiredDuringSchedulingIgnoredDuringExecution",
       );
       if (isSelected || required !== undefined) return;
       report({ subject, actual: "only prefers a site", expected: "required placement" });

@@ -19,7 +19,9 @@ const thresholds = {
 const ownWorkloads = {
   hostNetwork: ["cilium", "cilium-envoy", "cilium-operator", "hcloud-csi-node"],
   privileged: [
-    ...["cilium", "hcloud-csi-node", "proxmox-csi-plugin-node"],
+    "cilium",
+    "hcloud-csi-node",
+    "proxmox-csi-plugin-node",
     "nvidia-device-plugin-mps-control-daemon",
   ],
 } as const;

@@ -123,8 +123,12 @@ const primaryIp = (cloud: HetznerCloud): ResourceModel =>
     },
     update: (requests, id, { news }) => protect(requests, id, news),
     read: ({ location, autoDelete, protection, ip }) => ({
-      ...{ type: "ipv4", assigneeType: "server", location, autoDelete },
-      ...{ deleteProtection: protection.delete, ipAddress: ip },
+      type: "ipv4",
+      assigneeType: "server",
+      location,
+      autoDelete,
+      deleteProtection: protection.delete,
+      ipAddress: ip,
     }),
   });
 

@@ -65,14 +65,20 @@ class MemoryRemote implements BackupStore {
 }
 
 const earlier = objectPath({
-  ...{ project: "hybrid", stack: "prod", time: new Date("2020-01-01"), checksum: "0".repeat(64) },
+  project: "hybrid",
+  stack: "prod",
+  time: new Date("2020-01-01"),
+  checksum: "0".repeat(64),
 });
 
 function contextWith(pulumi: PulumiCli, remote: BackupStore) {
   const logged: string[] = [];
   const settings = { remote: "memory:", recipients: [...recipients], keep: { count: 1, days: 0 } };
   const context: BackupContext = {
-    ...{ pulumi, remote, settings, directory },
+    pulumi,
+    remote,
+    settings,
+    directory,
     log: (line) => logged.push(line),
   };
   return { context, logged };

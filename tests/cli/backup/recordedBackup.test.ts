@@ -63,11 +63,16 @@ describe.each(recordedReleases)("a state backup of version %s", (release) => {
     );
     await restore(
       {
-        ...{ stack: "prod", at: new Date(), identities },
-        ...{ replaces: false, forgetsPending: false },
+        stack: "prod",
+        at: new Date(),
+        identities,
+        replaces: false,
+        forgetsPending: false,
       },
       {
-        ...{ pulumi, directory, log: () => undefined },
+        pulumi,
+        directory,
+        log: () => undefined,
         remote: readOnlyRemote(recordedFile(release, "backups")),
       },
     );

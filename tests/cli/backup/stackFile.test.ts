@@ -14,7 +14,11 @@ const directory = mkdtempSync(path.join(tmpdir(), "hybrid-stack-file-"));
 const file = path.join(directory, "Pulumi.prod.yaml");
 const text = "encryptionsalt: v1:a\nconfig: { hybrid:a: 1 }\n";
 const archive: Archive = {
-  ...{ project: "hybrid", stack: "prod", time: new Date(), pulumiVersion: "3.259.0", state: "{}" },
+  project: "hybrid",
+  stack: "prod",
+  time: new Date(),
+  pulumiVersion: "3.259.0",
+  state: "{}",
   files: { "Pulumi.prod.yaml": text },
 };
 

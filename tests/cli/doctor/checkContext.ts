@@ -32,7 +32,10 @@ export function checkContext(input: ContextInput): CheckContext {
     if (bucket !== undefined) bucket.endpoint = input.origin;
   }
   return {
-    ...{ directory: "/nowhere", project: "hybrid", stack: "test", settings: stackSettings },
+    directory: "/nowhere",
+    project: "hybrid",
+    stack: "test",
+    settings: stackSettings,
     now: input.now ?? new Date(),
     secrets: () => Promise.resolve(input.secrets ?? secrets),
     outputs: () => Promise.resolve(input.outputs ?? {}),

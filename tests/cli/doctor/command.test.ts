@@ -50,8 +50,12 @@ describeCommand("make doctor", () => {
     for (const one of [home, state()]) mkdirSync(one);
     stub = await VendorStub.open(() => ({
       hetznerTokens: { [token]: "readOnly" },
-      ...{ hetznerVolumes: [], proxmoxTokens: {}, proxmoxDisks: [] },
-      ...{ objects: {}, bucketKeyId: "none", skewSeconds: 0 },
+      hetznerVolumes: [],
+      proxmoxTokens: {},
+      proxmoxDisks: [],
+      objects: {},
+      bucketKeyId: "none",
+      skewSeconds: 0,
     }));
     environment = {
       ...offlineEnvironment(root, { home, state: state() }, process.env),

@@ -4,7 +4,10 @@ import { checkContext, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub, type World } from "./vendorStub";
 
 const volume = (id: number, name: string, labels: Record<string, string> = {}) => ({
-  ...{ id, name, size: 10, labels },
+  id,
+  name,
+  size: 10,
+  labels,
 });
 const hetznerVolume = (handle: string) => ({ driver: "csi.hetzner.cloud", handle });
 const proxmoxVolume = (handle: string) => ({ driver: "csi.proxmox.sinextra.dev", handle });
@@ -87,7 +90,9 @@ describe("the check of the volumes", () => {
     hetznerVolumes: disks.hetzner,
     proxmoxTokens: { [secrets.proxmoxApiToken]: ["Datastore.Audit"] },
     proxmoxDisks: disks.proxmox,
-    ...{ objects: {}, bucketKeyId: "", skewSeconds: 0 },
+    objects: {},
+    bucketKeyId: "",
+    skewSeconds: 0,
   };
   let stub: VendorStub;
 

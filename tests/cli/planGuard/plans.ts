@@ -95,12 +95,18 @@ export function nodeResources({
   return [
     { ...node, action, inputs: { role }, oldInputs: { role: oldRole }, parent: clusterUrn },
     {
-      ...{ type, name, parent, hooks: ["BeforeUpdate", "AfterUpdate"] },
+      type,
+      name,
+      parent,
+      hooks: ["BeforeUpdate", "AfterUpdate"],
       inputs: { serverType: "cpx31", location: "hil", backups: true },
       ...machine,
     },
     {
-      ...{ type: applyType, name, parent, hooks: everyHook },
+      type: applyType,
+      name,
+      parent,
+      hooks: everyHook,
       action:
         machine.action === "replace" || action !== "same" ? (machine.action ?? "same") : "same",
       ...configuration,

@@ -136,10 +136,14 @@ describe("the rule quorum", () => {
   });
 
   const gatedRestart = (...waitsFor: readonly number[]): Change => ({
-    ...{ kind: "restart", isGated: true, waitsFor },
+    kind: "restart",
+    isGated: true,
+    waitsFor,
   });
   const replacement = (...waitsFor: readonly number[]): Change => ({
-    ...{ kind: "replace", isGated: true, waitsFor },
+    kind: "replace",
+    isGated: true,
+    waitsFor,
   });
   const same: Change = { kind: "same", isGated: true, waitsFor: [] };
 

@@ -66,7 +66,10 @@ describe("the summary", () => {
     const [, yaml = ""] =
       /```yaml\n([^]*)```/.exec(
         summary({
-          ...{ plan, today, cost: planCost(plan, today), clusters: [] },
+          plan,
+          today,
+          cost: planCost(plan, today),
+          clusters: [],
           verdict: applyOverrides(found, [], today),
         }),
       ) ?? [];
@@ -128,7 +131,8 @@ describe("the summary", () => {
 
   it("lists at most 100 changes", () => {
     const many = Array.from({ length: 130 }, (_, index) => ({
-      ...{ type: "a:b:C", action: "create" as const },
+      type: "a:b:C",
+      action: "create" as const,
       name: `n${index}`,
     }));
     expect(summaryOf(many)).toContain("- and 30 more");

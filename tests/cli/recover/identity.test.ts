@@ -16,8 +16,12 @@ const startingAddress = `127.63.${process.pid % 250}.3`;
 const expiredAddress = `127.63.${process.pid % 250}.4`;
 
 const bootstrapOf = (node: string): Candidate => ({
-  ...{ urn: "urn", type: "talos:machine/bootstrap:Bootstrap", name: "lab" },
-  ...{ lookup: { by: "bootstrap", node }, inputs: { node }, hasLostSecret: false },
+  urn: "urn",
+  type: "talos:machine/bootstrap:Bootstrap",
+  name: "lab",
+  lookup: { by: "bootstrap", node },
+  inputs: { node },
+  hasLostSecret: false,
 });
 
 const findNothing = (): Promise<undefined> => Promise.resolve(undefined);

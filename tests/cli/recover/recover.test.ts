@@ -115,7 +115,8 @@ describe("an imported resource", () => {
   const [candidate] = candidates([step(bootstrapType, { node: "10.0.0.1" })]);
   const encrypted = { clientKey: { ciphertext: "v1:x" } };
   const secrets = {
-    ...{ urn: "s", type: "talos:machine/secrets:Secrets" },
+    urn: "s",
+    type: "talos:machine/secrets:Secrets",
     outputs: {
       clientConfiguration: encrypted,
       machineSecrets: { certs: { k8s: { cert: Buffer.from("PEM").toString("base64") } } },

@@ -12,7 +12,9 @@ const vm = urnOf("proxmoxve:index/vmLegacy:VmLegacy", "worker");
 const provider = `${urnOf("pulumi:providers:proxmoxve", "home")}::7`;
 
 const settings = {
-  ...{ nodeName: "atlas", vmId: 2_101, name: "worker" },
+  nodeName: "atlas",
+  vmId: 2_101,
+  name: "worker",
   agent: { enabled: true, waitForIp: { disabled: true, __defaults: [] } },
   disks: [{ interface: "scsi0", size: 60, importFrom: unknownValue }],
   deleteUnreferencedDisksOnDestroy: false,
@@ -21,9 +23,13 @@ const settings = {
 const created: readonly PreviewStep[] = [
   { op: "create", urn: node, newState: { type: "hybrid:cluster:TalosNode", parent: stack } },
   {
-    ...{ op: "create", urn: vm },
+    op: "create",
+    urn: vm,
     newState: {
-      ...{ type: "proxmoxve:index/vmLegacy:VmLegacy", custom: true, parent: node, provider },
+      type: "proxmoxve:index/vmLegacy:VmLegacy",
+      custom: true,
+      parent: node,
+      provider,
       inputs: settings,
     },
   },
@@ -72,7 +78,9 @@ describe("an existing VM that is missing in the state", () => {
     expect(read.map(({ urn }) => urn)).toEqual([stack, node, vm]);
     // The provider reads these outputs. Other values make it wait for the agent, or delete volumes.
     expect(read.at(-1)).toMatchObject({
-      ...{ id: "2101", provider, parent: node },
+      id: "2101",
+      provider,
+      parent: node,
       outputs: {
         agent: { enabled: true, waitForIp: { disabled: true } },
         disks: [{ interface: "scsi0", size: 60 }],

@@ -10,7 +10,9 @@ const node = (name: string, spec: Json = {}): Json => ({
 });
 const pod = (app: string, nodeName: string, spec: JsonObject = {}, kind = "ReplicaSet"): Json => ({
   metadata: {
-    ...{ name: app, namespace: "apps", labels: { app } },
+    name: app,
+    namespace: "apps",
+    labels: { app },
     ownerReferences: [{ kind, name: `${app}-5d8f`, controller: kind !== "" }],
   },
   spec: { nodeName, ...spec },

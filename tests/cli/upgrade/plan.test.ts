@@ -27,7 +27,10 @@ const running = (
   ].map((node) => ({
     node: { ...node, address: "" },
     versions: {
-      ...{ talos: [talos], kubelet: [kubernetes], apiServer: [], controllers: [] },
+      talos: [talos],
+      kubelet: [kubernetes],
+      apiServer: [],
+      controllers: [],
       ...(node.role === "controlplane" && { apiServer: [kubernetes], controllers }),
     },
   }));
@@ -35,8 +38,14 @@ const steps = stepsTo(target, running("v1.12.11", "v1.35.4"));
 
 it("upgrades Talos, the control plane and the kubelets in this order, the GPU node last", () => {
   expect(steps.map(({ part, node }) => `${part} ${node}`)).toEqual([
-    ...["talos worker", "talos cp", "talos gpu", "apiServer cp", "controllers cp"],
-    ...["kubelet worker", "kubelet cp", "kubelet gpu"],
+    "talos worker",
+    "talos cp",
+    "talos gpu",
+    "apiServer cp",
+    "controllers cp",
+    "kubelet worker",
+    "kubelet cp",
+    "kubelet gpu",
   ]);
 });
 

@@ -41,7 +41,8 @@ esac
     const { status } = spawnSync(shell, args, {
       env: { ...env, PATH: `${directory}:/usr/bin:/bin` },
       stdio: "ignore",
-      ...{ timeout: 120_000, killSignal: "SIGKILL" },
+      timeout: 120_000,
+      killSignal: "SIGKILL",
     });
     return { status, pulled: readFileSync(pulled, "utf8") };
   } finally {

@@ -97,8 +97,11 @@ describeUpload("the upload of a backup with credentials that cannot create bucke
 
   const upload = (): Promise<{ readonly code: number; readonly stderr: string }> => {
     const settings = {
-      ...{ bucket: "backups", prefix: "etcd", region: "us-east-1" },
-      ...{ cron: "0 3 * * *", retentionDays: 30 },
+      bucket: "backups",
+      prefix: "etcd",
+      region: "us-east-1",
+      cron: "0 3 * * *",
+      retentionDays: 30,
       endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     };
     const script = uploadScript(directory, pattern, bucketFolder(settings), 30);
@@ -107,7 +110,9 @@ describeUpload("the upload of a backup with credentials that cannot create bucke
       env: {
         ...rcloneEnvironment(),
         ...bucketVariables(settings, { accessKeyId: "id", secretKey: "key" }),
-        ...{ HOME: directory, RCLONE_RETRIES: "1", RCLONE_LOG_LEVEL: "ERROR" },
+        HOME: directory,
+        RCLONE_RETRIES: "1",
+        RCLONE_LOG_LEVEL: "ERROR",
       },
     });
   };

@@ -30,7 +30,9 @@ const build = (
     const zones = hasDns ? settings().dns.zones : [];
     sharedGateway("network", {
       settings: { gateway: { hostnames }, certificates, dns: { ...settings().dns, zones } },
-      ...{ network, nodes, dependsOn: dns === undefined ? [] : [dns] },
+      network,
+      nodes,
+      dependsOn: dns === undefined ? [] : [dns],
     });
   });
 

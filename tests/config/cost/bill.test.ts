@@ -209,8 +209,13 @@ describe("hetznerPrices", () => {
     const { servers, loadBalancers, primaryIpv4, floatingIpv4, volumeGb, snapshotGb, trafficTb } =
       hetznerPrices;
     const rows = [
-      ...[servers, loadBalancers, primaryIpv4, floatingIpv4],
-      ...[volumeGb, snapshotGb, trafficTb],
+      servers,
+      loadBalancers,
+      primaryIpv4,
+      floatingIpv4,
+      volumeGb,
+      snapshotGb,
+      trafficTb,
     ].flat();
 
     expect(rows.length).toBeGreaterThan(10);

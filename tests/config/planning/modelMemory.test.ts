@@ -26,7 +26,9 @@ describe("memoryBudget", () => {
   it("returns the sum of weights, context, overhead and reserve", () => {
     const budget = memoryBudget({
       models: [{ name: "qwen3:14b", weightsMiB: 8_871, cacheKiBPerToken: 160 }],
-      ...{ contextTokens: 8_192, parallelRequests: 2, modelsAtOnce: 1 },
+      contextTokens: 8_192,
+      parallelRequests: 2,
+      modelsAtOnce: 1,
     });
     expect(budget.atOnceMiB).toBe(8_871 + 2_560 + overheadMiB + reserveMiB);
   });

@@ -3,8 +3,15 @@ import { release } from "./additions";
 
 const database = ofType("MariaDB");
 const hosts = [
-  ...["spec", "affinity", "nodeAffinity", /^required/, "nodeSelectorTerms", "*"],
-  ...["matchExpressions", "*", "values"],
+  "spec",
+  "affinity",
+  "nodeAffinity",
+  /^required/,
+  "nodeSelectorTerms",
+  "*",
+  "matchExpressions",
+  "*",
+  "values",
 ] as const;
 const budget = ["spec", "podDisruptionBudget"] as const;
 

@@ -80,7 +80,9 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
   "routes-have-no-other-records": all(
     added(
       object("dns.cav.enablers.ob/v1alpha2:ClusterRRset", {
-        ...{ name: "ai.example.org.", type: "CNAME", records: ["other.example.net."] },
+        name: "ai.example.org.",
+        type: "CNAME",
+        records: ["other.example.net."],
       }),
     ),
   ),

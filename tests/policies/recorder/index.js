@@ -24,7 +24,12 @@ new PolicyPack("recorder", {
       validateStack: ({ resources }) => {
         const recorded = resources.map(
           ({ urn, type, name, props, opts, parent, dependencies, propertyDependencies }) => ({
-            ...{ urn, type, name, opts, parent: parent?.urn, dependencies: urns(dependencies) },
+            urn,
+            type,
+            name,
+            opts,
+            parent: parent?.urn,
+            dependencies: urns(dependencies),
             inputs: inputs.get(urn) ?? {},
             outputs: plain(props),
             propertyDependencies: Object.fromEntries(

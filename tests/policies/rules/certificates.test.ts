@@ -11,7 +11,9 @@ const ingress = (spec: object, metadata: object = issued) =>
 const rules = [{ host: "www.example.org" }];
 const tls = [{ hosts: ["www.example.org"], secretName: "t" }];
 const listener = (certificates: number, more: object = {}) => ({
-  ...{ name: "www", port: 443, protocol: "HTTPS" },
+  name: "www",
+  port: 443,
+  protocol: "HTTPS",
   tls: { mode: "Terminate", certificateRefs: Array.from({ length: certificates }, () => ({})) },
   ...more,
 });
@@ -170,15 +172,13 @@ describeRule(zonesAreProvedByDns, {
     },
   ],
   reports: [
-    ...[
-      [zone, overHttp],
-      [overHttp, zone],
-    ].map((resources) => ({
-      of: `HTTP-01 alone beside a zone, ${resources[0] === zone ? "after" : "before"} it`,
-      resources,
-      findings: ["ClusterIssuer 'a': has no DNS-01 solver, expected solvers[].dns01"],
-    })),
-  ],
+    [zone, overHttp],
+    [overHttp, zone],
+  ].map((resources) => ({
+    of: `HTTP-01 alone beside a zone, ${resources[0] === zone ? "after" : "before"} it`,
+    resources,
+    findings: ["ClusterIssuer 'a': has no DNS-01 solver, expected solvers[].dns01"],
+  })),
   leavesUnchecked: [{ of: "an unknown issuer", resources: [zone, issuer("a", unknown)] }],
 });
 

@@ -18,15 +18,13 @@ describeRule(chartsAreKnown, {
     },
     { of: "what is no release", resources: [deployment("web", {})] },
   ],
-  reports: [
-    ...["wordpress", "constructor", "cilium-extras"].map((chart) => ({
-      of: `chart ${chart}`,
-      resources: [release(chart)],
-      findings: [
-        `release '${chart}': has the chart '${chart}', of which only placement and persistence in the values are checked, expected a chart of the catalogue`,
-      ],
-    })),
-  ],
+  reports: ["wordpress", "constructor", "cilium-extras"].map((chart) => ({
+    of: `chart ${chart}`,
+    resources: [release(chart)],
+    findings: [
+      `release '${chart}': has the chart '${chart}', of which only placement and persistence in the values are checked, expected a chart of the catalogue`,
+    ],
+  })),
   leavesUnchecked: [{ of: "an unknown chart", resources: [release("", {}, { chart: unknown })] }],
 });
 

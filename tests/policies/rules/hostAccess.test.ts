@@ -49,7 +49,9 @@ describeRule(hostAccessIsAllowlisted, {
       of: "every kind of access",
       resources: [
         deployment("web", {
-          ...{ hostNetwork: true, hostPID: true, hostIPC: true },
+          hostNetwork: true,
+          hostPID: true,
+          hostIPC: true,
           volumes: [
             { name: "v", hostPath: { path: "/var" } },
             { name: "e", emptyDir: {} },
@@ -133,14 +135,12 @@ describeRule(privilegedNamespacesAreAllowlisted, {
     },
     { of: "a listed namespace", resources: [namespace("csi-proxmox", "privileged")] },
   ],
-  reports: [
-    ...["privileged", "Privileged", ""].map((level) => ({
-      of: `level '${level}'`,
-      resources: [namespace("apps", level)],
-      findings: [
-        `Namespace 'apps': pod-security.kubernetes.io/enforce is "${level}", expected baseline or restricted`,
-      ],
-    })),
-  ],
+  reports: ["privileged", "Privileged", ""].map((level) => ({
+    of: `level '${level}'`,
+    resources: [namespace("apps", level)],
+    findings: [
+      `Namespace 'apps': pod-security.kubernetes.io/enforce is "${level}", expected baseline or restricted`,
+    ],
+  })),
   leavesUnchecked: [{ of: "an unknown level", resources: [namespace("apps", unknown)] }],
 });

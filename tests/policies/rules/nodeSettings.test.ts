@@ -146,11 +146,7 @@ describeRule(etcdToleratesTheDistance, {
     },
     {
       of: "control planes that differ",
-      resources: [
-        ...[node("a"), node("b")],
-        etcd("250", "2500"),
-        { ...etcd("300", "3000"), name: "b" },
-      ],
+      resources: [node("a"), node("b"), etcd("250", "2500"), { ...etcd("300", "3000"), name: "b" }],
       findings: [
         `node 'b': heartbeat "300", election "3000", expected heartbeat "250", election "2500", as the others`,
       ],

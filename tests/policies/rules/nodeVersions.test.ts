@@ -72,7 +72,10 @@ describeRule(schematicsFitTheirNodes, {
     {
       of: "one schematic per kind of node",
       resources: [
-        ...[node("a"), node("b"), node("c", home), node("d", home)],
+        node("a"),
+        node("b"),
+        node("c", home),
+        node("d", home),
         installs("a", installer("v1.13.9")),
         installs("b", installer("v1.13.9")),
         installs("c", installer("v1.13.9", "nocloud")),
@@ -94,7 +97,8 @@ describeRule(schematicsFitTheirNodes, {
     {
       of: "two schematics of one kind",
       resources: [
-        ...[node("a"), node("b")],
+        node("a"),
+        node("b"),
         installs("a", installer("v1.13.9")),
         installs("b", installer("v1.13.9", "hcloud", another)),
       ],

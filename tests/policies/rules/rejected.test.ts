@@ -96,11 +96,9 @@ const provisioners = [
 ];
 
 describeRule(rejectedStorageIsAbsent, {
-  accepts: [
-    ...["csi.hetzner.cloud", "csi.proxmox.sinextra.dev", "rancher.io/local-path"].map(
-      (provisioner) => ({ of: provisioner, resources: [storageClass(provisioner)] }),
-    ),
-  ],
+  accepts: ["csi.hetzner.cloud", "csi.proxmox.sinextra.dev", "rancher.io/local-path"].map(
+    (provisioner) => ({ of: provisioner, resources: [storageClass(provisioner)] }),
+  ),
   reports: [
     ...provisioners.map(({ name, provisioner }) => ({
       of: provisioner,

@@ -83,7 +83,8 @@ describeRule(serversAreAsAgreed, {
 const ignoring = ["image", "userData", "sshKeys"];
 const machine = (overrides: Partial<Subject>, role: unknown = "controlplane"): Subject => ({
   ...server("a", { labels: { "hybrid.cluster/role": role } }),
-  ...{ protect: true, ignoreChanges: ignoring },
+  protect: true,
+  ignoreChanges: ignoring,
   ...overrides,
 });
 const homeVm = (protect: boolean): Subject => ({

@@ -135,8 +135,11 @@ function read(server: Server, recorded: Properties, cloud: HetznerCloud): Proper
     placementGroupId: server.placementGroupId ?? 0,
     publicNets: [
       {
-        ...{ ipv6Enabled: false, ipv6: 0, ...net },
-        ...{ ipv4Enabled: address !== undefined, ipv4: address?.id ?? 0 },
+        ipv6Enabled: false,
+        ipv6: 0,
+        ...net,
+        ipv4Enabled: address !== undefined,
+        ipv4: address?.id ?? 0,
       },
     ],
     backups: server.hasBackups,

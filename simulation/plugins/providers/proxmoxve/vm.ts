@@ -60,7 +60,9 @@ function read(cluster: ProxmoxCluster, id: string, recorded: Properties): Proper
     macAddresses: [macAddress],
     started: vm.status === "running",
     // The guest agent is not simulated.
-    ...{ ipv4Addresses: [], ipv6Addresses: [], networkInterfaceNames: [] },
+    ipv4Addresses: [],
+    ipv6Addresses: [],
+    networkInterfaceNames: [],
   };
 }
 
