@@ -73,6 +73,7 @@ export default defineConfig({
     ...errors("eslint", generalRules),
     "typescript/require-array-sort-compare": "off",
     "unicorn/no-useless-spread": "error",
+    "import/no-cycle": ["error", { ignoreTypes: false }],
   },
   overrides: [
     {

@@ -1,4 +1,5 @@
-import type { ChartValues } from "./values";
+/** Helm values, or a part of them. */
+export type ChartValues = Readonly<Record<string, unknown>>;
 
 /** Nodes for the pods of a workload. */
 export type Placement =

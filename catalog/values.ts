@@ -1,7 +1,6 @@
-import type { Chart, ContainerSize } from "./chart";
+import type { Chart, ChartValues, ContainerSize } from "./chart";
 
-/** Helm values, or a part of them. */
-export type ChartValues = Readonly<Record<string, unknown>>;
+export type { ChartValues };
 
 /** Whether a value is a plain object, not a Pulumi Output or another class instance. */
 export const isMap = (value: unknown): value is ChartValues =>

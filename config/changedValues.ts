@@ -6,7 +6,7 @@ import { settingsSchema } from "./schema";
 import { schemaAt } from "./schemaTree";
 import { holdsAppSecrets, isEncrypted } from "./secrets";
 import { shortKey } from "./stackKeys";
-import type { ParsedStackFile } from "./stackText";
+import type { ParsedStackFile } from "./parsedStackFile";
 import { type Finding, keyProblem, unquotedProblem } from "./unquotedValues";
 import { parseYaml, type Path, pathOf } from "./yamlText";
 

@@ -9,6 +9,7 @@ import {
   warningConfigBytes,
 } from "./configSize";
 import { coreTag, engineSyntaxErrors } from "./engineSyntax";
+import type { Entries, ParsedStackFile } from "./parsedStackFile";
 import type { Problem } from "./problem";
 import { allSecretKeys } from "./secrets";
 import {
@@ -28,21 +29,7 @@ export { leafPaths } from "./changedValues";
 export { namespace } from "./stackKeys";
 export { decodeText } from "./yamlText";
 
-type Entries = Readonly<Record<string, unknown>>;
-
-/** The parsed text of a stack file. */
-export interface ParsedStackFile {
-  /** Values as the Pulumi engine reads them, by full key such as `hybrid:dns`. */
-  readonly config: Entries;
-  /** The project's values without its secrets, by short key such as `dns`. */
-  readonly sections: Entries;
-  /** Values that the engine reads differently from what is written, ignored keys, and unencrypted secrets. */
-  readonly problems: readonly Problem[];
-  readonly text: string;
-  readonly yaml: YamlText;
-  /** Converts the path of a setting, such as `["dns", "zones"]`, to its path in the document. */
-  readonly documentPath: (path: Path) => Path;
-}
+export type { ParsedStackFile };
 
 /** The value of a document, with unquoted numbers and dates as the engine reads them. */
 function engineValue({ document }: YamlText): unknown {

@@ -5,30 +5,10 @@ import { refuseMisreadValues } from "../../config/rewriteGuard";
 import { BackupError } from "./backupError";
 import { removeStaleLocks } from "./locks";
 import { stackFileOf } from "./projectFiles";
-import type { PulumiCli } from "./pulumiCli";
-import type { BackupStore } from "./remote";
+import type { RestoreContext, RestoreRequest } from "./restoreRequest";
 import { readBackup, requireRestorable, selectBackup } from "./selectBackup";
 import { restoreFilesBeside, restoreStackFile, secretsProviderOf } from "./stackFile";
 import { comparableState, isEmpty, readState } from "./state";
-
-export interface RestoreRequest {
-  readonly stack: string;
-  /** Restores the newest backup from this time or earlier. */
-  readonly at: Date;
-  /** age identities. One that belongs to a recipient of the backup is enough. */
-  readonly identities: readonly string[];
-  /** Overwrite a stack that has other resources. */
-  readonly replaces: boolean;
-  /** Drop pending operations, which an import cannot restore. */
-  readonly forgetsPending: boolean;
-}
-
-export interface RestoreContext {
-  readonly pulumi: PulumiCli;
-  readonly remote: BackupStore;
-  readonly directory: string;
-  readonly log: (line: string) => void;
-}
 
 /** Creates the stack with the encryption settings of its stack file. */
 export async function createStack(

@@ -6,7 +6,7 @@ import { checksumOf } from "./checksum";
 import { decrypt, WrongIdentityError } from "./encryption";
 import { projectName } from "./projectFiles";
 import type { BackupStore, StoredBackup } from "./remote";
-import type { RestoreContext, RestoreRequest } from "./restore";
+import type { RestoreContext, RestoreRequest } from "./restoreRequest";
 import { pendingOperations, readState } from "./state";
 
 const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOString()}  ${path}`;

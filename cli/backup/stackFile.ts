@@ -6,7 +6,7 @@ import { decodeText, parseYaml } from "../../config/yamlText";
 import type { Archive } from "./archive";
 import { BackupError } from "./backupError";
 import { stackFileOf } from "./projectFiles";
-import type { RestoreContext } from "./restore";
+import type { RestoreContext } from "./restoreRequest";
 
 /** Keys of a stack file that determine how its secrets are encrypted. */
 const encryptionKeys = ["encryptionsalt", "secretsprovider", "encryptedkey"];

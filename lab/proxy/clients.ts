@@ -1,6 +1,6 @@
 import OpenAI from "openai";
 import { ask, type Call, host, open, ports } from "./client";
-import type { ProxyDrill } from "./drills";
+import type { ProxyDrill } from "./proxyDrill";
 import { bearer, keys } from "./stage";
 
 const models = (key: string): Call => ({ path: "/v1/models", headers: bearer(key) });

@@ -1,7 +1,8 @@
 import type { Needs } from "../daemons/prerequisites";
 import type { Drill } from "../drills/drill";
 import { limits, openAi, origins } from "./clients";
-import { caddy, nginx, type Proxy, type ProxyOptions } from "./proxies";
+import { caddy, nginx, type Proxy } from "./proxies";
+import type { ProxyDrill } from "./proxyDrill";
 import { requests, rotation } from "./requests";
 import { sessions } from "./sessions";
 import type { ProxyStage } from "./stage";
@@ -11,11 +12,6 @@ export const proxyNeeds: Needs = {
   commands: { nginx: "nginx", caddy: "caddy" },
   files: { "/usr/lib/nginx/modules/ngx_http_js_module.so": "libnginx-mod-http-js" },
 };
-
-/** A scenario, for which the proxy starts with these options. */
-export interface ProxyDrill extends Drill<ProxyStage> {
-  readonly options?: ProxyOptions;
-}
 
 /** Both proxies must pass these. */
 const common = [requests, rotation, origins, streaming, abandoned, stalled, openAi];

@@ -1,7 +1,7 @@
 import { clientIdHeader } from "../../components/inference/proxy/caddyKeys";
 import { type Route, routes } from "../../components/inference/proxy/routes";
 import { type Call, type Headers, ports, ask } from "./client";
-import type { ProxyDrill } from "./drills";
+import type { ProxyDrill } from "./proxyDrill";
 import { bearer, clients, keys } from "./stage";
 
 /** A request, and what `send` returns for it. */

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { sessionCookie } from "../../components/inference/proxy/sessionCookie";
 import { ask, type Call, type Headers, host, ports } from "./client";
-import type { ProxyDrill } from "./drills";
+import type { ProxyDrill } from "./proxyDrill";
 import { bearer, keys } from "./stage";
 
 /** What the stub of oauth2-proxy answers for a token. */

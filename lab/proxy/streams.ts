@@ -2,7 +2,7 @@ import { EventEmitter, once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Call, host, open, ports } from "./client";
-import type { ProxyDrill } from "./drills";
+import type { ProxyDrill } from "./proxyDrill";
 import { bearer, keys } from "./stage";
 
 const streamed = (path: string): Call => ({
