@@ -4,6 +4,7 @@ import { defaultVersions } from "../catalog/images";
 import { appSchema } from "./appSchema";
 import { bucket } from "./bucketSchema";
 import { dnsSchema } from "./dnsSchema";
+import type { PlannedFeature } from "./features/plan";
 import {
   ageRecipient,
   anyCidr,
@@ -324,7 +325,12 @@ export const settingsSchema = z.strictObject({
   policy: policySchema.optional().describe("What the policy pack accepts in this stack."),
 });
 
-export type Settings = z.infer<typeof settingsSchema>;
+/** The sections of the core. */
+export type CoreSettings = z.infer<typeof settingsSchema>;
+export type Settings = CoreSettings & {
+  /** The plans of the enabled features, each after those that it needs. Absent if none is enabled. */
+  readonly features?: readonly PlannedFeature[];
+};
 export type NodeSettings = Settings["nodes"][number];
 export type VpsNodeSettings = Extract<NodeSettings, { site: "vps" }>;
 export type HomeNodeSettings = Extract<NodeSettings, { site: "home" }>;

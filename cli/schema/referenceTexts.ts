@@ -1,8 +1,8 @@
-import type { Settings } from "../../config/schema";
+import type { CoreSettings } from "../../config/schema";
 import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/secrets";
 
 /** The YAML example of each section in the configuration reference. */
-export const sectionExamples: Readonly<Record<keyof Settings, string>> = {
+export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
   cluster: `
   name: hybrid
   gate: { timeoutSeconds: 900 }`,

@@ -67,8 +67,8 @@ it("no key with the rule 'in place' changes the machine config of a node", () =>
       settings.nodes.map((node) => nodeDocuments(settings, node, clusterMtu(settings.sites))),
     );
   const before = documentsOf(running);
-  const reachingNodes = mutations(running as Json, "")
-    .map(([path, settings]) => [ruleKeyOf(path), settings as Settings] as const)
+  const reachingNodes = mutations(running as unknown as Json, "")
+    .map(([path, settings]) => [ruleKeyOf(path), settings as unknown as Settings] as const)
     // Another name or site is another node.
     .filter(([key]) => key !== "nodes[].name" && key !== "nodes[].site")
     .flatMap(([key, settings]) => (documentsOf(settings) === before ? [] : [key]));

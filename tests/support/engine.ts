@@ -59,6 +59,7 @@ interface ProgramDirectory {
 export const programLinks: readonly string[] = [
   "catalog",
   "components",
+  "features",
   "config",
   "tools",
   "node_modules",

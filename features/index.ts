@@ -1,0 +1,4 @@
+import type { Features } from "../config/features/feature";
+
+/** Every optional feature, by the name of its folder and of its section in the stack file. */
+export const features: Features = {};
