@@ -1,0 +1,25 @@
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import path from "node:path";
+import { root } from "../root";
+
+/** The optional files of a feature. Each belongs to one layer, and no other layer loads it. */
+export type FeatureFileName = "component" | "rules" | "doctor" | "command" | "lab";
+
+/**
+ * Loads `features/<key>/<name>.ts`.
+ *
+ * @param directory the folder that contains `features`
+ * @returns its default export; undefined if the feature has no such file
+ */
+export function featureFile(key: string, name: FeatureFileName, directory = root): unknown {
+  const file = path.join(directory, "features", key, name + path.extname(__filename));
+  if (!existsSync(file)) return undefined;
+  const loaded = createRequire(__filename)(file) as { readonly default?: unknown };
+  if (loaded.default === undefined) {
+    throw new Error(
+      `${path.relative(directory, file)}: has no default export. Fix: add one (CONTRIBUTING.md, 'Add a feature')`,
+    );
+  }
+  return loaded.default;
+}
