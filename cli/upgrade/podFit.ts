@@ -1,4 +1,5 @@
 import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
+import { parseQuantity } from "../../config/quantity";
 import {
   eligibleNodes,
   meets,
@@ -74,20 +75,13 @@ export function mayRunOn(
   );
 }
 
-/** A quantity in the canonical form of the API server, as a number. */
-function parseQuantity(quantity: string): number {
-  const [, number = "0", unit = "", binary] = /^(.+?)([mkKMGTPE]?)(i?)$/.exec(quantity) ?? [];
-  const power = unit === "m" ? -1 : ["", "K", "M", "G", "T", "P", "E"].indexOf(unit.toUpperCase());
-  return Number(number) * (binary === "i" ? 1_024 : 1_000) ** power;
-}
-
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 
 /** The effective request of a pod for one resource. */
 export function requestOf(pod: Json, resource: string): number {
   if (resource === "pods") return 1;
   const request = (container: Json): number =>
-    parseQuantity(textAt(container, "resources", "requests", resource));
+    parseQuantity(textAt(container, "resources", "requests", resource)) ?? 0;
   const initContainers = objectsAt(pod, "spec", "initContainers");
   const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === "Always");
   return Math.max(
@@ -101,5 +95,5 @@ export const shortages = (pod: Json, node: Json, neighbors: readonly Json[]): re
   ["cpu", "memory", "pods"].filter(
     (resource) =>
       sum([pod, ...neighbors].map((one) => requestOf(one, resource))) >
-      parseQuantity(textAt(node, "status", "allocatable", resource)),
+      (parseQuantity(textAt(node, "status", "allocatable", resource)) ?? 0),
   );

@@ -2,10 +2,10 @@ import { charts } from "../../catalog";
 import { type ValueKind, valuePaths } from "../../catalog/valuePaths";
 import { isTypoOf, nearest } from "../nearest";
 import { formatValue, type Problem } from "../problem";
+import { parseQuantity } from "../quantity";
 import { isRecord } from "../values";
 import type { Check } from "./check";
 
-const quantityPattern = /^\+?(\d+\.?\d*|\.\d+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?\d+)?$/;
 const resourceKeys = ["requests", "limits", "claims"];
 const resourceNames = ["cpu", "memory", "ephemeral-storage"];
 
@@ -39,7 +39,7 @@ const checkQuantities = (path: string, value: unknown): readonly Problem[] =>
     if (!isExtended && !resourceNames.includes(name)) {
       return [unknownKey(path, name, resourceNames)];
     }
-    if (quantityPattern.test(String(amount))) return [];
+    if (parseQuantity(amount) !== undefined) return [];
     const expected = `a quantity such as ${name === "cpu" ? "100m" : "256Mi"}`;
     return [invalidValue(`${path}.${name}`, expected, amount)];
   });

@@ -1,23 +1,12 @@
-const unitBytes: Readonly<Record<string, number>> = {
-  "": 1,
-  k: 1e3,
-  M: 1e6,
-  G: 1e9,
-  T: 1e12,
-  Ki: 2 ** 10,
-  Mi: 2 ** 20,
-  Gi: 2 ** 30,
-  Ti: 2 ** 40,
-};
+import { binarySuffixes, parseQuantity } from "../quantity";
 
 /** Minimum size of a Hetzner volume. */
 const minimumVolumeGb = 10;
 
 /** Converts a Kubernetes quantity to GiB; undefined if it is invalid. */
 export function claimedGib(size: unknown): number | undefined {
-  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?)([kMGT]|[KMGT]i)?$/.exec(String(size)) ?? [];
-  const bytes = Number(amount) * (unitBytes[unit] ?? Number.NaN);
-  return Number.isNaN(bytes) ? undefined : bytes / 2 ** 30;
+  const bytes = parseQuantity(size);
+  return bytes === undefined ? undefined : bytes / binarySuffixes.Gi;
 }
 
 /**
