@@ -1,6 +1,8 @@
-/** Whether the version of a chart is neither a range nor absent. */
+import valid from "semver/functions/valid";
+
+/** Whether the version of a chart is neither a range nor absent. Like Helm, it accepts leading zeros. */
 export const isExactVersion = (version: unknown): boolean =>
-  typeof version === "string" && /^v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/.test(version);
+  typeof version === "string" && valid(version, { loose: true }) !== null;
 
 /** The description of a Helm release, with a note of the version range that the program requests. */
 export const noteUnpinned = (version: string | undefined, description = ""): string =>

@@ -1,3 +1,6 @@
+import SemVer from "semver/classes/semver";
+import coerce from "semver/functions/coerce";
+
 /** A minor version of Talos with the minor versions of Kubernetes that it supports. */
 interface SupportedVersion {
   readonly talos: string;
@@ -12,18 +15,28 @@ export const supportedVersions: readonly SupportedVersion[] = [
   { talos: "1.13", kubernetes: ["1.31", "1.32", "1.33", "1.34", "1.35", "1.36"] },
 ];
 
+/** The numbers of a release such as `v1.13.9` or `5.0`, without a suffix. Missing numbers count as 0. */
+export const parseVersion = (release: string): SemVer =>
+  coerce(release, { loose: true }) ?? new SemVer("0.0.0");
+
+/** The first version in a text, such as `1.13.9` in the output of `talosctl version`. */
+export const versionIn = (text: string): string | undefined => /\d+\.\d+(\.\d+)?/.exec(text)?.[0];
+
+/** Whether a release is older than another. */
+export const isOlder = (release: string, other: string): boolean =>
+  parseVersion(release).compare(parseVersion(other)) < 0;
+
 /** The minor version of a release: `1.13` for `v1.13.9`. */
 export function minorOf(release: string): string {
-  return release.replace(/^v(\d+\.\d+)\..*$/, "$1");
+  const { major, minor } = parseVersion(release);
+  return `${major}.${minor}`;
 }
 
-/** Number of minor versions from one release to another; negative for an older one. */
+/** Number of minor versions from one release to another; negative for an older one, NaN for a tag such as `latest`. */
 export function minorDistance(from: string, to: string): number {
-  const numberOf = (release: string): number => {
-    const [major = 0, minor = 0] = release.replace(/^v/, "").split(".").map(Number);
-    return 1_000 * major + minor;
-  };
-  return numberOf(to) - numberOf(from);
+  if (!versionIn(from) || !versionIn(to)) return Number.NaN;
+  const [old, next] = [parseVersion(from), parseVersion(to)];
+  return 1_000 * (next.major - old.major) + next.minor - old.minor;
 }
 
 /** The tag of an image, without its digest; empty if it has none. */

@@ -1,5 +1,5 @@
+import { isOlder } from "../../config/versions";
 import { shellWord } from "../shared/shell";
-import { isOlder, versionIn } from "../shared/version";
 import { type Archive, readArchive } from "./archive";
 import { BackupError } from "./backupError";
 import { checksumOf } from "./checksum";
@@ -92,7 +92,7 @@ export function requireRestorable(
   installedVersion: string,
 ): void {
   const { pulumiVersion } = archive;
-  if (isOlder(versionIn(installedVersion) ?? [], versionIn(pulumiVersion) ?? [])) {
+  if (isOlder(installedVersion, pulumiVersion)) {
     throw new BackupError(
       `the backup was created by Pulumi ${pulumiVersion}, but the older ${installedVersion} is installed. Fix:\n` +
         `  curl -fsSL https://get.pulumi.com | sh -s -- --version ${pulumiVersion}`,

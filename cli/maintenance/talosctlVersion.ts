@@ -1,5 +1,5 @@
 import { defaultVersions } from "../../catalog/images";
-import { isOlder, versionIn } from "../shared/version";
+import { isOlder, versionIn } from "../../config/versions";
 import { outputOf } from "./programs";
 import type { Stack } from "./stack";
 
@@ -13,8 +13,8 @@ export async function requireTalosctl(stack: Stack): Promise<void> {
   const installed = versionIn(
     await outputOf(stack, "talosctl", ["version", "--client", "--short"], {}),
   );
-  if (installed !== undefined && !isOlder(installed, versionIn(pinned) ?? [])) return;
-  const got = installed === undefined ? "no version" : `v${installed.join(".")}`;
+  if (installed !== undefined && !isOlder(installed, pinned)) return;
+  const got = installed === undefined ? "no version" : `v${installed}`;
   throw new Error(
     `talosctl: expected ${pinned} or newer, got ${got}. Fix: rm -f .tools/bin/talosctl && ${stack.command}`,
   );

@@ -1,5 +1,6 @@
 import { claimedGib } from "../../config/cost/quantity";
 import { formatJson, valueAt } from "../../config/values";
+import { minorDistance, tagOf } from "../../config/versions";
 import { maskedSecret } from "../shared/engineValues";
 import type { PlannedResource } from "./plan";
 
@@ -15,12 +16,6 @@ interface FixedInput {
 
 const shrinks = (before: unknown, after: unknown): boolean =>
   (claimedGib(after) ?? Infinity) < (claimedGib(before) ?? 0);
-
-/** 11008 for `mariadb:11.8.8`. */
-function seriesNumber(image: unknown): number {
-  const [, major, minor] = /:(\d+)\.(\d+)/.exec(String(image)) ?? [];
-  return 1_000 * Number(major) + Number(minor);
-}
 
 /** Hooks of the program compare the networks and datastores with their old inputs. */
 const fixedInputs: readonly FixedInput[] = [
@@ -41,7 +36,7 @@ const fixedInputs: readonly FixedInput[] = [
     resource: /:GaleraDns\$.*:MariaDB::/,
     input: "spec.image",
     setting: "dns.versions.mariaDb",
-    isRefused: (before, after) => seriesNumber(after) < seriesNumber(before),
+    isRefused: (before, after) => minorDistance(tagOf(String(before)), tagOf(String(after))) < 0,
   },
   {
     resource: /:PersistentVolumeClaim::/,

@@ -5,6 +5,7 @@ import { dummySetting } from "../../config/encryptedSettings";
 import { messageOf } from "../../config/messageOf";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { StackFileError } from "../../config/stackFile";
+import { minorDistance, versionIn } from "../../config/versions";
 import { toolDirectory } from "../../simulation/installation";
 import {
   generateConfiguration,
@@ -13,7 +14,6 @@ import {
   validationErrors,
 } from "../../simulation/talos/talosctl";
 import { nodeConfiguration } from "./nodeConfiguration";
-import { isOlder, versionIn } from "../shared/version";
 
 /** The keys of later releases include an RSA key, which takes a second to generate. Talos accepts both. */
 const releaseOfKeys = "v1.6.0";
@@ -25,7 +25,7 @@ function isOutdated(release: string): boolean {
   const { stdout } = spawnSync("talosctl", ["version", "--client", "--short"], {
     encoding: "utf8",
   });
-  return isOlder(versionIn(stdout) ?? [0], versionIn(release.replace(/\d+$/, "0")) ?? []);
+  return minorDistance(release, versionIn(stdout) ?? "0.0") < 0;
 }
 
 /** Why Talos rejects the machine config of a node; empty if it accepts it. */

@@ -7,6 +7,7 @@ import { schematicIdOf } from "../../config/schematicId";
 import {
   minorDistance,
   minorOf,
+  parseVersion,
   supportedVersions,
   tagOf,
   versionObstacle,
@@ -25,7 +26,7 @@ export const pathRefusals = (steps: readonly Step[]): readonly string[] =>
   steps.flatMap(({ part, from, to }) => {
     const obstacle = versionObstacle(from, to);
     if (obstacle === undefined) return [];
-    const next = minorOf(from).replace(/\d+$/, (minor) => String(Number(minor) + 1));
+    const next = minorOf(parseVersion(from).inc("minor").version);
     const fix = minorDistance(from, to) < 0 ? from : `the newest release of ${next} first`;
     return `hybrid:cluster.${keyOf(part)}: ${obstacle}, got ${formatValue(to)} for ${formatValue(from)}. Fix: set it to ${fix}`;
   });

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { type ContainerResources, resourcesOf } from "../../catalog/values";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
+import { parseVersion } from "../../config/versions";
 import { noEvictionTolerations } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
 import { apiPort, databaseClientLabel, dnsPort, type NameServerRole, pdnsLabels } from "./names";
@@ -17,7 +18,7 @@ import { secretFileName } from "./powerdns/configuration";
 
 /** The image of a PowerDNS release. Each minor version has its own repository. */
 export function powerDnsImage(version: string): string {
-  const [major = "", minor = ""] = version.split(".");
+  const { major, minor } = parseVersion(version);
   return `docker.io/powerdns/pdns-auth-${major}${minor}:${version}`;
 }
 

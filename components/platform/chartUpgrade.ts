@@ -1,21 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InstalledChart } from "../../catalog";
+import { parseVersion } from "../../config/versions";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";
 import { applyDefinitions } from "./chartDefinitions";
-
-const numbersOf = (version: string): readonly number[] =>
-  version.replace(/^v/, "").split(".").map(Number);
 
 /** The error for an upgrade that skips a minor version; undefined for any other. */
 export function skippedVersionError(
   { name, version }: Pick<InstalledChart, "name" | "version">,
   installed: string,
 ): string | undefined {
-  const [[major = 0, minor = 0], [newMajor = 0, newMinor = 0]] = [
-    numbersOf(installed),
-    numbersOf(version),
-  ];
-  const skips = newMajor === major ? newMinor > minor + 1 : newMajor > major && newMinor > 0;
+  const [old, next] = [parseVersion(installed), parseVersion(version)];
+  const skips =
+    next.major === old.major
+      ? next.minor > old.minor + 1
+      : next.major > old.major && next.minor > 0;
   if (!skips) return undefined;
   return (
     `chart ${name}: upgrade one minor version at a time, got ${version} for ${installed}. ` +

@@ -1,11 +1,7 @@
 import { defaultVersions } from "../../catalog/images";
 import { formatValue, setCommand } from "../problem";
-import { minorOf, supportedVersions } from "../versions";
+import { isOlder, minorOf, supportedVersions } from "../versions";
 import type { Check } from "./check";
-
-/** Compares minor versions such as `1.9` and `1.13`. */
-const isNewer = (left: string, right: string): boolean =>
-  left.localeCompare(right, "en", { numeric: true }) > 0;
 
 /** Rejects Talos and Kubernetes releases that the program does not support together. */
 export const versions: Check = ({ cluster }) => {
@@ -17,7 +13,7 @@ export const versions: Check = ({ cluster }) => {
   if (supported === undefined) {
     const path = "cluster.talosVersion";
     const minors = supportedVersions.map(({ talos }) => talos);
-    const reason = minors.every((one) => isNewer(minor, one))
+    const reason = minors.every((one) => isOlder(one, minor))
       ? "the Talos provider does not support newer releases yet"
       : "older releases lack configuration documents that the program needs";
     const message = `expected a release of Talos ${minors.join(", ")}, got ${formatValue(talosVersion)}; ${reason}`;

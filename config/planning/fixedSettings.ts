@@ -5,6 +5,7 @@ import { serverPrice } from "../prices/lookup";
 import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
+import { minorDistance } from "../versions";
 import type { DeployedNode } from "./deployedNodes";
 import { quorumNodes } from "./failureImpact";
 import { homeChanges, nodeChanges } from "./nodeChanges";
@@ -52,9 +53,6 @@ export const fixedResources = {
 const { nodeConfig, proxmoxCsi, vaultServers, unsealKey, galera, models } = fixedResources;
 const serverOf = (name: string): RegExp => new RegExp(`${resourceType.server}::${name}$`);
 
-/** `11.8` of `11.8.8`. */
-const seriesOf = (version: Value): string => String(version).split(".", 2).join(".");
-
 const fixed = (rule: RefusedKey, value: Value | undefined, resource: RegExp): FixedSetting => ({
   rule,
   key: rule,
@@ -80,9 +78,7 @@ function settingsTable(settings: Settings): readonly FixedSetting[] {
     fixed("dns.externalDns.ownerId", dns.externalDns.ownerId, galera),
     {
       ...fixed("dns.versions.mariaDb", dns.versions.mariaDb, galera),
-      canFollow: (deployed: Value) =>
-        seriesOf(dns.versions.mariaDb).localeCompare(seriesOf(deployed), "en", { numeric: true }) >=
-        0,
+      canFollow: (deployed: Value) => minorDistance(String(deployed), dns.versions.mariaDb) >= 0,
     },
     {
       ...fixed("inference.volumeGiB", inference.volumeGiB, models),

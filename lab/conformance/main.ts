@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import { command } from "../../cli/shared/command";
+import { parseVersion } from "../../config/versions";
 import { hcloudTable } from "../../simulation/plugins/tables/hcloud";
 import { proxmoxveTable } from "../../simulation/plugins/tables/proxmoxve";
 import { talosTable } from "../../simulation/plugins/tables/talos";
@@ -28,7 +29,7 @@ function installedPlugin(provider: string): string | undefined {
   const plugins = path.join(home, "plugins");
   const [newest] = (existsSync(plugins) ? readdirSync(plugins) : [])
     .filter((name) => name.startsWith(`resource-${provider}-v`) && !/\.(lock|partial)$/.test(name))
-    .toSorted((a, b) => b.localeCompare(a, "en", { numeric: true }));
+    .toSorted((a, b) => parseVersion(b).compare(parseVersion(a)));
   return newest && path.join(plugins, newest, `pulumi-resource-${provider}`);
 }
 

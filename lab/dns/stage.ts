@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { versionIn } from "../../config/versions";
 import { PowerDnsServer } from "../daemons/powerDns";
 import { drillAddress, type Host, Segment } from "../daemons/segment";
 import { Service } from "../daemons/service";
@@ -78,7 +79,7 @@ export async function startPowerDns(
     {
       role,
       databaseHost,
-      version: /\d+\.\d+\.\d+/.exec(stdout + stderr)?.[0] ?? "",
+      version: versionIn(stdout + stderr) ?? "",
       listenAddress: "0.0.0.0",
       listenPort: ports.dns,
       dnssec: true,

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { powerDnsDatabase } from "../../components/dns/galera/accounts";
+import { versionIn } from "../../config/versions";
 import type { DaemonStage } from "../daemons/run";
 import { Segment } from "../daemons/segment";
 import { type Connection, sql, SqlError } from "../daemons/sql";
@@ -10,7 +11,7 @@ import { Writer } from "./writer";
 /** The release of the installed server. */
 export function installedVersion(): string {
   const { stdout } = spawnSync("mariadbd", ["--version"], { encoding: "utf8" });
-  return /Ver (\d+\.\d+\.\d+)/.exec(stdout)?.[1] ?? "0";
+  return versionIn(stdout) ?? "0";
 }
 
 /** Directory of all Galera nodes. */

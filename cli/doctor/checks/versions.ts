@@ -2,21 +2,18 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
 import { root } from "../../../config/root";
+import { isOlder, minorDistance, versionIn } from "../../../config/versions";
 import { shellWord } from "../../shared/shell";
-import { isOlder, type Version, versionIn } from "../../shared/version";
 import { type Check, type Finding, ok, problem } from "../check";
 import type { CheckContext } from "../checkContext";
 
-type Comparison = (installed: Version, required: Version) => boolean;
+type Comparison = (installed: string, required: string) => boolean;
 
 const atLeast: Comparison = (installed, required) => !isOlder(installed, required);
 
-const sameMinor: Comparison = (installed, required) =>
-  installed[0] === required[0] && installed[1] === required[1];
-
 /** Kubernetes supports clients that are one minor version older or newer than the server. */
 const adjacentMinor: Comparison = (installed, required) =>
-  installed[0] === required[0] && Math.abs((installed[1] ?? 0) - (required[1] ?? 0)) <= 1;
+  Math.abs(minorDistance(installed, required)) <= 1;
 
 interface Tool {
   readonly name: string;
@@ -61,7 +58,7 @@ function requiredTools({ settings }: CheckContext): readonly Tool[] {
       args: ["version", "--client"],
       required: `${defaultVersions.talos} or a newer patch release`,
       isSupported: (installed, required) =>
-        sameMinor(installed, required) && atLeast(installed, required),
+        minorDistance(installed, required) === 0 && atLeast(installed, required),
       fix: makeTools,
     },
     {
@@ -103,10 +100,8 @@ async function checkTool(context: CheckContext, tool: Tool): Promise<Finding> {
   );
   const installed = versionIn(output);
   if (installed === undefined) return problem(name, "is not installed", fix);
-  const seen = `${installed.join(".")}, required: ${required}`;
-  return isSupported(installed, versionIn(required) ?? [])
-    ? ok(name, seen)
-    : problem(name, seen, fix);
+  const seen = `${installed}, required: ${required}`;
+  return isSupported(installed, required) ? ok(name, seen) : problem(name, seen, fix);
 }
 
 /** Checks that all tools are installed in supported versions. */

@@ -1,16 +1,13 @@
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
 import { formatJson } from "../../../config/values";
+import { isOlder, minorDistance, parseVersion } from "../../../config/versions";
 
-const numbers = (version: string): readonly number[] => version.split(".").map(Number);
-
-/** Whether a version has the minor version of the oldest one, and is not older. */
-function isInLine(version: string, oldest: string): boolean {
-  if (!/^\d+\.\d+\.\d+$/.test(version)) return false;
-  const [major, minor, patch = 0] = numbers(version);
-  const [oldestMajor, oldestMinor, oldestPatch = 0] = numbers(oldest);
-  return major === oldestMajor && minor === oldestMinor && patch >= oldestPatch;
-}
+/** Whether a release has the minor version of the oldest one, and is not older. */
+const isInLine = (version: string, oldest: string): boolean =>
+  parseVersion(version).version === version &&
+  minorDistance(oldest, version) === 0 &&
+  !isOlder(version, oldest);
 
 /** Another minor version needs other definitions of the Gateway API. */
 export const ciliumVersionIsSupported = resourceRule(

@@ -4,10 +4,15 @@ import { type Program, programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
 import { formatJson, toText, valueAt } from "../../../config/values";
+import { parseVersion } from "../../../config/versions";
 
 const controlPlaneImages = ["apiServer", "controllerManager", "scheduler"] as const;
 
-const minorOf = (version: string): number => Number(/^v?1\.(\d+)\.\d+$/.exec(version)?.[1]);
+/** NaN for anything but a release of Kubernetes 1.x. */
+function minorOf(text: string): number {
+  const { major, minor, version } = parseVersion(text);
+  return major === 1 && [version, `v${version}`].includes(text) ? minor : Number.NaN;
+}
 
 function clusterVersion({ inputs }: Program): unknown {
   const cluster = inputs.find(({ type }) => type === resourceType.hybridCluster);
