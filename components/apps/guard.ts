@@ -7,7 +7,7 @@ import type { PartialSettings } from "../../config/checks/check";
 import { ConfigError } from "../../config/configError";
 import { dataWarnings, volumeProblems } from "../../config/planning/appChanges";
 import { portText, publicPortsOf } from "../../config/planning/appPorts";
-import type { App } from "../../config/planning/apps";
+import { type App, featureHostnames } from "../../config/planning/apps";
 import { type Problem, formatValue } from "../../config/problem";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
@@ -31,12 +31,15 @@ function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readon
 
 /** A host name of two routes. The checks of the stack file do not see `publicRoute`. */
 function repeatedHostnames(
-  { inference }: Settings,
+  settings: Settings,
   routed: readonly string[],
   apps: readonly App[],
 ): readonly Problem[] {
+  const taken = [settings.inference, ...featureHostnames(settings)].flatMap(
+    ({ hostname }) => hostname ?? [],
+  );
   const repeated = (hostnames: readonly string[]): readonly string[] =>
-    duplicates([inference.hostname ?? [], hostnames].flat(), String).map(([hostname]) => hostname);
+    duplicates([...taken, ...hostnames], String).map(([hostname]) => hostname);
   const reported = repeated(apps.flatMap(({ hostnames }) => hostnames));
   return repeated(routed)
     .filter((hostname) => !reported.includes(hostname))

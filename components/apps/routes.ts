@@ -1,8 +1,10 @@
+import { featureHostnames } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../inference/names";
 import { type Route, allDeclared } from "./declarations";
 
-export type RouteSettings = Pick<Settings, "gateway"> & Partial<Pick<Settings, "inference">>;
+export type RouteSettings = Pick<Settings, "gateway"> &
+  Partial<Pick<Settings, "inference" | "features">>;
 
 /** The routes that serve one of these host names. The wildcard of a route matches one label or more. */
 export const routesFor = (hosts: readonly string[], routes: readonly Route[]): readonly Route[] =>
@@ -22,10 +24,11 @@ export async function allRoutes(settings: RouteSettings): Promise<readonly Route
     const pods = { labels: inferenceLabels, port: proxyPort };
     routes.push({ hostnames: [hostname], namespace: inferenceNamespace, pods });
   }
-  // Routes that the program does not create, such as with kubectl. A wildcard also covers hosts elsewhere.
-  const others = settings.gateway.hostnames.filter(
-    (name) => !name.startsWith("*.") && routesFor([name], routes).length === 0,
-  );
+  // Routes of features, and those that the program does not create. A wildcard also covers hosts elsewhere.
+  const others = [
+    ...settings.gateway.hostnames,
+    ...featureHostnames(settings).map((one) => one.hostname),
+  ].filter((name) => !name.startsWith("*.") && routesFor([name], routes).length === 0);
   routes.push({ hostnames: others, namespace: "", pods: undefined });
   const key = ({ namespace, hostnames }: Route): string => [namespace, ...hostnames].join(" ");
   return routes.toSorted((left, right) => (key(left) < key(right) ? -1 : 1));

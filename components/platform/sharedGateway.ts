@@ -8,7 +8,7 @@ import { createGatewayObjects } from "./gatewayObjects";
 
 export interface SharedGatewayArgs extends Dependencies {
   readonly settings: Pick<Settings, "gateway" | "certificates" | "dns"> &
-    Partial<Pick<Settings, "apps">>;
+    Partial<Pick<Settings, "apps" | "features">>;
   readonly network: ClusterNetwork;
   readonly nodes: readonly { readonly site: Site; readonly address: pulumi.Input<string> }[];
 }

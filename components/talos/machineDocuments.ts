@@ -41,13 +41,17 @@ export function machineDocuments(
   ];
 }
 
-/** The same with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
+/** The same with the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
 export const nodeDocuments = (
   settings: Settings,
   node: NodeSettings,
   mtu: MtuChain,
 ): readonly object[] => [
   ...machineDocuments(settings, node, mtu),
+  ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {} } }) => [
+    ...(talosPatches.all ?? []),
+    ...(talosPatches[node.role] ?? []),
+  ]),
   ...["all", node.role, node.name].flatMap((target) => settings.talosPatches[target] ?? []),
 ];
 

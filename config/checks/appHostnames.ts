@@ -1,3 +1,4 @@
+import { featureHostnames } from "../planning/apps";
 import { isWithin } from "../planning/zones/names";
 import { parseZones } from "../planning/zones/parseZones";
 import { type Problem, formatValue } from "../problem";
@@ -32,19 +33,38 @@ export const appHostnames: Check = (settings) => {
   );
   const modelApi = settings.inference?.hostname;
   if (modelApi !== undefined) users.set(modelApi, "inference.hostname");
-  return appsOf(settings).flatMap(({ path, app }) =>
-    [app.hostname ?? []].flat().flatMap((hostname): readonly Problem[] => {
-      const user = users.get(hostname);
-      if (user !== undefined) {
-        const message = `expected another hostname, got ${formatValue(hostname)}, which hybrid:${user} has too`;
-        return [appProblem(path, "hostname", message, "choose another 'hostname'")];
-      }
-      users.set(hostname, `${path}.hostname`);
-      const domain = privateDomains.find((one) => isWithin(hostname, one));
-      if (domain === undefined) return [];
-      const message = `expected a name in a public domain, got ${formatValue(hostname)}; Let's Encrypt issues no certificates below .${domain}`;
-      const edit = `choose a name below ${zones[0]?.name ?? "a domain that you own"}`;
-      return [appProblem(path, "hostname", message, edit)];
-    }),
-  );
+  const problemsOf = (
+    hostname: string,
+    user: string,
+    problem: (message: string, edit: string) => Problem,
+  ): readonly Problem[] => {
+    const earlier = users.get(hostname);
+    if (earlier !== undefined) {
+      const message = `expected another hostname, got ${formatValue(hostname)}, which hybrid:${earlier} has too`;
+      return [problem(message, "choose another 'hostname'")];
+    }
+    users.set(hostname, user);
+    const domain = privateDomains.find((one) => isWithin(hostname, one));
+    if (domain === undefined) return [];
+    const message = `expected a name in a public domain, got ${formatValue(hostname)}; Let's Encrypt issues no certificates below .${domain}`;
+    return [problem(message, `choose a name below ${zones[0]?.name ?? "a domain that you own"}`)];
+  };
+  return [
+    ...featureHostnames(settings).flatMap(({ key, hostname }) =>
+      problemsOf(hostname, key, (message, edit) => ({
+        path: key,
+        message,
+        fix: `in the stack file, ${edit} at hybrid:${key}`,
+      })),
+    ),
+    ...appsOf(settings).flatMap(({ path, app }) =>
+      [app.hostname ?? []]
+        .flat()
+        .flatMap((hostname) =>
+          problemsOf(hostname, `${path}.hostname`, (message, edit) =>
+            appProblem(path, "hostname", message, edit),
+          ),
+        ),
+    ),
+  ];
 };

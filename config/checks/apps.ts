@@ -1,25 +1,28 @@
-import { charts } from "../../catalog";
 import { publicPortsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
+import { coreNamespaces, namespaceOwners } from "../planning/installedParts";
 import { type Problem, formatValue } from "../problem";
 import { type AppEntry, appProblem, appsOf, completeAppsOf, duplicates } from "./appEntries";
 import type { Check, PartialSettings } from "./check";
 
 export { appsOf };
 
-/** Namespaces of Kubernetes and of the program. */
-export const reservedNamespaces: ReadonlySet<string> = new Set([
-  "default",
-  "kube-system",
-  "kube-public",
-  "kube-node-lease",
-  "dns",
-  "etcd-backup",
-  "gateway",
-  "inference",
-  "vault",
-  ...Object.values(charts).map(({ namespace }) => namespace),
-]);
+/** Every namespace that the core can create. A stack reserves only those of `namespaceOwners`. */
+export const reservedNamespaces: ReadonlySet<string> = new Set(coreNamespaces);
+
+/** An application has the namespace of its name. */
+function takenNames(settings: PartialSettings): readonly Problem[] {
+  const owners = namespaceOwners(settings);
+  return appsOf(settings).flatMap(({ path, app: { name } }) => {
+    if (!owners.has(name)) return [];
+    const section = owners.get(name);
+    const message = `expected another name, got ${formatValue(name)}, a namespace of ${section === undefined ? "the cluster itself" : `hybrid:${section}`}`;
+    const problem = appProblem(path, "name", message, "choose another name");
+    if (section === undefined) return [problem];
+    const fix = `${problem.fix}. A deployed application starts with empty volumes under a new name; to keep its name, leave hybrid:${section} off`;
+    return [{ ...problem, fix }];
+  });
+}
 
 const hostAccessGuide = "docs/apps.md#gpu-and-privileged-pods";
 
@@ -38,10 +41,6 @@ function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
     if (app.use === undefined && app[key] === undefined) {
       refuse(key, "is missing, expected it in an application without 'use'", `add '${key}'`);
     }
-  }
-  if (reservedNamespaces.has(app.name)) {
-    const message = `expected another name, got ${formatValue(app.name)}, a namespace of the cluster itself`;
-    refuse("name", message, "choose another name");
   }
   for (const key of ["database", "login"] as const) {
     if (app[key] === undefined) continue;
@@ -135,6 +134,7 @@ export const apps: Check = (settings) => {
   const entries = appsOf(settings);
   const names = entries.map(({ app }) => app.name);
   return [
+    ...takenNames(settings),
     ...entries.flatMap(unusableKeys),
     ...completeAppsOf(settings).flatMap((entry) => contradictions(entry, names)),
     ...duplicates(entries, ({ app }) => app.name).map(([{ path, app }, earlier]) => {

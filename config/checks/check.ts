@@ -1,10 +1,16 @@
 import { quorumNodes } from "../planning/failureImpact";
 import type { Problem } from "../problem";
-import type { HomeNodeSettings, NodeSettings, Settings, VpsNodeSettings } from "../schema";
+import type {
+  CoreSettings,
+  HomeNodeSettings,
+  NodeSettings,
+  Settings,
+  VpsNodeSettings,
+} from "../schema";
 import type { ValidParts } from "../validParts";
 
 /** The valid parts of the settings. */
-export type PartialSettings = ValidParts<Settings>;
+export type PartialSettings = ValidParts<CoreSettings> & Pick<Settings, "features">;
 
 /** Finds settings that contradict each other. It ignores invalid ones, which `schemaProblems` reports. */
 export type Check = (settings: PartialSettings) => readonly Problem[];

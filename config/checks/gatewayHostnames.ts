@@ -1,4 +1,4 @@
-import { listenersFor } from "../planning/apps";
+import { featureHostnames, listenersFor } from "../planning/apps";
 import { parseZones, zoneOf } from "../planning/zones/parseZones";
 import { formatValue, type Problem, removeCommand } from "../problem";
 import { appsOf } from "./appEntries";
@@ -27,21 +27,27 @@ export const gatewayHostnames: Check = (settings) => {
     const message = `expected a host name without a wildcard, got ${formatValue(name)}; wildcard certificates need a zone in hybrid:dns`;
     return [{ path, message, fix: removeCommand(path) }];
   });
+  const routed = [
+    ...appsOf(settings).flatMap(({ path, app }) =>
+      [app.hostname ?? []].flat().map((hostname) => ({ path: `${path}.hostname`, hostname })),
+    ),
+    ...featureHostnames(settings).map(({ key, hostname }) => ({ path: key, hostname })),
+  ];
   const listeners = listenersFor(
     { gateway: { hostnames: hostnames.map((name) => name ?? "") }, dns: dns ?? {} },
-    appsOf(settings).flatMap(({ app }) => app.hostname ?? []),
+    routed.map(({ hostname }) => hostname),
   );
   for (const name of listeners) {
     const maximum = maximumLengths[name.startsWith("*.") ? "wildcard" : "host"];
     if (name.length <= maximum) continue;
-    const user = appsOf(settings).find(({ app }) => [app.hostname].flat().includes(name));
-    const path = user === undefined ? "gateway.hostnames" : `${user.path}.hostname`;
+    const path = routed.find(({ hostname }) => hostname === name)?.path ?? "gateway.hostnames";
     const message = `expected at most ${maximum} characters, got ${name.length} in ${formatValue(name)}; the Secret of its certificate has a longer name`;
     problems.push({ path, message, fix: `in the stack file, shorten the name in hybrid:${path}` });
   }
   if (listeners.length > maximumHostnames) {
     const path = "gateway.hostnames";
-    const message = `expected at most ${maximumHostnames} host names, got ${listeners.length}${listeners.length > hostnames.length ? " with those of hybrid:apps" : ""}`;
+    const sections = new Set(routed.map((one) => `hybrid:${one.path.replace(/\[.*/, "")}`));
+    const message = `expected at most ${maximumHostnames} host names, got ${listeners.length}${listeners.length > hostnames.length ? ` with those of ${[...sections].join(", ")}` : ""}`;
     const fix = "in the stack file, replace host names by a wildcard below a zone of hybrid:dns";
     problems.push({ path, message, fix });
   }

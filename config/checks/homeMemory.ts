@@ -1,56 +1,92 @@
+import { type InstalledPods, installedPods } from "../planning/memory";
 import { type Problem, setCommand } from "../problem";
-import { memoryOfApps, podsOfApps } from "./apps";
-import { type Check, homeNodesOf } from "./check";
+import type { HomeNodeSettings } from "../schema";
+import type { ValidParts } from "../validParts";
+import { podsOfApps } from "./apps";
+import { type Check, homeNodesOf, type PartialSettings } from "./check";
 
-/** Memory for Talos, the kubelet and the pods that run on every node. */
+/** Memory for Talos, the kubelet and the pods of the core that run on every node. */
 const systemMiB = 2_048;
 
-/** Checks that home workers have enough memory for the model server, or for Galera and Vault. */
-export const homeMemory: Check = (settings) => {
-  const galeraMiB = settings.dns?.databaseMemoryMiB;
-  const vaultMiB = settings.vault?.memoryMiB;
-  const modelServerMiB = settings.inference?.memoryMiB;
-  return homeNodesOf(settings).flatMap(({ path: nodePath, node }): Problem[] => {
-    const { memoryMiB, role, gpu, localPathGiB } = node;
-    if (memoryMiB === undefined || role !== "worker") return [];
-    const path = `${nodePath}.memoryMiB`;
-    const tooSmall = (minimumMiB: number, parts: string): Problem[] => {
-      if (memoryMiB >= minimumMiB) return [];
-      const message = `expected at least ${minimumMiB} (${parts}, system ${systemMiB}), got ${memoryMiB}`;
-      return [{ path, message, fix: setCommand(path, minimumMiB) }];
-    };
-    if (gpu !== undefined) {
-      return modelServerMiB === undefined
-        ? []
-        : tooSmall(modelServerMiB + systemMiB, `model server ${modelServerMiB}`);
-    }
-    if (!localPathGiB || galeraMiB === undefined || vaultMiB === undefined) return [];
-    const parts = `Galera ${galeraMiB}, Vault ${vaultMiB}`;
-    return tooSmall(galeraMiB + vaultMiB + systemMiB, parts);
-  });
-};
+const sum = (values: readonly number[]): number =>
+  values.reduce((total, value) => total + value, 0);
 
-/** Checks that the workers at home can run all applications of their site. */
+const isOfFeature = ({ features = [] }: PartialSettings, { section }: InstalledPods): boolean =>
+  features.some(({ key }) => key === section);
+
+/** The pods that cannot leave a home worker, beside those that `systemMiB` covers. */
+function boundPods(
+  settings: PartialSettings,
+  { gpu, localPathGiB }: ValidParts<HomeNodeSettings>,
+): readonly InstalledPods[] {
+  return installedPods(settings).filter((pods) => {
+    const { placement } = pods;
+    if (placement === "members") return gpu === undefined && Boolean(localPathGiB);
+    if (placement === "gpu") return gpu !== undefined;
+    return placement === "every" && isOfFeature(settings, pods);
+  });
+}
+
+const requestOf = ({ size }: InstalledPods): number => Math.ceil(size.requestMiB);
+
+/** Checks that each home worker has enough memory for the pods that are bound to it. */
+export const homeMemory: Check = (settings) =>
+  homeNodesOf(settings).flatMap(({ path: nodePath, node }): Problem[] => {
+    const { memoryMiB, role } = node;
+    if (memoryMiB === undefined || role !== "worker") return [];
+    const pods = boundPods(settings, node).filter((one) => requestOf(one) > 0);
+    const minimumMiB = systemMiB + sum(pods.map(requestOf));
+    if (pods.length === 0 || memoryMiB >= minimumMiB) return [];
+    const path = `${nodePath}.memoryMiB`;
+    const parts = pods.map((one) => `${one.name} ${requestOf(one)}`).join(", ");
+    const message = `expected at least ${minimumMiB} (${parts}, system ${systemMiB}), got ${memoryMiB}`;
+    return [{ path, message, fix: setCommand(path, minimumMiB) }];
+  });
+
+/** Each pod of the applications and features at home, with the path that sizes it. */
+function podsAtHome(settings: PartialSettings) {
+  const ofFeatures = installedPods(settings)
+    .filter((pods) => pods.placement === "home" && isOfFeature(settings, pods))
+    .flatMap((pods) => {
+      const section = pods.section ?? "";
+      const pod = { section, path: section, requestsMiB: requestOf(pods) };
+      return Array.from({ length: pods.replicas ?? 1 }, () => pod);
+    });
+  const ofApps = podsOfApps(settings, "home").map(({ path, requestsMiB }) => ({
+    section: "apps",
+    path: `${path}.memoryMiB`,
+    requestsMiB,
+  }));
+  return [...ofApps, ...ofFeatures].filter(({ requestsMiB }) => requestsMiB > 0);
+}
+
+/** Checks that the workers at home can run all applications and features of their site. */
 export const homeAppMemory: Check = (settings) => {
-  const { requestsMiB } = memoryOfApps(settings, "home");
-  const databasesMiB = (settings.dns?.databaseMemoryMiB ?? 0) + (settings.vault?.memoryMiB ?? 0);
+  const pods = podsAtHome(settings);
+  const sections = [...new Set(pods.map(({ section }) => section))];
+  const [first] = sections;
+  if (first === undefined) return [];
+  const requestsMiB = sum(pods.map((pod) => pod.requestsMiB));
   const freeByNode = homeNodesOf(settings)
     .filter(({ node }) => node.role === "worker" && node.gpu === undefined)
-    .map(({ node }) => (node.memoryMiB ?? 0) - systemMiB - (node.localPathGiB ? databasesMiB : 0))
-    .map((free) => Math.max(0, free));
-  const freeMiB = freeByNode.reduce((sum, free) => sum + free, 0);
-  const fix = "in the stack file, lower memoryMiB in hybrid:apps, or raise it for a home worker";
+    .map(({ node }) => (node.memoryMiB ?? 0) - sum(boundPods(settings, node).map(requestOf)))
+    .map((free) => Math.max(0, free - systemMiB));
+  const freeMiB = sum(freeByNode);
+  const keys = sections.map((section) => `hybrid:${section}`).join(" or ");
+  const fix = sections.every((section) => section === "apps")
+    ? "in the stack file, lower memoryMiB in hybrid:apps, or raise it for a home worker"
+    : `in the stack file, raise memoryMiB of a home worker, or lower the memory in ${keys}`;
   if (requestsMiB > freeMiB) {
     const message = `expected memory requests of at most ${freeMiB} MiB at home, got ${requestsMiB}`;
-    return [{ path: "apps", message, fix }];
+    return [{ path: first, message, fix }];
   }
   // A pod cannot span nodes. It needs a place of its size, as does each larger pod.
   const places = (sizeMiB: number): number =>
-    freeByNode.reduce((sum, free) => sum + Math.floor(free / sizeMiB), 0);
-  const unplaced = podsOfApps(settings, "home")
+    sum(freeByNode.map((free) => Math.floor(free / sizeMiB)));
+  const unplaced = pods
     .toSorted((left, right) => right.requestsMiB - left.requestsMiB)
     .find((pod, larger) => places(pod.requestsMiB) <= larger);
   if (unplaced === undefined) return [];
   const message = `expected a pod that fits on one home worker, got ${unplaced.requestsMiB} MiB; the workers have ${freeByNode.join(" and ")} MiB for all applications`;
-  return [{ path: `${unplaced.path}.memoryMiB`, message, fix }];
+  return [{ path: unplaced.path, message, fix }];
 };

@@ -1,3 +1,4 @@
+import { installedParts } from "../planning/installedParts";
 import { memoryOnOneVps } from "../planning/memory";
 import type { Problem } from "../problem";
 import type { VpsNodeSettings } from "../schema";
@@ -19,16 +20,8 @@ export const runsQuorumPods = (node: ValidParts<VpsNodeSettings>): boolean =>
 
 /** A message for each sum of memory that is too large for a server type. */
 function shortages(settings: PartialSettings, type: TypeName): readonly string[] {
-  const { dns, vault } = settings;
-  const { databaseMemoryMiB, serverMemoryMiB } = dns ?? {};
-  if (vault?.memoryMiB === undefined) return [];
-  if (databaseMemoryMiB === undefined || serverMemoryMiB === undefined) return [];
   const memoryMiB = serverTypes[type].memoryGiB * 1_024;
-  const program = memoryOnOneVps({
-    dns: { databaseMemoryMiB, serverMemoryMiB },
-    vault: { memoryMiB: vault.memoryMiB },
-    helmValues: settings.helmValues ?? {},
-  });
+  const program = memoryOnOneVps(settings);
   const apps = memoryOfApps(settings, "vps");
   return (["requests", "limits"] as const).flatMap((kind) => {
     const sumMiB = Math.ceil(program[`${kind}MiB`] + apps[`${kind}MiB`]);
@@ -54,10 +47,14 @@ export const vpsMemory: Check = (settings) => {
     .toSorted((left, right) => left.size.memoryGiB - right.size.memoryGiB);
   if (smallest === undefined) return [];
   const { serverType, location, size } = smallest;
+  // No pod of the model API runs on a VPS.
+  const sections = ["apps", ...installedParts(settings).flatMap(({ section }) => section ?? [])]
+    .filter((section) => section !== "inference")
+    .map((section) => `hybrid:${section}`);
   return shortages(settings, serverType).map((message): Problem => {
     const larger = closestType(settings, location, size, (type) => fitsOnVps(settings, type));
     const choice = larger === undefined ? "" : `choose a larger serverType, such as ${larger}, or `;
-    const fix = `in the stack file, ${choice}lower the memory in hybrid:apps, hybrid:dns, hybrid:vault or hybrid:helmValues`;
+    const fix = `in the stack file, ${choice}lower the memory in ${sections.join(", ")} or hybrid:helmValues`;
     return { path: "nodes", message, fix };
   });
 };

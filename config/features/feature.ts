@@ -14,6 +14,18 @@ export interface SecretSpec {
   readonly file?: string;
 }
 
+/** Access to nodes that a feature needs. The policy pack allows it while the feature is on. */
+export interface Privileges {
+  /** Namespaces with the Pod Security Standard `privileged`. */
+  readonly namespaces?: readonly string[];
+  /** Workloads that use the network of their node, as `<namespace>/<name>`. */
+  readonly hostNetwork?: readonly string[];
+  /** Workloads that use ports of their node, as `<namespace>/<name>`. */
+  readonly hostPorts?: readonly string[];
+  /** Workloads with privileged containers, or with paths or processes of their node, as `<namespace>/<name>`. */
+  readonly privileged?: readonly string[];
+}
+
 /** One optional capability. `Own` is its section of the stack file. */
 export interface Feature<Own = unknown> {
   readonly title: string;
@@ -23,6 +35,7 @@ export interface Feature<Own = unknown> {
   readonly example: string;
   /** Every chart that a plan can install. */
   readonly charts: readonly InstalledChart[];
+  readonly privileges?: Privileges;
   /** Features that must be on too. */
   readonly needs?: readonly Feature[];
   secrets?(own: Own): readonly SecretSpec[];

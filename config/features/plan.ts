@@ -1,5 +1,7 @@
-import type { InstalledChart } from "../../catalog";
+import type { InstalledChart, Placement } from "../../catalog";
+import type { ContainerSize } from "../../catalog/chart";
 import type { ChartValues } from "../../catalog/values";
+import type { BucketSettings } from "../bucketSchema";
 
 /** A Helm release of a feature. */
 export interface PlannedRelease {
@@ -21,6 +23,33 @@ export interface PlannedObject {
   readonly [field: string]: unknown;
 }
 
+/** Pods that no chart's entry lists, such as those that an operator creates. */
+export interface PlannedPods {
+  readonly name: string;
+  /** `members`, `gpu` and `every` stand for one pod on each such node. */
+  readonly placement: Placement;
+  /** Of one pod, with all of its containers. */
+  readonly size: Pick<ContainerSize, "requestMiB" | "limitMiB">;
+  /** Default: 1. */
+  readonly replicas?: number;
+  /** Whether no two pods run on the same VPS. */
+  readonly isSpread?: true;
+}
+
+/** A job that uploads backups to a bucket. The doctor checks the age of the newest one. */
+export interface PlannedBackup {
+  /** The data, as the doctor names it. */
+  readonly name: string;
+  /** Path of the bucket in the stack file, such as `postgres.backup`. */
+  readonly path: string;
+  /** Undefined if the stack file names no bucket, which the doctor reports. */
+  readonly bucket: BucketSettings | undefined;
+  /** Matches the names of the backups in the folder of the bucket; a filter of rclone. */
+  readonly pattern: string;
+  /** The command that creates a backup now, or shows why there is none. */
+  readonly command: string;
+}
+
 /** Everything that an enabled feature adds to a cluster, as data. */
 export interface Plan {
   /** Created first. No application can have one of these names. */
@@ -31,6 +60,13 @@ export interface Plan {
   readonly objects?: readonly PlannedObject[];
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];
+  /** Counted in the memory checks, beside the workloads of the releases. */
+  readonly pods?: readonly PlannedPods[];
+  /** Applied after the documents of the program, and before `hybrid:talosPatches`. */
+  readonly talosPatches?: Readonly<
+    Partial<Record<"all" | "controlplane" | "worker", readonly object[]>>
+  >;
+  readonly backups?: readonly PlannedBackup[];
   /** Lines for the summary of a preview. */
   readonly summary?: readonly string[];
 }

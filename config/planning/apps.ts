@@ -123,9 +123,21 @@ export function listenersFor(
   return hostnames;
 }
 
-/** The listeners for the applications of the stack file, and for more host names. */
+/** The host names of the enabled features, each with the key of its section. */
+export const featureHostnames = ({
+  features = [],
+}: Pick<Settings, "features">): readonly { readonly key: string; readonly hostname: string }[] =>
+  features.flatMap(({ key, plan }) =>
+    (plan.hostnames ?? []).map((hostname) => ({ key, hostname })),
+  );
+
+/** The listeners for the applications and features of the stack file, and for more host names. */
 export const listenerHostnames = (
-  { apps = [], ...settings }: GatewaySettings & Partial<Pick<Settings, "apps">>,
+  { apps = [], ...settings }: GatewaySettings & Partial<Pick<Settings, "apps" | "features">>,
   more: readonly string[] = [],
 ): readonly string[] =>
-  listenersFor(settings, [...apps.flatMap(({ hostname = [] }) => hostname), ...more]);
+  listenersFor(settings, [
+    ...apps.flatMap(({ hostname = [] }) => hostname),
+    ...featureHostnames(settings).map(({ hostname }) => hostname),
+    ...more,
+  ]);

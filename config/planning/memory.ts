@@ -1,8 +1,9 @@
-import { charts } from "../../catalog";
 import type { ChartWorkload, ContainerSize } from "../../catalog/chart";
-import { containers } from "../../catalog/containers";
+import { isMap, mergeValues } from "../../catalog/values";
 import { claimedGib } from "../cost/quantity";
+import type { PlannedPods } from "../features/plan";
 import { type Json, valueAt } from "../json";
+import { type InstallationSettings, type InstalledRelease, installedParts } from "./installedParts";
 
 /** Memory requests and limits of all pods on one VPS. */
 interface MemoryDemand {
@@ -10,23 +11,26 @@ interface MemoryDemand {
   readonly limitsMiB: number;
 }
 
-/** Memory of the pods that the stack file sizes. Their request equals their limit. */
-interface ConfiguredMemory {
-  readonly dns: { readonly databaseMemoryMiB: number; readonly serverMemoryMiB: number };
-  readonly vault: { readonly memoryMiB: number };
-  readonly helmValues?: Readonly<Record<string, unknown>>;
+type MemorySettings = InstallationSettings & {
+  readonly helmValues?: Readonly<Record<string, unknown>> | undefined;
+};
+
+/** Pods with the part of the stack that they belong to. */
+export interface InstalledPods extends PlannedPods {
+  /** Section of the stack file; undefined for what every cluster has. */
+  readonly section: string | undefined;
 }
 
 const sum = (values: readonly number[]): number =>
   values.reduce((total, value) => total + value, 0);
 
-/** A workload with the replicas and the memory of `helmValues`; none if they disable it. */
-function withValues(workload: ChartWorkload, values: unknown): readonly ChartWorkload[] {
-  const at = (path: string): Json | undefined => valueAt(values as Json, ...path.split("."));
+type ValueAt = (path: string) => Json | undefined;
+
+/** A workload with the replicas and the memory of the values. */
+function withValues(workload: ChartWorkload, at: ValueAt): ChartWorkload {
   const memoryAt = (path: string, defaultMiB = 0): number =>
     (claimedGib(at(`${path}.memory`)) ?? defaultMiB / 1_024) * 1_024;
-  const { replicas, enabledBy = [] } = workload;
-  if (enabledBy.some(({ path }) => at(path) === false)) return [];
+  const { replicas } = workload;
   const count = Number(replicas && (at(replicas.path) ?? undefined));
   const resized = workload.containers.map((container) => {
     const { resources, size: own } = container;
@@ -36,15 +40,22 @@ function withValues(workload: ChartWorkload, values: unknown): readonly ChartWor
     return { ...container, size: { requestMillicores: 0, ...own, requestMiB, limitMiB } };
   });
   const scaled = replicas && Number.isInteger(count) && { replicas: { ...replicas, count } };
-  return [{ ...workload, containers: resized, ...scaled }];
+  return { ...workload, containers: resized, ...scaled };
 }
 
-/** Number of a workload's pods on one VPS while the other VPS is down. */
-function podsOnOneVps({ kind, placement, isSpread, replicas }: ChartWorkload): number {
-  if (placement !== "vps" && placement !== "every") return 0;
-  if (kind === "DaemonSet") return 1;
-  if (kind !== "Deployment") return 0;
-  return isSpread === true ? 1 : (replicas?.count ?? 1);
+/** The workloads that a release creates with its values and those of `helmValues`. */
+function workloadsOf(
+  { chart, values }: InstalledRelease,
+  helmValues: unknown,
+): readonly ChartWorkload[] {
+  const merged = mergeValues(values ?? {}, isMap(helmValues) ? helmValues : {});
+  const at: ValueAt = (path) => valueAt(merged as Json, ...path.split("."));
+  return chart.workloads
+    .filter(({ enabledBy = [] }) =>
+      enabledBy.every((one) => (at(one.path) ?? (values === undefined || one.default)) !== false),
+    )
+    .filter(({ disabledBy }) => disabledBy === undefined || at(disabledBy) !== true)
+    .map((workload) => withValues(workload, at));
 }
 
 /** Init containers run one after the other before the main containers, so only the largest one counts. */
@@ -58,26 +69,47 @@ function podMemory(workload: ChartWorkload, memory: (size: ContainerSize) => num
   return Math.max(sum(memoryOf(false)), ...memoryOf(true));
 }
 
-/**
- * Memory demand of one VPS while the other VPS is down: all pods that are placed on VPS or on every node,
- * a Galera node, two name servers and a Vault pod.
- */
-export function memoryOnOneVps({ dns, vault, helmValues = {} }: ConfiguredMemory): MemoryDemand {
-  const { galeraAgent, galeraInit, coreDns } = containers;
-  const configuredMiB = dns.databaseMemoryMiB + 2 * dns.serverMemoryMiB + vault.memoryMiB;
-  const total = (memory: (size: ContainerSize) => number): number =>
-    sum(
-      Object.values(charts)
-        .flatMap(({ name, workloads }) =>
-          workloads.flatMap((one) => withValues(one, helmValues[name])),
-        )
-        .map((workload) => podsOnOneVps(workload) * podMemory(workload, memory)),
-    ) +
-    Math.max(memory(galeraAgent), memory(galeraInit)) +
-    2 * memory(coreDns) +
-    configuredMiB;
-  return {
-    requestsMiB: total(({ requestMiB }) => requestMiB),
-    limitsMiB: total(({ limitMiB }) => limitMiB),
+/** The pods of a workload that run permanently. */
+function podsOf(workload: ChartWorkload): readonly PlannedPods[] {
+  const { kind, name, placement, isSpread, replicas } = workload;
+  if (kind === "Job" || kind === "CronJob") return [];
+  const size = {
+    requestMiB: podMemory(workload, ({ requestMiB }) => requestMiB),
+    limitMiB: podMemory(workload, ({ limitMiB }) => limitMiB),
   };
+  const isOnePerNode = isSpread === true || kind === "DaemonSet";
+  return [
+    {
+      name,
+      placement,
+      size,
+      replicas: replicas?.count ?? replicas?.default ?? 1,
+      ...(isOnePerNode && { isSpread: true }),
+    },
+  ];
+}
+
+/** All pods of a stack but those of its applications. */
+export const installedPods = (settings: MemorySettings): readonly InstalledPods[] =>
+  installedParts(settings).flatMap(({ section, releases, pods }) =>
+    releases
+      .flatMap((release) => workloadsOf(release, settings.helmValues?.[release.chart.name]))
+      .flatMap(podsOf)
+      .concat(pods)
+      .map((one) => ({ ...one, section })),
+  );
+
+/** Number of pods on one VPS while the other VPS is down. */
+function countOnOneVps({ placement, isSpread, replicas = 1 }: PlannedPods): number {
+  if (placement === "every" || placement === "members") return 1;
+  if (placement !== "vps") return 0;
+  return isSpread === true ? Math.min(1, replicas) : replicas;
+}
+
+/** Memory demand of one VPS while the other VPS is down, for what the stack installs. */
+export function memoryOnOneVps(settings: MemorySettings): MemoryDemand {
+  const pods = installedPods(settings);
+  const total = (kind: keyof PlannedPods["size"]): number =>
+    sum(pods.map((one) => countOnOneVps(one) * one.size[kind]));
+  return { requestsMiB: total("requestMiB"), limitsMiB: total("limitMiB") };
 }

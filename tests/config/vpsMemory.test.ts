@@ -2,7 +2,10 @@ import { memoryOnOneVps } from "../../config/planning/memory";
 import { validate } from "../../config/validate";
 import { prodNodes, settings, settingsInput, vpsNode } from "../support/settings";
 
-jest.mock("../../config/planning/memory");
+jest.mock("../../config/planning/memory", () => ({
+  ...jest.requireActual<object>("../../config/planning/memory"),
+  memoryOnOneVps: jest.fn(),
+}));
 
 function problemsFor(requestsMiB: number, limitsMiB: number, nodes = settings().nodes): string[] {
   jest.mocked(memoryOnOneVps).mockReturnValue({ requestsMiB, limitsMiB });

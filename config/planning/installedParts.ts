@@ -1,0 +1,136 @@
+import { charts, type InstalledChart } from "../../catalog";
+import { containers } from "../../catalog/containers";
+import type { PlannedPods, PlannedRelease } from "../features/plan";
+import type { CoreSettings, Settings } from "../schema";
+import type { ValidParts } from "../validParts";
+
+/** The settings that decide what a stack installs. An invalid size counts as 0. */
+export type InstallationSettings = ValidParts<Pick<CoreSettings, "dns" | "vault" | "inference">> &
+  Pick<Settings, "features">;
+
+/** A release of the core has no values: the program enables exactly the workloads that have a size. */
+export type InstalledRelease = Pick<PlannedRelease, "chart"> &
+  Partial<Pick<PlannedRelease, "values">>;
+
+/** What one part of a stack takes of the cluster. */
+interface InstalledPart {
+  /** Section of the stack file; undefined for what every cluster has. */
+  readonly section?: string;
+  /** In addition to those of the releases. */
+  readonly namespaces: readonly string[];
+  readonly releases: readonly InstalledRelease[];
+  readonly pods: readonly PlannedPods[];
+}
+
+const releasesOf = (...entries: readonly InstalledChart[]): readonly InstalledRelease[] =>
+  entries.map((chart) => ({ chart }));
+
+/** The request of a pod that the stack file sizes equals its limit. */
+const configured = (memoryMiB = 0): PlannedPods["size"] => ({
+  requestMiB: memoryMiB,
+  limitMiB: memoryMiB,
+});
+
+const cluster: InstalledPart = {
+  // Talos lets the pods of `etcd-backup` read etcd, also in a stack without snapshots.
+  namespaces: [
+    "default",
+    "kube-public",
+    "kube-node-lease",
+    "gateway",
+    "etcd-backup",
+    charts.vault.namespace,
+  ],
+  releases: releasesOf(
+    charts.cilium,
+    charts.hcloudCsi,
+    charts.proxmoxCsi,
+    charts.localPath,
+    charts.certManager,
+    charts.externalSecrets,
+    charts.sealedSecrets,
+    charts.reloader,
+  ),
+  pods: [{ name: "CoreDNS", placement: "vps", size: containers.coreDns, replicas: 2 }],
+};
+
+const dnsPart = ({ dns }: InstallationSettings): InstalledPart => ({
+  section: "dns",
+  namespaces: [],
+  releases: releasesOf(
+    charts.mariaDbOperatorCrds,
+    charts.mariaDbOperator,
+    charts.powerDnsOperator,
+    charts.externalDns,
+    charts.pdnsWebhook,
+  ),
+  pods: [
+    { name: "Galera", placement: "members", size: configured(dns?.databaseMemoryMiB) },
+    // At home, the reserve for the system covers this sidecar.
+    { name: "Galera agent", placement: "vps", size: containers.galeraAgent },
+    { name: "PowerDNS", placement: "vps", size: configured(dns?.serverMemoryMiB), replicas: 2 },
+  ],
+});
+
+const vaultPart = ({ vault }: InstallationSettings): InstalledPart => {
+  const chart = charts[vault?.flavor ?? "openbao"];
+  // The stack file sizes the server, not its entry.
+  const workloads = chart.workloads.filter(({ placement }) => placement !== "members");
+  return {
+    section: "vault",
+    namespaces: [],
+    releases: releasesOf({ ...chart, workloads }),
+    pods: [{ name: "Vault", placement: "members", size: configured(vault?.memoryMiB) }],
+  };
+};
+
+const inferencePart = ({ inference }: InstallationSettings): InstalledPart => ({
+  section: "inference",
+  namespaces: [
+    "inference",
+    (inference?.gpuStack === "gpu-operator" ? charts.gpuOperator : charts.nvidiaDevicePlugin)
+      .namespace,
+  ],
+  // The reserve for the system covers the pods of the GPU stack.
+  releases: [],
+  pods: [{ name: "model server", placement: "gpu", size: configured(inference?.memoryMiB) }],
+});
+
+/** The parts that a stack installs: the core, DNS and inference if they are on, and the enabled features. */
+export function installedParts(settings: InstallationSettings): readonly InstalledPart[] {
+  const { dns, inference, features = [] } = settings;
+  return [
+    cluster,
+    ...(dns?.zones?.length === 0 || dns === undefined ? [] : [dnsPart(settings)]),
+    vaultPart(settings),
+    ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
+    ...features.map(({ key, plan: { namespaces = [], releases = [], pods = [] } }) => ({
+      section: key,
+      namespaces,
+      releases,
+      pods,
+    })),
+  ];
+}
+
+const namespacesOf = ({ namespaces, releases }: InstalledPart): readonly string[] => [
+  ...namespaces,
+  ...releases.map(({ chart }) => chart.namespace),
+];
+
+/** The namespaces of a stack, each with the section that switches it on; undefined if every cluster has it. */
+export const namespaceOwners = (
+  settings: InstallationSettings,
+): ReadonlyMap<string, string | undefined> =>
+  new Map(
+    installedParts(settings)
+      // The first part with a namespace owns it.
+      .toReversed()
+      .flatMap((part) => namespacesOf(part).map((name) => [name, part.section] as const)),
+  );
+
+/** Every namespace that the core can create. */
+export const coreNamespaces: readonly string[] = [
+  ...[cluster, inferencePart({})].flatMap(namespacesOf),
+  ...Object.values(charts).map(({ namespace }) => namespace),
+];
