@@ -1,3 +1,5 @@
+export { clusterIssuerName } from "../../config/clusterIssuer";
+
 /** Namespace of the shared Gateway and of the certificates it serves. */
 export const gatewayNamespace = "gateway";
 export const gatewayName = "shared";
@@ -6,9 +8,6 @@ export const gatewayIdleTimeoutSeconds = 1_860;
 /** Environments of Let's Encrypt. Browsers do not trust the certificates of `staging`. */
 export const environments = ["staging", "production"] as const;
 export type Environment = (typeof environments)[number];
-
-/** Name of an environment's ClusterIssuer. */
-export const clusterIssuerName = (environment: Environment): string => `letsencrypt-${environment}`;
 
 interface AllowedRoutes {
   readonly namespaces: { readonly from: "All" };
