@@ -25,7 +25,8 @@ export async function readRelease(
   return JSON.parse(Buffer.from(content, "base64").toString()) as InstalledRelease;
 }
 
-const manager = "helm";
+/** Helm names its field manager after the executable, which is the Kubernetes plugin. */
+const manager = "pulumi-resource-kubernetes";
 
 /**
  * Applies the objects of a release, and deletes those that only the previous revision had.
