@@ -1,14 +1,9 @@
-import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type SharedStorage, sharedStorageClass } from "../../config/sharedStorageSchema";
-import { siteLabelKey } from "../../config/siteLabel";
+import { sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
 
-export { sharedStorageClass };
-
-/** A volume cannot change its export. Another export gets a new claim, before the old one is deleted. */
-export const sharedClaimName = ({ server, path }: SharedStorage): string =>
-  `shared-${createHash("sha256").update(`${server}:${path}`).digest("hex").slice(0, 8)}`;
+export { sharedClaimName, sharedStorageClass };
 
 /** Creates a claim of the whole NFS export in a namespace. Its deletion deletes no files. */
 export function sharedClaim(
@@ -22,21 +17,11 @@ export function sharedClaim(
   const kind = { accessModes: ["ReadWriteMany"], storageClassName: sharedStorageClass };
   // Kubernetes requires a size. Only the NFS server can limit it.
   const size = { storage: "1Gi" };
-  const atHome = { key: siteLabelKey, operator: "In", values: ["home"] };
   const volume = new k8s.core.v1.PersistentVolume(
     `${name}-${claim.name}`,
     {
       metadata: { name: volumeName },
-      spec: {
-        ...kind,
-        capacity: size,
-        claimRef: claim,
-        persistentVolumeReclaimPolicy: "Retain",
-        nfs: { ...storage },
-        // NFS 3 needs rpc.statd for locks, which Talos does not run.
-        mountOptions: ["nfsvers=4"],
-        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [atHome] }] } },
-      },
+      spec: { ...kind, capacity: size, claimRef: claim, ...sharedVolumeSpec(storage) },
     },
     opts,
   );
