@@ -6,6 +6,7 @@ import { guardApps, reportVolumeProblems } from "./components/apps/guard";
 import { registryCredentials } from "./components/apps/registry";
 import { type CustomContext, runCustom } from "./components/custom";
 import { EtcdSnapshots } from "./components/etcdSnapshots";
+import { createFeatures } from "./components/features/createFeatures";
 import { GaleraDns } from "./components/galeraDns";
 import { guardChanges } from "./components/gate/changeGuard";
 import { GpuInference } from "./components/gpuInference";
@@ -90,13 +91,21 @@ const inference =
         inCluster,
       );
 
+const enabled = createFeatures(
+  { settings, secrets, directory: __dirname },
+  { ...inCluster, dependsOn: [...platform, vault] },
+);
+
 const registry = registryCredentials(`${cluster.name}-registry`, settings);
 const appArgs = {
   settings,
   configSecrets: { ...secrets.apps, ...registry?.configSecrets },
   backupSecrets: secrets.backup && { ...secrets.backup, password: auth.appBackupPassword },
 };
-const appOptions = { ...inCluster, dependsOn: [...platform, ...vault.ready] };
+const appOptions = {
+  ...inCluster,
+  dependsOn: [...platform, ...vault.ready, ...enabled.components],
+};
 const createApp: CustomContext["createApp"] = (app, opts) =>
   new App(
     `${cluster.name}-app-${app.name ?? app.use ?? ""}`,
@@ -113,6 +122,8 @@ export const backups = { dns: dns?.backups, secrets: vault.backups, etcd: etcd.b
 export const inferenceUrl = inference?.url;
 export const registryPassword = registry?.password;
 export const appUrls = Object.fromEntries(apps.map(([name, { urls }]) => [name, urls]));
+// Each enabled feature can have a stack output, which is named like its section.
+Object.assign(module.exports, enabled.outputs);
 export const custom = runCustom(__dirname, {
   settings,
   cluster: hybrid,

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "./configError";
+import { switchedOffNotes } from "./features/deployedFeatures";
 import { deployedStackOf } from "./planning/deployedSettings";
 import {
   type DeployedStack,
@@ -49,6 +50,10 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
     ...fixedSettingProblems(settings, stack),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
   ]);
-  for (const warning of fixedSettingWarnings(settings, stack)) await pulumi.log.warn(warning);
+  const warnings = [
+    ...fixedSettingWarnings(settings, stack),
+    ...switchedOffNotes(settings, await deployedResources()),
+  ];
+  for (const warning of warnings) await pulumi.log.warn(warning);
   return fixedSettingsOf(settings);
 }

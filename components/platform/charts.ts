@@ -2,7 +2,6 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type InstalledChart, charts } from "../../catalog";
 import { type ChartValues, mergeValues, releaseValues } from "../../catalog/values";
-import type { Settings } from "../../config/schema";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { upgradeHooks } from "./chartUpgrade";
 
@@ -11,10 +10,13 @@ import { upgradeHooks } from "./chartUpgrade";
  * the same charts do not change.
  */
 export const withHelmValues =
-  (helmValues: Settings["helmValues"]): pulumi.ResourceTransformation =>
+  (
+    helmValues: Readonly<Record<string, ChartValues | undefined>>,
+    installed: readonly InstalledChart[] = Object.values(charts),
+  ): pulumi.ResourceTransformation =>
   ({ type, props, opts }) => {
     const release = props as Partial<k8s.helm.v3.ReleaseArgs>;
-    const chart = Object.values(charts).find(
+    const chart = installed.find(
       (one) => one.release === release.name && one.namespace === release.namespace,
     );
     const overrides = chart && helmValues[chart.name];
@@ -24,7 +26,7 @@ export const withHelmValues =
   };
 
 /**
- * Installs a chart of the catalogue. The releases are protected, because a deletion would interrupt
+ * Installs a chart of the catalogue. The releases are protected by default, because a deletion would interrupt
  * other services: it removes the network, a CSI driver, or CRDs with all their objects.
  *
  * @param values in addition to the resources and replicas of the catalogue
@@ -56,6 +58,6 @@ export function installChart(
       // Each revision is a Secret with the whole chart.
       maxHistory: 5,
     },
-    { ...opts, protect: true, hooks: { ...opts.hooks, beforeUpdate } },
+    { ...opts, protect: opts.protect ?? true, hooks: { ...opts.hooks, beforeUpdate } },
   );
 }

@@ -2,15 +2,24 @@ import type { InstalledChart, Placement } from "../../catalog";
 import type { ContainerSize } from "../../catalog/chart";
 import type { ChartValues } from "../../catalog/values";
 import type { BucketSettings } from "../bucketSchema";
+import type { JsonObject } from "../json";
+
+/** An object with this annotation stays in the cluster when its feature is switched off. */
+export const keepAnnotation = { "hybrid.cluster/keep": "true" } as const;
 
 /** A Helm release of a feature. */
 export interface PlannedRelease {
   readonly chart: InstalledChart;
   /** In addition to the resources and replicas of the chart's entry. */
   readonly values: ChartValues;
+  /** The release stays when its feature is switched off. For a chart whose removal would delete CRDs or claims. */
+  readonly retainOnDelete?: true;
 }
 
-/** A Kubernetes object of a feature. It contains no secret. */
+/**
+ * A Kubernetes object of a feature. It contains no secret. Pulumi waits for it unless it has the annotation
+ * `pulumi.com/skipAwait`, and for a custom resource only with `pulumi.com/waitFor`.
+ */
 export interface PlannedObject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -50,14 +59,47 @@ export interface PlannedBackup {
   readonly command: string;
 }
 
+/** A Kubernetes Secret with secrets of the stack file. */
+export interface PlannedSecret {
+  readonly name: string;
+  readonly namespace: string;
+  readonly type?: string;
+  /** For each key of the Secret, the key of one of the feature's `secrets`. */
+  readonly keys: Readonly<Record<string, string>>;
+}
+
+/** A setting that cannot change while its feature is on. */
+export interface PlannedFixedSetting {
+  /** Path below the section of the feature. */
+  readonly path: string;
+  readonly value: string | number;
+  /** Why a change is refused: a clause without a full stop. */
+  readonly reason: string;
+  /** How to change it all the same. */
+  readonly steps: string;
+  /** A higher number is accepted. */
+  readonly mayGrow?: true;
+}
+
 /** Everything that an enabled feature adds to a cluster, as data. */
 export interface Plan {
   /** Created first. No application can have one of these names. */
   readonly namespaces?: readonly string[];
+  /** Labels by namespace. `pod-security.kubernetes.io/enforce` defaults to `baseline`. */
+  readonly namespaceLabels?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** Created before the releases. */
+  readonly secrets?: readonly PlannedSecret[];
+  /** Created in this order before the releases, and deleted after them. */
+  readonly prerequisites?: readonly PlannedObject[];
   /** Installed in this order, after the network and Vault. */
   readonly releases?: readonly PlannedRelease[];
-  /** Created after the releases. */
+  /** Created in this order after the releases, and deleted before them. */
   readonly objects?: readonly PlannedObject[];
+  readonly fixedSettings?: readonly PlannedFixedSetting[];
+  /** The stack output that is named like the section, together with the outputs of `component.ts`. */
+  readonly outputs?: JsonObject;
+  /** A sentence for the run that switches the feature off: what stays besides its namespaces and kept objects. */
+  readonly kept?: string;
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];
   /** Counted in the memory checks, beside the workloads of the releases. */
@@ -78,5 +120,7 @@ export interface PlannedFeature {
   readonly title: string;
   /** The validated section. */
   readonly own: unknown;
+  /** The keys of the features that it needs. */
+  readonly needs?: readonly string[];
   readonly plan: Plan;
 }

@@ -1,4 +1,5 @@
 import { changeRules, isAppliedByReplacement, type RefusedKey } from "../changeRules";
+import { fixedFeatureProblems, fixedFeatureSettings } from "../features/deployedFeatures";
 import { locationOf } from "../nodeLabels";
 import { hetznerPrices } from "../prices/hetzner";
 import { serverPrice } from "../prices/lookup";
@@ -131,6 +132,7 @@ export function fixedSettingsOf(settings: Settings): FixedSettings {
         [`nodes.${name}.serverType`, serverType] as const,
         [`nodes.${name}.orderedOn`, orderedOn] as const,
       ]),
+    ...Object.entries(fixedFeatureSettings(settings.features)),
   ];
   return Object.fromEntries(
     entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
@@ -182,6 +184,7 @@ export function fixedSettingProblems(
     ...homeChanges(settings, nodes),
     ...nodeChanges(settings, nodes),
     ...outdatedOrderDates(settings, fixedSettings),
+    ...fixedFeatureProblems(settings, deployed),
   ];
 }
 

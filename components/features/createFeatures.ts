@@ -1,0 +1,46 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { featureFile } from "../../config/features/featureFile";
+import type { Settings } from "../../config/schema";
+import type { FeatureComponent, FeatureContext } from "./context";
+import { FeatureResources } from "./featureResources";
+
+export interface FeaturesArgs {
+  readonly settings: Settings;
+  readonly secrets: object & { readonly features?: FeatureContext["secrets"] };
+  /** The folder that contains `features`. */
+  readonly directory: string;
+}
+
+export interface EnabledFeatures {
+  readonly components: readonly FeatureResources[];
+  /** By the key of its section, the stack output of each feature that has one. */
+  readonly outputs: Readonly<Record<string, pulumi.Inputs>>;
+}
+
+/** Creates the component of each enabled feature, after those of the features that it needs. */
+export function createFeatures(
+  { settings, secrets, directory }: FeaturesArgs,
+  opts: {
+    readonly provider: pulumi.ProviderResource;
+    readonly dependsOn: readonly pulumi.Resource[];
+  },
+): EnabledFeatures {
+  const created = new Map<string, FeatureResources>();
+  for (const feature of settings.features ?? []) {
+    const { key, needs = [] } = feature;
+    const component = featureFile(key, "component", directory) as FeatureComponent | undefined;
+    const needed = needs.flatMap((other) => created.get(other) ?? []);
+    created.set(
+      key,
+      new FeatureResources(
+        `${settings.cluster.name}-${key}`,
+        { feature, component, settings, secrets: secrets.features ?? {} },
+        { ...opts, dependsOn: [...opts.dependsOn, ...needed] },
+      ),
+    );
+  }
+  const outputs = [...created]
+    .map(([key, component]) => [key, component.outputs] as const)
+    .filter(([, values]) => Object.keys(values).length > 0);
+  return { components: [...created.values()], outputs: Object.fromEntries(outputs) };
+}

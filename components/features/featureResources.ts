@@ -1,0 +1,85 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import { featureType, keptText } from "../../config/features/deployedFeatures";
+import type { PlannedFeature, PlannedObject, PlannedSecret } from "../../config/features/plan";
+import { namespacesOf, qualifiedName } from "../../config/features/planObjects";
+import { installChart, withHelmValues } from "../platform/charts";
+import type { FeatureComponent, FeatureContext } from "./context";
+import { PlannedResource } from "./plannedResource";
+
+export interface FeatureResourcesArgs extends Pick<FeatureContext, "settings" | "secrets"> {
+  readonly feature: PlannedFeature;
+  /** The default export of the feature's `component.ts`, if it has one. */
+  readonly component: FeatureComponent | undefined;
+}
+
+function createSecret(
+  { keys, type, ...metadata }: PlannedSecret,
+  { name, secrets, opts }: FeatureContext,
+): k8s.core.v1.Secret {
+  const entries = Object.entries(keys).map(([key, secret]) => {
+    const value = secrets[secret];
+    if (value !== undefined) return [key, value] as const;
+    throw new pulumi.RunError(
+      `Secret ${qualifiedName(metadata)}: needs hybrid:${secret}, which no enabled feature declares. ` +
+        "Fix: add it to 'secrets' of the feature",
+    );
+  });
+  return new k8s.core.v1.Secret(
+    `${name}-${qualifiedName(metadata)}`,
+    { metadata, ...(type !== undefined && { type }), stringData: Object.fromEntries(entries) },
+    opts,
+  );
+}
+
+/**
+ * The resources of one enabled feature. None is protected, so one run can switch the feature off. Those with
+ * data are retained instead.
+ */
+export class FeatureResources extends pulumi.ComponentResource {
+  /** The value of the feature's stack output. */
+  public readonly outputs: pulumi.Inputs;
+
+  public constructor(
+    name: string,
+    { feature, component, settings, secrets }: FeatureResourcesArgs,
+    opts: Omit<pulumi.ComponentResourceOptions, "dependsOn"> & {
+      readonly dependsOn: pulumi.Resource[];
+    },
+  ) {
+    const { key, title, own, plan } = feature;
+    super(featureType(key), name, { title }, opts);
+
+    // Each step depends on the one before it, so Pulumi deletes them in reverse order.
+    let dependsOn: pulumi.Resource[] = [...opts.dependsOn];
+    const child = (): FeatureContext["opts"] => ({ parent: this, dependsOn });
+    const append = (...created: readonly pulumi.Resource[]): void => {
+      if (created.length > 0) dependsOn = [...created];
+    };
+    const createInOrder = (objects: readonly PlannedObject[] = []): void => {
+      for (const object of objects) append(new PlannedResource(name, object, child()));
+    };
+
+    createInOrder(namespacesOf(plan));
+    const context: FeatureContext = { name, own, settings, secrets, opts: child() };
+    const { dependencies = [], outputs } = component?.(context) ?? {};
+    const created = (plan.secrets ?? []).map((one) => createSecret(one, context));
+    // A resource of `component.ts` need not depend on the namespaces.
+    append(...dependsOn, ...dependencies, ...created);
+    createInOrder(plan.prerequisites);
+    for (const { chart, values, retainOnDelete } of plan.releases ?? []) {
+      append(
+        installChart(`${name}-${chart.release}`, chart, values, {
+          ...child(),
+          protect: false,
+          ...(retainOnDelete && { retainOnDelete }),
+          transformations: [withHelmValues(settings.helmValues, [chart])],
+        }),
+      );
+    }
+    createInOrder(plan.objects);
+
+    this.outputs = { ...plan.outputs, ...outputs };
+    this.registerOutputs({ kept: keptText(plan) });
+  }
+}

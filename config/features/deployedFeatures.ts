@@ -1,0 +1,72 @@
+import { type JsonObject, textAt } from "../json";
+import { formatValue, type Problem, setCommand } from "../problem";
+import type { Settings } from "../schema";
+import type { Plan, PlannedFeature, PlannedFixedSetting } from "./plan";
+import { isKept, objectsOf, qualifiedName } from "./planObjects";
+
+/** The type of a feature's component. */
+export const featureType = (key: string): string => `hybrid:feature:${key}`;
+
+/** The key of the feature whose component has this URN; undefined for other resources. */
+const featureKeyOf = (urn: string): string | undefined =>
+  /[:$]hybrid:feature:([^:$]+)::/.exec(urn)?.[1];
+
+type FixedSettings = Readonly<Record<string, string | number>>;
+
+const fixedSettingsOf = (features: readonly PlannedFeature[]): readonly PlannedFixedSetting[] =>
+  features.flatMap(({ key, plan }) =>
+    (plan.fixedSettings ?? []).map((one) => ({ ...one, path: `${key}.${one.path}` })),
+  );
+
+/** The entries of the enabled features in the stack output `fixedSettings`. */
+export const fixedFeatureSettings = (features: readonly PlannedFeature[] = []): FixedSettings =>
+  Object.fromEntries(fixedSettingsOf(features).map(({ path, value }) => [path, value]));
+
+/** Changes that the deployed features cannot take. */
+export function fixedFeatureProblems(
+  { features = [] }: Pick<Settings, "features">,
+  {
+    fixedSettings,
+    urns,
+  }: { readonly fixedSettings: FixedSettings; readonly urns: readonly string[] },
+): readonly Problem[] {
+  const running = features.filter(({ key }) => urns.some((urn) => featureKeyOf(urn) === key));
+  return fixedSettingsOf(running).flatMap(({ path, value, reason, steps, mayGrow }) => {
+    const deployed = fixedSettings[path];
+    if (deployed === undefined || deployed === value) return [];
+    if (mayGrow && Number(value) > Number(deployed)) return [];
+    const found = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}`;
+    const message = `${found}; ${reason}.\n    to change it: ${steps}`;
+    return [{ path, message, fix: setCommand(path, deployed) }];
+  });
+}
+
+/** What stays when a feature is switched off. Its component stores the text, because that run has no plan of it. */
+export function keptText(plan: Plan): string {
+  const kept = [
+    ...objectsOf(plan)
+      .filter(isKept)
+      .map(({ kind, metadata }) => `${kind} ${qualifiedName(metadata)}`),
+    ...(plan.releases ?? [])
+      .filter(({ retainOnDelete }) => retainOnDelete)
+      .map(({ chart }) => `Helm release ${chart.namespace}/${chart.release}`),
+  ];
+  const listed = kept.length === 0 ? "" : `Not deleted: ${kept.join(", ")}.`;
+  return `${listed} ${plan.kept ?? ""}`.trim();
+}
+
+/**
+ * One line for each feature that a run switches off.
+ *
+ * @param resources type and outputs of each resource of the state, by URN
+ */
+export const switchedOffNotes = (
+  { features = [] }: Pick<Settings, "features">,
+  resources: JsonObject,
+): readonly string[] =>
+  Object.entries(resources).flatMap(([urn, resource]) => {
+    const section = featureKeyOf(urn);
+    if (section === undefined || features.some(({ key }) => key === section)) return [];
+    const kept = textAt(resource, "outputs", "kept");
+    return [`hybrid:${section}: this run switches the feature off. ${kept}`.trim()];
+  });
