@@ -41,6 +41,7 @@ import { publishedPorts } from "../../components/publishedPorts";
 import { failureImpactSummary } from "../../config/planning/failureImpact";
 import type { Settings } from "../../config/schema";
 import { hasOtherLocations } from "../../config/nodeLabels";
+import { featureFiles } from "./featureFiles";
 import { nodeConfiguration } from "./nodeConfiguration";
 
 /** A file below `dist/render/<stack>`. */
@@ -149,6 +150,7 @@ export function renderedFiles(settings: Settings): readonly RenderedFile[] {
       text: stringify(document, { aliasDuplicateObjects: false }),
     })),
     ...dnsFiles(settings),
+    ...featureFiles(settings),
     {
       name: "firewall.yaml",
       text: stringify(vpsFirewallRules({ ...network, publishedPorts: publishedPorts(settings) })),
