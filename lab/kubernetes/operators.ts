@@ -3,6 +3,7 @@ import type { ApiClient } from "./apiClient";
 import { annotationOf, type ApiObject, referenceTo } from "./apiObject";
 import { type Controller, type ControllerOptions, runControllers } from "./controllers";
 import { definitions } from "./definitions/schema";
+import { featureOperators } from "./featureOperators";
 import { galeraObjects, generationKey } from "./galera";
 import { isRolledOut } from "./readiness";
 import { ownConditions, writeStatus } from "./statusConditions";
@@ -88,6 +89,7 @@ const operators: readonly Controller[] = [
       for (const cluster of present) await runGalera(client, cluster);
     },
   },
+  ...featureOperators(),
   volumes,
 ];
 

@@ -25,6 +25,16 @@ export async function readRelease(
   return JSON.parse(Buffer.from(content, "base64").toString()) as InstalledRelease;
 }
 
+/** Uses a list, which a `WatchedClient` answers from memory. */
+export async function isInstalled(
+  client: ApiClient,
+  release: Pick<ReleaseRequest, "name" | "namespace">,
+): Promise<boolean> {
+  const { apiVersion, kind, name, namespace } = recordOf(release);
+  const secrets = await client.list(apiVersion, kind, { namespace });
+  return secrets.some(({ metadata }) => metadata.name === name);
+}
+
 /** Helm names its field manager after the executable, which is the Kubernetes plugin. */
 const manager = "pulumi-resource-kubernetes";
 

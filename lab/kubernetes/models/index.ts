@@ -7,6 +7,7 @@ import { mariaDbDefinitions } from "../definitions/mariaDb";
 import { powerDnsDefinitions } from "../definitions/powerDns";
 import { externalSecretsDefinitions, sealedSecretsDefinitions } from "../definitions/secrets";
 import { cilium } from "./cilium";
+import { featureChartModel } from "./features";
 import type { ChartExtras, ChartModel } from "./model";
 import { hcloudCsi, localPath, proxmoxCsi } from "./storage";
 
@@ -59,9 +60,12 @@ const extras: Readonly<Record<string, ChartExtras>> = {
   },
 };
 
-/** The model of a chart; undefined for one that the catalogue does not have. */
+/** The model of a chart; undefined for one that neither a feature nor the catalogue has. */
 export function chartModel(reference: string): ChartModel | undefined {
-  const entry = chartsByName.get(chartNameOf(reference));
+  const name = chartNameOf(reference);
+  const ofFeature = featureChartModel(name);
+  if (ofFeature !== undefined) return ofFeature;
+  const entry = chartsByName.get(name);
   if (entry === undefined) return undefined;
   return { entry, extras: extras[entry.name] ?? {} };
 }

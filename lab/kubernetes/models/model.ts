@@ -1,6 +1,7 @@
 import type { Chart } from "../../../catalog";
 import type { JsonObject } from "../../../config/json";
 import type { ApiObject } from "../apiObject";
+import type { Controller } from "../controllers";
 
 /** A Helm release: its names, and its values merged with the chart's defaults. */
 export interface ReleaseContext {
@@ -20,6 +21,17 @@ export interface ChartExtras {
   /** Pod annotations of a workload that change with its configuration. */
   readonly annotations?: (workload: string, values: JsonObject) => Readonly<Record<string, string>>;
 }
+
+/** The default export of a feature's `lab.ts`: by the name of each chart, what the lab adds to its entry. */
+export type FeatureLab = Readonly<
+  Record<
+    string,
+    ChartExtras & {
+      /** Simulations of the chart's operators. They run while its release is installed. */
+      readonly controllers?: readonly Controller[];
+    }
+  >
+>;
 
 /** A chart as the lab simulates it. */
 export interface ChartModel {
