@@ -33,6 +33,9 @@ const layer = (name, testMatch, extra = {}) => ({
   ...extra,
 });
 
+/** The tests of a project that are in the folders of features. */
+const ofFeatures = (project) => `<rootDir>/features/*/tests/${project}/*.test.ts`;
+
 module.exports = {
   // Tests often wait for daemons, so four workers are needed to use two cores.
   maxWorkers: 4,
@@ -41,17 +44,20 @@ module.exports = {
   testTimeout: 60 * 60_000,
   projects: [
     // `make test`
-    layer("unit", ["<rootDir>/tests/{catalog,cli,components,config,sdks,tools}/**/*.test.ts"]),
+    layer("unit", [
+      "<rootDir>/tests/{catalog,cli,components,config,features,sdks,tools}/**/*.test.ts",
+      "<rootDir>/features/*/tests/*.test.ts",
+    ]),
     layer("policy", ["<rootDir>/tests/policies/**/*.test.ts"]),
-    layer("engine", ["<rootDir>/tests/engine/**/*.test.ts"]),
+    layer("engine", ["<rootDir>/tests/engine/**/*.test.ts", ofFeatures("engine")]),
     // `make test-lab`
     layer("simulation", ["<rootDir>/tests/simulation/**/*.test.ts"]),
-    layer("lab", ["<rootDir>/lab/tests/**/*.test.ts"], {
+    layer("lab", ["<rootDir>/lab/tests/**/*.test.ts", ofFeatures("lab")], {
       testPathIgnorePatterns: ["<rootDir>/lab/tests/(clusters|mesh|services)/"],
     }),
     layer("mesh", ["<rootDir>/lab/tests/mesh/**/*.test.ts"]),
     layer("drills", ["<rootDir>/lab/tests/services/**/*.test.ts"]),
     // `make test-clusters`
-    layer("clusters", ["<rootDir>/lab/tests/clusters/*.test.ts"]),
+    layer("clusters", ["<rootDir>/lab/tests/clusters/*.test.ts", ofFeatures("clusters")]),
   ],
 };

@@ -1,24 +1,42 @@
 import { defineConfig, type OxlintOverride } from "oxlint";
 
-/** The other folders that each layer may import. No layer imports the lab. */
+const core = ["catalog", "config"];
+const belowCli = [...core, "components", "features", "policies", "simulation"];
+
+/** The other folders that each layer may import. Only the lab's files of a feature import the lab. */
 const layers: Readonly<Record<string, readonly string[]>> = {
   catalog: [],
   config: ["catalog"],
-  components: ["catalog", "config"],
-  policies: ["catalog", "config"],
-  simulation: ["catalog", "config"],
-  cli: ["catalog", "config", "components", "policies", "simulation"],
-  tests: ["catalog", "config", "components", "policies", "simulation", "cli"],
+  components: core,
+  features: core,
+  policies: core,
+  simulation: core,
+  cli: belowCli,
+  tests: [...belowCli, "cli"],
 };
 const folders = [...Object.keys(layers), "lab"];
 
+/** The files of a feature that one layer loads, with the further folders that each may import. */
+const featureFiles: Readonly<Record<string, readonly string[]>> = {
+  component: ["components"],
+  rules: ["policies"],
+  doctor: ["cli"],
+  command: ["cli"],
+};
+
+interface Pattern {
+  regex?: string;
+  group?: string[];
+  message: string;
+}
+
 const forbidImports = (
   files: string,
-  pattern: { regex?: string; group?: string[]; message: string },
+  patterns: Pattern[],
   paths: { name: string; message: string }[] = [],
 ): OxlintOverride => ({
   files: [files],
-  rules: { "no-restricted-imports": ["error", { patterns: [pattern], paths }] },
+  rules: { "no-restricted-imports": ["error", { patterns, paths }] },
 });
 
 const fastCheck = {
@@ -26,12 +44,50 @@ const fastCheck = {
   message: "Use tests/support/properties: its cases are repeatable.",
 };
 
-const layerRules = Object.entries(layers).map(([layer, allowed]) => {
-  const forbidden = folders.filter((one) => one !== layer && !allowed.includes(one));
-  const regex = `^(\\.\\./)+(${forbidden.join("|")})(/|$)`;
-  const message = `'${layer}' may import ${allowed.join(", ") || "no other folder"} only.`;
-  return forbidImports(`${layer}/**`, { regex, message }, layer === "tests" ? [fastCheck] : []);
-});
+/** @param depth the number of folders above the file. It tells `features` from `config/features` */
+function otherFolders(subject: string, depth: number, allowed: readonly string[]): Pattern {
+  const forbidden = folders.filter((one) => one !== subject && !allowed.includes(one));
+  return {
+    regex: `^(\\.\\./){${depth}}(${forbidden.join("|")})(/|$)`,
+    message: `'${subject}' may import ${allowed.join(", ") || "no other folder"} only.`,
+  };
+}
+
+/** For the files in the folder of a feature. */
+const withinFeature = (depth: number): Pattern[] => [
+  {
+    regex: `^(\\.\\./){${depth - 2}}\\.\\.(/|/index|/\\.\\./features(/index)?)?$`,
+    message: "A feature may not import the list of features.",
+  },
+  {
+    regex: `^(\\./|(\\.\\./){1,${depth - 1}})([^./]+/)?(${Object.keys(featureFiles).join("|")}|lab|drill)$`,
+    message: "Only its layer loads this file of a feature.",
+  },
+];
+
+const layerRules = Object.entries(layers).flatMap(([layer, allowed]) =>
+  [1, 2, 3, 4, 5, 6].map((depth) =>
+    forbidImports(
+      `${layer}/${"*/".repeat(depth - 1)}*`,
+      [
+        otherFolders(layer, depth, allowed),
+        ...(layer === "features" && depth > 1 ? withinFeature(depth) : []),
+      ],
+      layer === "tests" ? [fastCheck] : [],
+    ),
+  ),
+);
+
+const featureRules = [
+  forbidImports("policies/index.ts", [otherFolders("policies", 1, [...core, "features"])]),
+  ...Object.entries(featureFiles).map(([name, allowed]) =>
+    forbidImports(`features/*/${name}.ts`, [
+      otherFolders(`features/*/${name}.ts`, 2, [...core, ...allowed]),
+      ...withinFeature(2),
+    ]),
+  ),
+  forbidImports("features/*/{lab.ts,drill.ts,drill/**,tests/**}", [], [fastCheck]),
+];
 
 const errors = (plugin: string, names: string): Record<string, "error"> =>
   Object.fromEntries(
@@ -98,15 +154,20 @@ export default defineConfig({
     },
     { files: ["**/*.js"], rules: { "typescript/unbound-method": "off" } },
     ...layerRules,
-    forbidImports("./index.ts", {
-      regex: "^\\./(lab|tests)(/|$)",
-      message: "The program may not import lab or tests.",
-    }),
+    ...featureRules,
+    forbidImports("./index.ts", [
+      {
+        regex: "^\\./(cli|simulation|lab|tests)(/|$)",
+        message: "The program may not import cli, simulation, lab or tests.",
+      },
+    ]),
     {
-      ...forbidImports("lab/**", {
-        group: ["**/tests/**", "!**/tests/support/**"],
-        message: "Of the tests, the lab may import only tests/support.",
-      }),
+      ...forbidImports("lab/**", [
+        {
+          group: ["**/tests/**", "!**/tests/support/**"],
+          message: "Of the tests, the lab may import only tests/support.",
+        },
+      ]),
       excludeFiles: ["lab/tests/**"],
     },
   ],

@@ -9,6 +9,7 @@ const otherFolders: readonly string[] = [
   "config",
   "dist",
   "docs",
+  "features",
   "lab",
   "node_modules",
   "policies",
