@@ -1,6 +1,7 @@
 import { isNode, isScalar, type Node, Scalar, visit } from "yaml";
 import { z } from "zod";
 import { coreTag, isRewrittenAsBlock } from "./engineSyntax";
+import { editFix } from "./fix";
 import { formatValue, type Problem } from "./problem";
 import { settingsSchema } from "./schema";
 import { schemaAt } from "./schemaTree";
@@ -60,7 +61,7 @@ const problemAt = (path: Path, line: number, found: Finding): Problem => ({
   ...found,
   path: z.core.toDotPath(path),
   line,
-  fix: `in the stack file, ${found.fix}`,
+  ...editFix(found.fix),
   isMisread: true,
 });
 

@@ -1,6 +1,6 @@
 import { RunError } from "@pulumi/pulumi/errors";
-import { printedFix } from "./printedFix";
-import type { Problem } from "./problem";
+import { printedFix, printsCommand } from "./printedFix";
+import { type Problem, remedyOf } from "./problem";
 import { withRenamedKeys } from "./renamedKeys";
 import type { ParsedStackFile } from "./stackText";
 
@@ -24,7 +24,8 @@ export class ConfigError extends RunError {
     const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
     const lines = problems.map((problem) => `  ${formatProblem(problem, stack, file)}`);
     const isAtRisk =
-      problems.some(({ isMisread }) => isMisread) && lines.join().includes("pulumi config");
+      problems.some(({ isMisread }) => isMisread) &&
+      problems.some((one) => printsCommand(remedyOf(one), file));
     super([`${name} has ${count}:`, ...lines, ...(isAtRisk ? [editFirst] : [])].join("\n"));
     this.name = "ConfigError";
     this.problems = problems;
@@ -32,15 +33,15 @@ export class ConfigError extends RunError {
 }
 
 /** Whether the fix of another problem solves this one, so that a second fix would do harm. */
-function followsFrom({ path, message }: Problem, other: Problem): boolean {
-  if (message.startsWith("is missing")) {
+function followsFrom({ path, cause }: Problem, other: Problem): boolean {
+  if (cause === "missing") {
     const isMisspelt =
       other.meantPath === path || (other.meantPath === "config" && !/[.[]/.test(path));
     // Checks see an invalid value as missing.
-    const isInvalid = other.path === path && !other.message.startsWith("is missing");
+    const isInvalid = other.path === path && other.cause !== "missing";
     return isMisspelt || isInvalid || (other.line !== undefined && other.path === path);
   }
-  return other.isMisread === true && other.path === path && !message.startsWith("unknown key");
+  return other.isMisread === true && other.path === path && cause !== "unknownKey";
 }
 
 /**

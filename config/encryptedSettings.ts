@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isMap } from "yaml";
 import { z } from "zod";
+import { editFix } from "./fix";
 import { messageOf } from "./messageOf";
 import type { Problem } from "./problem";
 import { settingsSchema } from "./schema";
@@ -25,10 +26,13 @@ export const encryptionWarnings = (file: ParsedStackFile): readonly Problem[] =>
     path: z.core.toDotPath(path),
     message:
       "is encrypted only in the stack file; the state and saved plans can contain it in clear",
-    fix:
-      path[0] === "apps"
-        ? "in the stack file, remove a password and use the application's secrets (docs/apps.md); write another value in clear"
-        : "in the stack file, write the value in clear; if it is confidential, keep it and restrict access to the state",
+    ...(path[0] === "apps"
+      ? editFix(
+          "remove a password and use the application's secrets (docs/apps.md); write another value in clear",
+        )
+      : editFix(
+          "write the value in clear; if it is confidential, keep it and restrict access to the state",
+        )),
     isWarning: true,
   }));
 

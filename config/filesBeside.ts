@@ -1,5 +1,6 @@
 import path from "node:path";
 import { z } from "zod";
+import { textFix } from "./fix";
 import { isValid, parseZoneName } from "./planning/zones/names";
 import { parseZoneFile } from "./planning/zones/zoneFile";
 import { formatValue, type Problem } from "./problem";
@@ -80,7 +81,7 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
       problems.push({
         path: `dns.zones[${index}].file`,
         message: `expected at most ${formatCount(maximumZoneRecords)} record sets, got ${formatValue(file)} with ${formatCount(parsed.records.length)}`,
-        fix: `remove records from ${file}; a wildcard can replace many`,
+        ...textFix(`remove records from ${file}; a wildcard can replace many`),
       });
       return zone;
     }

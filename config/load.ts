@@ -7,6 +7,7 @@ import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedVersions } from "./deployedVersions";
 import { withFilesBeside } from "./filesBeside";
+import { secretFix } from "./fix";
 import { messageOf } from "./messageOf";
 import { placeholdersOfRun } from "./placeholdersOfRun";
 import { appSecretKeys } from "./planning/apps";
@@ -85,13 +86,18 @@ function missingSecrets(
   };
   return Object.entries(commands)
     .filter(([key]) => !config.get(key)?.trim())
-    .map(([path, fix]) => ({ path, message: "is missing, expected a secret", fix }));
+    .map(([path, fix]) => ({
+      path,
+      message: "is missing, expected a secret",
+      cause: "missing",
+      fix,
+    }));
 }
 
 const missingAppSecret = (key: string): Problem => ({
   path: "apps",
   message: `expected the secret apps:${key}, which an application reads, got none`,
-  fix: `pulumi config set --secret apps:${key}`,
+  ...secretFix(`apps:${key}`),
 });
 
 /**

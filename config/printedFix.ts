@@ -1,9 +1,10 @@
 import { isCollection, isScalar, isSeq } from "yaml";
-import { type Change, changesOf, parsePath, type Problem } from "./problem";
+import { type Change, type Remedy, remedyText } from "./fix";
+import { parsePath, type Problem, remedyOf } from "./problem";
 import { isEncrypted } from "./secrets";
 import type { ParsedStackFile } from "./stackText";
 
-const editPrefix = "in the stack file, ";
+export { withStack } from "./untypedFix";
 
 /** Whether the file shows that its stack exists. Render, preview and lab work without `pulumi stack init`. */
 const hasStack = ({ yaml, config }: ParsedStackFile): boolean =>
@@ -31,14 +32,16 @@ function commandWorks({ path, value }: Change, file: ParsedStackFile): boolean {
   return typeof value === "string" || !isScalar(node) || node.type === "PLAIN";
 }
 
-const editFor = ({ path, value }: Change): string =>
+/** Whether a remedy is printed as a `pulumi config` command. */
+export const printsCommand = (remedy: Remedy, file?: ParsedStackFile): boolean =>
+  remedy.kind === "changes"
+    ? file === undefined || remedy.changes.every((change) => commandWorks(change, file))
+    : remedy.kind === "secret";
+
+const editFor = ({ path, value, isPlaceholder }: Change): string =>
   value === undefined
     ? `remove hybrid:${path}`
-    : `set hybrid:${path} to ${/^<.*>$/.test(String(value)) ? String(value) : JSON.stringify(value)}`;
-
-/** Adds the stack to the `pulumi config` commands in a text. Without it, they change the selected stack. */
-export const withStack = (text: string, stack: string): string =>
-  text.replaceAll(/pulumi config (set|rm)(?= --(?!stack))/g, `$& --stack ${stack}`);
+    : `set hybrid:${path} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;
 
 /** The fix of a problem as an edit that names file and line; undefined if it changes no setting. */
 export function printedEdit(
@@ -46,25 +49,23 @@ export function printedEdit(
   stack?: string,
   file?: ParsedStackFile,
 ): string | undefined {
-  const { fix } = problem;
+  const remedy = remedyOf(problem);
   const name = stack === undefined ? "the stack file" : `Pulumi.${stack}.yaml`;
   const place = (path: string): string =>
     file === undefined
       ? `in ${name}`
       : `in line ${problem.line ?? file.yaml.lineOf(file.documentPath(parsePath(path))) ?? 1} of ${name}`;
-  if (fix.startsWith(editPrefix)) return `${place(problem.path)}, ${fix.slice(editPrefix.length)}`;
-  const changes = changesOf(fix);
-  if (changes.length === 0) return undefined;
-  const introduction = fix.replace(/(run )?pulumi config .*/s, "");
-  return (
-    introduction + changes.map((change) => `${place(change.path)}, ${editFor(change)}`).join("; ")
-  );
+  if (remedy.kind === "edit") return `${place(problem.path)}, ${remedy.edit}`;
+  if (remedy.kind !== "changes" || remedy.changes.length === 0) return undefined;
+  const edits = remedy.changes
+    .map((change) => `${place(change.path)}, ${editFor(change)}`)
+    .join("; ");
+  return remedy.alternative === undefined ? edits : `${remedy.alternative}, or ${edits}`;
 }
 
 /** The fix of a problem in one stack: a command that names the stack, or an edit that names file and line. */
 export function printedFix(problem: Problem, stack?: string, file?: ParsedStackFile): string {
-  const { fix } = problem;
-  const works = file === undefined || changesOf(fix).every((change) => commandWorks(change, file));
-  if (fix.startsWith(editPrefix) || !works) return printedEdit(problem, stack, file) ?? fix;
-  return stack === undefined ? fix : withStack(fix, stack);
+  const remedy = remedyOf(problem, stack);
+  const edit = printsCommand(remedy, file) ? undefined : printedEdit(problem, stack, file);
+  return edit ?? remedyText(remedy, stack);
 }

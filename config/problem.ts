@@ -1,3 +1,9 @@
+import { type Remedy, remedyText } from "./fix";
+import { remedyIn } from "./untypedFix";
+
+export type { Change } from "./fix";
+export { changesOf, removeCommand, setCommand } from "./untypedFix";
+
 /** A problem in the stack file. */
 export interface Problem {
   /** Path below the project's namespace, such as `nodes[2].serverType`. */
@@ -6,6 +12,10 @@ export interface Problem {
   readonly message: string;
   /** The command or the edit that solves the problem. */
   readonly fix: string;
+  /** The fix as a value. The functions of `fix.ts` return both. */
+  readonly remedy?: Remedy;
+  /** Set if the key is absent or unknown, and not its value wrong. */
+  readonly cause?: "missing" | "unknownKey";
   /** The key as the message names it. Default: `hybrid:<path>`. */
   readonly label?: string;
   /** Set if only the text of the file shows the problem. */
@@ -32,49 +42,11 @@ export function formatValue(value: unknown): string {
   return text.length > maximumLength ? `${text.slice(0, maximumLength)}…` : text;
 }
 
-const shellQuote = (text: string): string =>
-  /^[A-Za-z0-9_./:-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-
-/** `pulumi config set` stores digits as an integer, "true" as a boolean, and other numbers as strings. */
-function typeOption(value: string | number | boolean): string {
-  if (typeof value === "number") return Number.isInteger(value) ? "" : "--type float ";
-  return typeof value === "string" && /^(-?\d+|true|false)$/.test(value) ? "--type string " : "";
-}
-
-/** The command that sets a value of the stack file. */
-export function setCommand(path: string, value: string | number | boolean): string {
-  const args = `${shellQuote(`hybrid:${path}`)} ${shellQuote(String(value))}`;
-  const endOfOptions = String(value).startsWith("-") ? "-- " : "";
-  return `pulumi config set --path ${typeOption(value)}${endOfOptions}${args}`;
-}
-
-/** The command that removes a key or an entry of the stack file. */
-export function removeCommand(path: string): string {
-  return `pulumi config rm --path ${shellQuote(`hybrid:${path}`)}`;
-}
-
-/** A new value, or without one the removal of a path. */
-export interface Change {
-  readonly path: string;
-  readonly value?: string | number | boolean;
-}
-
-const word = String.raw`(?:'[^']*'|\\'|[\w./:-])+`;
-const command = new RegExp(
-  String.raw`pulumi config (?:set|rm) --path (?:--type (\w+) )?(?:-- )?(${word})(?: (${word}))?`,
-  "g",
-);
-const unquote = (text: string): string => text.replaceAll(/'([^']*)'|\\(')/g, "$1$2");
-
-/** The changes that `setCommand` and `removeCommand` make in a fix. */
-export const changesOf = (fix: string): readonly Change[] =>
-  [...fix.matchAll(command)].map(([, type, key = "", quoted]) => {
-    const path = unquote(key).replace("hybrid:", "");
-    if (quoted === undefined) return { path };
-    const text = unquote(quoted);
-    const isText = type === undefined ? typeOption(text) === "" : type === "string";
-    return { path, value: isText ? text : (JSON.parse(text) as number | boolean) };
-  });
+/** The remedy of a problem. Owners' code may state or replace only the text of a fix. */
+export const remedyOf = (
+  { fix, remedy }: Pick<Problem, "fix" | "remedy">,
+  stack?: string,
+): Remedy => (remedy !== undefined && remedyText(remedy) === fix ? remedy : remedyIn(fix, stack));
 
 /** The keys and indices of a path such as `registryMirrors["docker.io"][0]`. */
 export const parsePath = (path: string): readonly (string | number)[] =>

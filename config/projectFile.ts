@@ -1,12 +1,13 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
+import { editFix, type Fix, textFix } from "./fix";
 import { nearest } from "./nearest";
 import { formatValue, type Problem } from "./problem";
 import { formatCount } from "./yamlLimits";
 import { decodeText } from "./yamlText";
 
-type Failure = Pick<Problem, "message" | "fix">;
+type Failure = Pick<Problem, "message"> & Fix;
 
 /** Whether a relative path stays in its directory. */
 export const staysInside = (name: string): boolean =>
@@ -33,7 +34,7 @@ function read(directory: string, name: string, maximumBytes: number): string | F
   const got = formatValue(name);
   const outside = (how: string): Failure => ({
     message: `expected a relative path inside the project, got ${got}${how}`,
-    fix: "in the stack file, write the path of a copy in the project, relative to the stack file",
+    ...editFix("write the path of a copy in the project, relative to the stack file"),
   });
   if (!staysInside(name)) return outside("");
   const file = path.join(directory, name);
@@ -41,7 +42,11 @@ function read(directory: string, name: string, maximumBytes: number): string | F
     const meant = similarFile(directory, name);
     return {
       message: `expected a file, got ${got}, which does not exist`,
-      fix: `in the stack file, ${meant === undefined ? "correct the path, or create the file relative to the stack file" : `write ${meant}`}`,
+      ...editFix(
+        meant === undefined
+          ? "correct the path, or create the file relative to the stack file"
+          : `write ${meant}`,
+      ),
     };
   }
   if (!staysInside(path.relative(realpathSync(directory), realpathSync(file)))) {
@@ -50,12 +55,12 @@ function read(directory: string, name: string, maximumBytes: number): string | F
   const status = statSync(file);
   if (!status.isFile()) {
     const kind = status.isDirectory() ? "a directory" : "a special file";
-    const fix = "in the stack file, name each file in an entry of its own";
-    return { message: `expected a file, got ${got}, which is ${kind}`, fix };
+    const fix = editFix("name each file in an entry of its own");
+    return { message: `expected a file, got ${got}, which is ${kind}`, ...fix };
   }
   if (status.size > maximumBytes) {
     const message = `expected a file of at most ${formatCount(maximumBytes)} bytes, got ${got} with ${formatCount(status.size)}`;
-    return { message, fix: `shorten ${name}` };
+    return { message, ...textFix(`shorten ${name}`) };
   }
   const bytes = readFileSync(file);
   const text = decodeText(bytes).replaceAll("\r\n", "\n");
@@ -63,7 +68,7 @@ function read(directory: string, name: string, maximumBytes: number): string | F
   if (line === undefined) return text;
   return {
     message: `expected a text in UTF-8, got ${got}, whose line ${line} is binary or has another encoding`,
-    fix: `save ${name} as UTF-8`,
+    ...textFix(`save ${name} as UTF-8`),
   };
 }
 
@@ -82,6 +87,6 @@ export function readProjectFile(
     const { code } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     const message = `expected a readable file, got ${formatValue(name)} with the error ${code}`;
-    return { message, fix: `check the path and the permissions of ${name}` };
+    return { message, ...textFix(`check the path and the permissions of ${name}`) };
   }
 }

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { encryptedPaths } from "./encryptedSettings";
+import { textFix } from "./fix";
 import { printedEdit } from "./printedFix";
 import { parsePath, type Problem } from "./problem";
 import { type ParsedStackFile, parseStackFile } from "./stackText";
@@ -54,6 +55,9 @@ export function withRenamedKeys(
   );
   const added = after
     .filter((one) => !has(before, one) && !has(errors, one))
-    .map((one) => ({ ...one, fix: printedEdit(one, stack, renamed) ?? one.fix }));
+    .map((one) => {
+      const edit = printedEdit(one, stack, renamed);
+      return edit === undefined ? one : { ...one, ...textFix(edit) };
+    });
   return withRenamedKeys([...kept, ...added], stack, renamed, round + 1);
 }

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { cleanForm } from "./cleanForm";
 import { allowedValues, expectedText, expectedValue } from "./expectedValue";
+import { editFix, type Fix, placeholder, settingFix } from "./fix";
 import { guessedValue } from "./guessedValue";
 import { nearest, nearestKey } from "./nearest";
-import { formatValue, type Problem, setCommand } from "./problem";
+import { formatValue, type Problem } from "./problem";
 import { settingsSchema } from "./schema";
 import { knownKeys, schemaAt } from "./schemaTree";
 import { allSecretKeys, holdsAppSecrets } from "./secrets";
@@ -25,25 +26,27 @@ export function unknownKey(
 ): Problem {
   const path = z.core.toDotPath([...parent, key]);
   const suggestion = nearestKey(key.replace(/^hybrid[._/ -]/i, ""), known);
+  const cause = "unknownKey";
   const [section = ""] = key.split(/[.[]/);
   if (known.includes(section)) {
     const message = `unknown key; a path below "${section}" needs nested keys, or the option --path`;
-    const fix = `in the stack file, move what you need to ${section}, then remove this key`;
-    return { path, message, fix };
+    const fix = editFix(`move what you need to ${section}, then remove this key`);
+    return { path, message, cause, ...fix };
   }
   if (suggestion === undefined) {
     const message = `unknown key; known keys: ${known.join(", ")}`;
-    return { path, message, fix: `in the stack file, rename or remove hybrid:${path}` };
+    return { path, message, cause, ...editFix(`rename or remove hybrid:${path}`) };
   }
   const name = parent.length === 0 ? `hybrid:${suggestion}` : suggestion;
   return {
     path,
+    cause,
     meantPath: z.core.toDotPath([...parent, suggestion]),
     ...(!present.includes(suggestion) && { rename: { to: name } }),
     message: `unknown key; did you mean "${suggestion}"?`,
-    fix: present.includes(suggestion)
-      ? `in the stack file, move what you need to ${name}, then remove this key`
-      : `in the stack file, rename hybrid:${path} to ${name}`,
+    ...(present.includes(suggestion)
+      ? editFix(`move what you need to ${name}, then remove this key`)
+      : editFix(`rename hybrid:${path} to ${name}`)),
   };
 }
 
@@ -65,53 +68,63 @@ function invalidKey(issue: z.core.$ZodIssueInvalidKey, input: unknown): Problem 
   return {
     path,
     message,
-    fix: `in the stack file, rename hybrid:${path}${isFree ? ` to ${guess}` : ""}`,
+    ...editFix(`rename hybrid:${path}${isFree ? ` to ${guess}` : ""}`),
   };
 }
 
 const isVariable = (path: Path): boolean => path[0] === "apps" && path.at(-2) === "env";
 
 /** A fix that names the right value; undefined if none is likely. */
-function exactFix(issue: Issue, input: unknown, path: string): string | undefined {
+function exactFix(issue: Issue, input: unknown, path: string): Fix | undefined {
   const found = valueAtPath(input, issue.path);
   const schema = schemaAt(settingsSchema, input, issue.path)?.schema;
   const guess = found === null && isVariable(issue.path) ? "" : guessFor(issue.path, schema, found);
   if (guess === undefined) return undefined;
-  if (typeof guess === "string" && typeof found === "string") return setCommand(path, guess);
+  if (typeof guess === "string" && typeof found === "string") return settingFix(path, guess);
   const json = JSON.stringify(guess);
   // A shortened value would be wrong.
-  return json.length > 200 ? undefined : `in the stack file, set hybrid:${path} to ${json}`;
+  return json.length > 200 ? undefined : editFix(`set hybrid:${path} to ${json}`);
 }
 
-function fixFor(issue: Issue, input: unknown, path: string): string {
+/** The valid number that is nearest to one that is too small or too large. */
+function limitOf(issue: Issue): number | undefined {
+  if (issue.code !== "too_small" && issue.code !== "too_big") return undefined;
+  if (issue.origin !== "number" || issue.inclusive === false) return undefined;
+  return Number(issue.code === "too_small" ? issue.minimum : issue.maximum);
+}
+
+function fixFor(issue: Issue, input: unknown, path: string): Fix {
   const exact = exactFix(issue, input, path);
   if (exact !== undefined) return exact;
   const keys = knownKeys(settingsSchema, input, issue.path);
-  if (keys.length > 0) return `in the stack file, make hybrid:${path} a map of ${keys.join(", ")}`;
+  if (keys.length > 0) return editFix(`make hybrid:${path} a map of ${keys.join(", ")}`);
   if ("origin" in issue && issue.origin === "array") {
-    return `in the stack file, give hybrid:${path} ${issue.message}`;
+    return editFix(`give hybrid:${path} ${issue.message}`);
   }
   const found = valueAtPath(input, issue.path);
   if (issue.code === "invalid_type") {
     if (/^(array|object|record)$/.test(issue.expected)) {
-      return `in the stack file, make hybrid:${path} ${issue.message}`;
+      return editFix(`make hybrid:${path} ${issue.message}`);
     }
     if (issue.expected === "string" && ["number", "boolean"].includes(typeof found)) {
       const schema = schemaAt(settingsSchema, input, issue.path)?.schema;
       const expected = expectedText(schema, String(found));
       return expected === undefined
-        ? `in the stack file, write the value of hybrid:${path} in quotes`
-        : setCommand(path, `<${expected.replaceAll("'", "")}>`);
+        ? editFix(`write the value of hybrid:${path} in quotes`)
+        : settingFix(path, placeholder(expected.replaceAll("'", "")));
     }
   }
   const isText = typeof found === "string";
   const needsNoText = issue.code === "invalid_type" && issue.expected !== "string";
   const hasVariants = issue.code === "invalid_union" && holdsAppSecrets(issue.path);
   if ((isText && needsNoText) || hasVariants || typeof found === "object") {
-    return `in the stack file, make hybrid:${path} ${issue.message}`;
+    return editFix(`make hybrid:${path} ${issue.message}`);
   }
   const suggestion = isText ? nearest(found, allowedValues(issue)) : undefined;
-  return setCommand(path, suggestion ?? `<${issue.message.replaceAll("'", "")}>`);
+  return settingFix(
+    path,
+    suggestion ?? placeholder(issue.message.replaceAll("'", ""), limitOf(issue)),
+  );
 }
 
 /** @param written the input before `cleanForm` */
@@ -138,7 +151,14 @@ function problemsOf(issue: Issue, input: unknown, written: unknown): Problem[] {
     found === undefined
       ? `is missing, expected ${issue.message}`
       : `expected ${issue.message}, got ${shown}${cause}`;
-  return [{ path, message, fix: fixFor(issue, input, path) }];
+  return [
+    {
+      path,
+      message,
+      ...fixFor(issue, input, path),
+      ...(found === undefined && { cause: "missing" }),
+    },
+  ];
 }
 
 /** Finds the issues of the other keys in a map with an invalid discriminator, which Zod does not validate. */

@@ -1,4 +1,5 @@
-import { type Change, changesOf, parsePath, type Problem, setCommand } from "./problem";
+import { type Change, fixOf } from "./fix";
+import { parsePath, type Problem, remedyOf } from "./problem";
 import { isRecord } from "./values";
 
 type Value = NonNullable<Change["value"]>;
@@ -24,13 +25,12 @@ function changed(
 }
 
 /** The value that a fix gives to the problem's own setting. A limit, as in `<at least 2>`, counts as one. */
-function proposedValue({ path, fix }: Problem): Value | undefined {
-  const [change, ...more] = changesOf(fix);
-  if (change?.path !== path || change.value === undefined || more.length > 0) return undefined;
-  if (fix !== setCommand(path, change.value)) return undefined;
-  const [, limit] = /^<at (?:least|most) ([\d.]+)>$/.exec(String(change.value)) ?? [];
-  if (limit !== undefined) return Number(limit);
-  return String(change.value).includes("<") ? undefined : change.value;
+function proposedValue(problem: Problem): Value | undefined {
+  const remedy = remedyOf(problem);
+  if (remedy.kind !== "changes" || remedy.alternative !== undefined) return undefined;
+  const [change, ...more] = remedy.changes;
+  if (change?.path !== problem.path || more.length > 0) return undefined;
+  return change.isPlaceholder ? change.limit : change.value;
 }
 
 /**
@@ -54,6 +54,6 @@ export function withSettledFixes(
   };
   return problems.map((problem, index) => {
     const last = index < maximumProblems ? settled(problem) : undefined;
-    return last === undefined ? problem : { ...problem, fix: last.fix };
+    return last === undefined ? problem : { ...problem, ...fixOf(remedyOf(last)) };
   });
 }

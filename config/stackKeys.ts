@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { editFix, secretFix } from "./fix";
 import { ownValue } from "./json";
 import { nearest } from "./nearest";
 import type { Problem } from "./problem";
@@ -32,18 +33,25 @@ export function topLevelProblems(root: Entries, { lineOf }: YamlText): readonly 
       const place = { path: shortKey(key), label: key, line: lineOf([key]) };
       if (key.includes(":") || ownKeys.includes(key)) {
         const message = 'expected below "config:", got it at the top level';
-        const fix = `in the stack file, indent ${key} below a line "config:"`;
-        return { ...place, message, fix };
+        const fix = editFix(`indent ${key} below a line "config:"`);
+        return { ...place, message, ...fix };
       }
       const meant = nearest(key, topLevelKeys);
       if (meant !== undefined && !(meant in root)) {
         const message = `unknown key; did you mean "${meant}"?`;
-        const fix = `in the stack file, rename ${key} to ${meant}`;
-        return { ...place, message, fix, meantPath: meant, rename: { to: meant, at: [key] } };
+        const fix = editFix(`rename ${key} to ${meant}`);
+        return {
+          ...place,
+          message,
+          ...fix,
+          cause: "unknownKey",
+          meantPath: meant,
+          rename: { to: meant, at: [key] },
+        };
       }
       const message = `unknown key, which Pulumi ignores; known keys: ${topLevelKeys.join(", ")}`;
-      const fix = `in the stack file, rename or remove ${key}`;
-      return { ...place, message, fix, isWarning: true };
+      const fix = editFix(`rename or remove ${key}`);
+      return { ...place, message, ...fix, cause: "unknownKey", isWarning: true };
     });
 }
 
@@ -72,10 +80,9 @@ export function namespaceProblems(config: Entries, { lineOf }: YamlText): readon
       path: name,
       line: lineOf(["config", key]),
       ...(twin === undefined && { rename: { to: fullKey(name), at: ["config", key] } }),
-      fix:
-        twinLine === undefined
-          ? `in the stack file, rename ${key} to ${fullKey(name)}`
-          : `in the stack file, move what you need to line ${twinLine}, then remove this key`,
+      ...(twinLine === undefined
+        ? editFix(`rename ${key} to ${fullKey(name)}`)
+        : editFix(`move what you need to line ${twinLine}, then remove this key`)),
     };
     if (!key.includes(":")) {
       if (twinLine === undefined) return [];
@@ -119,7 +126,7 @@ export function clearSecretProblems(config: Entries, apps: unknown): readonly Pr
       path: shortKey(key),
       label: key,
       message: "expected an encrypted value, got a value in clear",
-      fix: `revoke this secret, then set a new one: pulumi config set --secret ${key}`,
+      ...secretFix(key, { before: "revoke this secret, then set a new one" }),
       ...(!certain.includes(key) && { isWarning: true }),
     }));
 }

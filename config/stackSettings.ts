@@ -2,6 +2,7 @@ import { z } from "zod";
 import { ConfigError, joinProblems } from "./configError";
 import { decryptSettings, encryptedPaths } from "./encryptedSettings";
 import { withFilesBeside } from "./filesBeside";
+import { textFix } from "./fix";
 import type { Problem } from "./problem";
 import { root as projectRoot } from "./root";
 import type { Settings } from "./schema";
@@ -12,7 +13,7 @@ import { validate } from "./validate";
 const notDecrypted = (path: string): Problem => ({
   path,
   message: "expected a readable value, got an encrypted one that was not decrypted",
-  fix: "run 'pulumi login' and set PULUMI_CONFIG_PASSPHRASE, as for a deployment",
+  ...textFix("run 'pulumi login' and set PULUMI_CONFIG_PASSPHRASE, as for a deployment"),
 });
 
 /**

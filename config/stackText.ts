@@ -9,6 +9,7 @@ import {
   warningConfigBytes,
 } from "./configSize";
 import { coreTag, engineSyntaxErrors } from "./engineSyntax";
+import { editFix, textFix } from "./fix";
 import type { Entries, ParsedStackFile } from "./parsedStackFile";
 import type { Problem } from "./problem";
 import { allSecretKeys } from "./secrets";
@@ -65,14 +66,14 @@ function sizeProblems({
     throw new Error(`config: expected ${sizes}; ${keys}. Fix: ${configSizeFix}`);
   }
   const message = `is close to its limit of ${sizes}; ${keys}`;
-  return [{ path: "config", label: "config", message, fix: configSizeFix, isWarning: true }];
+  return [{ path: "config", label: "config", message, ...textFix(configSizeFix), isWarning: true }];
 }
 
 const duplicateProblems = ({ duplicates }: YamlText): readonly Problem[] =>
   duplicates.map(({ path, message, fix, line }) => {
     const [root = "", key = root, ...below] = path;
     const label = labelOf([key, ...below]);
-    return { path: shortKey(label), label, message, line, fix: `in the stack file, ${fix}` };
+    return { path: shortKey(label), label, message, line, ...editFix(fix) };
   });
 
 function mapOf(value: unknown, line = 1): Entries {

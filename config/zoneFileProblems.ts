@@ -1,7 +1,8 @@
+import { type Remedy, remedyText, textFix } from "./fix";
 import { quoteText } from "./planning/zones/recordValues";
 import type { ZoneFileProblem } from "./planning/zones/zoneEntries";
 import type { FileRecord } from "./planning/zones/zoneFile";
-import { changesOf, type Problem } from "./problem";
+import { type Problem, remedyOf } from "./problem";
 
 /** The records of a zone file, and their place in the settings. */
 export interface ZoneSource {
@@ -41,17 +42,18 @@ function originOf(path: string, sources: readonly ZoneSource[]): Origin | undefi
 }
 
 /** A fix for the stack file as an edit of the zone file. */
-function editOf(fix: string, { record, key, isNew }: Origin): string {
-  const [change] = changesOf(fix);
+function editOf(remedy: Remedy, { record, key, isNew }: Origin): string {
   if (key === "ttlSeconds") return "write a TTL within these limits";
-  if (change === undefined) return fix.replace(/^in the stack file, /, "");
+  if (remedy.kind === "edit") return remedy.edit;
+  const [change] = remedy.kind === "changes" ? remedy.changes : [];
+  if (change === undefined) return remedyText(remedy);
   if (change.value === undefined) {
     const isSet = key === undefined && record.lines.length > 1;
     return `remove the record${isSet ? `s of the lines ${record.lines.join(", ")}` : ""}`;
   }
   const text = String(change.value);
   const value =
-    record.type === "TXT" && key === "values" && !/^<.*>$/.test(text) ? quoteText(text) : text;
+    record.type === "TXT" && key === "values" && !change.isPlaceholder ? quoteText(text) : text;
   if (isNew) return `add a ${record.type} record with the value ${value}`;
   return `write the ${key === "name" ? "name" : "value"} ${value}`;
 }
@@ -67,14 +69,14 @@ function problemsOf({ zone, file }: ZoneSource, found: readonly ZoneFileProblem[
         path,
         label: `${file}, line ${line}`,
         message,
-        fix: `in line ${line} of ${file}, ${fix}`,
+        ...textFix(`in line ${line} of ${file}, ${fix}`),
         ...(isWarning && { isWarning }),
       }));
   const rest = {
     path,
     label: file,
     message: `has ${errors.length - maximumProblems} more problems`,
-    fix: "correct those above, then run the command again",
+    ...textFix("correct those above, then run the command again"),
   };
   return [
     ...shown(found.filter(({ isWarning }) => isWarning)),
@@ -105,7 +107,7 @@ export function withZoneFileLines(
     inFiles.get(origin.source)?.push({
       line: origin.line,
       message: origin.key === "ttlSeconds" ? `TTL: ${message}` : message,
-      fix: withLines(editOf(problem.fix, origin)),
+      fix: withLines(editOf(remedyOf(problem), origin)),
       ...(problem.isWarning && { isWarning: true }),
     });
   }

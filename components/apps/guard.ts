@@ -5,10 +5,11 @@ import { completeAppsOf, duplicates } from "../../config/checks/appEntries";
 import { appStorageBudget } from "../../config/checks/appStorageBudget";
 import type { PartialSettings } from "../../config/checks/check";
 import { ConfigError } from "../../config/configError";
+import { editFix, textFix } from "../../config/fix";
 import { dataWarnings, volumeProblems } from "../../config/planning/appChanges";
 import { portText, publicPortsOf } from "../../config/planning/appPorts";
 import { type App, featureHostnames } from "../../config/planning/apps";
-import { type Problem, formatValue } from "../../config/problem";
+import { formatValue, type Problem, remedyOf } from "../../config/problem";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
@@ -25,7 +26,9 @@ function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readon
     .map(({ port, protocol, description }) => ({
       path: "network.publishedPorts",
       message: `expected ${port}/${protocol} in the list, got none; an application in TypeScript publishes it`,
-      fix: `in the stack file, list {protocol: ${protocol}, port: ${port}, description: ${description}} beside 80/tcp and 443/tcp`,
+      ...editFix(
+        `list {protocol: ${protocol}, port: ${port}, description: ${description}} beside 80/tcp and 443/tcp`,
+      ),
     }));
 }
 
@@ -47,7 +50,7 @@ function repeatedHostnames(
       path: "apps",
       label: "publicRoute",
       message: `expected another hostname, got ${formatValue(hostname)}, which another route has too`,
-      fix: "in your TypeScript code, choose another 'hostname'",
+      ...textFix("in your TypeScript code, choose another 'hostname'"),
     }));
 }
 
@@ -63,10 +66,12 @@ function withCodeNames(
       return app === undefined ? path : `App("${app.name}")`;
     });
   const label = named(`hybrid:${problem.path}`);
-  const fix = label.startsWith("hybrid:")
-    ? problem.fix
-    : problem.fix.replace("the stack file", "your TypeScript code");
-  return { ...problem, label, message: named(problem.message), fix: named(fix) };
+  const remedy = remedyOf(problem);
+  const shown = { ...problem, label, message: named(problem.message) };
+  if (remedy.kind !== "edit") return shown;
+  const edit = named(remedy.edit);
+  const isInCode = label !== `hybrid:${problem.path}`;
+  return { ...shown, ...(isInCode ? textFix(`in your TypeScript code, ${edit}`) : editFix(edit)) };
 }
 
 async function checkApps(settings: Settings): Promise<void> {

@@ -1,4 +1,5 @@
-import { formatValue, type Problem, setCommand } from "../problem";
+import { placeholder, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { type Check, homeNodesOf, type PartialSettings, vpsNodesOf } from "./check";
 
 interface AddressAt {
@@ -47,7 +48,7 @@ export const addresses: Check = (settings) => {
       continue;
     }
     const message = `expected an unused address, got ${formatValue(address)}, which hybrid:${owner} uses`;
-    problems.push({ path, message, fix: setCommand(path, "<unused address>") });
+    problems.push({ path, message, ...settingFix(path, placeholder("unused address")) });
   }
   return problems;
 };

@@ -1,5 +1,6 @@
 import { contains, prefixLengthOf } from "../cidr";
-import { formatValue, type Problem, setCommand } from "../problem";
+import { settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { privateNetworks, unusableNetworks } from "../specialNetworks";
 import type { Check } from "./check";
 
@@ -14,7 +15,7 @@ function missingIpv4(cidrs: readonly (string | undefined)[]): readonly Problem[]
     {
       path: "network.adminCidrs",
       message: `expected at least one IPv4 network, got ${formatValue(cidrs)}; a VPS has only an IPv4 address`,
-      fix: setCommand(`network.adminCidrs[${cidrs.length}]`, "<your public IPv4 address>/32"),
+      ...settingFix(`network.adminCidrs[${cidrs.length}]`, "<your public IPv4 address>/32"),
     },
   ];
 }
@@ -26,20 +27,20 @@ export const adminNetworks: Check = ({ network }) => [
     if (cidr === undefined) return [];
     const path = `network.adminCidrs[${index}]`;
     const family = cidr.includes(":") ? "ipv6" : "ipv4";
-    const fix = setCommand(
+    const fix = settingFix(
       path,
       family === "ipv4" ? "<your public IPv4 address>/32" : "<your public IPv6 prefix>/64",
     );
     if (prefixLengthOf(cidr) < minimumPrefixLength[family]) {
       const message = `expected /${minimumPrefixLength[family]} or smaller, got ${formatValue(cidr)}; the Kubernetes and Talos APIs must not be open to the internet`;
-      return [{ path, message, fix }];
+      return [{ path, message, ...fix }];
     }
     return [...privateNetworks, ...unusableNetworks]
       .filter((special) => contains(special.cidr, cidr))
       .map((special) => ({
         path,
         message: `expected a public network, got ${formatValue(cidr)}, which is in ${special.cidr} (${special.purpose})`,
-        fix,
+        ...fix,
       }));
   }),
 ];

@@ -1,3 +1,4 @@
+import { editFix } from "../fix";
 import { runsHomeApps } from "../planning/failureImpact";
 import { attachmentLimit, attachmentsLabel } from "../planning/volumeAttachments";
 import type { Problem } from "../problem";
@@ -63,7 +64,7 @@ function problemsOn(settings: PartialSettings, site: Site): readonly Problem[] {
     {
       path: "apps",
       message: `expected volumes that the nodes ${where} can attach (${limits.join(" and ")}), got ${sum(counts)} in ${counts.length} applications; a pod would stay pending`,
-      fix: `in the stack file, add another ${node} to hybrid:nodes, or use fewer volumes in hybrid:apps`,
+      ...editFix(`add another ${node} to hybrid:nodes, or use fewer volumes in hybrid:apps`),
     },
   ];
 }

@@ -1,4 +1,5 @@
 import { type AppSettings, appSchema } from "../appSchema";
+import { editFix } from "../fix";
 import { type App, completeApp } from "../planning/apps";
 import type { Problem } from "../problem";
 import { isRecord } from "../values";
@@ -37,7 +38,7 @@ export const completeAppsOf = (settings: PartialSettings): readonly AppEntry<App
 export const appProblem = (path: string, key: string, message: string, edit: string): Problem => ({
   path: `${path}.${key}`,
   message,
-  fix: `in the stack file, ${edit} at hybrid:${path}`,
+  ...editFix(`${edit} at hybrid:${path}`),
 });
 
 /** Pairs each item with an earlier item of the same key, if there is one. */

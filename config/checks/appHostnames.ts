@@ -1,3 +1,4 @@
+import { editFix } from "../fix";
 import { featureHostnames } from "../planning/apps";
 import { isWithin } from "../planning/zones/names";
 import { parseZones } from "../planning/zones/parseZones";
@@ -54,7 +55,7 @@ export const appHostnames: Check = (settings) => {
       problemsOf(hostname, key, (message, edit) => ({
         path: key,
         message,
-        fix: `in the stack file, ${edit} at hybrid:${key}`,
+        ...editFix(`${edit} at hybrid:${key}`),
       })),
     ),
     ...appsOf(settings).flatMap(({ path, app }) =>

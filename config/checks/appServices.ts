@@ -1,4 +1,5 @@
 import { registry } from "../../catalog/registry";
+import { editFix } from "../fix";
 import { completeApp } from "../planning/apps";
 import { type Problem, formatValue } from "../problem";
 import { appsOf } from "./apps";
@@ -12,7 +13,7 @@ export const appServices: Check = (settings) => {
   for (const { path, app } of entries) {
     if (app.use === undefined && (app.image === undefined || app.site === undefined)) continue;
     const refuse = (key: string, message: string, fix: string): void => {
-      problems.push({ path: `${path}.${key}`, message, fix: `in the stack file, ${fix}` });
+      problems.push({ path: `${path}.${key}`, message, ...editFix(fix) });
     };
     const at = `at hybrid:${path}`;
     const { site, port, volumes, shared = {} } = completeApp(app);

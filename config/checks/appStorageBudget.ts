@@ -1,8 +1,8 @@
 import { volumeGb } from "../cost/quantity";
+import { changesFix } from "../fix";
 import { defaultStorageEuros } from "../policySettings";
 import { hetznerPrices } from "../prices/hetzner";
 import { priceIn } from "../prices/lookup";
-import { setCommand } from "../problem";
 import { completeAppsOf } from "./appEntries";
 import type { Check } from "./check";
 
@@ -27,7 +27,10 @@ export const appStorageBudget: Check = (settings) => {
     {
       path: "apps",
       message: `expected volumes on the VPS within the storage budget of ${limit} EUR a month, got ${euros.toFixed(2)} EUR for ${sizeGb} GB (${names})`,
-      fix: `choose 'site: home' for new volumes, or run ${setCommand("policy.budget.storageEuros", Math.ceil(euros))}`,
+      ...changesFix(
+        [{ path: "policy.budget.storageEuros", value: Math.ceil(euros) }],
+        "choose 'site: home' for new volumes",
+      ),
     },
   ];
 };

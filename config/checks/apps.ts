@@ -31,6 +31,11 @@ const alternatives = {
   login: "use the application's own login, and remove 'login'",
 } as const;
 
+const missingKey = (path: string, key: string, expected: string, edit: string): Problem => ({
+  ...appProblem(path, key, `is missing, expected ${expected}`, edit),
+  cause: "missing",
+});
+
 /** Keys that are missing or reserved. */
 function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
   const problems: Problem[] = [];
@@ -39,7 +44,7 @@ function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
   };
   for (const key of ["image", "site"] as const) {
     if (app.use === undefined && app[key] === undefined) {
-      refuse(key, "is missing, expected it in an application without 'use'", `add '${key}'`);
+      problems.push(missingKey(path, key, "it in an application without 'use'", `add '${key}'`));
     }
   }
   for (const key of ["database", "login"] as const) {
@@ -85,15 +90,16 @@ function contradictions(
   };
   const { port, ports = [], hostnames, volumes, user, replicas, schedule, calls } = app;
   if (hostnames.length > 0 && port === undefined && publicPortsOf([app]).length === 0) {
-    refuse("port", "is missing, expected the port that serves the host names", "add 'port'");
+    problems.push(missingKey(path, "port", "the port that serves the host names", "add 'port'"));
   }
   if (replicas > 1 && Object.keys(volumes).length > 0) {
     const message = `expected 1, got ${replicas}; only one pod can write to a volume`;
     refuse("replicas", message, "set 'replicas' to 1, or remove 'volumes'");
   }
   if (Object.keys(volumes).length > 0 && user === undefined) {
-    const message = "is missing, expected the user id of the image, which then owns the volumes";
-    refuse("user", message, "add 'user', such as 1000, or 0 for an image that starts as root,");
+    const expected = "the user id of the image, which then owns the volumes";
+    const edit = "add 'user', such as 1000, or 0 for an image that starts as root,";
+    problems.push(missingKey(path, "user", expected, edit));
   }
   if (user === 0 && app.podSecurity === "restricted") {
     refuse("user", "expected a user other than root, got 0", "add 'podSecurity: baseline'");

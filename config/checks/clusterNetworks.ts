@@ -1,5 +1,6 @@
 import { contains, prefixLengthOf } from "../cidr";
-import { formatValue, type Problem, setCommand } from "../problem";
+import { placeholder, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { loopbackNetworks, privateNetworks, unusableNetworks } from "../specialNetworks";
 import type { Check } from "./check";
 
@@ -17,13 +18,13 @@ export const clusterNetworks: Check = ({ network, nodes = [] }) => {
     const prefixLength = prefixLengthOf(podCidr);
     const path = "network.podCidr";
     const maximum = nodePrefixLength - Math.ceil(Math.log2(Math.max(nodes.length, 1)));
-    const fix = setCommand(path, "10.244.0.0/16");
+    const fix = settingFix(path, "10.244.0.0/16");
     if (prefixLength > maximum) {
       const message = `expected /${maximum} or larger, a /${nodePrefixLength} for each of ${nodes.length} nodes, got ${formatValue(podCidr)}`;
-      problems.push({ path, message, fix });
+      problems.push({ path, message, ...fix });
     } else if (prefixLength < minimumPodPrefixLength) {
       const message = `expected /${minimumPodPrefixLength} or smaller, got ${formatValue(podCidr)}`;
-      problems.push({ path, message, fix });
+      problems.push({ path, message, ...fix });
     }
   }
   if (serviceCidr !== undefined) {
@@ -31,7 +32,7 @@ export const clusterNetworks: Check = ({ network, nodes = [] }) => {
     if (prefixLength < 12 || prefixLength > 24) {
       const path = "network.serviceCidr";
       const message = `expected a size from /12 to /24, got ${formatValue(serviceCidr)}`;
-      problems.push({ path, message, fix: setCommand(path, "10.96.0.0/12") });
+      problems.push({ path, message, ...settingFix(path, "10.96.0.0/12") });
     }
   }
   // `overlappingNetworks` rejects unusable and loopback networks.
@@ -41,7 +42,7 @@ export const clusterNetworks: Check = ({ network, nodes = [] }) => {
     const path = `network.${key}`;
     const allowed = privateNetworks.filter((one) => !one.cidr.includes(":"));
     const message = `expected a network in ${allowed.map((one) => one.cidr).join(", ")}, got ${formatValue(cidr)}; pods could not reach its public addresses`;
-    problems.push({ path, message, fix: setCommand(path, "<private network>") });
+    problems.push({ path, message, ...settingFix(path, placeholder("private network")) });
   }
   return problems;
 };

@@ -1,4 +1,5 @@
-import { type Problem, removeCommand, setCommand } from "../problem";
+import { changesFix, editFix, type Fix, removalFix } from "../fix";
+import type { Problem } from "../problem";
 import { type Check, hasValidRoles, nodeNames, nodesOf } from "./check";
 
 /** More etcd members make writes slower. */
@@ -13,7 +14,7 @@ export const apiEndpointNode: Check = (settings) => {
   if (name === undefined || !hasValidRoles(settings) || names.includes(name)) return [];
   const path = "cluster.apiThrough";
   const message = `expected a control plane on a VPS (${names.join(", ")}), got "${name}"`;
-  return [{ path, message, fix: removeCommand(path) }];
+  return [{ path, message, ...removalFix(path) }];
 };
 
 /** Checks that etcd keeps its quorum after the failure of any node, and of the home site. */
@@ -22,19 +23,19 @@ export const controlPlanes: Check = (settings) => {
   const members = nodesOf(settings).filter(({ node }) => node.role === "controlplane");
   const onVps = members.filter(({ node }) => node.site === "vps");
   const count = members.length;
-  const problem = (message: string, fix: string): Problem => ({ path: "nodes", message, fix });
+  const problem = (message: string, fix: Fix): Problem => ({ path: "nodes", message, ...fix });
 
   if (count < 2) {
     const message = `expected at least 3 control planes, got ${count}; with fewer, etcd tolerates no failure`;
-    return [problem(message, "in the stack file, add control planes, two of them on site vps")];
+    return [problem(message, editFix("add control planes, two of them on site vps"))];
   }
   const surplus = [...onVps, ...members.filter(({ node }) => node.site === "home")].slice(
     Math.min(count - 1, maximumCount),
   );
   const countFix =
     count > 3
-      ? surplus.map(({ path }) => setCommand(`${path}.role`, "worker")).join(" && ")
-      : "in the stack file, add a control plane";
+      ? changesFix(surplus.map(({ path }) => ({ path: `${path}.role`, value: "worker" })))
+      : editFix("add a control plane");
   const problems = [];
   if (count % 2 === 0) {
     const message = `expected an odd number of control planes, got ${count}; etcd tolerates no more failures than with ${count - 1}`;
@@ -48,7 +49,7 @@ export const controlPlanes: Check = (settings) => {
   if (onVps.length < quorum) {
     const found = onVps.length === 0 ? "none" : `${onVps.length} (${nodeNames(onVps)})`;
     const message = `expected at least ${quorum} of ${count} control planes on VPS, got ${found}; etcd must keep its quorum while the home site is down`;
-    const fix = "in the stack file, add a control plane on site vps, in place of one at home";
+    const fix = editFix("add a control plane on site vps, in place of one at home");
     problems.push(problem(message, fix));
   }
   return problems;

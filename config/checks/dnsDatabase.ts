@@ -1,5 +1,5 @@
+import { settingFix } from "../fix";
 import { galeraProblems } from "../planning/galeraOptions";
-import { setCommand } from "../problem";
 import { type Check, quorumNodesOf } from "./check";
 
 /** Checks the timeouts of Galera against each other, and its disks against the local-path volumes. */
@@ -7,7 +7,7 @@ export const dnsDatabase: Check = (settings) => {
   const { zones = [], databaseGiB, galera = {} } = settings.dns ?? {};
   const timeouts = galeraProblems(galera).map(({ setting, message, minimum }) => {
     const path = `dns.galera.${setting}`;
-    return { path, message, fix: setCommand(path, minimum) };
+    return { path, message, ...settingFix(path, minimum) };
   });
   const nodes = zones.length === 0 || databaseGiB === undefined ? [] : quorumNodesOf(settings);
   const tooSmall = nodes.filter(({ localPathGiB }) => localPathGiB < (databaseGiB ?? 0));
@@ -18,5 +18,5 @@ export const dnsDatabase: Check = (settings) => {
   const maximum = Math.min(...nodes.map(({ localPathGiB }) => localPathGiB));
   const { storage } = settings.vault ?? {};
   const vaultGiB = storage?.backend === "raft" ? (storage.sizeGiB ?? 0) : 0;
-  return [...timeouts, { path, message, fix: setCommand(path, Math.max(maximum - vaultGiB, 1)) }];
+  return [...timeouts, { path, message, ...settingFix(path, Math.max(maximum - vaultGiB, 1)) }];
 };

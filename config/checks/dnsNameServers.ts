@@ -1,4 +1,5 @@
-import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
+import { editFix, placeholder, removalFix, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { type Check, quorumNodesOf } from "./check";
 
 /** Registries require two name servers. */
@@ -15,7 +16,7 @@ export const dnsNameServers: Check = (settings) => {
     problems.push({
       path: "dns.nameServers",
       message: `expected at least ${minimumCount} name servers, got ${nameServers.length}`,
-      fix: "in the stack file, add {host: ns1.<zone>, node: <name of a VPS>} for each VPS",
+      ...editFix("add {host: ns1.<zone>, node: <name of a VPS>} for each VPS"),
     });
   }
   // `quorumMembers` reports missing nodes.
@@ -31,7 +32,7 @@ export const dnsNameServers: Check = (settings) => {
       const first = seen.get(`${key} ${value}`);
       if (first !== undefined) {
         const message = `expected another ${key}, got ${formatValue(value)}, which hybrid:${first} uses`;
-        problems.push({ path, message, fix: removeCommand(`dns.nameServers[${index}]`) });
+        problems.push({ path, message, ...removalFix(`dns.nameServers[${index}]`) });
       } else if (
         key === "node" &&
         galeraNodes.length >= minimumCount &&
@@ -39,8 +40,8 @@ export const dnsNameServers: Check = (settings) => {
       ) {
         const message = `expected a VPS with a Galera node (${galeraNodes.join(", ")}), got ${formatValue(value)}`;
         const unused = galeraNodes.find((name) => nameServers.every((one) => one?.node !== name));
-        const fix = setCommand(path, unused ?? "<name of a VPS>");
-        problems.push({ path, message, fix });
+        const fix = settingFix(path, unused ?? placeholder("name of a VPS"));
+        problems.push({ path, message, ...fix });
       }
       seen.set(`${key} ${value}`, first ?? path);
     }

@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
+import { placeholder, removalFix, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import type { Check, PartialSettings } from "./check";
 
 interface UrlAt {
@@ -27,7 +28,7 @@ function credentialProblems({ path, url }: UrlAt): Problem[] {
   const { username, password, search, hash } = new URL(url);
   if (username + password + search + hash === "") return [];
   const message = "expected a URL without user, password, query and fragment";
-  return [{ path, message, fix: setCommand(path, "<URL without credentials>") }];
+  return [{ path, message, ...settingFix(path, placeholder("URL without credentials")) }];
 }
 
 function proxmoxProblems({ sites }: PartialSettings): readonly Problem[] {
@@ -38,7 +39,7 @@ function proxmoxProblems({ sites }: PartialSettings): readonly Problem[] {
   const message = `expected a URL without a path, got the path ${formatValue(pathname)}; the provider adds the path of the API`;
   return [
     ...credentialProblems({ path, url }),
-    ...(pathname === "/" ? [] : [{ path, message, fix: setCommand(path, `${origin}/`) }]),
+    ...(pathname === "/" ? [] : [{ path, message, ...settingFix(path, `${origin}/`) }]),
   ];
 }
 
@@ -54,12 +55,12 @@ export const endpoints: Check = (settings) => {
       const message = `expected a mirror, got ${formatValue(host)}, the registry itself, which is always the last endpoint`;
       const isOnly = settings.registryMirrors?.[upstream]?.length === 1;
       const surplus = isOnly ? z.core.toDotPath(["registryMirrors", upstream]) : path;
-      problems.push({ path, message, fix: removeCommand(surplus) });
+      problems.push({ path, message, ...removalFix(surplus) });
     }
     const key = `${upstream} ${url}`;
     if (seen.has(key)) {
       const message = `expected each mirror once, got ${formatValue(url)} twice`;
-      problems.push({ path, message, fix: removeCommand(path) });
+      problems.push({ path, message, ...removalFix(path) });
     }
     seen.add(key);
   }

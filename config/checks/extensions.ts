@@ -1,5 +1,6 @@
+import { removalFix, settingFix } from "../fix";
 import { nearest } from "../nearest";
-import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
+import { formatValue, type Problem } from "../problem";
 import { extensionAliases, officialExtensions } from "../talosExtensions";
 import type { Check } from "./check";
 
@@ -8,7 +9,7 @@ const guestAgent = "siderolabs/qemu-guest-agent";
 function nameProblem(name: string, path: string): Problem | undefined {
   if (name.includes("nvidia")) {
     const message = `expected no GPU driver, got ${formatValue(name)}; a node with a GPU gets the driver of its driverBranch`;
-    return { path, message, fix: removeCommand(path) };
+    return { path, message, ...removalFix(path) };
   }
   const [owner, shortName = ""] = name.split("/");
   if (owner !== "siderolabs" || officialExtensions.includes(shortName)) return undefined;
@@ -17,7 +18,7 @@ function nameProblem(name: string, path: string): Problem | undefined {
   const suggestion = nearest(shortName, officialExtensions);
   if (suggestion === undefined) return undefined;
   const message = `expected an official Talos extension, got ${formatValue(name)}; did you mean "siderolabs/${suggestion}"?`;
-  return { path, message, fix: setCommand(path, `siderolabs/${suggestion}`) };
+  return { path, message, ...settingFix(path, `siderolabs/${suggestion}`) };
 }
 
 /** Rejects misspelt Talos extensions and GPU drivers, and a home image without the QEMU guest agent. */
@@ -34,6 +35,6 @@ export const extensions: Check = ({ sites }) => {
   if (names === undefined || !isMissing) return problems;
   const path = "sites.home.extensions";
   const message = `expected "${guestAgent}" in the list, got ${formatValue(names)}; Proxmox needs it to shut down a VM`;
-  const fix = setCommand(`${path}[${names.length}]`, guestAgent);
-  return [...problems, { path, message, fix }];
+  const fix = settingFix(`${path}[${names.length}]`, guestAgent);
+  return [...problems, { path, message, ...fix }];
 };

@@ -1,6 +1,7 @@
+import { editFix, removalFix } from "../fix";
 import { featureHostnames, listenersFor } from "../planning/apps";
 import { parseZones, zoneOf } from "../planning/zones/parseZones";
-import { formatValue, type Problem, removeCommand } from "../problem";
+import { formatValue, type Problem } from "../problem";
 import { appsOf } from "./appEntries";
 import type { Check } from "./check";
 
@@ -21,11 +22,11 @@ export const gatewayHostnames: Check = (settings) => {
     const path = `gateway.hostnames[${index}]`;
     if (nameServers.includes(name)) {
       const message = `expected a name that is not in hybrid:dns.nameServers, got ${formatValue(name)}; it has the address of only one VPS`;
-      return [{ path, message, fix: removeCommand(path), isWarning: true }];
+      return [{ path, message, ...removalFix(path), isWarning: true }];
     }
     if (!name.startsWith("*.") || zoneOf(name.slice(2), zones) !== undefined) return [];
     const message = `expected a host name without a wildcard, got ${formatValue(name)}; wildcard certificates need a zone in hybrid:dns`;
-    return [{ path, message, fix: removeCommand(path) }];
+    return [{ path, message, ...removalFix(path) }];
   });
   const routed = [
     ...appsOf(settings).flatMap(({ path, app }) =>
@@ -42,14 +43,14 @@ export const gatewayHostnames: Check = (settings) => {
     if (name.length <= maximum) continue;
     const path = routed.find(({ hostname }) => hostname === name)?.path ?? "gateway.hostnames";
     const message = `expected at most ${maximum} characters, got ${name.length} in ${formatValue(name)}; the Secret of its certificate has a longer name`;
-    problems.push({ path, message, fix: `in the stack file, shorten the name in hybrid:${path}` });
+    problems.push({ path, message, ...editFix(`shorten the name in hybrid:${path}`) });
   }
   if (listeners.length > maximumHostnames) {
     const path = "gateway.hostnames";
     const sections = new Set(routed.map((one) => `hybrid:${one.path.replace(/\[.*/, "")}`));
     const message = `expected at most ${maximumHostnames} host names, got ${listeners.length}${listeners.length > hostnames.length ? ` with those of ${[...sections].join(", ")}` : ""}`;
-    const fix = "in the stack file, replace host names by a wildcard below a zone of hybrid:dns";
-    problems.push({ path, message, fix });
+    const fix = editFix("replace host names by a wildcard below a zone of hybrid:dns");
+    problems.push({ path, message, ...fix });
   }
   const ports = network?.publishedPorts;
   const hasValidPorts = ports?.every((entry) => entry?.port && entry.protocol) ?? false;
@@ -62,7 +63,7 @@ export const gatewayHostnames: Check = (settings) => {
     problems.push({
       path: "network.publishedPorts",
       message: `expected ${port}/tcp in the list, got none; the Gateway needs it for ${purpose}`,
-      fix: `in the stack file, add {protocol: tcp, port: ${port}, description: ${purpose}}`,
+      ...editFix(`add {protocol: tcp, port: ${port}, description: ${purpose}}`),
     });
   }
   return problems;

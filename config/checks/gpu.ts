@@ -1,4 +1,5 @@
-import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
+import { placeholder, removalFix, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { type Check, homeNodesOf } from "./check";
 
 /** The PCI address without the function. All functions of a device are passed through together. */
@@ -22,22 +23,22 @@ export const gpu: Check = (settings) => {
       owners.set(device, owner ?? path);
       if (owner === undefined) continue;
       const message = `expected an unused device, got ${device}, which hybrid:${owner} uses`;
-      problems.push({ path, message, fix: removeCommand(`${nodePath}.gpu`) });
+      problems.push({ path, message, ...removalFix(`${nodePath}.gpu`) });
     }
     if (deviceId !== undefined && !deviceId.startsWith("10de:")) {
       const path = `${nodePath}.gpu.deviceId`;
       const message = `expected an NVIDIA device (10de:…), got ${formatValue(deviceId)}; only the NVIDIA driver is installed`;
-      problems.push({ path, message, fix: setCommand(path, "<10de:device>") });
+      problems.push({ path, message, ...settingFix(path, placeholder("10de:device")) });
     }
     if (node.role === "controlplane") {
       const path = `${nodePath}.role`;
       const message = `expected "worker" for a node with a GPU, got "controlplane"; a GPU driver that hangs the node would stop an etcd member`;
-      problems.push({ path, message, fix: setCommand(path, "worker") });
+      problems.push({ path, message, ...settingFix(path, "worker") });
     }
     if (node.localPathGiB !== undefined && node.localPathGiB > 0) {
       const path = `${nodePath}.localPathGiB`;
       const message = `expected 0 for a node with a GPU, got ${node.localPathGiB}; Galera and Vault do not run there`;
-      problems.push({ path, message, fix: setCommand(path, 0) });
+      problems.push({ path, message, ...settingFix(path, 0) });
     }
   }
   return problems;

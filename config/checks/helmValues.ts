@@ -1,5 +1,6 @@
 import { charts } from "../../catalog";
 import { type ValueKind, valuePaths } from "../../catalog/valuePaths";
+import { editFix } from "../fix";
 import { isTypoOf, nearest } from "../nearest";
 import { formatValue, type Problem } from "../problem";
 import { parseQuantity } from "../quantity";
@@ -12,15 +13,15 @@ const resourceNames = ["cpu", "memory", "ephemeral-storage"];
 const invalidValue = (path: string, expected: string, value: unknown): Problem => ({
   path,
   message: `expected ${expected}, got ${formatValue(value)}`,
-  fix: `in the stack file, make hybrid:${path} ${expected}`,
+  ...editFix(`make hybrid:${path} ${expected}`),
 });
 
 function unknownKey(parent: string, key: string, known: readonly string[]): Problem {
   const path = `${parent}.${key}`;
   const name = nearest(key, known);
   const hint = name === undefined ? `known keys: ${known.join(", ")}` : `did you mean "${name}"?`;
-  const fix = `in the stack file, rename hybrid:${path} to ${name ?? "one of them"}`;
-  return { path, message: `unknown key; ${hint}`, fix };
+  const fix = editFix(`rename hybrid:${path} to ${name ?? "one of them"}`);
+  return { path, message: `unknown key; ${hint}`, ...fix };
 }
 
 /** Checks the entries of a map. null is always valid: it removes a value. */

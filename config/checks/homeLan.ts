@@ -1,5 +1,6 @@
 import { contains, prefixLengthOf, rangeOf } from "../cidr";
-import { formatValue, type Problem, setCommand } from "../problem";
+import { placeholder, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { type Check, homeNodesOf } from "./check";
 
 /**
@@ -12,7 +13,7 @@ export const homeLan: Check = (settings) => {
   if (prefixLengthOf(lanCidr) > 30) {
     const path = "sites.home.lanCidr";
     const message = `expected /30 or larger, got ${formatValue(lanCidr)}, which has no address for a node in addition to the router`;
-    return [{ path, message, fix: setCommand(path, "<home network>") }];
+    return [{ path, message, ...settingFix(path, placeholder("home network")) }];
   }
   const hosts = [
     { path: "sites.home.gateway", address: gateway },
@@ -24,15 +25,15 @@ export const homeLan: Check = (settings) => {
   const { first, last } = rangeOf(lanCidr);
   return hosts.flatMap(({ path, address }): Problem[] => {
     if (address === undefined) return [];
-    const fix = setCommand(path, `<address in ${lanCidr}>`);
+    const fix = settingFix(path, placeholder(`address in ${lanCidr}`));
     if (!contains(lanCidr, address)) {
       const message = `expected an address in the home LAN ${lanCidr}, got ${formatValue(address)}`;
-      return [{ path, message, fix }];
+      return [{ path, message, ...fix }];
     }
     const number = rangeOf(address).first;
     if (number !== first && number !== last) return [];
     const kind = number === first ? "network" : "broadcast";
     const message = `expected a host address, got ${formatValue(address)}, the ${kind} address of ${lanCidr}`;
-    return [{ path, message, fix }];
+    return [{ path, message, ...fix }];
   });
 };

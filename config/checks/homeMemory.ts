@@ -1,5 +1,6 @@
+import { editFix, settingFix } from "../fix";
 import { type InstalledPods, installedPods } from "../planning/memory";
-import { type Problem, setCommand } from "../problem";
+import type { Problem } from "../problem";
 import type { HomeNodeSettings } from "../schema";
 import type { ValidParts } from "../validParts";
 import { podsOfApps } from "./apps";
@@ -40,7 +41,7 @@ export const homeMemory: Check = (settings) =>
     const path = `${nodePath}.memoryMiB`;
     const parts = pods.map((one) => `${one.name} ${requestOf(one)}`).join(", ");
     const message = `expected at least ${minimumMiB} (${parts}, system ${systemMiB}), got ${memoryMiB}`;
-    return [{ path, message, fix: setCommand(path, minimumMiB) }];
+    return [{ path, message, ...settingFix(path, minimumMiB) }];
   });
 
 /** Each pod of the applications and features at home, with the path that sizes it. */
@@ -74,11 +75,11 @@ export const homeAppMemory: Check = (settings) => {
   const freeMiB = sum(freeByNode);
   const keys = sections.map((section) => `hybrid:${section}`).join(" or ");
   const fix = sections.every((section) => section === "apps")
-    ? "in the stack file, lower memoryMiB in hybrid:apps, or raise it for a home worker"
-    : `in the stack file, raise memoryMiB of a home worker, or lower the memory in ${keys}`;
+    ? editFix("lower memoryMiB in hybrid:apps, or raise it for a home worker")
+    : editFix(`raise memoryMiB of a home worker, or lower the memory in ${keys}`);
   if (requestsMiB > freeMiB) {
     const message = `expected memory requests of at most ${freeMiB} MiB at home, got ${requestsMiB}`;
-    return [{ path: first, message, fix }];
+    return [{ path: first, message, ...fix }];
   }
   // A pod cannot span nodes. It needs a place of its size, as does each larger pod.
   const places = (sizeMiB: number): number =>
@@ -88,5 +89,5 @@ export const homeAppMemory: Check = (settings) => {
     .find((pod, larger) => places(pod.requestsMiB) <= larger);
   if (unplaced === undefined) return [];
   const message = `expected a pod that fits on one home worker, got ${unplaced.requestsMiB} MiB; the workers have ${freeByNode.join(" and ")} MiB for all applications`;
-  return [{ path: unplaced.path, message, fix }];
+  return [{ path: unplaced.path, message, ...fix }];
 };

@@ -1,5 +1,6 @@
+import { editFix, removalFix, settingFix } from "../fix";
 import { memoryBudget } from "../planning/modelMemory";
-import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
+import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
 import { type Check, hasValidRoles, homeNodesOf, type PartialSettings } from "./check";
 
@@ -26,7 +27,7 @@ function duplicateModels({ inference }: PartialSettings): readonly Problem[] {
     if (name === undefined || names.indexOf(name) === index) return [];
     const path = `inference.models[${index}].name`;
     const message = `expected each model once, got ${formatValue(name)} twice`;
-    return [{ path, message, fix: removeCommand(`inference.models[${index}]`) }];
+    return [{ path, message, ...removalFix(`inference.models[${index}]`) }];
   });
 }
 
@@ -39,7 +40,7 @@ function volumeProblems(settings: PartialSettings): readonly Problem[] {
   if (minimumGiB <= volumeGiB) return [];
   const path = "inference.volumeGiB";
   const message = `expected at least ${minimumGiB} for the weights of all models, got ${volumeGiB}`;
-  return [{ path, message, fix: setCommand(path, minimumGiB) }];
+  return [{ path, message, ...settingFix(path, minimumGiB) }];
 }
 
 /** The Gateway must have a listener for the host name, either its own or a wildcard. */
@@ -48,8 +49,8 @@ function hostnameProblems(hostname: string, { gateway }: PartialSettings): reado
   const wildcard = `*.${hostname.slice(hostname.indexOf(".") + 1)}`;
   if (hostnames.includes(hostname) || hostnames.includes(wildcard)) return [];
   const message = `expected one of gateway.hostnames, got ${formatValue(hostname)}`;
-  const fix = setCommand(`gateway.hostnames[${hostnames.length}]`, hostname);
-  return [{ path: "inference.hostname", message, fix }];
+  const fix = settingFix(`gateway.hostnames[${hostnames.length}]`, hostname);
+  return [{ path: "inference.hostname", message, ...fix }];
 }
 
 /** The largest valid `modelsAtOnce` for a GPU; 0 if the largest model does not fit. */
@@ -77,9 +78,9 @@ function gpuMemoryProblems(settings: PartialSettings, gpuMiB: number): readonly 
   const message = `expected models that fit into ${gpuMiB} MiB of GPU memory, got ${budget.atOnceMiB} MiB for ${parallelRequests} parallel requests of ${contextTokens} tokens: ${sizes}`;
   const fix =
     maximum > 0
-      ? setCommand(path, maximum)
-      : "in the stack file, choose smaller models, or lower contextTokens or parallelRequests";
-  return [{ path, message, fix }];
+      ? settingFix(path, maximum)
+      : editFix("choose smaller models, or lower contextTokens or parallelRequests");
+  return [{ path, message, ...fix }];
 }
 
 /** Checks models against the GPU memory and the volume, and the host name against the Gateway. */
@@ -94,7 +95,7 @@ export const inference: Check = (settings) => {
     if (!hasValidRoles(settings)) return problems;
     const path = "inference.hostname";
     const message = `expected a node with a GPU for ${formatValue(hostname)}, got none`;
-    return [...problems, { path, message, fix: removeCommand(path) }];
+    return [...problems, { path, message, ...removalFix(path) }];
   }
   // The model server can run on each of these nodes.
   const sizes = gpuNodes.flatMap(({ node }) => node.gpu?.memoryMiB ?? []);

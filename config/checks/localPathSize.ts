@@ -1,4 +1,4 @@
-import { setCommand } from "../problem";
+import { settingFix } from "../fix";
 import type { NodeSettings } from "../schema";
 import { serverTypes } from "../serverTypes";
 import type { ValidParts } from "../validParts";
@@ -22,5 +22,5 @@ export const localPathSize: Check = (settings) =>
     if (node.localPathGiB <= maximumGiB) return [];
     const path = `${nodePath}.localPathGiB`;
     const message = `expected at most ${maximumGiB} (disk of ${diskGiB} minus ${systemGiB} for the system), got ${node.localPathGiB}`;
-    return [{ path, message, fix: setCommand(path, maximumGiB) }];
+    return [{ path, message, ...settingFix(path, maximumGiB) }];
   });

@@ -1,5 +1,5 @@
+import { settingFix } from "../fix";
 import { maximumUnderlayMtuBytes, minimumUnderlayMtuBytes } from "../planning/mtuChain";
-import { setCommand } from "../problem";
 import type { Check } from "./check";
 
 /** Rejects an underlay MTU that KubeSpan cannot use. */
@@ -14,5 +14,5 @@ export const mtu: Check = ({ sites }) =>
         ? "; KubeSpan needs 1280 bytes and adds 80 to each packet"
         : "";
     const message = `expected ${minimumUnderlayMtuBytes} to ${maximumUnderlayMtuBytes}, got ${bytes}${reason}`;
-    return [{ path, message, fix: setCommand(path, 1_500) }];
+    return [{ path, message, ...settingFix(path, 1_500) }];
   });

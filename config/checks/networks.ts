@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { isNetwork, networkOf, overlap } from "../cidr";
-import { formatValue, type Problem, setCommand } from "../problem";
+import { placeholder, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import {
   kubeSpanNetwork,
   loopbackNetworks,
@@ -38,7 +39,7 @@ export const hostBits: Check = (settings) => {
     .map(({ path, cidr }) => ({
       path,
       message: `expected a network without host bits, got ${formatValue(cidr)}`,
-      fix: setCommand(path, networkOf(cidr)),
+      ...settingFix(path, networkOf(cidr)),
     }));
 };
 
@@ -69,7 +70,7 @@ export const overlappingNetworks: Check = (settings) => {
     ].filter((other) => overlap(other.cidr, cidr));
     for (const { name } of conflicts) {
       const message = `expected a network that overlaps no other, got ${formatValue(cidr)}, which overlaps ${name}`;
-      problems.push({ path, message, fix: setCommand(path, "<unused network>") });
+      problems.push({ path, message, ...settingFix(path, placeholder("unused network")) });
     }
     previous.push(network);
   }

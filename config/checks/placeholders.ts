@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { contains } from "../cidr";
-import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
+import { editFix, placeholder, removalFix, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { documentationNetworks } from "../specialNetworks";
 import type { PartialSettings } from "./check";
 
@@ -24,7 +25,7 @@ function adminPlaceholders(cidrs: readonly (string | undefined)[]): readonly Pro
     return {
       path,
       message: `expected the public address of your connection, got ${formatValue(cidr)}, which is in ${network} (documentation)`,
-      fix: isNeeded ? setCommand(path, "<your public IPv4 address>/32") : removeCommand(path),
+      ...(isNeeded ? settingFix(path, "<your public IPv4 address>/32") : removalFix(path)),
     };
   });
 }
@@ -47,11 +48,11 @@ function unusable({ keys, text }: Use): readonly Problem[] {
   const path = z.core.toDotPath(keys);
   if (path === "certificates.email") {
     const message = `expected an address of your own, got ${formatValue(text)}; Let's Encrypt rejects example domains`;
-    return [{ path, message, fix: setCommand(path, "<your e-mail address>") }];
+    return [{ path, message, ...settingFix(path, placeholder("your e-mail address")) }];
   }
   if (keys.at(-1) !== "endpoint") return [];
   const message = `expected the URL of a real server, got ${formatValue(text)}, which is in an example domain`;
-  return [{ path, message, fix: setCommand(path, "<its https:// URL>") }];
+  return [{ path, message, ...settingFix(path, placeholder("its https:// URL")) }];
 }
 
 /** One warning for all names, because a cluster runs without their certificates and records. */
@@ -64,7 +65,7 @@ function namePlaceholders([first, ...others]: readonly Use[]): readonly Problem[
     {
       path: z.core.toDotPath(first.keys),
       message: `expected a domain of your own, got ${formatValue(first.text)}${more}; an example domain gets no certificates, and cannot be delegated to your name servers`,
-      fix: `in the stack file, replace ${domain} by your domain in ${[...sections].join(", ")}`,
+      ...editFix(`replace ${domain} by your domain in ${[...sections].join(", ")}`),
       isWarning: true,
     },
   ];

@@ -1,3 +1,4 @@
+import { editFix } from "../fix";
 import { type Check, vpsNodesOf } from "./check";
 
 const maximumServers = 10;
@@ -10,7 +11,7 @@ export const placementGroup: Check = (settings) => {
     {
       path: "nodes",
       message: `expected at most ${maximumServers} VPS, got ${count}; a Hetzner placement group has a limit of ${maximumServers} servers`,
-      fix: "in the stack file, remove VPS nodes or choose larger server types",
+      ...editFix("remove VPS nodes or choose larger server types"),
     },
   ];
 };

@@ -1,5 +1,6 @@
 import { contains } from "../cidr";
-import { formatValue, setCommand } from "../problem";
+import { placeholder, settingFix } from "../fix";
+import { formatValue } from "../problem";
 import { privateNetworks, unusableNetworks } from "../specialNetworks";
 import { type Check, vpsNodesOf } from "./check";
 
@@ -14,6 +15,6 @@ export const publicAddresses: Check = (settings) =>
       .map(({ cidr, purpose }) => ({
         path,
         message: `expected a public address, got ${formatValue(address)}, which is in ${cidr} (${purpose}); home nodes could not reach this VPS`,
-        fix: setCommand(path, "<address from 'hcloud primary-ip list'>"),
+        ...settingFix(path, placeholder("address from 'hcloud primary-ip list'")),
       }));
   });

@@ -1,5 +1,6 @@
+import { editFix, removalFix } from "../fix";
 import { type AppPort, publicPortsOf } from "../planning/appPorts";
-import { type Problem, removeCommand } from "../problem";
+import type { Problem } from "../problem";
 import { appsOf } from "./appEntries";
 import type { Check } from "./check";
 
@@ -72,14 +73,16 @@ const firewallLimits: Check = (settings) => {
     problems.push({
       path: "network.publishedPorts",
       message: `expected at most ${maximumPorts} ports, got ${published.length}${ofApps.length > 0 ? " with those of hybrid:apps" : ""}; a Hetzner firewall has a limit of ${maximumRules} rules, of which the cluster needs ${maximumRules - maximumPorts}`,
-      fix: "in the stack file, publish fewer ports, for example by serving HTTP names on the Gateway's port 443",
+      ...editFix(
+        "publish fewer ports, for example by serving HTTP names on the Gateway's port 443",
+      ),
     });
   }
   if (adminCidrs.length > maximumNetworksPerRule) {
     problems.push({
       path: "network.adminCidrs",
       message: `expected at most ${maximumNetworksPerRule} networks, got ${adminCidrs.length}; a rule of a Hetzner firewall has a limit of ${maximumNetworksPerRule} networks`,
-      fix: "in the stack file, merge entries of hybrid:network.adminCidrs",
+      ...editFix("merge entries of hybrid:network.adminCidrs"),
     });
   }
   return problems;
@@ -93,7 +96,7 @@ export const publishedPorts: Check = (settings) => {
     if (service === undefined) return [];
     const path = `network.publishedPorts[${index}]`;
     const message = `expected a port of a public service, got ${entry.port}/${entry.protocol}: ${service}`;
-    return [{ path, message, fix: removeCommand(path) }];
+    return [{ path, message, ...removalFix(path) }];
   });
   return [...problems, ...firewallLimits(settings)];
 };

@@ -1,5 +1,6 @@
+import { changesFix, editFix, removalFix, settingFix } from "../fix";
 import type { NodeSettings } from "../schema";
-import { type Problem, removeCommand, setCommand } from "../problem";
+import type { Problem } from "../problem";
 import { type Check, hasValidRoles, type NodeAt, nodeNames, nodesOf } from "./check";
 
 interface Group {
@@ -36,12 +37,13 @@ function selectionProblems(
   const [surplus] = marked;
   const fix =
     marked.length > count && surplus !== undefined
-      ? removeCommand(`${surplus.path}.quorumMember`)
-      : unmarked
-          .slice(0, count - marked.length)
-          .map(({ path }) => setCommand(`${path}.quorumMember`, true))
-          .join(" && ");
-  return [{ path: "nodes", message, fix }];
+      ? removalFix(`${surplus.path}.quorumMember`)
+      : changesFix(
+          unmarked
+            .slice(0, count - marked.length)
+            .map(({ path }) => ({ path: `${path}.quorumMember`, value: true })),
+        );
+  return [{ path: "nodes", message, ...fix }];
 }
 
 function groupProblems(group: Group, nodes: readonly NodeAt<NodeSettings>[]): Problem[] {
@@ -60,9 +62,9 @@ function groupProblems(group: Group, nodes: readonly NodeAt<NodeSettings>[]): Pr
     {
       path: "nodes",
       message: `expected a local-path volume on at least ${count} ${name}, got ${found} of ${candidates.length}; Galera and Vault store their data there`,
-      fix: next
-        ? setCommand(`${next.path}.localPathGiB`, 20)
-        : `in the stack file, add another ${name} with localPathGiB`,
+      ...(next
+        ? settingFix(`${next.path}.localPathGiB`, 20)
+        : editFix(`add another ${name} with localPathGiB`)),
     },
   ];
 }
@@ -79,7 +81,7 @@ export const quorumMembers: Check = (settings) => {
     .map(({ path: nodePath }): Problem => {
       const path = `${nodePath}.quorumMember`;
       const message = `expected only on a VPS or a home worker without a GPU, with localPathGiB, got true`;
-      return { path, message, fix: removeCommand(path) };
+      return { path, message, ...removalFix(path) };
     });
   return [...misplaced, ...groups.flatMap((group) => groupProblems(group, nodes))];
 };

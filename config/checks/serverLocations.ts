@@ -1,7 +1,8 @@
+import { type Fix, placeholder, settingFix } from "../fix";
 import { ownValue } from "../json";
 import { nearest } from "../nearest";
 import { regionOf } from "../prices/regions";
-import { formatValue, parsePath, type Problem, setCommand } from "../problem";
+import { formatValue, parsePath, type Problem } from "../problem";
 import type { VpsNodeSettings } from "../schema";
 import { type ServerType, serverTypes } from "../serverTypes";
 import { valueAtPath } from "../values";
@@ -25,7 +26,7 @@ function typeFix(
   settings: PartialSettings,
   { path, node }: NodeAt<VpsNodeSettings>,
   size: Size,
-): string {
+): Fix {
   const location = node.location ?? settings.sites?.vps?.location ?? "";
   const passing = closestType(
     settings,
@@ -36,7 +37,7 @@ function typeFix(
       localPathSize({ nodes: [{ ...node, serverType }] }).length === 0,
   );
   const type = passing ?? closestType(settings, location, size, () => true);
-  return setCommand(`${path}.serverType`, type ?? "<another type>");
+  return settingFix(`${path}.serverType`, type ?? placeholder("another type"));
 }
 
 /** Rejects a server type that Hetzner does not sell in the location of the VPS. */
@@ -49,7 +50,7 @@ export const serverLocations: Check = (settings) =>
     if (type.soldIn.includes(region)) return [];
     if (orderedOn !== undefined && orderedOn < limitedSince) return [];
     const message = `expected a type that is sold in ${location}, got ${formatValue(serverType)}, which is not sold there`;
-    return [{ path: `${vps.path}.serverType`, message, fix: typeFix(settings, vps, type) }];
+    return [{ path: `${vps.path}.serverType`, message, ...typeFix(settings, vps, type) }];
   });
 
 /**
@@ -69,5 +70,5 @@ export const unknownServerTypes = (settings: PartialSettings, input: unknown): r
       arm === undefined
         ? `expected one of ${names.join(", ")}, got ${formatValue(written)}`
         : `expected an x86 type, got ${formatValue(written)}; ARM servers are not supported`;
-    return [{ path, message, fix: typeFix(settings, vps, arm ?? similar ?? serverTypes.cpx31) }];
+    return [{ path, message, ...typeFix(settings, vps, arm ?? similar ?? serverTypes.cpx31) }];
   });

@@ -1,3 +1,4 @@
+import { editFix } from "../fix";
 import { nearest } from "../nearest";
 import { formatValue, type Problem } from "../problem";
 import { type Check, nodesOf, type PartialSettings } from "./check";
@@ -18,7 +19,7 @@ function invalidPatches({ talosPatches = {} }: PartialSettings): readonly Proble
       const path = `talosPatches.${target}[${String(index)}]`;
       const expected = "a document with apiVersion and kind, or only the keys machine and cluster";
       const message = `expected ${expected}, got ${formatValue(patch)}`;
-      return { path, message, fix: `in the stack file, make hybrid:${path} ${expected}` };
+      return { path, message, ...editFix(`make hybrid:${path} ${expected}`) };
     }),
   );
 }
@@ -34,7 +35,7 @@ export const talosPatches: Check = (settings) => {
       const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
       const message = `expected one of ${targets.join(", ")}, got "${target}"${hint}`;
       const name = suggestion ?? "one of them";
-      return { path, message, fix: `in the stack file, rename hybrid:${path} to ${name}` };
+      return { path, message, ...editFix(`rename hybrid:${path} to ${name}`) };
     });
   return [...unknownTargets, ...invalidPatches(settings)];
 };

@@ -1,4 +1,5 @@
-import { type Problem, setCommand } from "../problem";
+import { settingFix } from "../fix";
+import type { Problem } from "../problem";
 import type { Check } from "./check";
 
 const heartbeatsPerElection = 10;
@@ -18,15 +19,15 @@ export const timeouts: Check = ({ cluster }) => {
       const message = `expected at least ${minimum} (ten heartbeats of ${heartbeatMilliseconds}), got ${electionMilliseconds}`;
       const fix =
         minimum < maximumElectionMilliseconds
-          ? setCommand(path, minimum)
-          : setCommand("cluster.etcd.heartbeatMilliseconds", Math.floor(electionMilliseconds / 10));
-      problems.push({ path, message, fix });
+          ? settingFix(path, minimum)
+          : settingFix("cluster.etcd.heartbeatMilliseconds", Math.floor(electionMilliseconds / 10));
+      problems.push({ path, message, ...fix });
     }
   }
   if (timeoutSeconds !== undefined && pollSeconds !== undefined && pollSeconds >= timeoutSeconds) {
     const message = `expected less than timeoutSeconds (${timeoutSeconds}), got ${pollSeconds}`;
-    const fix = setCommand("cluster.gate.timeoutSeconds", 600);
-    problems.push({ path: "cluster.gate.pollSeconds", message, fix });
+    const fix = settingFix("cluster.gate.timeoutSeconds", 600);
+    problems.push({ path: "cluster.gate.pollSeconds", message, ...fix });
   }
   return problems;
 };

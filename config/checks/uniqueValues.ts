@@ -1,4 +1,5 @@
-import { type Problem, formatValue, removeCommand, setCommand } from "../problem";
+import { placeholder, removalFix, settingFix } from "../fix";
+import { type Problem, formatValue } from "../problem";
 import { type Check, type PartialSettings, homeNodesOf, nodesOf, vpsNodesOf } from "./check";
 
 interface ValueAt {
@@ -84,8 +85,8 @@ function duplicates(
       return [];
     }
     const message = `expected a unique ${name}, got ${formatValue(value)}, which hybrid:${firstPath} uses`;
-    const fix = isListEntry ? removeCommand(path) : setCommand(path, `<unused ${name}>`);
-    return [{ path, message, fix }];
+    const fix = isListEntry ? removalFix(path) : settingFix(path, placeholder(`unused ${name}`));
+    return [{ path, message, ...fix }];
   });
 }
 

@@ -1,4 +1,5 @@
-import { type Problem, removeCommand, setCommand } from "../problem";
+import { changesFix, editFix, removalFix, settingFix } from "../fix";
+import type { Problem } from "../problem";
 import { vaultRoles } from "../vaultSchema";
 import { type Check, type PartialSettings, quorumNodesOf } from "./check";
 
@@ -20,9 +21,12 @@ function storageProblems(settings: PartialSettings): readonly Problem[] {
   const message = `expected at most ${freeGiB}, the free space on the local-path volumes after Galera (${galeraGiB}), got ${sizeGiB}: ${sizes}`;
   const fix =
     freeGiB >= 1
-      ? `${setCommand("vault.storage.backend", "raft")} && ${setCommand(path, freeGiB)}`
-      : "in the stack file, raise localPathGiB of these nodes before their first boot";
-  return [{ path, message, fix }];
+      ? changesFix([
+          { path: "vault.storage.backend", value: "raft" },
+          { path, value: freeGiB },
+        ])
+      : editFix("raise localPathGiB of these nodes before their first boot");
+  return [{ path, message, ...fix }];
 }
 
 /** Checks unseal method, storage, snapshots and login of Vault against each other. */
@@ -33,23 +37,23 @@ export const vault: Check = (settings) => {
     const path = "vault.unseal.by";
     const message =
       'expected transit, awskms, gcpckms, azurekeyvault or shamir, got "static", which only OpenBao supports';
-    problems.push({ path, message, fix: setCommand("vault.flavor", "openbao") });
+    problems.push({ path, message, ...settingFix("vault.flavor", "openbao") });
   }
   if (formerUnseal?.by !== undefined && formerUnseal.by === unseal?.by) {
     const path = "vault.formerUnseal";
     const message = `expected another method than vault.unseal, got "${formerUnseal.by}"`;
-    problems.push({ path, message, fix: removeCommand(path) });
+    problems.push({ path, message, ...removalFix(path) });
   }
   if (storage?.backend === "postgresql" && snapshots !== undefined) {
     const path = "vault.snapshots";
     const message =
       "expected no snapshots with PostgreSQL storage, got some; back up PostgreSQL itself";
-    problems.push({ path, message, fix: removeCommand(path) });
+    problems.push({ path, message, ...removalFix(path) });
   }
   if (oidc?.groups !== undefined && Object.keys(oidc.groups).length === 0) {
     const path = "vault.oidc.groups";
     const message = `expected at least one of ${vaultRoles.join(", ")}, got none; nobody could log in`;
-    problems.push({ path, message, fix: setCommand(`${path}.admin[0]`, "owners") });
+    problems.push({ path, message, ...settingFix(`${path}.admin[0]`, "owners") });
   }
   return [...problems, ...storageProblems(settings)];
 };

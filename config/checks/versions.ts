@@ -1,5 +1,6 @@
 import { defaultVersions } from "../../catalog/images";
-import { formatValue, setCommand } from "../problem";
+import { settingFix } from "../fix";
+import { formatValue } from "../problem";
 import { isOlder, minorOf, supportedVersions } from "../versions";
 import type { Check } from "./check";
 
@@ -17,12 +18,12 @@ export const versions: Check = ({ cluster }) => {
       ? "the Talos provider does not support newer releases yet"
       : "older releases lack configuration documents that the program needs";
     const message = `expected a release of Talos ${minors.join(", ")}, got ${formatValue(talosVersion)}; ${reason}`;
-    return [{ path, message, fix: setCommand(path, defaultVersions.talos) }];
+    return [{ path, message, ...settingFix(path, defaultVersions.talos) }];
   }
   if (kubernetesVersion && !supported.kubernetes.includes(minorOf(kubernetesVersion))) {
     const path = "cluster.kubernetesVersion";
     const message = `expected a release of Kubernetes ${supported.kubernetes.join(", ")}, got ${formatValue(kubernetesVersion)}; Talos ${supported.talos} supports no other`;
-    return [{ path, message, fix: setCommand(path, defaultVersions.kubernetes) }];
+    return [{ path, message, ...settingFix(path, defaultVersions.kubernetes) }];
   }
   return [];
 };

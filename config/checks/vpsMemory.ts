@@ -1,3 +1,4 @@
+import { editFix } from "../fix";
 import { installedParts } from "../planning/installedParts";
 import { memoryOnOneVps } from "../planning/memory";
 import type { Problem } from "../problem";
@@ -54,7 +55,7 @@ export const vpsMemory: Check = (settings) => {
   return shortages(settings, serverType).map((message): Problem => {
     const larger = closestType(settings, location, size, (type) => fitsOnVps(settings, type));
     const choice = larger === undefined ? "" : `choose a larger serverType, such as ${larger}, or `;
-    const fix = `in the stack file, ${choice}lower the memory in ${sections.join(", ")} or hybrid:helmValues`;
-    return { path: "nodes", message, fix };
+    const fix = editFix(`${choice}lower the memory in ${sections.join(", ")} or hybrid:helmValues`);
+    return { path: "nodes", message, ...fix };
   });
 };

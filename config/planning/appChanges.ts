@@ -1,4 +1,5 @@
 import type { AppEntry } from "../checks/appEntries";
+import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
 import { volumeName } from "./appNames";
 import type { App } from "./apps";
@@ -39,7 +40,7 @@ export const volumeProblems = (
         {
           path: `${path}.site`,
           message: `expected "${site}", got "${app.site}"; the data of '${app.name}' cannot follow, because volumes stay at their site: ${listed(kept)}`,
-          fix: `in the stack file, set 'site: ${site}', or follow docs/apps.md#move-or-shrink-volumes`,
+          ...editFix(`set 'site: ${site}', or follow docs/apps.md#move-or-shrink-volumes`),
         },
       ];
     }
@@ -48,7 +49,7 @@ export const volumeProblems = (
       .map(({ mount, sizeGiB, wantedGiB }) => ({
         path: `${path}.volumes`,
         message: `expected at least ${sizeGiB} GiB for ${formatValue(mount)}, got ${wantedGiB}; the volume of '${app.name}' exists and cannot shrink`,
-        fix: `in the stack file, set it to ${sizeGiB}, or follow docs/apps.md#move-or-shrink-volumes`,
+        ...editFix(`set it to ${sizeGiB}, or follow docs/apps.md#move-or-shrink-volumes`),
       }));
   });
 

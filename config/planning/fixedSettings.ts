@@ -1,9 +1,10 @@
 import { changeRules, isAppliedByReplacement, type RefusedKey } from "../changeRules";
 import { fixedFeatureProblems, fixedFeatureSettings } from "../features/deployedFeatures";
+import { removalFix, settingFix } from "../fix";
 import { locationOf } from "../nodeLabels";
 import { hetznerPrices } from "../prices/hetzner";
 import { serverPrice } from "../prices/lookup";
-import { formatValue, type Problem, removeCommand, setCommand } from "../problem";
+import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { minorDistance } from "../versions";
@@ -154,7 +155,7 @@ function outdatedOrderDates(
     if (held?.euros === serverPrice(hetznerPrices, order)?.euros) return [];
     const path = `nodes[${index}].orderedOn`;
     const message = `the change from ${String(oldType)} to ${serverType} ends the price of that day, got ${formatValue(orderedOn)}`;
-    return [{ path, message, fix: removeCommand(path) }];
+    return [{ path, message, ...removalFix(path) }];
   });
 }
 
@@ -168,7 +169,7 @@ function clusterChanges(
       if (deployed === undefined || value === undefined || deployed === value) return [];
       if (canFollow?.(deployed) === true || !urns.some((urn) => resource.test(urn))) return [];
       const found = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}`;
-      return [refusedChange(rule, { path, found, fix: setCommand(path, deployed) })];
+      return [refusedChange(rule, { path, found, ...settingFix(path, deployed) })];
     },
   );
 }

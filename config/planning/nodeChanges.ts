@@ -1,6 +1,7 @@
 import type { RefusedKey } from "../changeRules";
+import { changesFix, editFix, type Fix, removalFix, settingFix, textFix } from "../fix";
 import { regionOf } from "../prices/regions";
-import { formatValue, removeCommand, setCommand } from "../problem";
+import { formatValue } from "../problem";
 import type { HomeNodeSettings, NodeSettings, Settings, VpsNodeSettings } from "../schema";
 import { type ServerType, serverTypes } from "../serverTypes";
 import type { DeployedNode, DeployedServer, DeployedVm } from "./deployedNodes";
@@ -8,8 +9,8 @@ import { type RefusedChange, refusedChange } from "./refusedChange";
 
 type Value = string | number | undefined;
 
-const restore = (path: string, value: Value): string =>
-  value === undefined ? removeCommand(path) : setCommand(path, value);
+const restore = (path: string, value: Value): Fix =>
+  value === undefined ? removalFix(path) : settingFix(path, value);
 
 /** The refusal of a node's key whose value differs from the deployed one. */
 function ifChanged(
@@ -21,7 +22,7 @@ function ifChanged(
   if (deployed === undefined || deployed === wanted) return [];
   const path = key.replace("nodes[]", entry);
   const found = `${name} has ${formatValue(deployed)}, got ${formatValue(wanted)}`;
-  return [refusedChange(key, { path, found, fix: restore(path, deployed), node: name })];
+  return [refusedChange(key, { path, found, ...restore(path, deployed), node: name })];
 }
 
 function smallerDisk(
@@ -42,7 +43,7 @@ function smallerDisk(
     refusedChange("nodes[].serverType", {
       path,
       found: `${server.name} has a disk of ${server.diskGiB} GB, got ${formatValue(serverType)} with ${diskGiB} GB (large enough: ${fitting.join(", ")})`,
-      fix: setCommand(path, server.serverType),
+      ...settingFix(path, server.serverType),
       node: server.name,
     }),
   ];
@@ -61,13 +62,16 @@ function otherPrimaryIp(
     ? `the primary IP ${address}, which the program has created and would delete`
     : `the primary IP ${address}${isKnown ? ` with the id ${primaryIpId}` : ""}`;
   const restored = isKnown
-    ? `${setCommand(`${path}.id`, primaryIpId)} && ${setCommand(`${path}.address`, address)}`
-    : `in the stack file, restore 'primaryIpv4' of ${name}`;
+    ? changesFix([
+        { path: `${path}.id`, value: primaryIpId },
+        { path: `${path}.address`, value: address },
+      ])
+    : editFix(`restore 'primaryIpv4' of ${name}`);
   return [
     refusedChange("nodes[].primaryIpv4.id", {
       path,
       found: `${name} has ${has}, got ${formatValue(primaryIpv4)}`,
-      fix: ownsPrimaryIp ? removeCommand(path) : restored,
+      ...(ownsPrimaryIp ? removalFix(path) : restored),
     }),
   ];
 }
@@ -83,7 +87,7 @@ function otherGpu(
     refusedChange("nodes[].gpu", {
       path,
       found: vm.hasGpu ? `${vm.name} has a GPU, got none` : `${vm.name} has no GPU, got one`,
-      fix: vm.hasGpu ? `in the stack file, restore 'gpu' of ${vm.name}` : removeCommand(path),
+      ...(vm.hasGpu ? editFix(`restore 'gpu' of ${vm.name}`) : removalFix(path)),
     }),
   ];
 }
@@ -116,8 +120,8 @@ function changesOfNode(
     ];
   }
   // The other keys of the entry belong to the new site.
-  const fix = `in the stack file, restore the entry of ${node.name}`;
-  return changed("nodes[].site", deployed.site, node.site).map((change) => ({ ...change, fix }));
+  const fix = editFix(`restore the entry of ${node.name}`);
+  return changed("nodes[].site", deployed.site, node.site).map((change) => ({ ...change, ...fix }));
 }
 
 /** Pulumi creates a new node before it deletes a removed one, so they cannot share an id or an address. */
@@ -133,7 +137,7 @@ function takenOver(
   if (old === undefined) return [];
   const path = `${entry}.name`;
   const found = `${old.name} still has the ${hasId(old) ? "VM id" : "address"} of this entry, got ${formatValue(node.name)}, which needs another one, because a run removes ${old.name} last`;
-  return [refusedChange("nodes[].name", { path, found, fix: setCommand(path, old.name) })];
+  return [refusedChange("nodes[].name", { path, found, ...settingFix(path, old.name) })];
 }
 
 /** Changes of `hybrid:nodes` that a running server or VM cannot take. */
@@ -172,7 +176,7 @@ export function homeChanges(
       refusedChange(path, {
         path,
         found: `${names} ${differing.length === 1 ? "has" : "have"} ${formatValue(valueOf(first))}, got ${formatValue(wanted[key])}`,
-        fix: isStarted ? `finish these steps for ${names}` : restore(path, valueOf(first)),
+        ...(isStarted ? textFix(`finish these steps for ${names}`) : restore(path, valueOf(first))),
         node: first.name,
       }),
     ];

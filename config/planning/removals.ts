@@ -1,5 +1,6 @@
 import type { RefusedKey } from "../changeRules";
-import { formatValue, setCommand } from "../problem";
+import { editFix, settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { belowNode } from "./deployedNodes";
@@ -8,11 +9,10 @@ import { type RefusedChange, refusedChange } from "./refusedChange";
 import { planZones } from "./zones/plan";
 
 /** Resources of the state that the stack file no longer declares. */
-export interface Removal {
+export interface Removal extends Pick<Problem, "fix" | "remedy"> {
   readonly key: RefusedKey;
   readonly path: string;
   readonly found: string;
-  readonly fix: string;
   readonly urns: readonly string[];
 }
 
@@ -35,7 +35,7 @@ function removedNodes(
       key: "nodes[].name",
       path: "nodes",
       found: `the running cluster has the node ${name}, got no entry with this name`,
-      fix: `in the stack file, restore the entry of ${name}`,
+      ...editFix(`restore the entry of ${name}`),
       urns: urns.filter((urn) => nodeOf(urn) === name),
     }));
 }
@@ -54,7 +54,7 @@ function removedZones({ cluster, dns }: Settings, { urns }: DeployedStack): read
       key: "dns.zones[].name",
       path: "dns.zones",
       found: `the running cluster serves ${names}, got no zone with this name`,
-      fix: `in the stack file, restore ${names}`,
+      ...editFix(`restore ${names}`),
       // The last zone takes the name servers and their database with it.
       urns: wanted.length === 0 ? urns.filter((urn) => urn.includes(":GaleraDns$")) : zones,
     },
@@ -66,13 +66,13 @@ function removedInference({ inference }: Settings, { urns }: DeployedStack): rea
   if (inference.hostname === undefined) {
     const path = "inference.hostname";
     const found = "the running cluster has a model server, got nothing";
-    return [{ key: path, path, found, fix: `in the stack file, restore ${path}`, urns: own }];
+    return [{ key: path, path, found, ...editFix(`restore ${path}`), urns: own }];
   }
   const path = "inference.gpuStack";
   const other = inference.gpuStack === "gpu-operator" ? "device-plugin" : "gpu-operator";
   const found = `the running cluster has ${formatValue(other)}, got ${formatValue(inference.gpuStack)}`;
   const release = own.filter((urn) => urn.includes(":Release::") && urn.endsWith(`-${other}`));
-  return [{ key: path, path, found, fix: setCommand(path, other), urns: release }];
+  return [{ key: path, path, found, ...settingFix(path, other), urns: release }];
 }
 
 /** The nodes, zones and services that a run would delete. */

@@ -1,4 +1,5 @@
-import { formatValue, type Problem, removeCommand, setCommand } from "../../problem";
+import { removalFix, settingFix } from "../../fix";
+import { formatValue, type Problem } from "../../problem";
 import { isWithin } from "./names";
 import { type ParsedRecord, type ParsedZone, type ParsedZones, zoneOf } from "./parseZones";
 
@@ -49,23 +50,23 @@ function addressConflicts(record: ParsedRecord, context: Context): readonly Prob
   const message = `expected no ${type} record for ${name}, got ${found}; a route of the Gateway with this name gets no address from ExternalDNS`;
   const mayBeProxy = type !== "CNAME" && context.proxied.includes(name);
   const isWarning = mayBeProxy || !context.routes.includes(name);
-  return [{ path, message, fix: removeCommand(path), ...(isWarning && { isWarning }) }];
+  return [{ path, message, ...removalFix(path), ...(isWarning && { isWarning }) }];
 }
 
 /** cert-manager adds a TXT value for each DNS-01 challenge, and the authority must find it. */
 function challengeConflicts(record: ParsedRecord, zone: ParsedZone, context: Context): Problem[] {
   const { name, type, path } = record;
-  const fix = removeCommand(path);
+  const fix = removalFix(path);
   const inZone = (hosts: readonly string[]): readonly string[] =>
     hosts.map(withoutWildcard).filter((host) => zoneOf(host, context.zones) === zone);
   const hidden = inZone(context.hostnames).find((host) => isWithin(host, name));
   if (type === "NS" && name !== zone.name && hidden !== undefined) {
     const message = `expected no delegation of ${name}, got one; it contains ${hidden}, a host name of the Gateway`;
-    return [{ path, message, fix }];
+    return [{ path, message, ...fix }];
   }
   if (!inZone(context.certificates).some((host) => name === `_acme-challenge.${host}`)) return [];
   const message = `expected no ${type} record at ${name}, got one; cert-manager creates it for DNS-01 challenges`;
-  return [{ path, message, fix, ...(!["CNAME", "NS"].includes(type) && { isWarning: true }) }];
+  return [{ path, message, ...fix, ...(!["CNAME", "NS"].includes(type) && { isWarning: true }) }];
 }
 
 /** The CAA identity of Let's Encrypt, for staging too. */
@@ -103,7 +104,7 @@ function caaConflicts(certificate: string, zones: readonly ParsedZone[]): readon
     .map(({ path, content }) => ({
       path,
       message: `expected the flag 0 for a tag that ${authority} does not know, got ${formatValue(content)}; ${reason}`,
-      fix: setCommand(path, content.replace("128", "0")),
+      ...settingFix(path, content.replace("128", "0")),
     }));
   const withTag = (name: string): readonly string[] =>
     record.values.map(({ content }) => content).filter((one) => one.split(" ")[1] === name);
@@ -112,8 +113,8 @@ function caaConflicts(certificate: string, zones: readonly ParsedZone[]): readon
   if (withTag(tag).length === 0 || withTag(tag).some(allowsAuthority)) return critical;
   const path = `${record.path}.values`;
   const message = `expected a CAA value that allows ${authority} with dns-01, got ${withTag(tag).join(", ")}; ${reason}`;
-  const fix = setCommand(`${path}[${record.values.length}]`, `0 ${tag} "${authority}"`);
-  return [...critical, { path, message, fix }];
+  const fix = settingFix(`${path}[${record.values.length}]`, `0 ${tag} "${authority}"`);
+  return [...critical, { path, message, ...fix }];
 }
 
 /** Finds the records that keep traffic or certificates from the Gateway. */

@@ -1,4 +1,5 @@
-import { formatValue, type Problem, removeCommand, setCommand } from "../../problem";
+import { editFix, placeholder, removalFix, settingFix } from "../../fix";
+import { formatValue, type Problem } from "../../problem";
 import type { Settings } from "../../schema";
 import type { ValidParts } from "../../validParts";
 import { isValid, isWithin, type Parsed, parseName, parseRecordName, parseZoneName } from "./names";
@@ -63,7 +64,7 @@ function invalidText(
   return {
     path,
     message: `expected ${expected}, got ${formatValue(text)}`,
-    fix: setCommand(path, suggestion ?? `<${expected.replaceAll("'", "")}>`),
+    ...settingFix(path, suggestion ?? placeholder(expected.replaceAll("'", ""))),
   };
 }
 
@@ -94,7 +95,7 @@ function parseNameIn(
   return {
     path,
     message: `expected a name in the zone ${zone.name}, got ${formatValue(text)}`,
-    fix: `in the stack file, move the record to its zone, or write its name relative to ${zone.name}`,
+    ...editFix(`move the record to its zone, or write its name relative to ${zone.name}`),
   };
 }
 
@@ -147,7 +148,7 @@ export function parseZones(dns: DnsSettings): ParsedZones {
     const first = named.find((other) => other.name === name.value);
     if (first !== undefined) {
       const message = `expected each zone once, got ${formatValue(zone.name)}, which is also hybrid:${first.path}`;
-      problems.push({ path: `${path}.name`, message, fix: removeCommand(path) });
+      problems.push({ path: `${path}.name`, message, ...removalFix(path) });
       continue;
     }
     const { dnssec = false, records = [] } = zone;

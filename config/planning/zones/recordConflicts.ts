@@ -1,4 +1,5 @@
-import { formatValue, type Problem, removeCommand, setCommand } from "../../problem";
+import { editFix, removalFix, settingFix } from "../../fix";
+import { formatValue, type Problem } from "../../problem";
 import { gatewayConflicts, type GatewayNames } from "./gatewayConflicts";
 import { isWithin } from "./names";
 import { type ParsedRecord, type ParsedZone, type ParsedZones, zoneOf } from "./parseZones";
@@ -20,7 +21,7 @@ const isDelegation = ({ type, name }: ParsedRecord, zone: ParsedZone): boolean =
 const surplus = ({ path }: ParsedRecord, message: string): Problem => ({
   path,
   message,
-  fix: removeCommand(path),
+  ...removalFix(path),
 });
 
 /** PowerDNS has one record set for each name and type. */
@@ -37,7 +38,7 @@ const duplicateRecords: Rule = ({ records }) => {
       {
         path,
         message: `expected one entry for ${name} ${type}, got another one in addition to hybrid:${previous.path}`,
-        fix: `in the stack file, move its values to hybrid:${previous.path}.values, then remove this entry`,
+        ...editFix(`move its values to hybrid:${previous.path}.values, then remove this entry`),
       },
     ];
   });
@@ -53,7 +54,7 @@ const duplicateValues: Rule = ({ records }) =>
         return [];
       }
       const message = `expected each value once, got ${formatValue(content)}, which is also hybrid:${previous}`;
-      return [{ path, message, fix: removeCommand(path) }];
+      return [{ path, message, ...removalFix(path) }];
     });
   });
 
@@ -86,7 +87,7 @@ const cnameRecords: Rule = (zone) =>
       const { name, path, values } = record;
       if (name === zone.name) {
         const message = `expected no CNAME at the zone apex, got one; it cannot exist next to SOA and NS records`;
-        return [{ path, message, fix: "in the stack file, replace it by A and AAAA records" }];
+        return [{ path, message, ...editFix("replace it by A and AAAA records") }];
       }
       const others = [
         ...zone.records
@@ -101,8 +102,8 @@ const cnameRecords: Rule = (zone) =>
       }
       if (values.length > 1) {
         const message = `expected one value for the CNAME ${name}, got ${values.length}`;
-        const fix = removeCommand(`${path}.values[1]`);
-        problems.push({ path: `${path}.values`, message, fix });
+        const fix = removalFix(`${path}.values[1]`);
+        problems.push({ path: `${path}.values`, message, ...fix });
       }
       return problems;
     });
@@ -117,11 +118,11 @@ const cnameTargets: Rule = ({ records }, { zones }) => {
         const cname = cnames.find(({ name }) => name === target);
         if (cname === undefined) return [];
         const message = `expected a name with address records, got ${formatValue(target)}, which is a CNAME (hybrid:${cname.path}); ${type} records must not point to one`;
-        const fix = setCommand(
+        const fix = settingFix(
           path,
           content.replace(/\S+$/, cname.values[0]?.content ?? "<host name>"),
         );
-        return [{ path, message, fix }];
+        return [{ path, message, ...fix }];
       }),
     );
 };
@@ -158,7 +159,7 @@ const missingTrailingDots: Rule = ({ records }, context) =>
       const isGlue = type === "NS" && isWithin(target, name);
       if (absolute === undefined || isGlue || exists(target, context)) return [];
       const message = `expected a trailing dot, got ${formatValue(text)}, which means '${target}.', a name without records`;
-      return [{ path, message, fix: setCommand(path, absolute) }];
+      return [{ path, message, ...settingFix(path, absolute) }];
     }),
   );
 
@@ -177,8 +178,10 @@ const missingGlue: Rule = (zone, { zones, nameServers }) =>
         // `cnameTargets` reports a CNAME.
         if (found.some((record) => isAddress(record) || record.type === "CNAME")) return [];
         const message = `expected a name server with an address record, got ${formatValue(target)}, which has none in the zone ${parent.name}`;
-        const fix = `in the stack file, add {name: ${target}., type: A, values: [<its address>]} to hybrid:${parent.path}.records`;
-        return [{ path, message, fix }];
+        const fix = editFix(
+          `add {name: ${target}., type: A, values: [<its address>]} to hybrid:${parent.path}.records`,
+        );
+        return [{ path, message, ...fix }];
       }),
     );
 
@@ -196,7 +199,7 @@ const hiddenRecords: Rule = (zone, { zones }) => {
         {
           path,
           message,
-          fix: `in the stack file, move it to hybrid:${child.path}.records, with the name "${name}."`,
+          ...editFix(`move it to hybrid:${child.path}.records, with the name "${name}."`),
         },
       ];
     }

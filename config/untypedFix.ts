@@ -1,0 +1,45 @@
+import { type Change, changeCommand, type Remedy, typeOption } from "./fix";
+
+/* For owners' code, which states fixes as text. The product states them with `fix.ts`. */
+
+/** The command that sets a value of the stack file. */
+export const setCommand = (path: string, value: string | number | boolean): string =>
+  changeCommand({ path, value });
+
+/** The command that removes a key or an entry of the stack file. */
+export const removeCommand = (path: string): string => changeCommand({ path });
+
+const word = String.raw`(?:'[^']*'|\\'|[\w./:-])+`;
+const command = new RegExp(
+  String.raw`pulumi config (?:set|rm) --path (?:--type (\w+) )?(?:-- )?(${word})(?: (${word}))?`,
+  "g",
+);
+const unquote = (text: string): string => text.replaceAll(/'([^']*)'|\\(')/g, "$1$2");
+
+/** The changes that `setCommand` and `removeCommand` make in a fix. */
+export const changesOf = (fix: string): readonly Change[] =>
+  [...fix.matchAll(command)].map(([, type, key = "", quoted]) => {
+    const path = unquote(key).replace("hybrid:", "");
+    if (quoted === undefined) return { path };
+    const text = unquote(quoted);
+    const isText = type === undefined ? typeOption(text) === "" : type === "string";
+    return { path, value: isText ? text : (JSON.parse(text) as number | boolean) };
+  });
+
+/** Adds the stack to the `pulumi config` commands in a text. Without it, they change the selected stack. */
+export const withStack = (text: string, stack: string): string =>
+  text.replaceAll(/pulumi config (set|rm)(?= --(?!stack))/g, `$& --stack ${stack}`);
+
+/** The remedy of a fix that is stated as text. */
+export function remedyIn(fix: string, stack?: string): Remedy {
+  const [, edit] = /^in the stack file, (.*)$/s.exec(fix) ?? [];
+  if (edit !== undefined) return { kind: "edit", edit };
+  const [, key] = /^pulumi config set --secret (\S+)$/.exec(fix) ?? [];
+  if (key !== undefined) return { kind: "secret", key };
+  const changes = changesOf(fix).map((change): Change =>
+    /^<.*>$/.test(String(change.value)) ? { ...change, isPlaceholder: true } : change,
+  );
+  return changes.length > 0 && changes.map((one) => changeCommand(one)).join(" && ") === fix
+    ? { kind: "changes", changes }
+    : { kind: "text", text: stack === undefined ? fix : withStack(fix, stack) };
+}
