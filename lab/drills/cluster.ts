@@ -38,11 +38,16 @@ export class Cluster {
     return this.#outputs.nodes.find(({ name }) => name === node)?.address ?? "";
   }
 
-  /** A client that reaches the API server even if no node is reachable. */
-  public client(): ApiClient {
+  /** Reaches the API server even if no node is reachable. */
+  public adminKubeconfig(): string {
     const file = supervisorStatus(this.lab.directory)?.adminKubeconfig;
     if (file === undefined) throw new LabError("there is no API server");
-    const kubeconfig = readFileSync(file, "utf8");
+    return readFileSync(file, "utf8");
+  }
+
+  /** A client with `adminKubeconfig`. */
+  public client(): ApiClient {
+    const kubeconfig = this.adminKubeconfig();
     if (this.#client?.kubeconfig !== kubeconfig) {
       this.close();
       this.#client = { kubeconfig, api: ApiClient.fromKubeconfig(kubeconfig) };
