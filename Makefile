@@ -140,6 +140,23 @@ DRILL_state := $(STATE_TOOLS) $(PULUMI)
 DRILL_registry :=
 DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
 
+# $(call controller,<program>,<package in tools/controllers>,<directory of the CRDs in its module>) adds the rules for
+# a controller and its CRDs, and returns both files.
+controller = $(eval $(controller_rules))$(BIN)/$(1) .tools/definitions/$(1).yaml
+define controller_rules
+$(BIN)/$(1): tools/controllers/go.mod tools/controllers/go.sum | go
+	@$$(STEP) $(1) "building $(1) (minutes, once)" "$$(AGAIN)" \
+		$$(call go_build,tools/controllers,-ldflags "-s -w" $(2))
+.tools/definitions/$(1).yaml: $(BIN)/$(1)
+	@mkdir -p $$(@D) && module=$$$$(go -C tools/controllers list -f '{{.Module.Dir}}' $(2)) && \
+		awk 'FNR == 1 { print "---" } 1' "$$$$module"/$(3)/*.yaml >$$@
+endef
+
+# The drill of a feature sets DRILL_<key> in its own folder.
+FEATURE_DRILLS := $(wildcard features/*/drill.mk)
+include $(FEATURE_DRILLS)
+setup: $(foreach key,$(FEATURE_DRILLS:features/%/drill.mk=%),$(DRILL_$(key)))
+
 .PHONY: conformance
 conformance: $(PACKAGES) ## compare the official plugins in ~/.pulumi/plugins with the simulated ones
 	@PATH=$(OWN_PATH) node_modules/.bin/node start.js lab/conformance/main.ts

@@ -4,7 +4,7 @@ import path from "node:path";
 import { root } from "../root";
 
 /** The optional files of a feature. Each belongs to one layer, and no other layer loads it. */
-export type FeatureFileName = "component" | "rules" | "doctor" | "command" | "lab";
+export type FeatureFileName = "component" | "rules" | "doctor" | "command" | "lab" | "drill";
 
 /**
  * Loads `features/<key>/<name>.ts`.

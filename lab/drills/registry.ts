@@ -4,6 +4,7 @@ import { upgrade } from "../upgrade/drill";
 import { upgradeExtensions } from "../upgrade/extensions";
 import { upgradeFaults } from "../upgrade/faults";
 import type { Drill } from "./drill";
+import { featureDrills } from "./features";
 import { again } from "./scenarios/again";
 import { changeRules } from "./scenarios/changeRules";
 import { charts } from "./scenarios/charts";
@@ -44,6 +45,7 @@ export const drills: readonly Drill[] = [
   grow,
   scale,
   interruptedSoak,
+  ...featureDrills,
   ...serviceDrills,
 ];
 

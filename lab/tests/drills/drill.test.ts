@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { root } from "../../../config/root";
 import { CannotRunError, problemsOf, runDrill, type DrillContext } from "../../drills/drill";
+import { featureDrills } from "../../drills/features";
 import { drillNamed, drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
 import { Stage } from "../../drills/stage";
@@ -102,7 +103,11 @@ describe("the list of drills", () => {
   });
 
   it("has no cluster drill that the tests leave out, except the long forms of grow and interrupted", () => {
-    const tested = [...Object.values(sequences).flat().map(drillNamed), ...serviceDrills];
+    const tested = [
+      ...Object.values(sequences).flat().map(drillNamed),
+      ...featureDrills,
+      ...serviceDrills,
+    ];
     const untested = drills.filter((drill) => !tested.includes(drill));
     expect(untested.map(({ name }) => name)).toEqual(["scale", "interrupted-soak"]);
   });
