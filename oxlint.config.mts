@@ -30,10 +30,26 @@ interface Pattern {
   message: string;
 }
 
+interface RestrictedModule {
+  name: string;
+  message: string;
+  allowImportNames?: string[];
+}
+
+const childProcess = (...allowImportNames: string[]): RestrictedModule[] =>
+  ["node:child_process", "child_process"].map((name) => ({
+    name,
+    message: "Use config/processes, or config/pulumiCommand for Pulumi.",
+    ...(allowImportNames.length > 0 && { allowImportNames }),
+  }));
+
+/** The lab also starts daemons, and programs that it talks to while they run. */
+const onlySpawn = childProcess("spawn", "ChildProcess");
+
 const forbidImports = (
   files: string,
   patterns: Pattern[],
-  paths: { name: string; message: string }[] = [],
+  paths = childProcess(),
 ): OxlintOverride => ({
   files: [files],
   rules: { "no-restricted-imports": ["error", { patterns, paths }] },
@@ -73,7 +89,7 @@ const layerRules = Object.entries(layers).flatMap(([layer, allowed]) =>
         otherFolders(layer, depth, allowed),
         ...(layer === "features" && depth > 1 ? withinFeature(depth) : []),
       ],
-      layer === "tests" ? [fastCheck] : [],
+      layer === "tests" ? [fastCheck] : childProcess(),
     ),
   ),
 );
@@ -86,7 +102,8 @@ const featureRules = [
       ...withinFeature(2),
     ]),
   ),
-  forbidImports("features/*/{lab.ts,drill.ts,drill/**,tests/**}", [], [fastCheck]),
+  forbidImports("features/*/{lab.ts,drill.ts,drill/**}", [], [fastCheck, ...onlySpawn]),
+  forbidImports("features/*/tests/**", [], [fastCheck]),
 ];
 
 const errors = (plugin: string, names: string): Record<string, "error"> =>
@@ -162,12 +179,16 @@ export default defineConfig({
       },
     ]),
     {
-      ...forbidImports("lab/**", [
-        {
-          group: ["**/tests/**", "!**/tests/support/**"],
-          message: "Of the tests, the lab may import only tests/support.",
-        },
-      ]),
+      ...forbidImports(
+        "lab/**",
+        [
+          {
+            group: ["**/tests/**", "!**/tests/support/**"],
+            message: "Of the tests, the lab may import only tests/support.",
+          },
+        ],
+        onlySpawn,
+      ),
       excludeFiles: ["lab/tests/**"],
     },
   ],

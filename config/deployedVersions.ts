@@ -1,5 +1,5 @@
-import { spawnSync } from "node:child_process";
 import { z } from "zod";
+import { exportedResources } from "./pulumiCommand";
 import { resourceType } from "./resourceTypes";
 import { isRecord, valueAt } from "./values";
 
@@ -25,11 +25,5 @@ export function deployedVersions(resources: unknown): ClusterVersions | undefine
  */
 export function withDeployedVersions(cluster: unknown, stack: string): unknown {
   if (!isRecord(cluster) || versionKeys.every((key) => key in cluster)) return cluster;
-  const args = ["stack", "export", "--stack", stack, "--non-interactive"];
-  const { status, stdout } = spawnSync("pulumi", args, { encoding: "utf8", maxBuffer: Infinity });
-  if (status !== 0) return cluster;
-  return {
-    ...deployedVersions(valueAt(JSON.parse(stdout), "deployment", "resources")),
-    ...cluster,
-  };
+  return { ...deployedVersions(exportedResources(stack)), ...cluster };
 }

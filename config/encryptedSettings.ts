@@ -1,12 +1,11 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isMap } from "yaml";
 import { z } from "zod";
 import { editFix } from "./fix";
-import { messageOf } from "./messageOf";
 import type { Problem } from "./problem";
+import { runPulumiSync } from "./pulumiCommand";
 import { settingsSchema } from "./schema";
 import { isEncrypted } from "./secrets";
 import { fullKey } from "./stackKeys";
@@ -52,15 +51,10 @@ function decrypt(root: string, stack: string, text: string): z.infer<typeof engi
   try {
     const copy = join(directory, `Pulumi.${stack}.yaml`);
     writeFileSync(copy, text);
-    const options = ["--json", "--show-secrets", "--non-interactive", "--config-file", copy];
-    const result = spawnSync("pulumi", ["config", "--stack", stack, ...options], {
-      cwd: root,
-      encoding: "utf8",
-      maxBuffer: Infinity,
-      env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" },
-    });
-    if (result.status === 0) return engineConfig.parse(JSON.parse(result.stdout));
-    const reason = result.error === undefined ? result.stderr.trim() : messageOf(result.error);
+    const args = ["config", "--json", "--show-secrets", "--config-file", copy];
+    const { code, stdout, stderr } = runPulumiSync(args, { stack, cwd: root });
+    if (code === 0) return engineConfig.parse(JSON.parse(stdout));
+    const reason = stderr.trim();
     console.warn(`warning: the settings of Pulumi.${stack}.yaml were not decrypted: ${reason}`);
     return {};
   } finally {

@@ -1,7 +1,7 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { runPulumiSync } from "./pulumiCommand";
 import { root } from "./root";
 import { StackFileError } from "./stackFile";
 
@@ -16,18 +16,16 @@ export function checkWithEngine(stack: string, text: string): void {
   try {
     // The engine reads a project file with the same parser, and needs no stack and no passphrase for it.
     writeFileSync(path.join(directory, "Pulumi.yaml"), text);
-    const { error, stderr } = spawnSync("pulumi", ["stack", "ls", "--non-interactive"], {
+    const { stderr } = runPulumiSync(["stack", "ls"], {
       cwd: directory,
-      encoding: "utf8",
       env: {
         PATH: [path.join(root, ".tools", "bin"), process.env["PATH"]].join(path.delimiter),
         HOME: directory,
         PULUMI_HOME: directory,
         PULUMI_BACKEND_URL: `file://${directory}`,
-        PULUMI_SKIP_UPDATE_CHECK: "true",
       },
     });
-    const found = error ? null : /invalid YAML file: yaml: (?:line (\d+): )?(.*)/.exec(stderr);
+    const found = /invalid YAML file: yaml: (?:line (\d+): )?(.*)/.exec(stderr);
     if (found === null) return;
     const [, line, reason = ""] = found;
     const place = line === undefined ? "" : `line ${line} or the next one: `;

@@ -1,6 +1,6 @@
-import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "./json";
+import { type JsonObject, objectAt, textAt } from "./json";
+import { exportedResources } from "./pulumiCommand";
 
 /** Undefined under mocks without an organization, which have no state. */
 function qualifiedStackName(): string | undefined {
@@ -36,9 +36,6 @@ export const deployedResources = (): Promise<JsonObject> => (state ??= readState
 export function protectedUrns(): ReadonlySet<string> {
   const stack = qualifiedStackName();
   if (stack === undefined || pulumi.runtime.getEngine() === undefined) return new Set();
-  const args = ["stack", "export", "--stack", stack, "--non-interactive"];
-  const { status, stdout } = spawnSync("pulumi", args, { encoding: "utf8", maxBuffer: Infinity });
-  if (status !== 0) return new Set();
-  const resources = objectsAt(JSON.parse(stdout) as Json, "deployment", "resources");
+  const resources = exportedResources(stack);
   return new Set(resources.filter((one) => one["protect"]).map((one) => textAt(one, "urn")));
 }

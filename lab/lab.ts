@@ -1,6 +1,7 @@
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { runPulumi } from "../config/pulumiCommand";
 import { root as projectDirectory } from "../config/root";
 import { readStackFile } from "../config/stackFile";
 import {
@@ -16,7 +17,6 @@ import {
 import { encryptSecrets } from "../simulation/engine/encryptSecrets";
 import { initArguments, makeStack } from "../simulation/engine/makeStack";
 import { offlineEnvironment } from "../simulation/engine/offlineEnvironment";
-import { run } from "../simulation/engine/run";
 import { publicCidrSetting } from "../simulation/hetzner/addresses";
 import { HetznerCloud } from "../simulation/hetzner/cloud";
 import { disableProtections } from "../simulation/hetzner/protection";
@@ -68,6 +68,7 @@ interface Deployment extends Finished {
 }
 
 interface Command {
+  readonly stack?: string;
   readonly cwd?: string;
   readonly variables?: NodeJS.ProcessEnv;
 }
@@ -198,18 +199,7 @@ export class Lab {
     variables: NodeJS.ProcessEnv = {},
   ): Promise<Finished> {
     const config = isDeployment(command) ? ["--config-file", this.#configFile] : [];
-    const subcommand = ["stack", "state"].includes(command) ? options.slice(0, 1) : [];
-    const rest = options.slice(subcommand.length);
-    const args = [
-      command,
-      ...subcommand,
-      "--non-interactive",
-      "--stack",
-      stack,
-      ...config,
-      ...rest,
-    ];
-    return this.#run(args, { variables });
+    return this.#run([command, ...config, ...options], { stack, variables });
   }
 
   /** Previews and deploys as a user does. Rules that compare resources can only reject a preview. */
@@ -280,17 +270,16 @@ export class Lab {
 
   async #run(
     args: readonly string[],
-    { cwd = this.#options.root, variables }: Command,
+    { cwd = this.#options.root, variables, ...options }: Command,
   ): Promise<Finished> {
     const log = path.join(this.directory, "log", "pulumi.log");
     appendFileSync(log, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
-    let output = "";
-    const code = await run("pulumi", args, {
+    const { code, output } = await runPulumi(args, {
+      ...options,
       cwd,
-      isUninterrupted: !isDeployment(args[0]),
+      interrupts: isDeployment(args[0]) ? "program" : "nobody",
       env: { ...this.#env, ...variables },
-      output: (text) => {
-        output += text;
+      onOutput: (text) => {
         // Other commands print the state and its secrets.
         if (!isDeployment(args[0])) return;
         appendFileSync(log, text);

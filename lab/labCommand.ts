@@ -1,7 +1,6 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { command } from "../cli/shared/command";
+import { run } from "../config/processes";
 import { program, root } from "../config/root";
 import { Lab, LabError, labDirectory } from "./lab";
 import { withHetznerApi } from "./runbooks/hetznerApi";
@@ -19,15 +18,16 @@ export function labCommand(target: string, file: string): void {
       return withHetznerApi(lab, async (HCLOUD_ENDPOINT) => {
         interruption.throwIfAborted();
         // In its own process group, the command receives Ctrl-C only once.
-        const child = spawn(process.execPath, [...program(file), ...process.argv.slice(2)], {
+        const { code } = await run(process.execPath, [...program(file), ...process.argv.slice(2)], {
           cwd,
           env: { ...env, HCLOUD_ENDPOINT },
           stdio: "inherit",
-          detached: true,
+          interrupts: "nobody",
+          onStart: (child) => {
+            interruption.addEventListener("abort", () => child.kill("SIGINT"));
+          },
         });
-        interruption.addEventListener("abort", () => child.kill("SIGINT"));
-        const [code] = (await once(child, "close")) as [number | null];
-        return code ?? 1;
+        return code;
       });
     });
   });

@@ -71,16 +71,13 @@ export async function listLocks(
   if (code !== 0) {
     throw new BackupError(`the locks at ${backendUrl} cannot be listed:\n${stderr.trim()}`);
   }
-  const names = list
-    .toString()
-    .split("\n")
-    .filter((name) => name.endsWith(".json"));
+  const names = list.split("\n").filter((name) => name.endsWith(".json"));
   const locks = names.map(async (name): Promise<Lock[]> => {
     const file = `${directory}/${name}`;
     const { stdout } = await rclone(["cat", file]);
     // The run may have removed its lock in the meantime.
     if (stdout.length === 0) return [];
-    return [{ ...(JSON.parse(stdout.toString()) as Omit<Lock, "file">), file }];
+    return [{ ...(JSON.parse(stdout) as Omit<Lock, "file">), file }];
   });
   return (await Promise.all(locks)).flat();
 }

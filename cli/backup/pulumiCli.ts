@@ -1,5 +1,6 @@
+import { type SyncResult } from "../../config/processes";
+import { runPulumi } from "../../config/pulumiCommand";
 import { BackupError } from "./backupError";
-import { type Captured, capture } from "./capture";
 
 /** A stack in the output of `pulumi stack ls`. */
 export interface StackInfo {
@@ -9,13 +10,13 @@ export interface StackInfo {
 }
 
 /** Runs a command, whatever its exit code. */
-const run = (args: readonly string[], input?: string): Promise<Captured> =>
-  capture("pulumi", ["--non-interactive", "--color=never", ...args], { input });
+const run = (args: readonly string[], input?: string): Promise<SyncResult> =>
+  runPulumi([...args, "--color=never"], { input });
 
 /** @throws BackupError with the error output if the command fails */
 async function output(args: readonly string[], input?: string): Promise<string> {
   const { code, stdout, stderr } = await run(args, input);
-  if (code === 0) return stdout.toString();
+  if (code === 0) return stdout;
   throw new BackupError(`'pulumi ${args.join(" ")}' failed:\n${stderr.trim()}`);
 }
 

@@ -1,4 +1,5 @@
-import { type Captured, capture } from "./capture";
+import { MissingProgramError, run, type RunResult } from "../../config/processes";
+import { BackupError } from "./backupError";
 
 /** Exit codes of rclone. */
 export const rcloneCodes = { directoryNotFound: 3 } as const;
@@ -15,5 +16,9 @@ export function rcloneEnvironment(): NodeJS.ProcessEnv {
 }
 
 /** Runs rclone with the user's configuration, whatever its exit code. */
-export const rclone = (args: readonly string[], input?: Buffer): Promise<Captured> =>
-  capture("rclone", [...flags, ...args], { input, env: rcloneEnvironment() });
+export const rclone = (args: readonly string[], input?: Buffer): Promise<RunResult> =>
+  run("rclone", [...flags, ...args], { input, env: rcloneEnvironment() }).catch(
+    (error: unknown) => {
+      throw error instanceof MissingProgramError ? new BackupError(error.message) : error;
+    },
+  );

@@ -1,6 +1,6 @@
+import { type RunResult } from "../../config/processes";
 import { shellWord } from "../shared/shell";
 import { BackupError } from "./backupError";
-import type { Captured } from "./capture";
 import { type BackupName, objectPath, readObjectPath } from "./objectName";
 import { rclone, rcloneCodes } from "./rclone";
 
@@ -25,7 +25,7 @@ export class Remote {
       [rcloneCodes.directoryNotFound],
     );
     if (code !== 0) return [];
-    const files = JSON.parse(stdout.toString()) as {
+    const files = JSON.parse(stdout) as {
       readonly Path: string;
       readonly Size: number;
     }[];
@@ -42,7 +42,7 @@ export class Remote {
   }
 
   public async download(path: string): Promise<Buffer> {
-    return (await this.#rclone(["cat", this.#at(path)])).stdout;
+    return (await this.#rclone(["cat", this.#at(path)])).bytes;
   }
 
   /** Renames a verified upload to its final name. */
@@ -62,7 +62,7 @@ export class Remote {
     args: readonly string[],
     input?: Buffer,
     expectedCodes: readonly number[] = [],
-  ): Promise<Captured> {
+  ): Promise<RunResult> {
     const captured = await rclone(args, input);
     if ([0, ...expectedCodes].includes(captured.code)) return captured;
     throw new BackupError(

@@ -1,3 +1,4 @@
+import { pulumiArguments } from "../../config/pulumiCommand";
 import { type CheckContext, UnavailableError } from "./checkContext";
 
 /** Fixes by a part of the engine's error message. */
@@ -16,7 +17,7 @@ export async function pulumiJson(
   { run, stack }: Pick<CheckContext, "run" | "stack">,
   ...args: readonly string[]
 ): Promise<unknown> {
-  const { code, stdout, stderr } = await run("pulumi", [...args, "--non-interactive"]);
+  const { code, stdout, stderr } = await run("pulumi", pulumiArguments(args));
   if (code === 0) return JSON.parse(stdout);
   const reason = stderr.trim().split("\n").at(-1)?.trim() ?? "";
   const [, fix] = Object.entries(fixes(stack)).find(([part]) => reason.includes(part)) ?? [];

@@ -1,4 +1,5 @@
-import { run } from "../../simulation/engine/run";
+import { run } from "../../config/processes";
+import { pulumiArguments, pulumiEnvironment } from "../../config/pulumiCommand";
 import { type EngineResult, jsonOf } from "../recover/engine";
 import { unlock } from "../recover/lock";
 import type { Stack } from "./stack";
@@ -23,20 +24,16 @@ async function execute(
   { variables, isShown = false, isUninterrupted = false }: ProgramOptions = {},
 ): Promise<EngineResult> {
   signal.throwIfAborted();
-  let [output, seconds] = ["", 0];
+  let seconds = 0;
   const progress = setInterval(() => {
     seconds += progressSeconds;
     if (!isShown) log(`  ${program} ${args[0] ?? ""} is running, ${seconds} s`);
   }, progressSeconds * 1_000);
   try {
-    const code = await run(program, args, {
-      cwd: ".",
-      env: { ...process.env, ...variables },
-      isUninterrupted,
-      output: (text) => {
-        output += text;
-        if (isShown) process.stdout.write(text);
-      },
+    const { code, output } = await run(program, args, {
+      env: { ...pulumiEnvironment(), ...variables },
+      interrupts: isUninterrupted ? "nobody" : "program",
+      onOutput: (text) => isShown && process.stdout.write(text),
     });
     signal.throwIfAborted();
     return { code, output };
@@ -78,26 +75,19 @@ export async function kubectl(stack: Stack, args: readonly string[]): Promise<st
   });
 }
 
-const onStack = ({ name }: Stack, args: readonly string[]): readonly string[] => [
-  ...args,
-  "--stack",
-  name,
-  "--non-interactive",
-];
-
 /** Runs a Pulumi command for the stack, such as `["up", "--yes", ...policyPack]`. */
 export const pulumi = (
   stack: Stack,
   args: readonly string[],
   options: ProgramOptions = {},
-): Promise<string> => outputOf(stack, "pulumi", onStack(stack, args), options);
+): Promise<string> => outputOf(stack, "pulumi", pulumiArguments(args, stack.name), options);
 
 /** The same for a command whose failure the caller explains. */
 export const tryPulumi = (
   stack: Stack,
   args: readonly string[],
   options: ProgramOptions = {},
-): Promise<EngineResult> => execute(stack, "pulumi", onStack(stack, args), options);
+): Promise<EngineResult> => execute(stack, "pulumi", pulumiArguments(args, stack.name), options);
 
 /** Removes the lock that a killed Pulumi run of this machine has left. */
 export async function unlockStack(stack: Stack): Promise<void> {

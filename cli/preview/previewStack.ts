@@ -5,6 +5,7 @@ import { formatProblem } from "../../config/configError";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { checkWithEngine } from "../../config/engineParser";
 import { type Json, objectAt } from "../../config/json";
+import { runPulumi } from "../../config/pulumiCommand";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import { StackFileError, readStackFile } from "../../config/stackFile";
 import { printWarning } from "../../config/stackSettings";
@@ -21,7 +22,6 @@ import {
   offlineEnvironment,
 } from "../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../simulation/plugins/install";
-import { run } from "../../simulation/engine/run";
 import { checkBeforePreview } from "./checks";
 import { previewReport } from "./report";
 import { shellWord } from "../shared/shell";
@@ -47,30 +47,20 @@ async function runPreview(
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<number> {
-  const command = [
-    "preview",
-    "--non-interactive",
-    "--stack",
-    stack,
-    ...args,
-    "--policy-pack",
-    path.join(root, "policies"),
-    ...options,
-  ];
+  const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
+  const engine = { stack, cwd: root, env, interrupts: "program" } as const;
   if (options.some((option) => outputOptions.includes(option))) {
-    return run("pulumi", command, { cwd: root, env, output: "inherit" });
+    return (await runPulumi(command, { ...engine, stdio: ["ignore", "inherit", "inherit"] })).code;
   }
   const { config, problems } = parseStackFile(readStackFile(root, path.basename(stack)));
   const policy = parseSection(config[policyKey]) as Json | undefined;
   process.stderr.write(`previewing ${stack} …\n`);
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-preview-"));
   const log = path.join(directory, "events.json");
-  let output = "";
   try {
-    const code = await run("pulumi", [...command, "--event-log", log], {
-      cwd: root,
+    const { code, output } = await runPulumi([...command, "--event-log", log], {
+      ...engine,
       env: { ...env, PULUMI_DEBUG_COMMANDS: "true" },
-      output: (text) => (output += text),
     });
     const report = existsSync(log)
       ? previewReport(stack, readFileSync(log, "utf8"), objectAt(policy))
@@ -129,7 +119,8 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
     directory: work,
     stack,
     pulumi: async (init) => {
-      const code = await run("pulumi", init, { cwd: work, env, output: "ignore" });
+      const { code, stderr } = await runPulumi(init, { cwd: work, env, interrupts: "program" });
+      process.stderr.write(stderr);
       if (code !== 0) {
         throw new StackFileError(
           `'pulumi stack init' failed. Fix: rm -r ${shellWord(work)}, then run the command again`,

@@ -1,6 +1,7 @@
+import { type RunResult } from "../../config/processes";
+import { runPulumi } from "../../config/pulumiCommand";
 import { root } from "../../config/root";
-import { run } from "../../simulation/engine/run";
-import { type EngineResult, jsonOf, RecoveryError, type RunEngine } from "./engine";
+import { jsonOf, RecoveryError, type RunEngine } from "./engine";
 import { type Unlocked, unlock } from "./lock";
 import { adoptOrphans } from "./orphans";
 import { type FindNumber, hetznerApi } from "./vendors";
@@ -15,29 +16,20 @@ interface RecoverableStack {
   readonly nextCommand: string;
 }
 
-async function pulumi(args: readonly string[]): Promise<EngineResult> {
-  let output = "";
-  const append = (text: string): void => {
-    output += text;
-  };
-  const code = await run("pulumi", args, { cwd: root, env: process.env, output: append });
-  return { code, output };
-}
+const pulumi = (args: readonly string[], stack?: string): Promise<RunResult> =>
+  runPulumi(args, { stack, cwd: root, interrupts: "program" });
 
 /** A stack of the backend to which the CLI is logged in. */
 async function loggedInStack(stack: string): Promise<RecoverableStack> {
-  const engine: RunEngine = ([command = "", ...args]) => {
-    const subcommand = ["stack", "state"].includes(command) ? args.splice(0, 1) : [];
-    return pulumi([command, ...subcommand, "--non-interactive", "--stack", stack, ...args]);
-  };
+  const engine: RunEngine = (args) => pulumi(args, stack);
   const { url } = jsonOf((await pulumi(["whoami", "--json"])).output) as { readonly url: string };
-  const token = await pulumi(["config", "get", "hybrid:hcloudToken", "--stack", stack]);
+  const token = await pulumi(["config", "get", "hybrid:hcloudToken"], stack);
   if (token.code !== 0) throw new RecoveryError(token.output.trim());
   const endpoint = process.env["HCLOUD_ENDPOINT"];
   return {
     engine,
     unlock: () => unlock(engine, url),
-    findNumber: hetznerApi(token.output.trim(), endpoint),
+    findNumber: hetznerApi(token.stdout.trim(), endpoint),
     nextCommand: `pulumi up --stack ${stack} --policy-pack policies`,
   };
 }

@@ -1,8 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { dummySetting } from "../../config/encryptedSettings";
 import { messageOf } from "../../config/messageOf";
+import { MissingProgramError, runSync } from "../../config/processes";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { StackFileError } from "../../config/stackFile";
 import { minorDistance, versionIn } from "../../config/versions";
@@ -10,7 +10,6 @@ import { toolDirectory } from "../../simulation/installation";
 import {
   generateConfiguration,
   generateSecrets,
-  TalosctlMissing,
   validationErrors,
 } from "../../simulation/talos/talosctl";
 import { nodeConfiguration } from "./nodeConfiguration";
@@ -22,9 +21,7 @@ const releaseOfKeys = "v1.6.0";
 function isOutdated(release: string): boolean {
   const own = ["talos-config", "talosctl"].map((name) => path.join(toolDirectory, name));
   if (own.some(existsSync)) return false;
-  const { stdout } = spawnSync("talosctl", ["version", "--client", "--short"], {
-    encoding: "utf8",
-  });
+  const { stdout } = runSync("talosctl", ["version", "--client", "--short"]);
   return minorDistance(release, versionIn(stdout) ?? "0.0") < 0;
 }
 
@@ -60,7 +57,7 @@ export async function validateMachineConfigs(
   stack: string,
 ): Promise<string | undefined> {
   const secrets = await generateSecrets(releaseOfKeys).catch((error: unknown) => {
-    if (!(error instanceof TalosctlMissing)) throw error;
+    if (!(error instanceof MissingProgramError)) throw error;
   });
   if (secrets === undefined) {
     return "machine configs: not validated, talosctl is missing. Fix: make tools";

@@ -1,7 +1,6 @@
 import { constants } from "node:os";
 import { messageOf } from "../../config/messageOf";
-
-const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+import { interruptSignals } from "../../config/processes";
 
 /**
  * Runs a command that must clean up after a signal. A signal aborts `interruption`, and the process ends
@@ -11,7 +10,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export function command(work: (interruption: AbortSignal) => Promise<number>): void {
   const interruption = new AbortController();
   let signalCode: number | undefined;
-  for (const name of signals) {
+  for (const name of interruptSignals) {
     process.on(name, () => {
       signalCode ??= 128 + constants.signals[name];
       interruption.abort();

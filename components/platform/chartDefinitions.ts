@@ -1,12 +1,11 @@
-import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { promisify } from "node:util";
 import { parseAllDocuments } from "yaml";
 import type { InstalledChart } from "../../catalog";
 import { type Json, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
+import { run } from "../../config/processes";
 import { root } from "../../config/root";
 import type { Connection } from "../kubernetes/connection";
 
@@ -16,22 +15,23 @@ async function download(entry: InstalledChart, directory: string): Promise<void>
   const { name, chart, repository, version } = entry;
   const source = [chart, "--version", version, ...(repository ? ["--repo", repository] : [])];
   const PATH = [process.env["PATH"], path.join(root, ".tools", "bin")].join(path.delimiter);
-  try {
-    await promisify(execFile)("helm", ["pull", ...source, "--untar", "--untardir", directory], {
-      timeout: downloadSeconds * 1_000,
-      env: { ...process.env, PATH },
-    });
-  } catch (error) {
-    const { code, stderr = "" } = error as { code?: unknown; stderr?: string };
-    const reason =
-      code === "ENOENT"
-        ? "Helm is not installed. Fix: make tools"
-        : `${stderr.trim() || `no response within ${downloadSeconds} s`}. Fix: check the connection to ${repository ?? chart}`;
-    throw new Error(
+  const failure = (reason: string): Error =>
+    new Error(
       `${name} ${version}: cannot download its CRDs: ${reason}, then run 'pulumi up' again`,
-      { cause: error },
     );
-  }
+  const { code, stderr } = await run(
+    "helm",
+    ["pull", ...source, "--untar", "--untardir", directory],
+    {
+      timeoutSeconds: downloadSeconds,
+      env: { ...process.env, PATH },
+    },
+  ).catch((error: unknown) => {
+    throw failure(messageOf(error));
+  });
+  if (code === 0) return;
+  const reason = stderr.trim() || `no response within ${downloadSeconds} s`;
+  throw failure(`${reason}. Fix: check the connection to ${repository ?? chart}`);
 }
 
 /** The CRDs in the directory `crds` of a chart. `helm show crds` would add those of disabled subcharts. */

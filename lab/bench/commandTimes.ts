@@ -1,5 +1,5 @@
+import { run } from "../../config/processes";
 import { root } from "../../config/root";
-import { run } from "../../simulation/engine/run";
 import { LabError } from "../lab";
 import { type Bench, median, rounds } from "./bench";
 
@@ -13,13 +13,11 @@ export async function timeTarget(
 ): Promise<{ readonly seconds: number; readonly text: string }> {
   say(`make ${target} …`);
   const start = performance.now();
-  let text = "";
-  const code = await run("make", [target], {
+  const { code, output: text } = await run("make", [target], {
     cwd,
-    signalsGroup: true,
+    interrupts: "group",
     // Without the variables of `make bench`.
     env: { ...env, MAKEFLAGS: "", MAKELEVEL: undefined, NAME: undefined, ROUNDS: undefined },
-    output: (more) => (text += more),
   });
   if (code !== 0) {
     const end = text.split("\n").slice(-40).join("\n");

@@ -1,7 +1,7 @@
-import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { runSync } from "../../config/processes";
 import { root } from "../../config/root";
 import { stopSupervisor } from "../supervisor/control";
 import type { Bench } from "./bench";
@@ -15,8 +15,11 @@ const clones: Readonly<Record<"on" | "off", readonly Targets[]>> = {
   off: [["preview", "test"], ["lab"]],
 };
 
-const output = (command: string, ...args: readonly string[]): string =>
-  execFileSync(command, args, { cwd: root, encoding: "utf8" }).trim();
+function output(command: string, ...args: readonly string[]): string {
+  const { code, stdout, stderr } = runSync(command, args, { cwd: root });
+  if (code !== 0) throw new Error(`${command}: ${stderr.trim()}`);
+  return stdout.trim();
+}
 
 /** No cache and no tool of this checkout. Only the user's settings of npm and Go stay, for their registries. */
 function environment(home: string): NodeJS.ProcessEnv {

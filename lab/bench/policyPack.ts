@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { run } from "../../config/processes";
 import { root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { dummyStackFile, encryptionSaltOf } from "../../simulation/engine/dummyStack";
 import { makeStack } from "../../simulation/engine/makeStack";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
-import { run } from "../../simulation/engine/run";
 import { installPlugins } from "../../simulation/plugins/install";
 import { largeStackFile } from "../drills/scenarios/scaleInventory";
 import { type Bench, median, rounds } from "./bench";
@@ -47,14 +47,12 @@ async function measure(directory: string, stack: string, stackFile: string): Pro
   installPlugins(directories);
   const env = offlineEnvironment(root, directories, process.env);
   const pulumi = async (args: readonly string[]): Promise<string> => {
-    let output = "";
     // The shell prints the processor time of the processes that it has waited for.
     const script = 'pulumi "$@" && times';
-    const code = await run("sh", ["-c", script, "sh", ...args], {
+    const { code, output } = await run("sh", ["-c", script, "sh", ...args], {
       cwd: directory,
       env,
-      signalsGroup: true,
-      output: (text) => (output += text),
+      interrupts: "group",
     });
     if (code !== 0) throw new Error(`'pulumi ${args.join(" ")}' failed:\n${output}`);
     return output;

@@ -1,9 +1,8 @@
-import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
+import { outputOf } from "../../config/processes";
 import type { DesiredCluster } from "../../simulation/desiredLab";
 import { toolDirectory } from "../../simulation/installation";
 import { ApiClient } from "./apiClient";
@@ -131,7 +130,7 @@ export class ControlPlane {
     const { pki, ports } = this;
     const file = pki.file(`${randomUUID()}.snapshot`);
     try {
-      await promisify(execFile)(path.join(toolDirectory, "etcdctl"), [
+      await outputOf(path.join(toolDirectory, "etcdctl"), [
         "snapshot",
         "save",
         file,

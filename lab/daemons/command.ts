@@ -1,45 +1,25 @@
-import { spawn, type SpawnOptions } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
+import {
+  outputOf,
+  run as runProgram,
+  type RunOptions,
+  type SyncResult,
+} from "../../config/processes";
 import { readyTimeoutSeconds } from "./timeouts";
 
-export interface Finished {
-  /** -1 when a signal ended the command. */
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type Finished = SyncResult;
 
 /** Runs a command to its end, whatever its exit code; `input` becomes its standard input. */
-export function attempt(
+export const attempt = (
   command: string,
   args: readonly string[],
   input?: string,
-  options: Pick<SpawnOptions, "env" | "timeout" | "killSignal"> = {},
-): Promise<Finished> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { ...options, stdio: "pipe" });
-    const output = { stdout: "", stderr: "" };
-    child.stdout.setEncoding("utf8").on("data", (text: string) => (output.stdout += text));
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (output.stderr += text));
-    child.on("error", reject);
-    child.on("close", (code) => {
-      resolve({ code: code ?? -1, ...output });
-    });
-    // A command that does not read its input may exit before it is written.
-    child.stdin.on("error", () => undefined).end(input);
-  });
-}
+  options?: RunOptions,
+): Promise<Finished> => runProgram(command, args, { ...options, input });
 
 /** @throws Error when the command fails, with its standard error. */
-export async function run(
-  command: string,
-  args: readonly string[],
-  input?: string,
-): Promise<string> {
-  const { code, stdout, stderr } = await attempt(command, args, input);
-  if (code === 0) return stdout;
-  throw new Error(`${[command, ...args].join(" ")}: exit code ${code}\n${stderr.trim()}`);
-}
+export const run = (command: string, args: readonly string[], input?: string): Promise<string> =>
+  outputOf(command, args, { input });
 
 /** A command and its arguments as they are run inside a network namespace. */
 export const inside = (namespace: string, ...command: readonly string[]): [string, string[]] => [

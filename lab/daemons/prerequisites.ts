@@ -1,6 +1,6 @@
-import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { runSync } from "../../config/processes";
 import { toolDirectory } from "../../simulation/installation";
 
 /** Prerequisites of one drill, in addition to the common ones. */
@@ -50,8 +50,7 @@ export const searchPath = [process.env["PATH"] ?? "", "/usr/sbin", "/sbin"].join
 const isInstalled = (command: string): boolean =>
   searchPath.split(path.delimiter).some((directory) => existsSync(path.join(directory, command)));
 
-const exists = (pattern: string): boolean =>
-  spawnSync("sh", ["-c", `ls ${pattern}`], { stdio: "ignore" }).status === 0;
+const exists = (pattern: string): boolean => runSync("sh", ["-c", `ls ${pattern}`]).code === 0;
 
 /** The command that starts another one as root of its own namespaces. */
 export const unshare = (isRoot: boolean): readonly string[] => [
@@ -73,7 +72,7 @@ function canUnshare(): boolean {
   const test =
     "mount -t tmpfs tmpfs /run && ip link add one type veth peer name two && ip link add three type bridge";
   const env = { ...process.env, PATH: searchPath };
-  return spawnSync(command, [...args, "sh", "-c", test], { stdio: "ignore", env }).status === 0;
+  return runSync(command, [...args, "sh", "-c", test], { env }).code === 0;
 }
 
 /** Everything that a drill needs and this machine lacks, each with its fix; empty if it can run. */

@@ -61,8 +61,10 @@ export async function sql(
   timeoutSeconds = requestTimeoutSeconds,
 ): Promise<readonly (readonly string[])[]> {
   const { command, args, env } = client(connection);
-  const limits = { env, timeout: timeoutSeconds * 1_000, killSignal: "SIGKILL" } as const;
-  const { code, stdout, stderr } = await attempt(command, args, statements, limits);
+  const { code, stdout, stderr } = await attempt(command, args, statements, {
+    env,
+    timeoutSeconds,
+  });
   if (code !== 0) throw errorOf(stderr);
   const lines = stdout.split("\n").slice(0, -1);
   return lines.map((line) => line.split("\t"));

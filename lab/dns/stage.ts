@@ -1,6 +1,6 @@
-import { spawnSync } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { runSync } from "../../config/processes";
 import { versionIn } from "../../config/versions";
 import { PowerDnsServer } from "../daemons/powerDns";
 import { drillAddress, type Host, Segment } from "../daemons/segment";
@@ -72,7 +72,7 @@ export async function startPowerDns(
   host: Host,
   databaseHost: string,
 ): Promise<PowerDnsServer> {
-  const { stdout, stderr } = spawnSync("pdns_server", ["--version"], { encoding: "utf8" });
+  const { stdout, stderr } = runSync("pdns_server", ["--version"]);
   const server = new PowerDnsServer(
     host,
     `${dnsDirectory}/${role}-${host.name}`,

@@ -1,5 +1,4 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { run } from "../../config/processes";
 import { program } from "../../config/root";
 import { stepsLeftTo } from "../runbooks/page";
 import { cannotRun, CannotRunError, type Drill } from "./drill";
@@ -25,14 +24,11 @@ export const serviceDrills: readonly Drill[] = Object.entries(services).map(
     name,
     description,
     run: async (context) => {
-      const child = spawn(process.execPath, program(`lab/${name}/main.ts`), {
+      const { code } = await run(process.execPath, program(`lab/${name}/main.ts`), {
         cwd: context.stage.options.root,
         stdio: "inherit",
+        signal: context.stage.signal,
       });
-      const end = (): void => void child.kill("SIGTERM");
-      context.stage.signal.addEventListener("abort", end);
-      const [code] = (await once(child, "close")) as [number | null];
-      context.stage.signal.removeEventListener("abort", end);
       if (code === cannotRun) throw new CannotRunError("cannot run here, for the reasons above");
       context.check("exit code of the scenarios above", code, 0);
       // The program runs the steps of the runbooks itself.

@@ -1,5 +1,5 @@
-import { spawnSync } from "node:child_process";
 import { powerDnsDatabase } from "../../components/dns/galera/accounts";
+import { runSync } from "../../config/processes";
 import { versionIn } from "../../config/versions";
 import type { DaemonStage } from "../daemons/run";
 import { Segment } from "../daemons/segment";
@@ -10,7 +10,7 @@ import { Writer } from "./writer";
 
 /** The release of the installed server. */
 export function installedVersion(): string {
-  const { stdout } = spawnSync("mariadbd", ["--version"], { encoding: "utf8" });
+  const { stdout } = runSync("mariadbd", ["--version"]);
   return versionIn(stdout) ?? "0";
 }
 

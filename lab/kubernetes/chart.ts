@@ -1,10 +1,10 @@
-import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { promisify } from "node:util";
 import { parseAllDocuments } from "yaml";
 import type { JsonObject } from "../../config/json";
+import { messageOf } from "../../config/messageOf";
+import { run } from "../../config/processes";
 import { annotationOf, type ApiObject } from "./apiObject";
 import { chartModel } from "./models";
 import { renderModel } from "./models/render";
@@ -49,7 +49,7 @@ async function withHelm(request: ReleaseRequest): Promise<readonly ApiObject[]> 
   try {
     const file = path.join(directory, "values.json");
     writeFileSync(file, JSON.stringify(values), { mode: 0o600 });
-    const { stdout } = await promisify(execFile)(
+    const { code, stdout, stderr, isTimedOut } = await run(
       "helm",
       [
         "template",
@@ -63,19 +63,15 @@ async function withHelm(request: ReleaseRequest): Promise<readonly ApiObject[]> 
         ...(repository === undefined ? [] : ["--repo", repository]),
         ...(version === "" ? [] : ["--version", version]),
       ],
-      { timeout: downloadSeconds * 1000, maxBuffer: 2 ** 28 },
+      { timeoutSeconds: downloadSeconds },
     );
-    return objectsIn(stdout);
+    if (isTimedOut) throw new Error(`no answer within ${downloadSeconds} seconds`);
+    if (code === 0) return objectsIn(stdout);
+    const reason = stderr.split(/^Error: /m).at(-1) ?? "";
+    throw new Error(reason.trim() || `Helm exited with code ${code}`);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
-}
-
-function reasonOf(error: unknown): string {
-  const { code, stderr = "", killed } = error as { code?: unknown; stderr?: string; killed?: true };
-  if (code === "ENOENT") return "Helm is not installed. Fix: run 'make tools', then 'make lab'";
-  if (killed === true) return `no answer within ${String(downloadSeconds)} seconds`;
-  return (stderr.split(/^Error: /m).at(-1) ?? "").trim() || String(error);
 }
 
 /**
@@ -96,7 +92,7 @@ export async function manifestsOf(request: ReleaseRequest): Promise<readonly Api
   try {
     return await withHelm(request);
   } catch (error) {
-    const reason = reasonOf(error);
+    const reason = messageOf(error);
     if (isDirectory) throw new Error(`chart '${chart}': ${reason}`, { cause: error });
     const labels = { [notSimulatedLabel]: "true" };
     const metadata = { name: `${name}-not-simulated`, namespace, labels };

@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { run } from "../../config/processes";
 import { inside } from "../daemons/command";
 
 /** Environment variables of a command. */
@@ -21,7 +21,7 @@ export interface CommandOptions {
  * @returns what it printed, without the last line break
  * @throws StepError if it fails
  */
-export function runCommands(
+export async function runCommands(
   commands: string,
   variables: Variables,
   machine?: string,
@@ -29,13 +29,8 @@ export function runCommands(
 ): Promise<string> {
   const args = ["-eu", "-c", commands];
   const [command, options] = machine === undefined ? ["sh", args] : inside(machine, "sh", ...args);
-  const settings = { cwd: directory, env: { ...process.env, ...variables }, maxBuffer: Infinity };
-  return new Promise((resolve, reject) => {
-    const child = execFile(command, options, settings, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout.trimEnd());
-      else reject(new StepError(`${commands}\nexit code ${error.code ?? "none"}\n${stderr}`));
-    });
-    // A command that reads no input may end before it is written.
-    child.stdin?.on("error", () => undefined).end(input);
-  });
+  const env = { ...process.env, ...variables };
+  const { code, stdout, stderr } = await run(command, options, { cwd: directory, env, input });
+  if (code !== 0) throw new StepError(`${commands}\nexit code ${code}\n${stderr}`);
+  return stdout.trimEnd();
 }

@@ -12,6 +12,7 @@ import {
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
+import { pulumiArguments } from "../../config/pulumiCommand";
 import { root } from "../../config/root";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../simulation/plugins/install";
@@ -69,7 +70,7 @@ export const recipientOf = async (identity: string): Promise<string> =>
 
 /** Runs the engine. @throws Error when it fails */
 export const pulumi = (...args: readonly string[]): Promise<string> =>
-  run("pulumi", ["--non-interactive", ...args]);
+  run("pulumi", pulumiArguments(args));
 
 /** Sets the secret of the configuration, and deploys. */
 export async function deploy(token: string): Promise<void> {

@@ -1,9 +1,9 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+import type { ChildProcess } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { parse, stringify } from "yaml";
+import { run } from "../../config/processes";
 import { program, root } from "../../config/root";
 import type { DrillContext } from "../drills/drill";
 import type { Stage } from "../drills/stage";
@@ -36,33 +36,28 @@ export async function runCommand(
   variables: NodeJS.ProcessEnv = {},
 ): Promise<Finished> {
   const { cwd, env } = inLab(lab);
-  const child = spawn(process.execPath, [...program(file), ...options], {
+  const { code, output } = await run(process.execPath, [...program(file), ...options], {
     cwd,
     env: { ...env, ...variables },
+    input: `${answer}\n`,
+    signal,
+    onStart: (child) => {
+      for (const stream of [child.stdout, child.stderr]) {
+        if (stream) createInterface(stream).on("line", (line) => onLine?.(line, child));
+      }
+    },
   });
-  const stop = (): void => void child.kill();
-  signal.addEventListener("abort", stop);
-  child.stdin.end(`${answer}\n`);
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    createInterface(stream).on("line", (line) => {
-      output += `${line}\n`;
-      onLine?.(line, child);
-    });
-  }
-  const [code] = (await once(child, "close")) as [number | null];
-  signal.removeEventListener("abort", stop);
   signal.throwIfAborted();
   writeFileSync(path.join(lab.directory, "log", "commands.log"), output, { flag: "a" });
-  return { code: code ?? 128, output };
+  return { code, output };
 }
 
 /** Runs the command of `make upgrade` in a drill. */
 export const runUpgrade = (
   stage: Stage,
-  { options = ["--gpu"], ...run }: CommandRun = {},
+  { options = ["--gpu"], ...rest }: CommandRun = {},
 ): Promise<Finished> =>
-  runCommand(stage, "cli/upgrade/main.ts", { ...run, options: ["lab", ...options] });
+  runCommand(stage, "cli/upgrade/main.ts", { ...rest, options: ["lab", ...options] });
 
 /** Checks the exit code of a command and a text in its output. */
 export function checkEnd(

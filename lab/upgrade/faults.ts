@@ -1,7 +1,6 @@
-import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { promisify } from "node:util";
+import { outputOf } from "../../config/processes";
 import { parseSettings } from "../../config/stackSettings";
 import { Outages } from "../../simulation/outages";
 import { type TalosFaultKind, TalosFaults } from "../../simulation/talos/faults";
@@ -93,11 +92,7 @@ async function run(context: DrillContext): Promise<void> {
     );
     const talosconfig = String((await lab.outputs())["talosconfig"]);
     writeFileSync(path.join(lab.directory, "talosconfig"), talosconfig, { mode: 0o600 });
-    await promisify(execFile)(
-      "sh",
-      ["-c", /talosctl .* rollback/.exec(output)?.[0] ?? "false"],
-      inLab(lab),
-    );
+    await outputOf("sh", ["-c", /talosctl .* rollback/.exec(output)?.[0] ?? "false"], inLab(lab));
     await context.eventually("the printed command rolls it back", [[worker], 1], () => [
       upgraded(context),
       cluster.etcd().margin,

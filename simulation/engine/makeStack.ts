@@ -18,7 +18,6 @@ export const initArguments = (stack: string): readonly string[] => [
   "init",
   stack,
   "--no-select",
-  "--non-interactive",
 ];
 
 /**

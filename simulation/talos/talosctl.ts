@@ -1,8 +1,8 @@
-import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { run, type SyncResult } from "../../config/processes";
 import type { Role } from "../../config/schema";
 import { toolDirectory } from "../installation";
 
@@ -12,15 +12,7 @@ interface Input {
   readonly prefix?: "@";
 }
 
-interface CommandResult {
-  readonly isSuccess: boolean;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
 const standardStreams = 3;
-
-export class TalosctlMissing extends Error {}
 
 /**
  * Opens a temporary file that is already deleted. Configurations contain keys, which must not remain on
@@ -44,46 +36,34 @@ const program = (): string =>
   "talosctl";
 
 /** Runs the real `talosctl`. These commands need no network. */
-function run(...parts: readonly (string | Input)[]): Promise<CommandResult> {
+function talosctl(...parts: readonly (string | Input)[]): Promise<SyncResult> {
   const descriptors: number[] = [];
   const args = parts.map((part) => {
     if (typeof part === "string") return part;
     descriptors.push(unlinkedFile(part.text));
     return `${part.prefix ?? ""}/dev/fd/${standardStreams + descriptors.length - 1}`;
   });
-  return new Promise<CommandResult>((resolve, reject) => {
-    const child = spawn(program(), args, { stdio: ["ignore", "pipe", "pipe", ...descriptors] });
-    let [stdout, stderr] = ["", ""];
-    child.stdout?.setEncoding("utf8").on("data", (text: string) => (stdout += text));
-    child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    child.on("error", (error) => {
-      const isMissing = "code" in error && error.code === "ENOENT";
-      reject(isMissing ? new TalosctlMissing("talosctl: not found. Fix: run 'make setup'") : error);
-    });
-    child.on("close", (code) => {
-      resolve({ isSuccess: code === 0, stdout, stderr: stderr.trim() });
-    });
-  }).finally(() => {
+  return run(program(), args, { stdio: ["ignore", "pipe", "pipe", ...descriptors] }).finally(() => {
     descriptors.forEach(closeSync);
   });
 }
 
-const cache = new Map<string, Promise<CommandResult>>();
+const cache = new Map<string, Promise<SyncResult>>();
 
 /** Caches the results, because each start takes time. */
-function cached(...parts: readonly (string | Input)[]): Promise<CommandResult> {
+function cached(...parts: readonly (string | Input)[]): Promise<SyncResult> {
   const key = createHash("sha256").update(JSON.stringify(parts)).digest("hex");
-  const result = cache.get(key) ?? run(...parts);
+  const result = cache.get(key) ?? talosctl(...parts);
   cache.set(key, result);
   return result;
 }
 
 async function output(...parts: readonly (string | Input)[]): Promise<string> {
-  return succeeded(await run(...parts));
+  return succeeded(await talosctl(...parts));
 }
 
-function succeeded({ isSuccess, stdout, stderr }: CommandResult): string {
-  if (!isSuccess) throw new Error(stderr);
+function succeeded({ code, stdout, stderr }: SyncResult): string {
+  if (code !== 0) throw new Error(stderr.trim());
   return stdout;
 }
 
@@ -161,8 +141,8 @@ export async function patchConfiguration(
 /** The validation errors of a configuration; empty if it is valid. */
 export async function validationErrors(configuration: string): Promise<string> {
   const parts = ["validate", "--config", { text: configuration }, "--mode", "cloud"] as const;
-  const { isSuccess, stdout, stderr } = await cached(...parts);
-  return isSuccess ? "" : stderr || stdout.trim() || "talosctl validate failed";
+  const { code, stdout, stderr } = await cached(...parts);
+  return code === 0 ? "" : stderr.trim() || stdout.trim() || "talosctl validate failed";
 }
 
 function version(flag: string, value: string): readonly string[] {

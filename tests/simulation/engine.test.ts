@@ -1,7 +1,6 @@
 import { parse } from "yaml";
 import { dummyStackFile, secretsInClear } from "../../simulation/engine/dummyStack";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
-import { run } from "../../simulation/engine/run";
 
 describe("dummyStackFile", () => {
   it("gives the unset secrets of applications a dummy", () => {
@@ -79,39 +78,4 @@ it("removes the user's accounts, clusters and state from the environment of an o
     PULUMI_BACKEND_URL: "file:///lab/state",
     TMPDIR: "/lab/home",
   });
-});
-
-it.each([
-  { isUninterrupted: false, code: 7, output: "ready\n" },
-  { isUninterrupted: true, code: 0, output: "ready\ndone\n" },
-])(
-  "forwards interrupts to a command unless isUninterrupted is set: %j",
-  async ({ isUninterrupted, ...expected }) => {
-    let output = "";
-    const script = `sleep ${isUninterrupted ? 1 : 600} & trap 'kill $!; exit 7' INT; echo ready; wait; echo done`;
-    const code = await run("sh", ["-c", script], {
-      cwd: "/",
-      env: process.env,
-      isUninterrupted,
-      output: (text) => {
-        if (output === "") process.emit("SIGINT", "SIGINT");
-        output += text;
-      },
-    });
-    expect({ code, output }).toEqual(expected);
-  },
-);
-
-it("forwards interrupts to the children of a command with signalsGroup", async () => {
-  let output = "";
-  await run("sh", ["-c", "trap : INT; node -e 'console.log(); setTimeout(Date, 30000)'; echo $?"], {
-    cwd: "/",
-    env: process.env,
-    signalsGroup: true,
-    output: (text) => {
-      if (output === "") process.emit("SIGINT", "SIGINT");
-      output += text;
-    },
-  });
-  expect(output.trim()).toBe("130");
 });

@@ -1,8 +1,8 @@
-import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { run } from "../../config/processes";
 import { dummySecrets, encryptionSaltOf } from "../../simulation/engine/dummyStack";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { Inventory, type Item } from "../../simulation/plugins/inventory";
@@ -20,33 +20,21 @@ export interface Finished {
 }
 
 /** Long, because a preview can take minutes on a busy machine. */
-const commandTimeoutMilliseconds = 15 * 60_000;
+const timeoutSeconds = 15 * 60;
 
 /** Runs a command until it exits. After the timeout, its process group is killed. */
-export function finished(
+export async function finished(
   command: string,
   args: readonly string[],
   { cwd, env }: { readonly cwd: string; readonly env: NodeJS.ProcessEnv },
 ): Promise<Finished> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, {
-      cwd,
-      env,
-      detached: true,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    const timer = setTimeout(() => {
-      if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
-    }, commandTimeoutMilliseconds);
-    let [stdout, stderr] = ["", ""];
-    child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-    child.on("error", reject);
-    child.on("close", (code) => {
-      clearTimeout(timer);
-      resolve({ code: code ?? -1, stdout, stderr });
-    });
+  const { code, stdout, stderr } = await run(command, args, {
+    cwd,
+    env,
+    interrupts: "nobody",
+    timeoutSeconds,
   });
+  return { code, stdout, stderr };
 }
 
 /** Content of a program's directory: files by name, and symbolic links into the project. */

@@ -1,8 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
 import { type JsonObject, objectAt, objectsAt, valueAt } from "../../../config/json";
+import { runSync } from "../../../config/processes";
 import type { ApiClient } from "../../kubernetes/apiClient";
 import { uidOf } from "../../kubernetes/apiObject";
 import { CannotRunError, type Drill, type DrillContext } from "../drill";
@@ -15,7 +15,7 @@ const commit = "f4e3235";
 function checkOut(root: string, directory: string): void {
   mkdirSync(directory, { recursive: true });
   const script = 'set -o pipefail; git archive "$0" | tar -x -C "$1"';
-  if (spawnSync("bash", ["-c", script, commit, directory], { cwd: root }).status !== 0) {
+  if (runSync("bash", ["-c", script, commit, directory], { cwd: root }).code !== 0) {
     throw new CannotRunError(
       `commit ${commit}: not in this checkout. Fix: use a Git clone, after 'git fetch --unshallow'`,
     );

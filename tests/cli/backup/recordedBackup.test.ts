@@ -34,7 +34,7 @@ function emptyPulumi(): PulumiCli {
     backendUrl: () => Promise.resolve("https://api.pulumi.com"),
     stacks: () => Promise.resolve([]),
     exportState: () => Promise.resolve(state),
-    run: () => Promise.resolve({ code: 0, stdout: Buffer.alloc(0), stderr: "" }),
+    run: () => Promise.resolve({ code: 0, stdout: "", stderr: "" }),
     output: (_args, input = "") => Promise.resolve((state = input)),
   };
 }

@@ -4,18 +4,17 @@ import { requireTalosctl } from "../../../cli/maintenance/talosctlVersion";
 import { replaceNode, type ReplaceRequest } from "../../../cli/replaceNode/replaceNode";
 import type { Journal } from "../../../cli/upgrade/journal";
 import { upgrade } from "../../../cli/upgrade/upgrade";
-import { run } from "../../../simulation/engine/run";
+import { run, type RunResult } from "../../../config/processes";
 
-jest.mock("../../../simulation/engine/run");
+jest.mock("../../../config/processes");
 
 /** It has no API and no nodes, so any step after the check fails with another error. */
 const stack = { command: "make it", signal: new AbortController().signal } as Stack;
 
 function install(version: string): void {
-  jest.mocked(run).mockImplementation((_program, _args, { output }) => {
-    if (typeof output === "function") output(`Client:\nTalos ${version}\n`);
-    return Promise.resolve(0);
-  });
+  jest
+    .mocked(run)
+    .mockResolvedValue({ code: 0, output: `Client:\nTalos ${version}\n` } as RunResult);
 }
 
 it.each([defaultVersions.talos, "v1.13.100", "v1.20.0"])("accepts talosctl %s", async (version) => {

@@ -1,5 +1,6 @@
 import { checkBeforePreview } from "../../../cli/preview/checks";
-import { generateSecrets, TalosctlMissing } from "../../../simulation/talos/talosctl";
+import { MissingProgramError } from "../../../config/processes";
+import { generateSecrets } from "../../../simulation/talos/talosctl";
 import { stackText } from "../../config/fixes/faultyFiles";
 
 jest.mock("../../../simulation/talos/talosctl", () => {
@@ -44,7 +45,7 @@ it("does not reject a patch for the stand-in of an encrypted value", async () =>
 });
 
 it("reports that nothing was validated without talosctl", async () => {
-  jest.mocked(generateSecrets).mockRejectedValueOnce(new TalosctlMissing("not found"));
+  jest.mocked(generateSecrets).mockRejectedValueOnce(new MissingProgramError("talosctl"));
   expect(await notesOf(labelled("12:30"))).toBe(
     "note: machine configs: not validated, talosctl is missing. Fix: make tools\n",
   );

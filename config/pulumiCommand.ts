@@ -1,0 +1,47 @@
+import { type Json, type JsonObject, objectsAt } from "./json";
+import {
+  run,
+  type RunOptions,
+  type RunResult,
+  runSync,
+  type SyncOptions,
+  type SyncResult,
+} from "./processes";
+
+interface OnStack {
+  /** Omit it for a command without the option `--stack`. */
+  readonly stack?: string | undefined;
+}
+
+/** The arguments of a Pulumi command that never prompts. The command stays first, and its own options last. */
+export function pulumiArguments(args: readonly string[], stack?: string): readonly string[] {
+  const firstOption = args.findIndex((arg) => arg.startsWith("-"));
+  const options = ["--non-interactive", ...(stack === undefined ? [] : ["--stack", stack])];
+  return args.toSpliced(firstOption < 0 ? args.length : firstOption, 0, ...options);
+}
+
+/** The check for a new release needs the network, and adds a warning to the output. */
+export const pulumiEnvironment = (env = process.env): NodeJS.ProcessEnv => ({
+  ...env,
+  PULUMI_SKIP_UPDATE_CHECK: "true",
+});
+
+/** Runs a Pulumi command, such as `["stack", "export"]`, whatever its exit code. */
+export const runPulumi = (
+  args: readonly string[],
+  { stack, env, ...options }: OnStack & RunOptions = {},
+): Promise<RunResult> =>
+  run("pulumi", pulumiArguments(args, stack), { ...options, env: pulumiEnvironment(env) });
+
+/** The same for code that cannot wait. */
+export const runPulumiSync = (
+  args: readonly string[],
+  { stack, env, cwd }: OnStack & SyncOptions = {},
+): SyncResult =>
+  runSync("pulumi", pulumiArguments(args, stack), { cwd, env: pulumiEnvironment(env) });
+
+/** The resources in the state of a stack, with encrypted secrets. Empty if Pulumi cannot export it. */
+export function exportedResources(stack: string): readonly JsonObject[] {
+  const { code, stdout } = runPulumiSync(["stack", "export"], { stack });
+  return code === 0 ? objectsAt(JSON.parse(stdout) as Json, "deployment", "resources") : [];
+}
