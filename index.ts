@@ -18,8 +18,9 @@ import { failureImpactSummary } from "./config/planning/failureImpact";
 import { Vault } from "./components/vault";
 import { gatewayApiChart } from "./config/gatewayApiChart";
 import { loadConfig } from "./config/load";
+import { features } from "./features";
 
-const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems);
+const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems, features);
 const { cluster, sites } = settings;
 // Before the first resource, which waits for it.
 export const fixedSettings = guardChanges(settings, upgrade);

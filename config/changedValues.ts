@@ -1,9 +1,9 @@
 import { isNode, isScalar, type Node, Scalar, visit } from "yaml";
 import { z } from "zod";
 import { coreTag, isRewrittenAsBlock } from "./engineSyntax";
+import { stackSchemaOf } from "./features/stackSchema";
 import { editFix } from "./fix";
 import { formatValue, type Problem } from "./problem";
-import { settingsSchema } from "./schema";
 import { schemaAt } from "./schemaTree";
 import { holdsAppSecrets, isEncrypted } from "./secrets";
 import { shortKey } from "./stackKeys";
@@ -69,7 +69,8 @@ const problemAt = (path: Path, line: number, found: Finding): Problem => ({
 const mayBeSecret = (path: Path): boolean =>
   path.length < 2 || (holdsAppSecrets(path) && path.slice(2).join() !== "pullSecret,username");
 
-function valueProblems({ sections, yaml, documentPath }: StackText): readonly Problem[] {
+function valueProblems({ sections, features, yaml, documentPath }: StackText): readonly Problem[] {
+  const root = stackSchemaOf(features).sections;
   return leafPaths(sections).flatMap((path): Problem[] => {
     const node = yaml.nodeAt(documentPath(path));
     if (mayBeSecret(path) || !isScalar(node)) return [];
@@ -77,14 +78,15 @@ function valueProblems({ sections, yaml, documentPath }: StackText): readonly Pr
       tagProblem(node) ??
       firstLineProblem(node) ??
       (isUnquoted(node)
-        ? unquotedProblem(node.source ?? "", path, schemaAt(settingsSchema, sections, path)?.schema)
+        ? unquotedProblem(node.source ?? "", path, schemaAt(root, sections, path)?.schema)
         : undefined);
     return found === undefined ? [] : [problemAt(path, yaml.lineOfNode(node), found)];
   });
 }
 
 /** Numbers in the sections that are written as JSON text, which the program parses itself. */
-function jsonProblems({ sections, yaml, documentPath }: StackText): readonly Problem[] {
+function jsonProblems({ sections, features, yaml, documentPath }: StackText): readonly Problem[] {
+  const root = stackSchemaOf(features).sections;
   return Object.entries(sections).flatMap(([section, value]) => {
     const text = yaml.nodeAt(documentPath([section]));
     if (!isScalar(text) || typeof text.value !== "string" || typeof value !== "object") return [];
@@ -92,7 +94,7 @@ function jsonProblems({ sections, yaml, documentPath }: StackText): readonly Pro
     return leafPaths(value, [section]).flatMap((path) => {
       const node = json.nodeAt(path.slice(1));
       if (mayBeSecret(path) || !isScalar(node) || typeof node.value !== "number") return [];
-      const schema = schemaAt(settingsSchema, sections, path)?.schema;
+      const schema = schemaAt(root, sections, path)?.schema;
       const found = unquotedProblem(node.source ?? "", path, schema);
       return found === undefined ? [] : [problemAt(path, yaml.lineOfNode(text), found)];
     });

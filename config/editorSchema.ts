@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { isEmptyByDefault } from "./cleanForm";
+import type { Features } from "./features/feature";
+import { stackSchemaOf } from "./features/stackSchema";
 import { isList, isObject, type Json, type JsonObject, objectAt, textAt } from "./json";
-import { settingsSchema } from "./schema";
 import { booleans, numbers, singleEntry, spellingOf, wholeNumbers, words } from "./spellings";
 
 const mapValues = (map: JsonObject, change: (value: Json, key: string) => Json): JsonObject =>
@@ -47,8 +48,8 @@ function withOtherForms(json: Json, key: string): Json {
 }
 
 /** JSON schemas of the sections of a stack file, with all forms that `cleanForm` understands. */
-export function editorSchemas(): JsonObject {
-  const json = z.toJSONSchema(settingsSchema, {
+export function editorSchemas(features?: Features): JsonObject {
+  const json = z.toJSONSchema(stackSchemaOf(features).sections, {
     io: "input",
     unrepresentable: "any",
     override: ({ zodSchema, jsonSchema }) => {

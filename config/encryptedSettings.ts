@@ -3,10 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isMap } from "yaml";
 import { z } from "zod";
+import type { Features } from "./features/feature";
+import { stackSchemaOf } from "./features/stackSchema";
 import { editFix } from "./fix";
 import type { Problem } from "./problem";
 import { runPulumiSync } from "./pulumiCommand";
-import { settingsSchema } from "./schema";
 import { isEncrypted } from "./secrets";
 import { fullKey } from "./stackKeys";
 import { leafPaths, type ParsedStackFile, parseSection, parseStackFile } from "./stackText";
@@ -14,9 +15,11 @@ import { valueAtPath } from "./values";
 import type { Path } from "./yamlText";
 
 /** Paths of the settings that `pulumi config set --secret` has encrypted. */
-export const encryptedPaths = ({ sections }: ParsedStackFile): readonly Path[] =>
+export const encryptedPaths = ({ sections, features }: ParsedStackFile): readonly Path[] =>
   leafPaths(sections).filter(
-    (path) => String(path[0]) in settingsSchema.shape && isEncrypted(valueAtPath(sections, path)),
+    (path) =>
+      String(path[0]) in stackSchemaOf(features).sections.shape &&
+      isEncrypted(valueAtPath(sections, path)),
   );
 
 /** The program reads settings as plain values, so their encryption ends at the stack file. */
@@ -66,8 +69,13 @@ function decrypt(root: string, stack: string, text: string): z.infer<typeof engi
  * Replaces the encrypted settings in the text of a stack file by what the engine decrypts. Secrets stay
  * encrypted, and all lines keep their numbers. Without such settings, the engine is not needed.
  */
-export function decryptSettings(root: string, stack: string, text: string): string {
-  const file = parseStackFile(text);
+export function decryptSettings(
+  root: string,
+  stack: string,
+  text: string,
+  features?: Features,
+): string {
+  const file = parseStackFile(text, features);
   const paths = encryptedPaths(file);
   const config = paths.every(isPassedOn) ? {} : decrypt(root, stack, text);
   const values = new Map(

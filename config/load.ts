@@ -6,28 +6,31 @@ import type { PartialSettings } from "./checks/check";
 import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedVersions } from "./deployedVersions";
+import { enabledFeatures, neededSecrets } from "./features/enabled";
+import type { Features } from "./features/feature";
+import { stackSchemaOf } from "./features/stackSchema";
 import { withFilesBeside } from "./filesBeside";
 import { secretFix } from "./fix";
 import { messageOf } from "./messageOf";
 import { placeholdersOfRun } from "./placeholdersOfRun";
 import { appSecretKeys } from "./planning/apps";
 import type { Problem } from "./problem";
-import { type Settings, settingsSchema } from "./schema";
-import { unknownKey } from "./schemaProblems";
+import type { Settings } from "./schema";
+import { unknownOwnKey } from "./schemaProblems";
 import {
-  backupSecretCommands,
   type BackupSecretKey,
+  neededCoreSecrets,
   requiredSecrets,
-  secretCommands,
   type SecretKey,
-  vaultSecretCommands,
+  type SecretSpec,
+  setSecretFix,
   type VaultSecretKey,
 } from "./secrets";
 import { readStackFileAt } from "./stackFile";
-import { ownKeys, shortKey } from "./stackKeys";
+import { shortKey } from "./stackKeys";
 import { namespace, type ParsedStackFile, parseSection } from "./stackText";
 import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./upgradeRun";
-import { validate } from "./validate";
+import { coreSections, validate } from "./validate";
 import { validParts } from "./validParts";
 
 /** The secrets of the stack file. The type rejects plain strings. */
@@ -38,6 +41,8 @@ export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
   readonly apps: Readonly<Record<string, pulumi.Output<string>>>;
   /** The secrets that the section `vault` needs. */
   readonly vault: Readonly<Partial<Record<VaultSecretKey, pulumi.Output<string>>>>;
+  /** The secrets that the enabled features need, by key. */
+  readonly features: Readonly<Record<string, pulumi.Output<string>>>;
 };
 
 interface LoadedConfig {
@@ -47,52 +52,39 @@ interface LoadedConfig {
   readonly upgrade?: HeldVersions | undefined;
 }
 
-const sectionKeys = Object.keys(settingsSchema.shape);
-
 /** The sections of the stack file, without validation. */
-function readSections(config: pulumi.Config): Record<string, unknown> {
+function readSections(config: pulumi.Config, features?: Features): Record<string, unknown> {
+  const sectionKeys = Object.keys(stackSchemaOf(features).sections.shape);
   const entries = sectionKeys.map((key) => [key, parseSection(config.get(key))] as const);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-function unknownKeys(): Problem[] {
+function unknownKeys(features?: Features): Problem[] {
   const keys = Object.keys(pulumi.runtime.allConfig())
     .filter((key) => key.startsWith(`${namespace}:`))
     .map(shortKey);
   return keys
-    .filter((key) => !ownKeys.includes(key))
-    .map((key) => unknownKey([], key, ownKeys, keys));
+    .filter((key) => !stackSchemaOf(features).ownKeys.includes(key))
+    .map((key) => unknownOwnKey(key, keys, features));
 }
 
 /** The stack file as it is written. The values of the engine are already converted, and have no lines. */
-function writtenFile(stack: string): ParsedStackFile | undefined {
+function writtenFile(stack: string, features?: Features): ParsedStackFile | undefined {
   const file = `Pulumi.${stack}.yaml`;
   try {
-    return existsSync(file) ? readStackFileAt(file) : undefined;
+    return existsSync(file) ? readStackFileAt(file, features) : undefined;
   } catch (error) {
     throw new pulumi.RunError(messageOf(error));
   }
 }
 
-/** Missing and empty secrets. No message contains the value of a secret. */
-function missingSecrets(
-  config: pulumi.Config,
-  required: ReturnType<typeof requiredSecrets>,
-): Problem[] {
-  const commands = {
-    ...secretCommands,
-    ...(required.backup && backupSecretCommands),
-    ...Object.fromEntries(required.vault.map((key) => [key, vaultSecretCommands[key]])),
-  };
-  return Object.entries(commands)
-    .filter(([key]) => !config.get(key)?.trim())
-    .map(([path, fix]) => ({
-      path,
-      message: "is missing, expected a secret",
-      cause: "missing",
-      fix,
-    }));
-}
+/** No message contains the value of a secret. */
+const missingSecret = (secret: SecretSpec): Problem => ({
+  path: secret.key,
+  message: "is missing, expected a secret",
+  cause: "missing",
+  ...setSecretFix(secret),
+});
 
 const missingAppSecret = (key: string): Problem => ({
   path: "apps",
@@ -104,30 +96,37 @@ const missingAppSecret = (key: string): Problem => ({
  * Loads and validates the configuration of the current stack.
  *
  * @param onRejected reports more problems of the valid settings, after the error
+ * @param features default: only the sections of the core are valid
  * @throws ConfigError with all problems of settings and secrets
  */
-export function loadConfig(onRejected?: (valid: PartialSettings) => unknown): LoadedConfig {
+export function loadConfig(
+  onRejected?: (valid: PartialSettings) => unknown,
+  features?: Features,
+): LoadedConfig {
   const config = new pulumi.Config(namespace);
   const stack = pulumi.getStack();
-  const file = writtenFile(stack);
+  const file = writtenFile(stack, features);
   // The engine starts the program in the directory of the stack file.
-  const { sections, locate } = withFilesBeside(".", readSections(config));
+  const { sections, locate } = withFilesBeside(".", readSections(config, features));
   if (pulumi.runtime.getEngine() !== undefined && "cluster" in sections) {
     const name = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
     sections["cluster"] = withDeployedVersions(sections["cluster"], name);
   }
-  const { settings, problems: settingProblems, warnings } = validate(sections);
-  const valid = validParts(settingsSchema, sections);
+  const { settings, problems: settingProblems, warnings } = validate(sections, features);
+  const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
+  const ofFeatures = neededSecrets(enabledFeatures(sections, features));
   const required = requiredSecrets(valid);
   const appsConfig = new pulumi.Config("apps");
   const appKeys = appSecretKeys(appsOf(valid).map(({ app }) => app));
   const found = [
     ...warnings,
     ...(file === undefined ? [] : encryptionWarnings(file)),
-    ...unknownKeys(),
+    ...unknownKeys(features),
     ...settingProblems,
     ...placeholdersOfRun(valid),
-    ...missingSecrets(config, required),
+    ...[...neededCoreSecrets(valid), ...ofFeatures]
+      .filter(({ key }) => !config.get(key)?.trim())
+      .map(missingSecret),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];
   const problems = joinProblems(
@@ -160,6 +159,7 @@ export function loadConfig(onRejected?: (valid: PartialSettings) => unknown): Lo
       }),
       apps: Object.fromEntries(storedKeys.map((key) => [key, appsConfig.requireSecret(key)])),
       vault: Object.fromEntries(required.vault.map((key) => [key, config.requireSecret(key)])),
+      features: Object.fromEntries(ofFeatures.map(({ key }) => [key, config.requireSecret(key)])),
     },
   };
 }

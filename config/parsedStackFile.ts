@@ -1,3 +1,4 @@
+import type { Features } from "./features/feature";
 import type { Problem } from "./problem";
 import type { Path, YamlText } from "./yamlText";
 
@@ -11,6 +12,8 @@ export interface ParsedStackFile {
   readonly sections: Entries;
   /** Values that the engine reads differently from what is written, ignored keys, and unencrypted secrets. */
   readonly problems: readonly Problem[];
+  /** The features whose sections and secrets the file can have. */
+  readonly features?: Features | undefined;
   readonly text: string;
   readonly yaml: YamlText;
   /** Converts the path of a setting, such as `["dns", "zones"]`, to its path in the document. */

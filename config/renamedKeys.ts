@@ -28,7 +28,7 @@ function renamedText(errors: readonly Problem[], file: ParsedStackFile): string 
 /** The errors that a file shows without its encrypted values. */
 function errorsOf(file: ParsedStackFile): readonly Problem[] {
   const encrypted = encryptedPaths(file).map((path) => `${z.core.toDotPath(path)}.`);
-  return [...file.problems, ...validate(file.sections).problems].filter(
+  return [...file.problems, ...validate(file.sections, file.features).problems].filter(
     ({ path, isWarning }) => !isWarning && !encrypted.some((one) => `${path}.`.startsWith(one)),
   );
 }
@@ -48,7 +48,7 @@ export function withRenamedKeys(
 ): readonly Problem[] {
   const text = renamedText(errors, file);
   if (text === file.text || round === maximumRounds) return errors;
-  const renamed = parseStackFile(text);
+  const renamed = parseStackFile(text, file.features);
   const [before, after] = [errorsOf(file), errorsOf(renamed)];
   const kept = errors.filter(
     (one) => one.rename !== undefined || !has(before, one) || has(after, one),

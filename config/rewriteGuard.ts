@@ -1,4 +1,5 @@
 import { ConfigError, formatProblem } from "./configError";
+import type { Features } from "./features/feature";
 import { readStackFileAt, StackFileError } from "./stackFile";
 
 /**
@@ -12,8 +13,9 @@ export function refuseMisreadValues(
   path: string,
   stack: string,
   warn: (message: string) => void,
+  features?: Features,
 ): void {
-  const file = readStackFileAt(path);
+  const file = readStackFileAt(path, features);
   // With a passphrase and its salt, Pulumi has nothing to add.
   const has = (key: string): boolean => file.yaml.nodeAt([key]) !== undefined;
   if (has("encryptionsalt") && !has("secretsprovider")) return;

@@ -32,8 +32,6 @@ import { vaultSchema } from "./vaultSchema";
  * `…Seconds` and `…Milliseconds` are durations. `checks/` checks settings against each other.
  */
 
-const chartNames = Object.values(charts).map(({ name }) => name);
-
 const cluster = z.strictObject({
   name: dnsLabel
     .max(30)
@@ -284,9 +282,18 @@ const anyMap = z.record(z.string(), z.unknown());
 
 const talosPatches = z.record(dnsLabel, z.array(anyMap).min(1));
 
-const helmValues = z.partialRecord(z.enum(chartNames), anyMap);
+export const helmValuesSchema = (chartNames: readonly string[]) =>
+  z
+    .partialRecord(z.enum(chartNames), anyMap)
+    .default({})
+    .describe(
+      "Helm values by chart. They override those of the program. null removes the program's value, so the chart's default applies. The program validates resources, replicas and the values that enable workloads. Helm validates other values only if the chart has a schema.",
+    );
 
-/** All settings of the stack file except for its secrets. */
+export const appsSchema = (app: typeof appSchema) =>
+  z.array(app).default([]).describe("Applications of your own (docs/apps.md).");
+
+/** The sections of the core. `stackSchemaOf` adds those of features. */
 export const settingsSchema = z.strictObject({
   cluster,
   network,
@@ -307,15 +314,11 @@ export const settingsSchema = z.strictObject({
     .describe(
       "Patches of the Talos machine config, for `all` nodes, a role (`controlplane`, `worker`) or a node by its name. Each is a document with apiVersion and kind, or a part of the v1alpha1 document. They are applied in this order, after those of the program.",
     ),
-  helmValues: helmValues
-    .default({})
-    .describe(
-      "Helm values by chart. They override those of the program. null removes the program's value, so the chart's default applies. The program validates resources, replicas and the values that enable workloads. Helm validates other values only if the chart has a schema.",
-    ),
+  helmValues: helmValuesSchema(Object.values(charts).map(({ name }) => name)),
   dns: dnsSchema.prefault({}),
   vault: vaultSchema.prefault({}),
   inference: inferenceSchema.prefault({}),
-  apps: z.array(appSchema).default([]).describe("Applications of your own (docs/apps.md)."),
+  apps: appsSchema(appSchema),
   appBackups: bucket({ prefix: "apps", cron: "13 3 * * *" })
     .optional()
     .describe("Encrypted backups of the volumes of applications in a bucket. Default: none."),

@@ -1,17 +1,26 @@
 import { z } from "zod";
 import { cleanForm } from "./cleanForm";
 import { allowedValues, expectedText, expectedValue } from "./expectedValue";
+import type { Features } from "./features/feature";
+import { stackSchemaOf } from "./features/stackSchema";
+import { unlistedFeature } from "./features/unlisted";
 import { editFix, type Fix, placeholder, settingFix } from "./fix";
 import { guessedValue } from "./guessedValue";
 import { nearest, nearestKey } from "./nearest";
 import { formatValue, type Problem } from "./problem";
-import { settingsSchema } from "./schema";
 import { knownKeys, schemaAt } from "./schemaTree";
-import { allSecretKeys, holdsAppSecrets } from "./secrets";
+import { holdsAppSecrets } from "./secrets";
 import { isRecord, valueAt, valueAtPath } from "./values";
 
 type Issue = z.core.$ZodIssue;
 type Path = readonly PropertyKey[];
+
+/** The sections of a stack file in their clean form, with their schema. */
+interface Subject {
+  readonly root: z.ZodType;
+  readonly input: unknown;
+  readonly features: Features | undefined;
+}
 
 /**
  * The problem of an unknown key, with the nearest known one.
@@ -50,6 +59,15 @@ export function unknownKey(
   };
 }
 
+/** The problem of a key of the project's namespace that is neither a section nor a secret. */
+export const unknownOwnKey = (
+  key: string,
+  present: readonly string[],
+  features: Features | undefined,
+): Problem =>
+  (features === undefined ? unlistedFeature(key) : undefined) ??
+  unknownKey([], key, stackSchemaOf(features).ownKeys, present);
+
 /** The valid value that is probably meant, by the schema of the value or of its key. */
 function guessFor(path: Path, schema: unknown, written: unknown): unknown {
   if (!(schema instanceof z.ZodType) || holdsAppSecrets(path)) return undefined;
@@ -57,12 +75,12 @@ function guessFor(path: Path, schema: unknown, written: unknown): unknown {
   return guessedValue(schema, written, String(key));
 }
 
-function invalidKey(issue: z.core.$ZodIssueInvalidKey, input: unknown): Problem {
+function invalidKey(issue: z.core.$ZodIssueInvalidKey, { root, input }: Subject): Problem {
   const path = z.core.toDotPath(issue.path);
   const [parent, key] = [issue.path.slice(0, -1), issue.path.at(-1)];
   const expected = issue.issues[0]?.message ?? "another key";
   const message = `expected ${expected} as key, got ${formatValue(key)}`;
-  const map = schemaAt(settingsSchema, input, parent);
+  const map = schemaAt(root, input, parent);
   const guess = guessFor(parent, map?.schema instanceof z.ZodRecord && map.schema.keyType, key);
   const isFree = typeof guess === "string" && valueAt(map?.value, guess) === undefined;
   return {
@@ -75,9 +93,9 @@ function invalidKey(issue: z.core.$ZodIssueInvalidKey, input: unknown): Problem 
 const isVariable = (path: Path): boolean => path[0] === "apps" && path.at(-2) === "env";
 
 /** A fix that names the right value; undefined if none is likely. */
-function exactFix(issue: Issue, input: unknown, path: string): Fix | undefined {
+function exactFix(issue: Issue, { root, input }: Subject, path: string): Fix | undefined {
   const found = valueAtPath(input, issue.path);
-  const schema = schemaAt(settingsSchema, input, issue.path)?.schema;
+  const schema = schemaAt(root, input, issue.path)?.schema;
   const guess = found === null && isVariable(issue.path) ? "" : guessFor(issue.path, schema, found);
   if (guess === undefined) return undefined;
   if (typeof guess === "string" && typeof found === "string") return settingFix(path, guess);
@@ -93,10 +111,11 @@ function limitOf(issue: Issue): number | undefined {
   return Number(issue.code === "too_small" ? issue.minimum : issue.maximum);
 }
 
-function fixFor(issue: Issue, input: unknown, path: string): Fix {
-  const exact = exactFix(issue, input, path);
+function fixFor(issue: Issue, subject: Subject, path: string): Fix {
+  const { root, input } = subject;
+  const exact = exactFix(issue, subject, path);
   if (exact !== undefined) return exact;
-  const keys = knownKeys(settingsSchema, input, issue.path);
+  const keys = knownKeys(root, input, issue.path);
   if (keys.length > 0) return editFix(`make hybrid:${path} a map of ${keys.join(", ")}`);
   if ("origin" in issue && issue.origin === "array") {
     return editFix(`give hybrid:${path} ${issue.message}`);
@@ -107,7 +126,7 @@ function fixFor(issue: Issue, input: unknown, path: string): Fix {
       return editFix(`make hybrid:${path} ${issue.message}`);
     }
     if (issue.expected === "string" && ["number", "boolean"].includes(typeof found)) {
-      const schema = schemaAt(settingsSchema, input, issue.path)?.schema;
+      const schema = schemaAt(root, input, issue.path)?.schema;
       const expected = expectedText(schema, String(found));
       return expected === undefined
         ? editFix(`write the value of hybrid:${path} in quotes`)
@@ -128,14 +147,18 @@ function fixFor(issue: Issue, input: unknown, path: string): Fix {
 }
 
 /** @param written the input before `cleanForm` */
-function problemsOf(issue: Issue, input: unknown, written: unknown): Problem[] {
+function problemsOf(issue: Issue, subject: Subject, written: unknown): Problem[] {
+  const { root, input, features } = subject;
   if (issue.code === "unrecognized_keys") {
-    const keys = knownKeys(settingsSchema, input, issue.path);
-    const known = issue.path.length === 0 ? [...keys, ...allSecretKeys] : keys;
+    const keys = knownKeys(root, input, issue.path);
     const present = Object.keys(valueAtPath(input, issue.path) ?? {});
-    return issue.keys.map((key) => unknownKey(issue.path, key, known, present));
+    return issue.keys.map((key) =>
+      issue.path.length === 0
+        ? unknownOwnKey(key, present, features)
+        : unknownKey(issue.path, key, keys, present),
+    );
   }
-  if (issue.code === "invalid_key") return [invalidKey(issue, input)];
+  if (issue.code === "invalid_key") return [invalidKey(issue, subject)];
   const path = z.core.toDotPath(issue.path);
   const found = valueAtPath(input, issue.path);
   const isHidden = holdsAppSecrets(issue.path) && issue.path.at(-1) !== "generate";
@@ -155,22 +178,22 @@ function problemsOf(issue: Issue, input: unknown, written: unknown): Problem[] {
     {
       path,
       message,
-      ...fixFor(issue, input, path),
+      ...fixFor(issue, subject, path),
       ...(found === undefined && { cause: "missing" }),
     },
   ];
 }
 
 /** Finds the issues of the other keys in a map with an invalid discriminator, which Zod does not validate. */
-function hiddenIssues(issue: Issue, input: unknown): readonly Issue[] {
+function hiddenIssues(issue: Issue, { root, input }: Subject): readonly Issue[] {
   if (issue.code !== "invalid_union" || allowedValues(issue).length === 0) return [];
   const parent = issue.path.slice(0, -1);
   const key = String(issue.path.at(-1));
   const map = valueAtPath(input, parent);
   if (!isRecord(map)) return [];
-  const schema = schemaAt(settingsSchema, input, parent)?.schema;
+  const schema = schemaAt(root, input, parent)?.schema;
   if (!(schema instanceof z.ZodObject)) {
-    const known = knownKeys(settingsSchema, input, parent);
+    const known = knownKeys(root, input, parent);
     const keys = Object.keys(map).filter((name) => !known.includes(name));
     return keys.length === 0
       ? []
@@ -182,12 +205,14 @@ function hiddenIssues(issue: Issue, input: unknown): readonly Issue[] {
 }
 
 /** All invalid, missing and unknown values of the stack file, at most one problem for each path. */
-export function schemaProblems(written: unknown): Problem[] {
-  const input = cleanForm(settingsSchema, written);
-  const { error } = settingsSchema.safeParse(input, { error: expectedValue });
-  const issues = (error?.issues ?? []).flatMap((issue) => [issue, ...hiddenIssues(issue, input)]);
+export function schemaProblems(written: unknown, features?: Features): Problem[] {
+  const root = stackSchemaOf(features).sections;
+  const input = cleanForm(root, written);
+  const subject = { root, input, features };
+  const { error } = root.safeParse(input, { error: expectedValue });
+  const issues = (error?.issues ?? []).flatMap((issue) => [issue, ...hiddenIssues(issue, subject)]);
   const byPath = new Map<string, Problem>();
-  for (const problem of issues.flatMap((issue) => problemsOf(issue, input, written))) {
+  for (const problem of issues.flatMap((issue) => problemsOf(issue, subject, written))) {
     if (!byPath.has(problem.path)) byPath.set(problem.path, problem);
   }
   return [...byPath.values()];

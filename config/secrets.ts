@@ -1,56 +1,127 @@
+import { type Fix, secretFix } from "./fix";
 import type { Settings } from "./schema";
 import { isRecord } from "./values";
 
-/** Secrets that every stack needs, with the commands that set them. */
-export const secretCommands = {
-  /** API token of the Hetzner project, with write access. */
-  hcloudToken: "pulumi config set --secret hybrid:hcloudToken",
-  /** Second API token of the same project, for the CSI driver, with write access. */
-  hcloudCsiToken: "pulumi config set --secret hybrid:hcloudCsiToken",
-  /** Proxmox API token: `user@realm!token=uuid`. */
-  proxmoxApiToken: "pulumi config set --secret hybrid:proxmoxApiToken",
-  /** Certificate (PEM) that encrypts SealedSecrets. */
-  sealingCertificate: "cat tls.crt | pulumi config set --secret hybrid:sealingCertificate",
-  /** Private key (PEM) that decrypts SealedSecrets. */
-  sealingPrivateKey: "cat tls.key | pulumi config set --secret hybrid:sealingPrivateKey",
-} as const;
+/** A secret of the stack file: `hybrid:<key>`. */
+export interface SecretSpec {
+  readonly key: string;
+  /** For the reference and the editor. */
+  readonly description: string;
+  /** The file that the command reads, for a secret with several lines. */
+  readonly file?: string;
+  /** Its value in offline previews and in the lab, if it must have a format. */
+  readonly dummy?: string;
+}
 
-export type SecretKey = keyof typeof secretCommands;
-export const secretKeys = Object.keys(secretCommands) as readonly SecretKey[];
+const dummyPem = (label: string): string =>
+  `-----BEGIN ${label}-----\n${Buffer.from("dummy").toString("base64")}\n-----END ${label}-----\n`;
+
+/** A Hetzner token has 64 characters. */
+const dummyToken = (text: string): string => text.padEnd(64, "-");
+
+const everyStack = [
+  {
+    key: "hcloudToken",
+    description: "Required. API token of the Hetzner project, with write access.",
+    dummy: dummyToken("dummy-token-of-an-offline-preview"),
+  },
+  {
+    key: "hcloudCsiToken",
+    description: "Required. Second Hetzner token with write access, for the CSI driver.",
+    dummy: dummyToken("dummy-token-of-an-offline-driver"),
+  },
+  {
+    key: "proxmoxApiToken",
+    description: "Required. Proxmox API token: `user@realm!token=uuid`.",
+    dummy: "dummy@pve!offline=00000000-0000-0000-0000-000000000000",
+  },
+  {
+    key: "sealingCertificate",
+    description: "Required. Certificate (PEM) that encrypts SealedSecrets.",
+    file: "tls.crt",
+    dummy: dummyPem("CERTIFICATE"),
+  },
+  {
+    key: "sealingPrivateKey",
+    description: "Required. Private key (PEM) that decrypts SealedSecrets.",
+    file: "tls.key",
+    dummy: dummyPem("PRIVATE KEY"),
+  },
+] as const;
+
+const forBackups = [
+  {
+    key: "backupAccessKeyId",
+    description: "For backups. S3 access key id with write access to the buckets.",
+  },
+  { key: "backupSecretKey", description: "For backups. S3 secret access key." },
+] as const;
+
+const forVault = [
+  {
+    key: "vaultTransitToken",
+    description: "For `vault.unseal.by: transit`. Token that may use the transit key.",
+  },
+  { key: "vaultAwsAccessKeyId", description: "For `vault.unseal.by: awskms`. AWS access key id." },
+  {
+    key: "vaultAwsSecretAccessKey",
+    description: "For `vault.unseal.by: awskms`. AWS secret access key.",
+  },
+  {
+    key: "vaultGcpCredentials",
+    description: "For `vault.unseal.by: gcpckms`. JSON key of a service account.",
+    file: "account.json",
+  },
+  {
+    key: "vaultAzureClientSecret",
+    description: "For `vault.unseal.by: azurekeyvault`. Client secret.",
+  },
+  {
+    key: "vaultPostgresUrl",
+    description:
+      "For `vault.storage.backend: postgresql`. `postgres://user:password@host:5432/database?sslmode=verify-full`.",
+  },
+  {
+    key: "vaultOidcClientSecret",
+    description: "For `vault.oidc`. Client secret at the identity provider.",
+  },
+] as const;
+
+/** All secrets of the core. */
+export const coreSecrets: readonly SecretSpec[] = [...everyStack, ...forBackups, ...forVault];
+
+/** The fix of a missing secret. */
+export const setSecretFix = ({ key, file }: SecretSpec): Fix =>
+  secretFix(`hybrid:${key}`, file === undefined ? {} : { from: file });
+
+/** The command that sets a secret. */
+export const secretCommand = (secret: SecretSpec): string => setSecretFix(secret).fix;
+
+type Group<Key extends string> = readonly (SecretSpec & { readonly key: Key })[];
+
+const keysOf = <Key extends string>(group: Group<Key>): readonly Key[] =>
+  group.map(({ key }) => key);
+
+const commandsOf = <Key extends string>(group: Group<Key>): Readonly<Record<Key, string>> =>
+  Object.fromEntries(group.map((one) => [one.key, secretCommand(one)])) as Record<Key, string>;
+
+/** Secrets that every stack needs. */
+export type SecretKey = (typeof everyStack)[number]["key"];
+export const secretKeys = keysOf<SecretKey>(everyStack);
+export const secretCommands = commandsOf<SecretKey>(everyStack);
 
 /** Secrets for backups, needed if the settings name a bucket. */
-export const backupSecretCommands = {
-  /** S3 access key id with write access to the bucket. */
-  backupAccessKeyId: "pulumi config set --secret hybrid:backupAccessKeyId",
-  /** S3 secret access key. */
-  backupSecretKey: "pulumi config set --secret hybrid:backupSecretKey",
-} as const;
-
-export type BackupSecretKey = keyof typeof backupSecretCommands;
-export const backupSecretKeys = Object.keys(backupSecretCommands) as readonly BackupSecretKey[];
+export type BackupSecretKey = (typeof forBackups)[number]["key"];
+export const backupSecretKeys = keysOf<BackupSecretKey>(forBackups);
+export const backupSecretCommands = commandsOf<BackupSecretKey>(forBackups);
 
 /** Secrets for Vault, needed depending on the section `vault`. */
-export const vaultSecretCommands = {
-  /** Token of the external Vault, which may encrypt and decrypt with the transit key. */
-  vaultTransitToken: "pulumi config set --secret hybrid:vaultTransitToken",
-  vaultAwsAccessKeyId: "pulumi config set --secret hybrid:vaultAwsAccessKeyId",
-  vaultAwsSecretAccessKey: "pulumi config set --secret hybrid:vaultAwsSecretAccessKey",
-  vaultGcpCredentials: "cat account.json | pulumi config set --secret hybrid:vaultGcpCredentials",
-  vaultAzureClientSecret: "pulumi config set --secret hybrid:vaultAzureClientSecret",
-  /** `postgres://user:password@host:5432/database?sslmode=verify-full`. */
-  vaultPostgresUrl: "pulumi config set --secret hybrid:vaultPostgresUrl",
-  vaultOidcClientSecret: "pulumi config set --secret hybrid:vaultOidcClientSecret",
-} as const;
+export type VaultSecretKey = (typeof forVault)[number]["key"];
+export const vaultSecretKeys = keysOf<VaultSecretKey>(forVault);
+export const vaultSecretCommands = commandsOf<VaultSecretKey>(forVault);
 
-export type VaultSecretKey = keyof typeof vaultSecretCommands;
-export const vaultSecretKeys = Object.keys(vaultSecretCommands) as readonly VaultSecretKey[];
-
-/** Keys of all secrets. */
-export const allSecretKeys: readonly string[] = [
-  ...secretKeys,
-  ...backupSecretKeys,
-  ...vaultSecretKeys,
-];
+/** Keys of all secrets of the core. */
+export const allSecretKeys: readonly string[] = keysOf(coreSecrets);
 
 /** Whether a value of the stack file is encrypted. */
 export const isEncrypted = (value: unknown): boolean =>
@@ -104,4 +175,14 @@ export function requiredSecrets({ cluster, dns, vault, appBackups }: SecretConsu
       ...(vault?.oidc === undefined ? [] : (["vaultOidcClientSecret"] as const)),
     ],
   };
+}
+
+/** The secrets of the core that the settings need. */
+export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpec[] {
+  const { backup, vault } = requiredSecrets(settings);
+  return [
+    ...everyStack,
+    ...(backup ? forBackups : []),
+    ...forVault.filter(({ key }) => vault.includes(key)),
+  ];
 }

@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
+import type { Features } from "./features/feature";
 import { messageOf } from "./messageOf";
 import { type ParsedStackFile, parseStackFile } from "./stackText";
 import { sizeError } from "./yamlLimits";
@@ -20,7 +21,7 @@ export const stackNames = (root: string): string[] =>
  *
  * @throws StackFileError if the engine cannot read the file, or if it exceeds a limit
  */
-export function readStackFileAt(file: string): ParsedStackFile {
+export function readStackFileAt(file: string, features?: Features): ParsedStackFile {
   const refusal = (reason: string): StackFileError =>
     new StackFileError(reason.replaceAll(/(?<![^\n])/g, () => `${path.basename(file)}: `));
   const tooLarge = sizeError(statSync(file).size);
@@ -31,7 +32,7 @@ export function readStackFileAt(file: string): ParsedStackFile {
   const [encodingError] = isUtf8(bytes) && !text.includes("\0") ? [] : encodingErrors(text);
   if (encodingError !== undefined) throw refusal(encodingError);
   try {
-    return parseStackFile(text);
+    return parseStackFile(text, features);
   } catch (error) {
     throw refusal(messageOf(error));
   }

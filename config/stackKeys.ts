@@ -1,4 +1,6 @@
 import type { z } from "zod";
+import type { Features } from "./features/feature";
+import { type StackSchema, stackSchemaOf } from "./features/stackSchema";
 import { editFix, secretFix } from "./fix";
 import { ownValue } from "./json";
 import { nearest } from "./nearest";
@@ -20,18 +22,22 @@ export const fullKey = (key: string): string => (key.includes(":") ? key : `${na
 /** A key without the project's namespace. */
 export const shortKey = (key: string): string => key.replace(/^hybrid:/, "");
 
-/** The keys of the project's namespace. */
+/** The keys of the core in the project's namespace. */
 export const ownKeys: readonly string[] = [...Object.keys(settingsSchema.shape), ...allSecretKeys];
 
 const topLevelKeys = ["config", "encryptionsalt", "encryptedkey", "secretsprovider", "environment"];
 
 /** Keys beside `config`, which the engine ignores. One with a name of its own may hold anchors. */
-export function topLevelProblems(root: Entries, { lineOf }: YamlText): readonly Problem[] {
+export function topLevelProblems(
+  root: Entries,
+  { lineOf }: YamlText,
+  features?: Features,
+): readonly Problem[] {
   return Object.keys(root)
     .filter((key) => !topLevelKeys.includes(key))
     .map((key): Problem => {
       const place = { path: shortKey(key), label: key, line: lineOf([key]) };
-      if (key.includes(":") || ownKeys.includes(key)) {
+      if (key.includes(":") || stackSchemaOf(features).ownKeys.includes(key)) {
         const message = 'expected below "config:", got it at the top level';
         const fix = editFix(`indent ${key} below a line "config:"`);
         return { ...place, message, ...fix };
@@ -56,10 +62,10 @@ export function topLevelProblems(root: Entries, { lineOf }: YamlText): readonly 
 }
 
 /** Whether a value has the shape of a section. Other namespaces use names such as `cluster` too. */
-function resemblesSection(name: string, value: unknown): boolean {
+function resemblesSection(name: string, value: unknown, schema: StackSchema): boolean {
   const map: unknown = Array.isArray(value) ? value[0] : value;
-  if (!ownKeys.includes(name) || !isRecord(map) || isEncrypted(map)) return false;
-  const known = knownKeys(settingsSchema, { [name]: value }, map === value ? [name] : [name, 0]);
+  if (!schema.ownKeys.includes(name) || !isRecord(map) || isEncrypted(map)) return false;
+  const known = knownKeys(schema.sections, { [name]: value }, map === value ? [name] : [name, 0]);
   const keys = Object.keys(map);
   return known.length === 0 || keys.length === 0 || keys.some((key) => known.includes(key));
 }
@@ -69,11 +75,16 @@ const isRequired = (name: string): boolean =>
   ownValue<z.ZodType>(settingsSchema.shape, name)?.safeParse(undefined).success === false;
 
 /** Sections with and without the namespace, and misspelt namespaces. */
-export function namespaceProblems(config: Entries, { lineOf }: YamlText): readonly Problem[] {
+export function namespaceProblems(
+  config: Entries,
+  { lineOf }: YamlText,
+  features?: Features,
+): readonly Problem[] {
+  const schema = stackSchemaOf(features);
   return Object.entries(config).flatMap(([key, value]): Problem[] => {
     const [prefix = "", written = ""] = key.split(":");
     if (prefix === namespace) return [];
-    const name = key.includes(":") ? (nearest(written, ownKeys) ?? written) : key;
+    const name = key.includes(":") ? (nearest(written, schema.ownKeys) ?? written) : key;
     const twin = [fullKey(name), name].find((other) => other !== key && other in config);
     const twinLine = twin === undefined ? undefined : lineOf(["config", twin]);
     const problem = {
@@ -89,12 +100,12 @@ export function namespaceProblems(config: Entries, { lineOf }: YamlText): readon
       return [{ ...problem, message: `is set twice, also in line ${twinLine}` }];
     }
     const isSimilar = nearest(prefix, [namespace]) !== undefined;
-    const isSecret = twin === undefined && prefix !== "apps" && allSecretKeys.includes(written);
-    if (!isSimilar && !isSecret && !resemblesSection(written, value)) return [];
+    const isSecret = twin === undefined && prefix !== "apps" && schema.secretKeys.includes(written);
+    if (!isSimilar && !isSecret && !resemblesSection(written, value, schema)) return [];
     const isRelated = namespace.startsWith(prefix) || prefix.startsWith(namespace);
     // Otherwise the key may belong to a component of the owner, or be disabled on purpose.
     const isCertain = isSimilar
-      ? ownKeys.includes(name)
+      ? schema.ownKeys.includes(name)
       : (isRelated || isRequired(name)) && twin === undefined;
     const message = `expected the prefix "${namespace}:", got "${prefix}:"`;
     if (isCertain) return [{ ...problem, message }];
@@ -112,14 +123,22 @@ function referencedKeys(value: unknown): readonly string[] {
 const isInClear = (value: unknown): boolean => (value ?? "") !== "" && !isEncrypted(value);
 
 /** Full keys of the secrets that are not encrypted. */
-export const clearSecretKeys = (config: Entries, apps: unknown): readonly string[] =>
-  [...allSecretKeys.map(fullKey), ...new Set(referencedKeys(apps))].filter((key) =>
-    isInClear(config[key]),
+export const clearSecretKeys = (
+  config: Entries,
+  apps: unknown,
+  features?: Features,
+): readonly string[] =>
+  [...stackSchemaOf(features).secretKeys.map(fullKey), ...new Set(referencedKeys(apps))].filter(
+    (key) => isInClear(config[key]),
   );
 
 /** Secrets in clear, without their values. A key of `apps:` that no entry names may be no secret. */
-export function clearSecretProblems(config: Entries, apps: unknown): readonly Problem[] {
-  const certain = clearSecretKeys(config, apps);
+export function clearSecretProblems(
+  config: Entries,
+  apps: unknown,
+  features?: Features,
+): readonly Problem[] {
+  const certain = clearSecretKeys(config, apps, features);
   return Object.keys(config)
     .filter((key) => certain.includes(key) || (key.startsWith("apps:") && isInClear(config[key])))
     .map((key) => ({

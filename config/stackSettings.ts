@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { ConfigError, joinProblems } from "./configError";
 import { decryptSettings, encryptedPaths } from "./encryptedSettings";
+import type { Features } from "./features/feature";
 import { withFilesBeside } from "./filesBeside";
 import { textFix } from "./fix";
 import type { Problem } from "./problem";
@@ -22,6 +23,7 @@ const notDecrypted = (path: string): Problem => ({
  * @param stack name for the commands in the error message
  * @param warn receives the problems that do not stop a command
  * @param directory of the stack file, for the files beside it
+ * @param features default: only the sections of the core are valid
  * @throws ConfigError with all problems of the file
  */
 export function parseSettings(
@@ -29,10 +31,11 @@ export function parseSettings(
   stack?: string,
   warn: (message: string) => void = () => undefined,
   directory: string = projectRoot,
+  features?: Features,
 ): Settings {
-  const file = parseStackFile(text);
+  const file = parseStackFile(text, features);
   const { sections, locate } = withFilesBeside(directory, file.sections);
-  const { settings, problems, warnings } = validate(sections);
+  const { settings, problems, warnings } = validate(sections, features);
   const encrypted = encryptedPaths(file).map((path) => z.core.toDotPath(path));
   const causes = new Set(
     problems.map(
@@ -53,14 +56,16 @@ export function printWarning(message: string): void {
  * Reads, decrypts and validates the settings of a stack. Prints warnings on standard error.
  *
  * @param root directory of the stack files
+ * @param features default: only the sections of the core are valid
  * @throws ConfigError with all problems of the file
  */
-export const loadSettings = (root: string, stack: string): Settings =>
+export const loadSettings = (root: string, stack: string, features?: Features): Settings =>
   parseSettings(
-    decryptSettings(root, stack, readStackFile(root, stack)),
+    decryptSettings(root, stack, readStackFile(root, stack), features),
     stack,
     printWarning,
     root,
+    features,
   );
 
 /** Earlier name of `loadSettings`. */

@@ -9,10 +9,11 @@ import {
   warningConfigBytes,
 } from "./configSize";
 import { coreTag, engineSyntaxErrors } from "./engineSyntax";
+import type { Features } from "./features/feature";
+import { stackSchemaOf } from "./features/stackSchema";
 import { editFix, textFix } from "./fix";
 import type { Entries, ParsedStackFile } from "./parsedStackFile";
 import type { Problem } from "./problem";
-import { allSecretKeys } from "./secrets";
 import {
   clearSecretProblems,
   fullKey,
@@ -90,7 +91,7 @@ function mapOf(value: unknown, line = 1): Entries {
  *
  * @throws Error with the line, if the engine cannot read the text, or if it exceeds a limit
  */
-export function parseStackFile(text: string): ParsedStackFile {
+export function parseStackFile(text: string, features?: Features): ParsedStackFile {
   const yaml = parseYaml(text);
   const errors = yaml.errors.length > 0 ? yaml.errors : engineSyntaxErrors(text, yaml);
   if (errors.length > 0) throw new Error(errors.join("\n"));
@@ -103,21 +104,21 @@ export function parseStackFile(text: string): ParsedStackFile {
     Object.entries(config)
       .filter(([key]) => key.startsWith(`${namespace}:`))
       .map(([key, value]) => [shortKey(key), parseSection(value)] as const)
-      .filter(([key]) => !allSecretKeys.includes(key)),
+      .filter(([key]) => !stackSchemaOf(features).secretKeys.includes(key)),
   );
   const writtenKeys = new Map(Object.keys(written).map((key) => [fullKey(key), key]));
   const documentPath = ([section = "", ...below]: Path): Path => {
     const key = fullKey(String(section));
     return ["config", writtenKeys.get(key) ?? key, ...below];
   };
-  const file = { config, sections, text, yaml, documentPath };
+  const file = { config, sections, features, text, yaml, documentPath };
   const problems = [
     ...sizeProblems(file),
-    ...topLevelProblems(root, yaml),
+    ...topLevelProblems(root, yaml, features),
     ...duplicateProblems(yaml),
-    ...namespaceProblems(written, yaml),
+    ...namespaceProblems(written, yaml, features),
     ...changedValueProblems(file),
-    ...clearSecretProblems(config, sections["apps"]),
+    ...clearSecretProblems(config, sections["apps"], features),
   ];
   return { ...file, problems };
 }

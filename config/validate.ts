@@ -1,33 +1,83 @@
 import { checks } from "./checks";
+import type { PartialSettings } from "./checks/check";
+import { featureHelmValues } from "./checks/helmValues";
 import { unknownServerTypes } from "./checks/serverLocations";
 import { cleanForm } from "./cleanForm";
+import {
+  enabledFeatures,
+  missingNeeds,
+  ownProblems,
+  planOf,
+  withRequestedSections,
+} from "./features/enabled";
+import type { Features } from "./features/feature";
+import { stackSchemaOf } from "./features/stackSchema";
 import type { Problem } from "./problem";
-import { type Settings, settingsSchema } from "./schema";
+import type { Settings } from "./schema";
 import { schemaProblems } from "./schemaProblems";
 import { withSettledFixes } from "./settledFixes";
 import { validParts } from "./validParts";
+
+type Sections = Readonly<Record<string, unknown>>;
 
 type ValidationResult = { readonly warnings: readonly Problem[] } & (
   | { readonly settings: Settings; readonly problems: readonly [] }
   | { readonly settings?: undefined; readonly problems: readonly Problem[] }
 );
 
-function problemsOf(input: unknown): readonly Problem[] {
-  const settings = validParts(settingsSchema, input);
-  const ofTypes = unknownServerTypes(settings, input);
-  return [
-    ...schemaProblems(input).map((one) => ofTypes.find(({ path }) => path === one.path) ?? one),
+const isError = ({ isWarning }: Problem): boolean => !isWarning;
+
+/** The sections that belong to the core. */
+export const coreSections = (sections: Sections): Sections =>
+  Object.fromEntries(Object.entries(sections).filter(([key]) => key in stackSchemaOf().core.shape));
+
+/** All problems of the sections, and their settings if those of the core match the schema. */
+function evaluate(
+  input: Sections,
+  features: Features | undefined,
+): { readonly found: readonly Problem[]; readonly settings: Settings | undefined } {
+  const { core: schema } = stackSchemaOf(features);
+  const ofCore = coreSections(input);
+  const core = schema.safeParse(cleanForm(schema, ofCore)).data;
+  const parts = core ?? validParts(schema, ofCore);
+  const enabled = enabledFeatures(input, features);
+  const ofTypes = unknownServerTypes(parts, input);
+  const ofSchema = schemaProblems(withRequestedSections(input, features), features);
+  const missing = missingNeeds(enabled, features);
+  const checked = enabled.map((one) => ({ ...one, problems: ownProblems(one, parts) }));
+  const problemsOf = (settings: PartialSettings): readonly Problem[] => [
+    ...ofSchema.map((one) => ofTypes.find(({ path }) => path === one.path) ?? one),
     ...checks.flatMap((check) => check(settings)),
+    ...featureHelmValues(settings, enabled, features),
+    ...missing,
+    ...checked.flatMap(({ problems }) => problems),
   ];
+  if (core === undefined) return { found: problemsOf(parts), settings: undefined };
+  let settings: Settings = core;
+  try {
+    const plans = checked
+      .filter(({ problems }) => !problems.some(isError))
+      .flatMap((one) => planOf(one, core));
+    if (plans.length > 0) settings = { ...core, features: plans };
+  } catch (error) {
+    // A plan may rely on what the checks of the core guarantee.
+    if (!problemsOf(core).some(isError)) throw error;
+  }
+  return { found: problemsOf(settings), settings };
 }
 
-/** Validates the settings of a stack file against the schema and all checks. */
-export function validate(input: Readonly<Record<string, unknown>>): ValidationResult {
-  const found = problemsOf(input);
-  const problems = found.filter(({ isWarning }) => !isWarning);
+/**
+ * Validates the settings of a stack file against the schema and all checks.
+ *
+ * @param features default: only the sections of the core are valid
+ */
+export function validate(input: Sections, features?: Features): ValidationResult {
+  const { found, settings } = evaluate(input, features);
+  const problems = found.filter(isError);
   const warnings = found.filter(({ isWarning }) => isWarning);
-  const clean = cleanForm(settingsSchema, input);
-  return problems.length > 0
-    ? { problems: withSettledFixes(problems, clean, problemsOf), warnings }
-    : { settings: settingsSchema.parse(clean), problems: [], warnings };
+  if (settings !== undefined && problems.length === 0) return { settings, problems: [], warnings };
+  const clean = cleanForm(stackSchemaOf(features).sections, input);
+  const problemsOf = (tried: unknown): readonly Problem[] =>
+    evaluate(tried as Sections, features).found;
+  return { problems: withSettledFixes(problems, clean, problemsOf), warnings };
 }

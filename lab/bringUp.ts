@@ -3,6 +3,7 @@ import path from "node:path";
 import { decryptSettings } from "../config/encryptedSettings";
 import { readStackFile } from "../config/stackFile";
 import { parseSettings, printWarning } from "../config/stackSettings";
+import { features } from "../features";
 import { WatchedClient } from "./kubernetes/watchedClient";
 import { Lab, LabError, type LabOptions } from "./lab";
 import { recoverKilled } from "./recover/recoverLab";
@@ -75,9 +76,14 @@ async function deploy(options: LabCommand): Promise<number> {
  */
 export function bringUp(options: LabCommand): Promise<number> {
   const { directory, interruption, root } = options;
-  const stackFile = decryptSettings(root, "lab", options.stackFile ?? readStackFile(root, "lab"));
+  const stackFile = decryptSettings(
+    root,
+    "lab",
+    options.stackFile ?? readStackFile(root, "lab"),
+    features,
+  );
   return exclusively(directory, "make lab", async () => {
-    parseSettings(stackFile, "lab", printWarning, root);
+    parseSettings(stackFile, "lab", printWarning, root, features);
     return deploy({ ...options, stackFile }).catch((error: unknown) => {
       if (!interruption.aborted) throw error;
       throw new LabError(

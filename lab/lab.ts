@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { runPulumi } from "../config/pulumiCommand";
 import { root as projectDirectory } from "../config/root";
 import { readStackFile } from "../config/stackFile";
+import { features } from "../features";
 import {
   configOf,
   dummySecrets,
@@ -85,12 +86,14 @@ const isUnchanged = (output: string): boolean =>
 
 /** The secrets in the result of `dummyStackFile`. The operator's commands refuse a secret in clear. */
 function dummiesIn(text: string): Readonly<Record<string, string>> {
-  const required = secretsInClear(text);
+  const required = secretsInClear(text, features);
   // Applications in TypeScript can read any key below `apps:`.
   const dummies = Object.entries(configOf(text)).filter(
     ([key, value]) => required.includes(key) || (key.startsWith("apps:") && value === dummySetting),
   );
-  return Object.fromEntries(dummies.map(([key]) => [key, dummySetting]));
+  return Object.fromEntries(
+    dummies.map(([key, value]) => [key, typeof value === "string" ? value : dummySetting]),
+  );
 }
 
 /** A command of the lab failed; the message says how to continue. */
@@ -182,7 +185,7 @@ export class Lab {
       `${defaultNetworks.homePrefix}.`,
       `${this.#networks.homePrefix}.`,
     );
-    const text = dummyStackFile(settings, encryptionSaltOf(present));
+    const text = dummyStackFile(settings, encryptionSaltOf(present), features);
     const secrets = { ...dummiesIn(text), ...dummySecrets, ...this.secrets };
     const missing = Object.entries(secrets).filter(([key]) => !(key in encrypted));
     const config = {

@@ -1,6 +1,7 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { administratorValidity } from "../../components/certificates/validity";
 import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { runMain } from "../shared/command";
 import { exportState, filesFromState } from "./fromState";
 
@@ -17,7 +18,7 @@ function writePrivateFile(file: string, text: string): void {
 
 runMain(async () => {
   const stack = process.argv[2] ?? "prod";
-  const settings = loadSettings(".", stack);
+  const settings = loadSettings(".", stack, features);
   const now = new Date();
   const files = await filesFromState(stack, settings, await exportState(stack), now);
   writePrivateFile("kubeconfig", files.kubeconfig);

@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import { nearest } from "../../config/nearest";
 import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { runMain } from "../shared/command";
 import { checks } from "./checks";
 import { createContext } from "./createContext";
@@ -38,7 +39,7 @@ function parseArguments(args: readonly string[]) {
 async function main(): Promise<number> {
   const { stack, json, only } = parseArguments(process.argv.slice(2));
   const directory = process.cwd();
-  const context = createContext(directory, stack, loadSettings(directory, stack));
+  const context = createContext(directory, stack, loadSettings(directory, stack, features));
   const selected = checks.filter(({ name }) => only.length === 0 || only.includes(name));
   if (!json) process.stderr.write(`running ${selected.length} checks; nothing is changed …\n`);
   const results = await runChecks(context, selected);

@@ -13,6 +13,7 @@ import { kubeconfig } from "../../components/kubeconfig";
 import { talosconfig } from "../../components/talosconfig";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { clusterFromState, exportState } from "../credentials/fromState";
 import type { ExportedState, StateResource } from "../recover/lock";
 import { KubernetesApi } from "./kubernetesApi";
@@ -58,7 +59,7 @@ export async function withStack<T>(
   request: StackRequest,
   work: (stack: Stack) => Promise<T>,
 ): Promise<T> {
-  const settings = loadSettings(".", request.name);
+  const settings = loadSettings(".", request.name, features);
   const state = await exportState(request.name);
   const { nodes, authorities } = clusterFromState(request.name, settings.nodes, state);
   const controlPlanes = nodes.filter(({ role }) => role === "controlplane");

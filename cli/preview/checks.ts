@@ -2,12 +2,13 @@ import { placeholderProblems } from "../../config/checks/placeholders";
 import { ConfigError } from "../../config/configError";
 import type { Settings } from "../../config/schema";
 import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { validateMachineConfigs } from "../render/machineConfigs";
 
 /** The settings of a stack file; undefined if it has problems, which the program reports. */
 function validSettings(text: string): Settings | undefined {
   try {
-    return parseSettings(text);
+    return parseSettings(text, undefined, undefined, undefined, features);
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;

@@ -10,6 +10,7 @@ import { refuseMisreadValues } from "../../config/rewriteGuard";
 import { StackFileError, readStackFile } from "../../config/stackFile";
 import { printWarning } from "../../config/stackSettings";
 import { parseSection, parseStackFile } from "../../config/stackText";
+import { features } from "../../features";
 import { policyKey } from "../../policies/engine/stackFileLine";
 import {
   dummyStackFile,
@@ -86,8 +87,10 @@ export async function livePreview(request: PreviewRequest): Promise<number> {
   const stack = path.basename(request.stack);
   const written = readStackFile(root, stack);
   // The engine writes a stack file that has no salt. The program prints the warnings.
-  refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined);
-  await checkBeforePreview(decryptSettings(root, stack, written), stack, { isLive: true });
+  refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined, features);
+  await checkBeforePreview(decryptSettings(root, stack, written, features), stack, {
+    isLive: true,
+  });
   return runPreview(request, [], process.env);
 }
 
@@ -101,8 +104,8 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
   const written = readStackFile(root, stack);
   // The preview itself gets a copy with dummies, in which all values are written anew.
   checkWithEngine(stack, written);
-  const text = decryptSettings(root, stack, written);
-  refuseSecretsInClear(text, stack);
+  const text = decryptSettings(root, stack, written, features);
+  refuseSecretsInClear(text, stack, features);
   await checkBeforePreview(text, stack, { isLive: false });
   const work = path.join(root, ".lab", "preview");
   const directories: OfflineDirectories = {
@@ -129,6 +132,6 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
     },
   });
   const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
-  writeFileSync(configFile, dummyStackFile(text, salt));
+  writeFileSync(configFile, dummyStackFile(text, salt, features));
   return runPreview({ root, stack, options }, ["--config-file", configFile], env);
 }

@@ -3,6 +3,7 @@ import path from "node:path";
 import { checkWithEngine } from "../../config/engineParser";
 import { readStackFile } from "../../config/stackFile";
 import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { runMain } from "../shared/command";
 import { validateMachineConfigs } from "./machineConfigs";
 import { type RenderedFile, renderedFiles, snapshotCommand } from "./renderedFiles";
@@ -22,7 +23,7 @@ function write(directory: string, { name, text }: RenderedFile): void {
 runMain(async () => {
   const stack = process.argv[2] ?? "prod";
   checkWithEngine(stack, readStackFile(".", stack));
-  const settings = loadSettings(".", stack);
+  const settings = loadSettings(".", stack, features);
   const note = await validateMachineConfigs(settings, stack);
   if (note !== undefined) console.log(note);
   const directory = path.join("dist/render", stack);

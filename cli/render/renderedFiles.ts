@@ -59,7 +59,7 @@ const digestPlaceholder = "digest-of-the-secret";
 const valuesOf =
   ({ helmValues }: Settings) =>
   (chart: InstalledChart, own: object): ChartValues =>
-    releaseValues(chart, own, helmValues[chart.name as keyof typeof helmValues]);
+    releaseValues(chart, own, helmValues[chart.name]);
 
 /** Chart values and custom resources of the platform by file name. */
 function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<string, object>> {

@@ -9,7 +9,7 @@ import type {
 } from "../schema";
 import type { ValidParts } from "../validParts";
 
-/** The valid parts of the settings. */
+/** The valid parts of the settings. A feature has its plan once its section and the core match the schema. */
 export type PartialSettings = ValidParts<CoreSettings> & Pick<Settings, "features">;
 
 /** Finds settings that contradict each other. It ignores invalid ones, which `schemaProblems` reports. */

@@ -1,11 +1,14 @@
-import { charts } from "../../catalog";
+import { charts, type InstalledChart } from "../../catalog";
 import { type ValueKind, valuePaths } from "../../catalog/valuePaths";
-import { editFix } from "../fix";
+import type { EnabledFeature } from "../features/enabled";
+import type { Features } from "../features/feature";
+import type { PlannedFeature } from "../features/plan";
+import { editFix, removalFix } from "../fix";
 import { isTypoOf, nearest } from "../nearest";
 import { formatValue, type Problem } from "../problem";
 import { parseQuantity } from "../quantity";
 import { isRecord } from "../values";
-import type { Check } from "./check";
+import type { Check, PartialSettings } from "./check";
 
 const resourceKeys = ["requests", "limits", "claims"];
 const resourceNames = ["cpu", "memory", "ephemeral-storage"];
@@ -85,9 +88,42 @@ function checkValue(
   });
 }
 
+function checkChart(chart: InstalledChart, values: unknown): readonly Problem[] {
+  const known = [...valuePaths(chart)].map(([path, kind]): KnownValue => [path.split("."), kind]);
+  return checkValue(`helmValues.${chart.name}`, values ?? {}, known);
+}
+
 /** Checks the values that the catalogue describes. Helm checks the others, if the chart has a schema. */
 export const helmValues: Check = ({ helmValues: values = {} }) =>
-  Object.values(charts).flatMap((chart) => {
-    const known = [...valuePaths(chart)].map(([path, kind]): KnownValue => [path.split("."), kind]);
-    return checkValue(`helmValues.${chart.name}`, values[chart.name] ?? {}, known);
-  });
+  Object.values(charts).flatMap((chart) => checkChart(chart, values[chart.name]));
+
+/** As `helmValues`, for the charts of features. Values of a chart that is not installed get a warning. */
+export function featureHelmValues(
+  { helmValues: values = {}, features: planned = [] }: PartialSettings,
+  enabled: readonly EnabledFeature[],
+  features: Features = {},
+): readonly Problem[] {
+  const installs = ({ plan }: PlannedFeature, name: string): boolean =>
+    (plan.releases ?? []).some(({ chart }) => chart.name === name);
+  return Object.entries(features).flatMap(([key, feature]) =>
+    feature.charts.flatMap((chart): readonly Problem[] => {
+      const own = values[chart.name];
+      if (own === undefined) return [];
+      const isOn = enabled.some((one) => one.key === key);
+      const isUnplanned = isOn && !planned.some((one) => one.key === key);
+      if (isUnplanned || planned.some((one) => installs(one, chart.name))) {
+        return checkChart(chart, own);
+      }
+      const path = `helmValues.${chart.name}`;
+      const reason = isOn ? "does not install this chart with its settings" : "is not set";
+      return [
+        {
+          path,
+          message: `has no effect, because hybrid:${key} ${reason}`,
+          ...removalFix(path),
+          isWarning: true,
+        },
+      ];
+    }),
+  );
+}

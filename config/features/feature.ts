@@ -1,17 +1,16 @@
 import type { z } from "zod";
 import type { InstalledChart } from "../../catalog";
+import type { ChangeRule } from "../changeRules";
 import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
+import type { SecretSpec } from "../secrets";
 import type { ValidParts } from "../validParts";
 import type { Plan } from "./plan";
 
-/** A secret of the stack file: `hybrid:<key>`. */
-export interface SecretSpec {
-  readonly key: string;
-  /** One sentence for the reference. */
-  readonly description: string;
-  /** The file that the command reads, for a secret with several lines. */
-  readonly file?: string;
+/** A secret of a feature. Its key begins with that of the section: `gitopsToken`. */
+export interface FeatureSecret<Own = unknown> extends SecretSpec {
+  /** Whether a section needs the secret. Default: always. */
+  isNeeded?(own: ValidParts<Own>): boolean;
 }
 
 /** Access to nodes that a feature needs. The policy pack allows it while the feature is on. */
@@ -38,7 +37,11 @@ export interface Feature<Own = unknown> {
   readonly privileges?: Privileges;
   /** Features that must be on too. */
   readonly needs?: readonly Feature[];
-  secrets?(own: Own): readonly SecretSpec[];
+  readonly secrets?: readonly FeatureSecret<Own>[];
+  /** Optional keys of each entry of `hybrid:apps`. An application that sets one enables the feature. */
+  readonly appKeys?: z.ZodRawShape;
+  /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */
+  readonly changes?: Readonly<Record<string, ChangeRule>>;
   check?(own: ValidParts<Own>, core: ValidParts<CoreSettings>): readonly Problem[];
   plan(own: Own, core: CoreSettings): Plan;
 }

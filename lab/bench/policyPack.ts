@@ -3,6 +3,7 @@ import path from "node:path";
 import { run } from "../../config/processes";
 import { root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
+import { features } from "../../features";
 import { dummyStackFile, encryptionSaltOf } from "../../simulation/engine/dummyStack";
 import { makeStack } from "../../simulation/engine/makeStack";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
@@ -62,7 +63,10 @@ async function measure(directory: string, stack: string, stackFile: string): Pro
   };
   const created = await makeStack({ root, directory, stack, pulumi: init });
   const config = path.join(directory, "config.yaml");
-  writeFileSync(config, dummyStackFile(stackFile, encryptionSaltOf(readFileSync(created, "utf8"))));
+  writeFileSync(
+    config,
+    dummyStackFile(stackFile, encryptionSaltOf(readFileSync(created, "utf8")), features),
+  );
   // A large stack exceeds the budget.
   const settings = path.join(directory, "advisory.json");
   writeFileSync(settings, JSON.stringify({ all: "advisory" }));

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { NodeSettings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import type { Machine } from "../../simulation/machine";
 import { machineVendors } from "../../simulation/machineVendors";
 import { readNetwork } from "../../simulation/network/network";
@@ -26,7 +27,7 @@ export class Cluster {
     outputs: Readonly<Record<string, unknown>>,
   ) {
     this.#outputs = outputs as unknown as Outputs;
-    this.nodes = loadSettings(root, "lab").nodes;
+    this.nodes = loadSettings(root, "lab", features).nodes;
   }
 
   /** Node names in the order of the inventory. */

@@ -5,6 +5,7 @@ import {
 import type { GaleraOptions } from "../../config/planning/galeraOptions";
 import { root } from "../../config/root";
 import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 
 /** The settings of a Galera cluster that differ between clusters. */
 export interface GaleraSettings {
@@ -19,7 +20,7 @@ export interface GaleraSettings {
  * @param version of the installed server
  */
 export function drillSettings(version: string): GaleraSettings {
-  const { dns } = loadSettings(root, "prod");
+  const { dns } = loadSettings(root, "prod", features);
   return {
     wan: {
       ...dns.galera,

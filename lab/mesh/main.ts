@@ -2,6 +2,7 @@ import { firewallRules } from "../../components/firewallRules";
 import { publishedPorts } from "../../components/publishedPorts";
 import { root } from "../../config/root";
 import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { runInside } from "../daemons/inside";
 import { missingPrerequisites } from "../daemons/prerequisites";
 import { runDrills, keepLogs } from "../daemons/run";
@@ -16,7 +17,7 @@ import { administrator, buildNetwork } from "./network";
  */
 
 async function main(): Promise<number> {
-  const settings = loadSettings(root, "prod");
+  const settings = loadSettings(root, "prod", features);
   const network = {
     publishedPorts: publishedPorts(settings),
     adminCidrs: [`${administrator.address}/32`],

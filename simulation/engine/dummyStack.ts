@@ -1,15 +1,18 @@
 import { Document, visit } from "yaml";
 import { appsOf } from "../../config/checks/apps";
 import { dummySetting } from "../../config/encryptedSettings";
+import { enabledFeatures, neededSecrets } from "../../config/features/enabled";
+import type { Features } from "../../config/features/feature";
+import { stackSchemaOf } from "../../config/features/stackSchema";
 import { messageOf } from "../../config/messageOf";
 import { appSecretKeys } from "../../config/planning/apps";
-import { settingsSchema } from "../../config/schema";
-import { backupSecretKeys, isEncrypted, requiredSecrets } from "../../config/secrets";
+import { isEncrypted, neededCoreSecrets, type SecretSpec } from "../../config/secrets";
 import { StackFileError } from "../../config/stackFile";
 import { clearSecretKeys, fullKey } from "../../config/stackKeys";
 import { parseSettings } from "../../config/stackSettings";
 import { parseStackFile } from "../../config/stackText";
 import { engineNumber, engineTimestamp } from "../../config/unquotedValues";
+import { coreSections } from "../../config/validate";
 import { validParts } from "../../config/validParts";
 import { parseYaml } from "../../config/yamlText";
 
@@ -23,18 +26,11 @@ interface YamlMap {
 const isMap = (value: Yaml | undefined): value is YamlMap =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-const pem = (label: string): string =>
-  `-----BEGIN ${label}-----\n${Buffer.from("dummy").toString("base64")}\n-----END ${label}-----\n`;
+const dummiesOf = (secrets: readonly SecretSpec[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(secrets.map(({ key, dummy = dummySetting }) => [fullKey(key), dummy]));
 
-/** Dummy values for the program's secrets, in the required formats. */
-export const dummySecrets: Readonly<Record<string, string>> = {
-  // A Hetzner token has 64 characters.
-  "hybrid:hcloudToken": "dummy-token-of-an-offline-preview".padEnd(64, "-"),
-  "hybrid:hcloudCsiToken": "dummy-token-of-an-offline-driver".padEnd(64, "-"),
-  "hybrid:proxmoxApiToken": "dummy@pve!offline=00000000-0000-0000-0000-000000000000",
-  "hybrid:sealingCertificate": pem("CERTIFICATE"),
-  "hybrid:sealingPrivateKey": pem("PRIVATE KEY"),
-};
+/** Dummy values for the secrets that every stack needs, in the required formats. */
+export const dummySecrets = dummiesOf(neededCoreSecrets({}));
 
 /** Characters that the engine reads only as escapes, and that JSON does not escape. */
 const unreadable = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
@@ -77,29 +73,26 @@ function withoutSecrets(value: Yaml): Yaml {
  * @param text the stack file
  * @param encryptionSalt of the stack that uses the new file
  */
-export function dummyStackFile(text: string, encryptionSalt?: string): string {
-  const { config, sections } = parseStackFile(text);
-  const valid = validParts(settingsSchema, sections);
-  const { backup, vault } = requiredSecrets(valid);
+export function dummyStackFile(text: string, encryptionSalt?: string, features?: Features): string {
+  const { config, sections } = parseStackFile(text, features);
+  const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const ofApps = appSecretKeys(appsOf(valid).map(({ app }) => app)).map((key) => `apps:${key}`);
-  const required = [...(backup ? backupSecretKeys : []), ...vault, ...ofApps];
-  const settings = Object.entries(config as YamlMap).filter(
-    ([key]) => dummySecrets[key] === undefined,
-  );
+  const settings = Object.entries(config as YamlMap);
   return stackFileYaml({
     ...(encryptionSalt !== undefined && { encryptionsalt: encryptionSalt }),
     config: {
-      ...Object.fromEntries(required.map((key) => [fullKey(key), dummySetting])),
+      ...Object.fromEntries(ofApps.map((key) => [key, dummySetting])),
       ...Object.fromEntries(settings.map(([key, value]) => [key, withoutSecrets(value)])),
-      ...dummySecrets,
+      ...dummiesOf(neededCoreSecrets(valid)),
+      ...dummiesOf(neededSecrets(enabledFeatures(sections, features))),
     },
   });
 }
 
 /** Keys of secrets that are not encrypted in a stack file. */
-export function secretsInClear(text: string): readonly string[] {
-  const { config, sections } = parseStackFile(text);
-  return clearSecretKeys(config, sections["apps"]);
+export function secretsInClear(text: string, features?: Features): readonly string[] {
+  const { config, sections } = parseStackFile(text, features);
+  return clearSecretKeys(config, sections["apps"], features);
 }
 
 /**
@@ -107,10 +100,10 @@ export function secretsInClear(text: string): readonly string[] {
  *
  * @throws StackFileError with all problems of the file
  */
-export function refuseSecretsInClear(text: string, stack: string): void {
-  if (secretsInClear(text).length === 0) return;
+export function refuseSecretsInClear(text: string, stack: string, features?: Features): void {
+  if (secretsInClear(text, features).length === 0) return;
   try {
-    parseSettings(text, stack);
+    parseSettings(text, stack, undefined, undefined, features);
   } catch (error) {
     throw new StackFileError(messageOf(error));
   }

@@ -1,26 +1,23 @@
-import {
-  backupSecretCommands,
-  secretCommands,
-  requiredSecrets,
-  vaultSecretCommands,
-} from "../../../config/secrets";
+import { enabledFeatures, neededSecrets } from "../../../config/features/enabled";
+import type { Features } from "../../../config/features/feature";
+import { neededCoreSecrets, secretCommand } from "../../../config/secrets";
+import { features as allFeatures } from "../../../features";
 import { type Check, ok, problem } from "../check";
 
 /** Checks that all secrets that the settings require are set and can be decrypted. */
-export const secretsSet: Check = {
+export const secretsSetWith = (features: Features): Check => ({
   name: "secrets",
   run: async (context) => {
+    const { settings, stack } = context;
     const secrets = await context.secrets();
-    const required = requiredSecrets(context.settings);
-    const commands: Readonly<Record<string, string>> = {
-      ...secretCommands,
-      ...(required.backup && backupSecretCommands),
-      ...Object.fromEntries(required.vault.map((key) => [key, vaultSecretCommands[key]])),
-    };
-    return Object.entries(commands).map(([key, command]) =>
-      (secrets[key] ?? "").trim() === ""
-        ? problem(key, "is not set", `${command} --stack ${context.stack}`)
-        : ok(key, "is set"),
+    const sections = Object.fromEntries(settings.features?.map(({ key, own }) => [key, own]) ?? []);
+    const ofFeatures = neededSecrets(enabledFeatures(sections, features));
+    return [...neededCoreSecrets(settings), ...ofFeatures].map((secret) =>
+      (secrets[secret.key] ?? "").trim() === ""
+        ? problem(secret.key, "is not set", `${secretCommand(secret)} --stack ${stack}`)
+        : ok(secret.key, "is set"),
     );
   },
-};
+});
+
+export const secretsSet = secretsSetWith(allFeatures);

@@ -1,0 +1,118 @@
+import { parse } from "yaml";
+import { cleanForm } from "../cleanForm";
+import { editFix } from "../fix";
+import type { Problem } from "../problem";
+import type { CoreSettings } from "../schema";
+import type { SecretSpec } from "../secrets";
+import { type ValidParts, validParts } from "../validParts";
+import { valueAt } from "../values";
+import type { Feature, Features } from "./feature";
+import type { PlannedFeature } from "./plan";
+
+type Sections = Readonly<Record<string, unknown>>;
+
+/** A feature that a stack file enables. */
+export interface EnabledFeature {
+  readonly key: string;
+  readonly feature: Feature;
+  /** Its section as it is written. */
+  readonly written: unknown;
+  /** The keys of the features that it needs. */
+  readonly needs: readonly string[];
+}
+
+/** The key of a feature that another one needs. @throws Error if the list does not have it */
+function keyOf(needed: Feature, features: Features): string {
+  const key = Object.keys(features).find((one) => features[one] === needed);
+  if (key !== undefined) return key;
+  throw new Error(
+    `features/index.ts: expected the feature "${needed.title}", which another one needs, got none. Fix: add its line`,
+  );
+}
+
+/** The sections, with an empty one for each feature that only the keys of an application enable. */
+export function withRequestedSections(sections: Sections, features: Features = {}): Sections {
+  const apps: readonly unknown[] = Array.isArray(sections["apps"]) ? sections["apps"] : [];
+  const isRequested = ({ appKeys = {} }: Feature): boolean =>
+    Object.keys(appKeys).some((key) => apps.some((app) => (valueAt(app, key) ?? false) !== false));
+  const added = Object.entries(features)
+    .filter(([key, feature]) => sections[key] === undefined && isRequested(feature))
+    .map(([key]) => [key, {}] as const);
+  return { ...sections, ...Object.fromEntries(added) };
+}
+
+/** The enabled features, each after those that it needs. */
+export function enabledFeatures(
+  input: Sections,
+  features: Features = {},
+): readonly EnabledFeature[] {
+  const sections = withRequestedSections(input, features);
+  const withNeeds = (feature: Feature): readonly Feature[] => [
+    ...(feature.needs ?? []).flatMap(withNeeds),
+    feature,
+  ];
+  return [...new Set(Object.values(features).flatMap(withNeeds))]
+    .map((feature) => {
+      const key = keyOf(feature, features);
+      return {
+        key,
+        feature,
+        written: sections[key],
+        needs: (feature.needs ?? []).map((one) => keyOf(one, features)),
+      };
+    })
+    .filter(({ written }) => written !== undefined);
+}
+
+/** The valid parts of a section; undefined if it is not even a map. */
+const validOwn = ({ feature, written }: EnabledFeature): unknown =>
+  validParts(feature.schema, written);
+
+/** The secrets that the enabled features need, also if other parts of their sections are invalid. */
+export const neededSecrets = (enabled: readonly EnabledFeature[]): readonly SecretSpec[] =>
+  enabled.flatMap((one) =>
+    (one.feature.secrets ?? []).filter((secret) => {
+      const own = validOwn(one);
+      return own !== undefined && (secret.isNeeded?.(own) ?? true);
+    }),
+  );
+
+/** The sections that enabled features need, and that the stack file does not have. */
+export function missingNeeds(
+  enabled: readonly EnabledFeature[],
+  features: Features = {},
+): readonly Problem[] {
+  const needsOf = ({ needs = [] }: Feature): readonly Feature[] =>
+    needs.flatMap((needed) => [...needsOf(needed), needed]);
+  return [...new Set(enabled.flatMap(({ feature }) => needsOf(feature)))]
+    .filter((needed) => !enabled.some(({ feature }) => feature === needed))
+    .map((needed): Problem => {
+      const path = keyOf(needed, features);
+      const users = enabled.filter(({ feature }) => needsOf(feature).includes(needed));
+      const section = needed.schema.safeParse({}).success ? {} : (parse(needed.example) as unknown);
+      return {
+        path,
+        message: `is missing, expected this section because of ${users.map(({ key }) => `hybrid:${key}`).join(" and ")}`,
+        cause: "missing",
+        ...editFix(`add a section such as hybrid:${path}: ${JSON.stringify(section)}`),
+      };
+    });
+}
+
+/** What the `check` of a feature finds. */
+export function ownProblems(
+  enabled: EnabledFeature,
+  core: ValidParts<CoreSettings>,
+): readonly Problem[] {
+  const own = validOwn(enabled);
+  return own === undefined ? [] : (enabled.feature.check?.(own, core) ?? []);
+}
+
+/** The plan of a feature; none if its section is invalid. */
+export function planOf(
+  { key, feature, written, needs }: EnabledFeature,
+  core: CoreSettings,
+): readonly PlannedFeature[] {
+  const { success, data: own } = feature.schema.safeParse(cleanForm(feature.schema, written));
+  return success ? [{ key, title: feature.title, needs, own, plan: feature.plan(own, core) }] : [];
+}

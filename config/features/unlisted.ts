@@ -1,0 +1,35 @@
+import { existsSync, readdirSync } from "node:fs";
+import path from "node:path";
+import { textFix } from "../fix";
+import type { Problem } from "../problem";
+import { root } from "../root";
+
+/** The names of the folders in `features/`, which are the keys of their sections. */
+function featureFolders(): readonly string[] {
+  const directory = path.join(root, "features");
+  if (!existsSync(directory)) return [];
+  return readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name);
+}
+
+/** With the list alone, the program would accept a section and install nothing. */
+const linesToAdd = [
+  "in index.ts, pass features as the second argument of loadConfig, and add these lines at its end:",
+  'import { createFeatures } from "./components/features/createFeatures";',
+  'import { features } from "./features";',
+  "Object.assign(module.exports, createFeatures({ settings, secrets, directory: __dirname }, { ...inCluster, dependsOn: [...platform, vault] }).outputs);",
+].join("\n      ");
+
+/** The problem of a feature's section or secret in a program that has not passed the list of features. */
+export function unlistedFeature(key: string): Problem | undefined {
+  const folder = featureFolders().find(
+    (name) => key.startsWith(name) && /^([A-Z]|$)/.test(key.slice(name.length)),
+  );
+  if (folder === undefined) return undefined;
+  return {
+    path: key,
+    message: `belongs to the feature ${folder}, but the program does not load features`,
+    ...textFix(linesToAdd),
+  };
+}
