@@ -1,4 +1,5 @@
 import type { Features } from "../config/features/feature";
+import { gitops } from "./gitops";
 
 /** Every optional feature, by the name of its folder and of its section in the stack file. */
-export const features: Features = {};
+export const features: Features = { gitops };

@@ -1,0 +1,72 @@
+import { editFix, removalFix, textFix } from "../../config/fix";
+import { formatValue, type Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import type { ValidParts } from "../../config/validParts";
+import { minorDistance } from "../../config/versions";
+import { oldestKubernetes } from "./chart";
+import { hostKeysOf, isSsh, keyscanCommand, repositoryUrl } from "./repository";
+import type { Gitops } from "./schema";
+
+const forms = "'https://host/owner/repo.git' or 'git@host:owner/repo.git'";
+
+/** The problem of a URL. It prints no text that can contain a credential. */
+function urlProblem(text: string, url: URL | undefined): Problem | undefined {
+  const path = "gitops.url";
+  const hasUser = url !== undefined && !isSsh(url) && url.username !== "";
+  if (hasUser || (url !== undefined && url.password + url.search !== "")) {
+    return {
+      path,
+      message: "expected a URL without credentials and query, got one with them (not shown)",
+      ...editFix(
+        "remove them from the URL; for a private HTTPS repository, set hybrid:gitops.username and the secret hybrid:gitopsToken",
+      ),
+    };
+  }
+  const isSupported = url?.protocol === "https:" || url?.protocol === "ssh:";
+  // A password with a slash ends up in the path.
+  const hasPath = isSupported && /^\/[^@]+$/.test(url.pathname);
+  if (hasPath && url.hash === "") return undefined;
+  const got = /[@?]/.test(text) ? "another text (not shown)" : formatValue(text);
+  return {
+    path,
+    message: `expected ${forms}, got ${got}`,
+    ...editFix("use the HTTPS or SSH address with which you clone the repository"),
+  };
+}
+
+const unused = (key: string, protocol: string): Problem => ({
+  path: `gitops.${key}`,
+  message: `has no effect, because the URL uses ${protocol}`,
+  ...removalFix(`gitops.${key}`),
+});
+
+function accessProblems({ url: text, hostKey, username }: ValidParts<Gitops>): readonly Problem[] {
+  if (text === undefined) return [];
+  const url = repositoryUrl(text);
+  const problem = urlProblem(text, url);
+  if (problem !== undefined || url === undefined) return problem ? [problem] : [];
+  if (!isSsh(url)) return hostKey === undefined ? [] : [unused("hostKey", "HTTPS")];
+  const problems = username === undefined ? [] : [unused("username", "SSH")];
+  if (hostKeysOf(hostKey ?? "").length > 0) return problems;
+  // The text is not printed, because it may be a private key.
+  const got = hostKey === undefined ? "nothing" : "a text without a key, or with an incomplete one";
+  return problems.concat({
+    path: "gitops.hostKey",
+    message: `expected the public host keys of ${url.hostname}, got ${got}`,
+    ...editFix(`set hostKey to a line of the output of: ${keyscanCommand(url)}`),
+  });
+}
+
+export function checkGitops(
+  own: ValidParts<Gitops>,
+  { cluster }: ValidParts<CoreSettings>,
+): readonly Problem[] {
+  const version = cluster?.kubernetesVersion;
+  if (version === undefined || minorDistance(oldestKubernetes, version) >= 0)
+    return accessProblems(own);
+  return accessProblems(own).concat({
+    path: "gitops",
+    message: `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`,
+    ...textFix("upgrade Kubernetes before you add this section (docs/operations.md)"),
+  });
+}

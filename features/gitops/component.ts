@@ -1,0 +1,32 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
+import type { FeatureComponent } from "../../components/features/context";
+import { deployKeyOf } from "./deployKey";
+import { credentials } from "./plan";
+import { isSsh, knownHosts, repositoryUrl } from "./repository";
+import type { Gitops } from "./schema";
+
+/** Creates the credentials of the repository, if it needs some. */
+const component: FeatureComponent<Gitops> = ({ name, own, secrets, opts }) => {
+  const secret = (stringData: Record<string, pulumi.Input<string>>): k8s.core.v1.Secret =>
+    new k8s.core.v1.Secret(`${name}-credentials`, { metadata: credentials, stringData }, opts);
+  const { username, hostKey = "" } = own;
+  const token = secrets["gitopsToken"];
+  if (username !== undefined && token !== undefined)
+    return { dependencies: [secret({ username, password: token.apply((text) => text.trim()) })] };
+  const url = repositoryUrl(own.url);
+  if (url === undefined || !isSsh(url)) return {};
+
+  const seed = new random.RandomBytes(`${name}-deploy-key`, { length: 32 }, opts);
+  const key = pulumi.secret(seed.base64).apply(deployKeyOf);
+  return {
+    dependencies: [secret({ identity: key.privateKey, known_hosts: knownHosts(url, hostKey) })],
+    outputs: {
+      deployKey: pulumi.unsecret(key.publicKey),
+      deployKeyHelp: `Add deployKey to ${own.url} as a deploy key with read access.`,
+    },
+  };
+};
+
+export default component;

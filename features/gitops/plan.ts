@@ -1,0 +1,116 @@
+import { posix } from "node:path";
+import { clusterIssuerName } from "../../config/clusterIssuer";
+import { keepAnnotation, type Plan, type PlannedObject } from "../../config/features/plan";
+import { isValid, parseZoneName } from "../../config/planning/zones/names";
+import type { CoreSettings } from "../../config/schema";
+import { sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
+import { onSite } from "../../config/siteLabel";
+import { flux, tags } from "./chart";
+import { guard, guardName } from "./guard";
+import { isSsh, repositoryUrl } from "./repository";
+import type { Gitops } from "./schema";
+
+const { namespace } = flux;
+/** The name of the GitRepository, the Kustomization, and the ConfigMap with the variables. */
+const name = "hybrid";
+/** The Secret with the token or the deploy key. */
+export const credentials = { name: "hybrid-git", namespace } as const;
+const skipAwait = { "pulumi.com/skipAwait": "true" } as const;
+
+const onVps = { nodeSelector: onSite("vps") };
+const values = {
+  // Deleting the CRDs would delete the Kustomizations of the repository, which would prune their workloads.
+  crds: { annotations: { "helm.sh/resource-policy": "keep" } },
+  rbac: { roleRef: { name: guardName } },
+  cli: onVps,
+  sourceController: { ...onVps, tag: tags.sourceController },
+  kustomizeController: {
+    ...onVps,
+    tag: tags.kustomizeController,
+    container: { additionalArgs: ["--feature-gates=StrictPostBuildSubstitutions=true"] },
+  },
+  helmController: { ...onVps, tag: tags.helmController },
+  notificationController: { ...onVps, tag: tags.notificationController },
+  imageReflectionController: { ...onVps, create: false },
+  imageAutomationController: { ...onVps, create: false },
+  sourceWatcher: onVps,
+};
+
+/** The class has no provisioner, so each claim needs a volume in advance. Each volume is the whole export. */
+function sharedVolumes(count: number, { sharedStorage }: CoreSettings): readonly PlannedObject[] {
+  if (sharedStorage === undefined) return [];
+  const exportName = sharedClaimName(sharedStorage);
+  return Array.from({ length: count }, (_, index) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: {
+      name: `gitops-${exportName}-${String(index + 1)}`,
+      annotations: { ...keepAnnotation, ...skipAwait },
+    },
+    spec: {
+      ...sharedVolumeSpec(sharedStorage),
+      // A claim binds only to a volume that has its access modes and its size.
+      accessModes: ["ReadWriteMany", "ReadOnlyMany", "ReadWriteOnce"],
+      capacity: { storage: "1Pi" },
+    },
+  }));
+}
+
+function firstZone({ dns }: CoreSettings): string | undefined {
+  const zone = parseZoneName(dns.zones[0]?.name ?? "");
+  return isValid(zone) ? zone.value : undefined;
+}
+
+export function planGitops(own: Gitops, core: CoreSettings): Plan {
+  const { branch, site, username, domain = firstZone(core) } = own;
+  const url = repositoryUrl(own.url);
+  if (url === undefined) throw new RangeError("hybrid:gitops.url: expected a checked URL");
+  const path = `./${posix.relative("/", posix.join("/", own.path))}`;
+  const issuer = clusterIssuerName(core.certificates.environment);
+  const metadata = { name, namespace, annotations: skipAwait };
+  const hasCredentials = isSsh(url) || username !== undefined;
+  return {
+    namespaces: [namespace],
+    // Flux never runs without the guard, not even while it is switched on or off.
+    prerequisites: [
+      ...guard,
+      ...sharedVolumes(own.sharedClaims, core),
+      {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name, namespace, labels: { "reconcile.fluxcd.io/watch": "Enabled" } },
+        data: { site, issuer, ...(domain !== undefined && { domain }) },
+      },
+    ],
+    releases: [{ chart: flux, values }],
+    objects: [
+      {
+        apiVersion: "source.toolkit.fluxcd.io/v1",
+        kind: "GitRepository",
+        metadata,
+        spec: {
+          url: url.href,
+          ref: { branch },
+          interval: "1m",
+          ...(hasCredentials && { secretRef: { name: credentials.name } }),
+        },
+      },
+      {
+        apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+        kind: "Kustomization",
+        metadata,
+        spec: {
+          sourceRef: { kind: "GitRepository", name },
+          path,
+          interval: "10m",
+          retryInterval: "1m",
+          prune: true,
+          deletionPolicy: "Orphan",
+          postBuild: { substituteFrom: [{ kind: "ConfigMap", name }] },
+        },
+      },
+    ],
+    summary: [`Flux applies ${path} of ${url.href}, branch ${branch}`],
+    kept: "The workloads of the repository keep running, and no longer follow it.",
+  };
+}
