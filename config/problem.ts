@@ -32,11 +32,15 @@ export interface Problem {
 
 const maximumLength = 80;
 
-/** Formats a value for a message: JSON, truncated if it is long. */
+/** Formats a value for a message: JSON without the credentials of URLs, truncated if it is long. */
 export function formatValue(value: unknown): string {
   // JSON.stringify returns undefined for undefined, contrary to its type.
   const json = (JSON.stringify(value) as string | undefined) ?? "nothing";
   const text = json
+    .replaceAll(
+      /(?<=https?:\/\/)[^\s"/]+(?=@)|(?<=:\/\/)[^\s"/:]*:[^\s"/]+(?=@)/gi,
+      "<credentials>",
+    )
     .replaceAll(/[\u00a0\u202f]/g, "<no-break space>")
     .replaceAll(/\p{Cf}/gu, "<invisible character>");
   return text.length > maximumLength ? `${text.slice(0, maximumLength)}…` : text;
