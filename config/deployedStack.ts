@@ -11,6 +11,7 @@ import {
   fixedSettingWarnings,
   replacementProblems,
 } from "./planning/fixedSettings";
+import { namespaceHandovers } from "./planning/namespaceHandovers";
 import { protectedRemovals, removals } from "./planning/removals";
 import type { Problem } from "./problem";
 import { replacedNode } from "./replaceRun";
@@ -48,6 +49,7 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
   const removed = removals(settings, stack);
   refuse([
     ...fixedSettingProblems(settings, stack),
+    ...namespaceHandovers(settings, await deployedResources()),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
   ]);
   const warnings = [
