@@ -19,6 +19,7 @@ import type { Settings } from "./schema";
 import { unknownOwnKey } from "./schemaProblems";
 import {
   type BackupSecretKey,
+  backupSecretKeys,
   neededCoreSecrets,
   requiredSecrets,
   type SecretKey,
@@ -115,7 +116,7 @@ export function loadConfig(
   const { settings, problems: settingProblems, warnings } = validate(sections, features);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const ofFeatures = neededSecrets(enabledFeatures(sections, features));
-  const required = requiredSecrets(valid);
+  const required = requiredSecrets(settings ?? valid);
   const appsConfig = new pulumi.Config("apps");
   const appKeys = appSecretKeys(appsOf(valid).map(({ app }) => app));
   const found = [
@@ -124,7 +125,7 @@ export function loadConfig(
     ...unknownKeys(features),
     ...settingProblems,
     ...placeholdersOfRun(valid),
-    ...[...neededCoreSecrets(valid), ...ofFeatures]
+    ...[...neededCoreSecrets(settings ?? valid), ...ofFeatures]
       .filter(({ key }) => !config.get(key)?.trim())
       .map(missingSecret),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
@@ -159,7 +160,11 @@ export function loadConfig(
       }),
       apps: Object.fromEntries(storedKeys.map((key) => [key, appsConfig.requireSecret(key)])),
       vault: Object.fromEntries(required.vault.map((key) => [key, config.requireSecret(key)])),
-      features: Object.fromEntries(ofFeatures.map(({ key }) => [key, config.requireSecret(key)])),
+      features: Object.fromEntries(
+        [...ofFeatures.map(({ key }) => key), ...(required.backup ? backupSecretKeys : [])].map(
+          (key) => [key, config.requireSecret(key)],
+        ),
+      ),
     },
   };
 }

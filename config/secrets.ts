@@ -147,6 +147,7 @@ interface SecretConsumers {
   readonly cluster?: { readonly etcd?: { readonly snapshots?: unknown } | undefined } | undefined;
   readonly dns?: { readonly backup?: unknown } | undefined;
   readonly appBackups?: unknown;
+  readonly features?: Settings["features"] | undefined;
   readonly vault?:
     | {
         readonly unseal?: { readonly by?: keyof typeof unsealSecrets | undefined } | undefined;
@@ -160,14 +161,25 @@ interface SecretConsumers {
 }
 
 /** The secrets that the settings need in addition to `secretKeys`. */
-export function requiredSecrets({ cluster, dns, vault, appBackups }: SecretConsumers): {
+export function requiredSecrets({
+  cluster,
+  dns,
+  vault,
+  appBackups,
+  features = [],
+}: SecretConsumers): {
   readonly backup: boolean;
   readonly vault: readonly VaultSecretKey[];
 } {
+  const ofFeatures = features.flatMap(({ plan }) => plan.backups ?? []).map(({ bucket }) => bucket);
   return {
-    backup: [cluster?.etcd?.snapshots, dns?.backup, vault?.snapshots, appBackups].some(
-      (bucket) => bucket !== undefined,
-    ),
+    backup: [
+      cluster?.etcd?.snapshots,
+      dns?.backup,
+      vault?.snapshots,
+      appBackups,
+      ...ofFeatures,
+    ].some((bucket) => bucket !== undefined),
     vault: [
       ...unsealSecrets[vault?.unseal?.by ?? "static"],
       ...unsealSecrets[vault?.formerUnseal?.by ?? "static"],

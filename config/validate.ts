@@ -7,10 +7,10 @@ import {
   enabledFeatures,
   missingNeeds,
   ownProblems,
-  planOf,
   withRequestedSections,
 } from "./features/enabled";
 import type { Features } from "./features/feature";
+import { plansOf } from "./features/plans";
 import { stackSchemaOf } from "./features/stackSchema";
 import type { Problem } from "./problem";
 import type { Settings } from "./schema";
@@ -55,9 +55,8 @@ function evaluate(
   if (core === undefined) return { found: problemsOf(parts), settings: undefined };
   let settings: Settings = core;
   try {
-    const plans = checked
-      .filter(({ problems }) => !problems.some(isError))
-      .flatMap((one) => planOf(one, core));
+    const accepted = checked.filter(({ problems }) => !problems.some(isError));
+    const plans = plansOf(accepted, core, features);
     if (plans.length > 0) settings = { ...core, features: plans };
   } catch (error) {
     // A plan may rely on what the checks of the core guarantee.

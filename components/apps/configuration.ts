@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { App } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
+import { PlannedResource } from "../features/plannedResource";
 import { configHashKey, openDigest } from "../platform/storageSecrets";
 import { createServiceSecret } from "../secrets/serviceSecret";
 import { fileKey, filesName, programSecret, pullSecret } from "./names";
@@ -81,15 +82,28 @@ export function appConfiguration(
     );
   }
 
+  const { extension = {} } = app;
+  for (const object of extension.objects ?? []) {
+    const inNamespace = { ...object, metadata: { ...object.metadata, namespace: app.name } };
+    resources.push(new PlannedResource(name, inNamespace, opts));
+  }
+  const reloaded = new Set([
+    ...(readsVault ? [app.name] : []),
+    ...[extension, extension.proxy].flatMap((one) =>
+      Object.values(one?.secrets ?? {}).map((ref) => ref.name),
+    ),
+  ]);
+
   // Without the random text, a short secret could be guessed by its digest. No variable has a hyphen in its name.
   const salt = hasSecrets ? randomText("digest-salt", 32) : pulumi.output("");
   const content = pulumi.all([salt, files, secrets]).apply((parts) => JSON.stringify(parts));
   return {
     resources,
     podAnnotations: hasSecrets || hasFiles ? { [configHashKey]: openDigest(content) } : {},
-    // The owner fills the entry in Vault after the run, which must not wait for the pods.
-    workloadAnnotations: readsVault
-      ? { "pulumi.com/skipAwait": "true", "secret.reloader.stakater.com/reload": app.name }
-      : {},
+    workloadAnnotations: {
+      // The owner fills the entry in Vault after the run, which must not wait for the pods.
+      ...(readsVault && { "pulumi.com/skipAwait": "true" }),
+      ...(reloaded.size > 0 && { "secret.reloader.stakater.com/reload": [...reloaded].join(",") }),
+    },
   };
 }

@@ -7,7 +7,7 @@ import {
   type WrittenApp,
 } from "../../config/appSchema";
 import { apps as checkApps } from "../../config/checks/apps";
-import { type App, completeApp } from "../../config/planning/apps";
+import { type App, completeAppIn } from "../../config/planning/apps";
 import type { Problem } from "../../config/problem";
 import type { Settings } from "../../config/schema";
 import { schemaProblems } from "../../config/schemaProblems";
@@ -16,7 +16,7 @@ import { allDeclared, declarationsOf } from "./declarations";
 import { callerRule } from "./network";
 import { registryOutsideStackFile } from "./registry";
 
-type ClusterSettings = Pick<Settings, "apps" | "gateway">;
+type ClusterSettings = Pick<Settings, "apps" | "gateway" | "features">;
 
 function invalidApp(
   { use, name = use ?? "" }: AppInput,
@@ -70,7 +70,7 @@ export function openCalledApps(
     const ingress = declared.then(({ apps }) =>
       [...settings.apps, ...apps]
         .filter((app) => app.name === called)
-        .map((app) => callerRule(completeApp(app), [caller.name])),
+        .map((app) => callerRule(completeAppIn(settings, app), [caller.name])),
     );
     const dependsOn = declared.then(({ namespaces }) =>
       [caller.name, called].flatMap((one) => namespaces.get(one) ?? []),

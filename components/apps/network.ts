@@ -1,6 +1,6 @@
 import { privateNetworks } from "../../config/specialNetworks";
 import { type AppPort, portsOf } from "../../config/planning/appPorts";
-import type { App } from "../../config/planning/apps";
+import { type App, frontPort } from "../../config/planning/apps";
 import { gatewayName, gatewayNamespace, listenerFor } from "../platform/gateway";
 import type { Route } from "./declarations";
 import { routesFor } from "./routes";
@@ -58,7 +58,7 @@ const internet = [
   gateway,
 ];
 
-function egressRules({ egress, calls, site }: App, routes: readonly Route[]) {
+function egressRules({ egress, calls, site, extension }: App, routes: readonly Route[]) {
   const targets = [egress].flat();
   const networks = targets.filter((target) => target.includes("/"));
   const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
@@ -76,6 +76,10 @@ function egressRules({ egress, calls, site }: App, routes: readonly Route[]) {
     ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
     ...(hosts.length > 0 ? [{ toFQDNs: hosts.map((matchName) => ({ matchName })) }] : []),
     ...(calls.length > 0 ? [{ toEndpoints: calls.map(namespaced) }] : []),
+    ...(extension?.egress ?? []).map(({ namespace, labels, port }) => ({
+      toEndpoints: [podsOf(namespace, labels)],
+      toPorts: [tcp(port)],
+    })),
     // The Gateway runs only on the VPS.
     ...(site === "vps" ? backendRules(called) : []),
   ];
@@ -83,10 +87,8 @@ function egressRules({ egress, calls, site }: App, routes: readonly Route[]) {
 
 /** Lets other applications connect to the ports of an application; to any port if it names none. */
 export function callerRule(app: App, callers: readonly string[]) {
-  const toPorts = [
-    ...(app.port === undefined ? [] : [tcp(app.port)]),
-    ...portsOf(app).map(portRule),
-  ];
+  const port = frontPort(app);
+  const toPorts = [...(port === undefined ? [] : [tcp(port)]), ...portsOf(app).map(portRule)];
   return { fromEndpoints: callers.map(namespaced), ...(toPorts.length > 0 && { toPorts }) };
 }
 
@@ -97,7 +99,8 @@ export function callerRule(app: App, callers: readonly string[]) {
  * @param routes all routes of the Gateway
  */
 export function policySpec(app: App, callers: readonly string[], routes: readonly Route[] = []) {
-  const { port, hostnames } = app;
+  const { hostnames } = app;
+  const port = frontPort(app);
   const published = portsOf(app).filter(({ publicPort }) => publicPort !== undefined);
   const ingress = [
     // Traffic from the Gateway has this identity.

@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import type { AppExtension, AppProxy } from "../../config/features/plan";
 import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { atHome, onVps } from "../platform/placement";
@@ -30,6 +31,15 @@ const secretVariables = ({ name: app, secrets }: App) =>
     return { name, valueFrom: { secretKeyRef } };
   });
 
+/** They come first, so that `$(NAME)` in the owner's variables can refer to them. */
+const featureVariables = ({
+  env = {},
+  secrets = {},
+}: Pick<AppExtension, "env" | "secrets"> = {}) => [
+  ...Object.entries(secrets).map(([name, secretKeyRef]) => ({ name, valueFrom: { secretKeyRef } })),
+  ...variables(env),
+];
+
 const memory = (requestMiB: number, limitMiB: number) => ({
   requests: { memory: `${requestMiB}Mi` },
   limits: { memory: `${limitMiB}Mi` },
@@ -52,6 +62,9 @@ const containerSecurity = ({ podSecurity }: App): Container["securityContext"] =
     ? { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } }
     : { allowPrivilegeEscalation: false };
 
+/** Requests still arrive for a moment after the pod has left the Service. */
+const drainDelay = { preStop: { sleep: { seconds: 5 } } };
+
 /** No liveness probe: a path that also checks a database would restart pods that work. */
 function probes(app: App): Partial<Container> {
   const { health, startSeconds } = app;
@@ -68,8 +81,7 @@ function probes(app: App): Partial<Container> {
       failureThreshold: Math.ceil(startSeconds / periodSeconds),
     },
     readinessProbe: { ...check, periodSeconds: 10, timeoutSeconds: 5 },
-    // Requests still arrive for a moment after the pod has left the Service.
-    lifecycle: { preStop: { sleep: { seconds: 5 } } },
+    lifecycle: drainDelay,
   };
 }
 
@@ -80,7 +92,7 @@ function mainContainer(app: App): Container {
     name,
     image,
     ...commandLine(app),
-    env: [...variables(env), ...secretVariables(app)],
+    env: [...featureVariables(app.extension), ...variables(env), ...secretVariables(app)],
     resources: { requests: { ...requests, cpu: `${Math.round(cpuCores * 1000)}m` }, limits },
     ...probes(app),
     securityContext: containerSecurity(app),
@@ -98,6 +110,19 @@ const sidecars = (app: App): Container[] =>
     securityContext: containerSecurity(app),
     volumeMounts: mounts(app),
   }));
+
+/** It has neither the volumes nor the variables of the application. */
+const proxyContainer = (app: App, proxy: AppProxy): Container => ({
+  name: proxy.name,
+  image: proxy.image,
+  ...commandLine({ args: proxy.args && [...proxy.args] }),
+  env: featureVariables(proxy),
+  resources: memory(proxy.memoryMiB, 2 * proxy.memoryMiB),
+  ports: [{ containerPort: proxy.port }],
+  readinessProbe: { tcpSocket: { port: proxy.port }, periodSeconds: 10, timeoutSeconds: 5 },
+  lifecycle: drainDelay,
+  securityContext: containerSecurity(app),
+});
 
 const setupContainer = (app: App, script: string): Container => ({
   name: `${app.name}-setup`,
@@ -117,6 +142,7 @@ export const runsAs = ({ user }: App) => ({
 
 function podSpec(app: App): PodSpec {
   const { name, site, podSecurity, replicas, stopSeconds, volumes, files } = app;
+  const proxy = app.extension?.proxy;
   const spread = {
     maxSkew: 1,
     topologyKey: "kubernetes.io/hostname",
@@ -139,7 +165,11 @@ function podSpec(app: App): PodSpec {
     ...(app.setupScript !== undefined && {
       initContainers: [setupContainer(app, app.setupScript)],
     }),
-    containers: [mainContainer(app), ...sidecars(app)],
+    containers: [
+      mainContainer(app),
+      ...sidecars(app),
+      ...(proxy ? [proxyContainer(app, proxy)] : []),
+    ],
     volumes: [
       ...sharedVolumes(app),
       ...Object.keys(volumes).map((path) => ({

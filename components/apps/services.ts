@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type AppPort, portsOf } from "../../config/planning/appPorts";
-import type { App } from "../../config/planning/apps";
+import { type App, frontPort } from "../../config/planning/apps";
 import { type PublicRouteArgs, publicRoute } from "../publicRoute";
 import { allDeclared } from "./declarations";
 import { labelsOf } from "./names";
@@ -38,10 +38,9 @@ export function appServices(
       },
       opts,
     );
+  const port = frontPort(app);
   const http =
-    app.port === undefined
-      ? []
-      : [{ name: "http", port: 80, targetPort: app.port, protocol: "TCP" }];
+    port === undefined ? [] : [{ name: "http", port: 80, targetPort: port, protocol: "TCP" }];
   const ports = [...http, ...portsOf(app).map((one) => servicePort(one, one.port))];
   if (ports.length === 0) return;
   const service = createService("service", app.name, { ports });
@@ -57,8 +56,7 @@ export function appServices(
   }
   if (app.hostnames.length > 0) {
     const backend = { namespace: app.name, service: app.name, port: http[0]?.port };
-    const pods =
-      app.port === undefined ? undefined : { labels: labelsOf(app.name), port: app.port };
+    const pods = port === undefined ? undefined : { labels: labelsOf(app.name), port };
     publicRoute(
       `${name}-route`,
       { settings, hostname: app.hostnames, ...backend, pods },

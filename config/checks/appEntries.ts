@@ -1,6 +1,6 @@
 import { type AppSettings, appSchema } from "../appSchema";
 import { editFix } from "../fix";
-import { type App, completeApp } from "../planning/apps";
+import { type App, completeAppIn } from "../planning/apps";
 import type { Problem } from "../problem";
 import { isRecord } from "../values";
 import type { PartialSettings } from "./check";
@@ -32,7 +32,10 @@ export const appsOf = ({ apps = [] }: PartialSettings): readonly AppEntry[] =>
 export const completeAppsOf = (settings: PartialSettings): readonly AppEntry<App>[] =>
   appsOf(settings)
     .filter(({ app }) => app.use !== undefined || app.site !== undefined)
-    .map(({ path, app }) => ({ path, app: completeApp({ ...app, image: app.image ?? "" }) }));
+    .map(({ path, app }) => ({
+      path,
+      app: completeAppIn({ features: settings.features ?? [] }, { ...app, image: app.image ?? "" }),
+    }));
 
 /** A problem of one key of an application, which an edit of its entry solves. */
 export const appProblem = (path: string, key: string, message: string, edit: string): Problem => ({

@@ -1,5 +1,5 @@
 import { fileKey, filesName, volumeName } from "../planning/appNames";
-import type { App } from "../planning/apps";
+import { type App, sidecarsOf } from "../planning/apps";
 import { type Problem, formatValue } from "../problem";
 import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
@@ -24,7 +24,7 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
     return [appProblem(path, "volumes", message, "change the path")];
   });
   const setup = app.setupScript === undefined ? [] : [{ name: `${app.name}-setup` }];
-  const containers = duplicates([app, ...setup, ...app.containers], ({ name }) => name).map(
+  const containers = duplicates([app, ...setup, ...sidecarsOf(app)], ({ name }) => name).map(
     ([{ name }]) => {
       const message = `expected a name that neither the application nor another container has, got ${formatValue(name)}`;
       return appProblem(path, "containers", message, "rename the container");

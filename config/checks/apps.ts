@@ -1,5 +1,6 @@
+import { editFix } from "../fix";
 import { publicPortsOf } from "../planning/appPorts";
-import type { App } from "../planning/apps";
+import { type App, sidecarsOf } from "../planning/apps";
 import { coreNamespaces, namespaceOwners } from "../planning/installedParts";
 import { type Problem, formatValue } from "../problem";
 import { type AppEntry, appProblem, appsOf, completeAppsOf, duplicates } from "./appEntries";
@@ -17,10 +18,9 @@ function takenNames(settings: PartialSettings): readonly Problem[] {
     if (!owners.has(name)) return [];
     const section = owners.get(name);
     const message = `expected another name, got ${formatValue(name)}, a namespace of ${section === undefined ? "the cluster itself" : `hybrid:${section}`}`;
-    const problem = appProblem(path, "name", message, "choose another name");
-    if (section === undefined) return [problem];
-    const fix = `${problem.fix}. A deployed application starts with empty volumes under a new name; to keep its name, leave hybrid:${section} off`;
-    return [{ ...problem, fix }];
+    if (section === undefined) return [appProblem(path, "name", message, "choose another name")];
+    const edit = `choose another name at hybrid:${path}. A deployed application starts with empty volumes under a new name; to keep its name, leave hybrid:${section} off`;
+    return [{ path: `${path}.name`, message, ...editFix(edit) }];
   });
 }
 
@@ -154,8 +154,8 @@ export const apps: Check = (settings) => {
 export const podsOfApps = (settings: PartialSettings, site: App["site"]) =>
   completeAppsOf(settings)
     .filter(({ app }) => app.site === site)
-    .flatMap(({ path, app: { replicas, memoryMiB, memoryLimitMiB, containers } }) => {
-      const sidecarsMiB = containers.reduce((sum, sidecar) => sum + sidecar.memoryMiB, 0);
+    .flatMap(({ path, app: { replicas, memoryMiB, memoryLimitMiB, ...app } }) => {
+      const sidecarsMiB = sidecarsOf(app).reduce((sum, sidecar) => sum + sidecar.memoryMiB, 0);
       const pod = {
         path,
         requestsMiB: memoryMiB + sidecarsMiB,

@@ -1,6 +1,7 @@
 import { addresses } from "./addresses";
 import { adminNetworks } from "./adminNetworks";
 import { appAttachments } from "./appAttachments";
+import { appExtensions } from "./appExtensions";
 import { appHostnames } from "./appHostnames";
 import { appLimits } from "./appLimits";
 import { appMounts } from "./appMounts";
@@ -79,4 +80,5 @@ export const checks: readonly Check[] = [
   appMounts,
   appLimits,
   appAttachments,
+  appExtensions,
 ];

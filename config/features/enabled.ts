@@ -1,5 +1,4 @@
 import { parse } from "yaml";
-import { cleanForm } from "../cleanForm";
 import { editFix } from "../fix";
 import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
@@ -7,7 +6,6 @@ import type { SecretSpec } from "../secrets";
 import { type ValidParts, validParts } from "../validParts";
 import { valueAt } from "../values";
 import type { Feature, Features } from "./feature";
-import type { PlannedFeature } from "./plan";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -106,13 +104,4 @@ export function ownProblems(
 ): readonly Problem[] {
   const own = validOwn(enabled);
   return own === undefined ? [] : (enabled.feature.check?.(own, core) ?? []);
-}
-
-/** The plan of a feature; none if its section is invalid. */
-export function planOf(
-  { key, feature, written, needs }: EnabledFeature,
-  core: CoreSettings,
-): readonly PlannedFeature[] {
-  const { success, data: own } = feature.schema.safeParse(cleanForm(feature.schema, written));
-  return success ? [{ key, title: feature.title, needs, own, plan: feature.plan(own, core) }] : [];
 }

@@ -1,11 +1,12 @@
 import type { z } from "zod";
 import type { InstalledChart } from "../../catalog";
 import type { ChangeRule } from "../changeRules";
+import type { App } from "../planning/apps";
 import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
 import type { SecretSpec } from "../secrets";
 import type { ValidParts } from "../validParts";
-import type { Plan } from "./plan";
+import type { AppExtension, Plan } from "./plan";
 
 /** A secret of a feature. Its key begins with that of the section: `gitopsToken`. */
 export interface FeatureSecret<Own = unknown> extends SecretSpec {
@@ -23,6 +24,13 @@ export interface Privileges {
   readonly hostPorts?: readonly string[];
   /** Workloads with privileged containers, or with paths or processes of their node, as `<namespace>/<name>`. */
   readonly privileged?: readonly string[];
+}
+
+/** An entry of `Plan.requests`, as its provider gets it. The provider exports the type of the content. */
+export interface FeatureRequest<Content = unknown> {
+  /** The key of the feature that asks. */
+  readonly from: string;
+  readonly content: Content;
 }
 
 /** One optional capability. `Own` is its section of the stack file. */
@@ -43,7 +51,10 @@ export interface Feature<Own = unknown> {
   /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */
   readonly changes?: Readonly<Record<string, ChangeRule>>;
   check?(own: ValidParts<Own>, core: ValidParts<CoreSettings>): readonly Problem[];
-  plan(own: Own, core: CoreSettings): Plan;
+  /** @param requests what the plans of the enabled features ask of this one */
+  plan(own: Own, core: CoreSettings, requests: readonly FeatureRequest[]): Plan;
+  /** Called for each application of the stack file, which has the values of `appKeys`. Undefined adds nothing. */
+  extendApp?(app: App, own: Own, core: CoreSettings): AppExtension | undefined;
 }
 
 /** Features by the key of their section, which is also the name of their folder. */

@@ -109,8 +109,46 @@ export interface Plan {
     Partial<Record<"all" | "controlplane" | "worker", readonly object[]>>
   >;
   readonly backups?: readonly PlannedBackup[];
+  /**
+   * What it asks of other features, by their keys: a database, a login client, alerts. A request enables no
+   * feature and has no effect while its provider is off; list a provider in `needs` to require it.
+   */
+  readonly requests?: Readonly<Record<string, readonly unknown[]>>;
   /** Lines for the summary of a preview. */
   readonly summary?: readonly string[];
+}
+
+/** Variables of a container. */
+interface Variables {
+  readonly env?: Readonly<Record<string, string>>;
+  /** Variables from Secrets in the namespace of the application. A change of one restarts its pods. */
+  readonly secrets?: Readonly<Record<string, { readonly name: string; readonly key: string }>>;
+}
+
+/**
+ * A container in the pod of an application. It gets all HTTP requests, from the Gateway and from other
+ * applications, and forwards them to the application's `port` on 127.0.0.1.
+ */
+export interface AppProxy extends Variables {
+  readonly name: string;
+  readonly image: string;
+  readonly args?: readonly string[];
+  readonly port: number;
+  /** Memory request. The limit is twice as high. */
+  readonly memoryMiB: number;
+}
+
+/** What a feature adds to an application. The owner's `env` and `secrets` override its variables. */
+export interface AppExtension extends Variables {
+  /** Pods that the application may connect to. Their own network policy must accept it. */
+  readonly egress?: readonly {
+    readonly namespace: string;
+    readonly labels: Readonly<Record<string, string>>;
+    readonly port: number;
+  }[];
+  /** Created in the namespace of the application before its pods, such as an ExternalSecret. */
+  readonly objects?: readonly PlannedObject[];
+  readonly proxy?: AppProxy;
 }
 
 /** The plan of an enabled feature. */
@@ -123,4 +161,6 @@ export interface PlannedFeature {
   /** The keys of the features that it needs. */
   readonly needs?: readonly string[];
   readonly plan: Plan;
+  /** The results of `extendApp`, each with the name of its application. */
+  readonly appExtensions?: readonly { readonly app: string; readonly extension: AppExtension }[];
 }

@@ -1,7 +1,9 @@
 import { readyMadeApp } from "../../catalog/apps";
 import type { AppSettings } from "../appSchema";
+import type { AppExtension } from "../features/plan";
 import type { Settings } from "../schema";
 import { privateNetworks } from "../specialNetworks";
+import { extensionsOf, mergedExtension } from "./appExtensions";
 import { registryParts } from "./readyMade";
 import type { DnsSettings } from "./zones/parseZones";
 import { planZones } from "./zones/plan";
@@ -42,9 +44,11 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly setupScript?: string;
     /** The export that has the directories of `shared`. */
     readonly sharedStorage?: Settings["sharedStorage"];
+    /** What features add. Its variables are not in `env` and `secrets`. */
+    readonly extension?: AppExtension;
   };
 
-type ClusterFacts = Partial<Pick<Settings, "network">>;
+type ClusterFacts = Partial<Pick<Settings, "network" | "features">>;
 
 /** The Gateway connects from the pod network, which is always within a private network. */
 const gatewayNetworks = ({ network }: ClusterFacts): readonly string[] =>
@@ -80,6 +84,8 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
     throw new RangeError(`apps: ${settings.name}: expected an image and a site`);
   }
   const complete = { ...defaults, ...app };
+  const extensions = extensionsOf(cluster, settings.name).map(({ extension }) => extension);
+  const ownVariables = Object.keys({ ...complete.env, ...complete.secrets });
   return {
     ...complete,
     name: settings.name,
@@ -87,8 +93,22 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
     site,
     hostnames: [hostname].flat(),
     memoryLimitMiB: app.memoryLimitMiB ?? 2 * complete.memoryMiB,
+    ...(extensions.length > 0 && { extension: mergedExtension(extensions, ownVariables) }),
   };
 }
+
+/** The port of the pod that gets the HTTP requests: that of a feature's proxy, or the application's own. */
+export const frontPort = ({ port, extension }: App): number | undefined =>
+  extension?.proxy?.port ?? port;
+
+/** The containers beside the main one: those of the stack file, and a feature's proxy. */
+export const sidecarsOf = ({
+  containers,
+  extension,
+}: Pick<App, "containers" | "extension">): readonly {
+  readonly name: string;
+  readonly memoryMiB: number;
+}[] => [...containers, ...(extension?.proxy === undefined ? [] : [extension.proxy])];
 
 /** An application with the defaults that hold in any cluster. */
 export const completeApp = (settings: AppSettings): App => completeAppIn({}, settings);

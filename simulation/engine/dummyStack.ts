@@ -12,7 +12,7 @@ import { clearSecretKeys, fullKey } from "../../config/stackKeys";
 import { parseSettings } from "../../config/stackSettings";
 import { parseStackFile } from "../../config/stackText";
 import { engineNumber, engineTimestamp } from "../../config/unquotedValues";
-import { coreSections } from "../../config/validate";
+import { coreSections, validate } from "../../config/validate";
 import { validParts } from "../../config/validParts";
 import { parseYaml } from "../../config/yamlText";
 
@@ -77,14 +77,17 @@ export function dummyStackFile(text: string, encryptionSalt?: string, features?:
   const { config, sections } = parseStackFile(text, features);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const ofApps = appSecretKeys(appsOf(valid).map(({ app }) => app)).map((key) => `apps:${key}`);
+  const enabled = enabledFeatures(sections, features);
+  // A plan can name a bucket, whose keys are secrets of the core.
+  const plans = enabled.length === 0 ? [] : validate(sections, features).settings?.features;
   const settings = Object.entries(config as YamlMap);
   return stackFileYaml({
     ...(encryptionSalt !== undefined && { encryptionsalt: encryptionSalt }),
     config: {
       ...Object.fromEntries(ofApps.map((key) => [key, dummySetting])),
       ...Object.fromEntries(settings.map(([key, value]) => [key, withoutSecrets(value)])),
-      ...dummiesOf(neededCoreSecrets(valid)),
-      ...dummiesOf(neededSecrets(enabledFeatures(sections, features))),
+      ...dummiesOf(neededCoreSecrets({ ...valid, features: plans })),
+      ...dummiesOf(neededSecrets(enabled)),
     },
   });
 }
