@@ -2,15 +2,20 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
 import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
 import { cleanForm } from "../../config/cleanForm";
+import { enabledFeatures } from "../../config/features/enabled";
+import type { Features } from "../../config/features/feature";
+import { stackSchemaOf } from "../../config/features/stackSchema";
 import { portText, publicPortsOf } from "../../config/planning/appPorts";
 import { policySchema } from "../../config/policySettings";
-import { settingsSchema } from "../../config/schema";
 import { parseSection } from "../../config/stackText";
 import { clusterPorts } from "../read/firewalls";
+import type { DeclaredFeature } from "./enabledFeatures";
 import { shortKeys } from "./stackFileLine";
 import { formerRules, noteUnknownRules } from "./unknownSettings";
 import { elementReaders, valueAt } from "../../config/values";
 
+/** The engine's configuration by whole key, each section as JSON text. */
+type Config = Readonly<Record<string, string>>;
 type RuleSettings = Record<string, unknown>;
 type Section = Readonly<Record<string, unknown>>;
 
@@ -20,21 +25,20 @@ const isPositiveInteger = (value: unknown): value is number =>
 /**
  * Settings of the rules from the configuration of the stack. A section with errors is skipped: the
  * program reports them.
- *
- * @param config the engine's configuration by whole key, each section as JSON text
  */
-export function rulesConfiguration(config: Readonly<Record<string, string>>): PolicyPackConfig {
+export function rulesConfiguration(config: Config, features?: Features): PolicyPackConfig {
+  const { shape } = stackSchemaOf(features).core;
   const settings: Record<string, RuleSettings> = {};
   const set = (rule: string, values: RuleSettings): void => {
     settings[rule] = { ...settings[rule], ...values };
   };
 
-  const section = (name: keyof typeof settingsSchema.shape): unknown =>
-    cleanForm(settingsSchema.shape[name], parseSection(config[`hybrid:${name}`]));
+  const section = (name: keyof typeof shape): unknown =>
+    cleanForm(shape[name], parseSection(config[`hybrid:${name}`]));
 
-  const network = settingsSchema.shape.network.safeParse(section("network")).data;
+  const network = shape.network.safeParse(section("network")).data;
   if (network !== undefined) {
-    const apps = settingsSchema.shape.apps.safeParse(section("apps")).data ?? [];
+    const apps = shape.apps.safeParse(section("apps")).data ?? [];
     const published = [...network.publishedPorts, ...publicPortsOf(apps)].map(portText);
     const publicPorts = [...clusterPorts, ...published];
     const { adminCidrs } = network;
@@ -67,25 +71,49 @@ export function rulesConfiguration(config: Readonly<Record<string, string>>): Po
   return settings;
 }
 
-/**
- * The configuration of the stack, as the initial settings of the pack. Settings of a
- * `--policy-pack-config` override them. Pulumi's own language host gives the configuration to the
- * process. Otherwise the engine sends it before it asks for the settings, and the object is filled then.
- */
-export function stackConfiguration(rules: Policies): PolicyPackConfig {
+/** What the features declare that the configuration of a stack enables, by key. */
+export function declaredFeatures(
+  config: Config,
+  features: Features,
+): ReadonlyMap<string, DeclaredFeature> {
+  const { sections } = stackSchemaOf(features);
+  const written = Object.fromEntries(
+    ["apps", ...Object.keys(features)].map((key) => [key, parseSection(config[`hybrid:${key}`])]),
+  );
+  return new Map(
+    enabledFeatures(cleanForm(sections, written) as Section, features).map((one) => {
+      const { schema, charts, privileges = {} } = one.feature;
+      return [one.key, { charts, privileges, own: schema.safeParse(one.written).data }];
+    }),
+  );
+}
+
+/** The initial settings of the pack. Settings of a `--policy-pack-config` override them. */
+export function initialSettings(
+  rules: Policies,
+  config: Config,
+  stack: string,
+  features: Features,
+): PolicyPackConfig {
   // The engine rejects settings for a name that has no enforcement level.
   const initial: PolicyPackConfig = Object.fromEntries(
     formerRules.map((name) => [name, "disabled"]),
   );
-  const apply = (config: Readonly<Record<string, string>>, stack: string): void => {
-    const settings = rulesConfiguration(config);
-    noteUnknownRules(settings, rules, stack);
-    for (const { name, enforcementLevel = "mandatory" } of rules) {
-      const own = settings[name];
-      // Settings without a level would make the rule advisory.
-      if (typeof own === "object") initial[name] = { enforcementLevel, ...own };
-    }
-  };
+  const settings = rulesConfiguration(config, features);
+  noteUnknownRules(settings, rules, stack, features);
+  for (const { name, enforcementLevel = "mandatory" } of rules) {
+    const own = settings[name];
+    // Settings without a level would make the rule advisory.
+    if (typeof own === "object") initial[name] = { enforcementLevel, ...own };
+  }
+  return initial;
+}
+
+/**
+ * Calls `apply` with the configuration of the stack. Pulumi's own language host gives it to the process.
+ * Otherwise the engine sends it before it asks for the rules, and `apply` is called again.
+ */
+export function onStackConfiguration(apply: (config: Config, stack: string) => void): void {
   apply(pulumi.runtime.allConfig(), pulumi.getStack());
   const method = AnalyzerService.configureStack;
   const deserialize = method.requestDeserialize;
@@ -94,5 +122,4 @@ export function stackConfiguration(rules: Policies): PolicyPackConfig {
     apply(Object.fromEntries(request.getConfigMap().toArray()), request.getStack());
     return request;
   };
-  return initial;
 }

@@ -1,4 +1,5 @@
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
+import type { Features } from "../../config/features/feature";
 import { nearest } from "../../config/nearest";
 import { root } from "../../config/root";
 import { readStackFile, StackFileError } from "../../config/stackFile";
@@ -25,7 +26,8 @@ interface UnknownName {
 }
 
 /** Read once, when the pack gets the configuration of its stack. */
-let ofStackFile: { stack: string; names: readonly UnknownName[] } = { stack: "", names: [] };
+let ofStackFile: { stack: string; names: readonly UnknownName[]; features?: Features | undefined } =
+  { stack: "", names: [] };
 const unknownSettings = new Map<string, UnknownName>();
 
 function unknownSettingsOf(
@@ -44,7 +46,12 @@ function unknownSettingsOf(
 }
 
 /** Records the unknown rule names in the stack file, and the unknown settings below them. */
-export function noteUnknownRules(settings: PolicyPackConfig, rules: Policies, stack: string): void {
+export function noteUnknownRules(
+  settings: PolicyPackConfig,
+  rules: Policies,
+  stack: string,
+  features?: Features,
+): void {
   const known = [...rules.map(({ name }) => name), ...formerRules];
   const names = Object.entries(settings).flatMap(([name, configured]): UnknownName[] => {
     if (known.includes(name)) return [];
@@ -56,7 +63,7 @@ export function noteUnknownRules(settings: PolicyPackConfig, rules: Policies, st
         : [];
     return [{ what: `policy '${name}'`, keys: [name], suggestion }, ...below];
   });
-  ofStackFile = { stack, names };
+  ofStackFile = { stack, names, features };
 }
 
 /** Notes the settings that a rule does not have. The engine ignores them. */
@@ -72,7 +79,7 @@ export function noteUnknownSettings(
 /** A published pack has no stack file next to it. */
 function writtenFile(directory: string, stack: string): ParsedStackFile | undefined {
   try {
-    return parseStackFile(readStackFile(directory, stack));
+    return parseStackFile(readStackFile(directory, stack), ofStackFile.features);
   } catch (error) {
     if (error instanceof StackFileError) return undefined;
     throw error;

@@ -1,5 +1,6 @@
 import type { PolicyResource, ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../config/resourceTypes";
+import { type DeclaredFeature, enabledFeature } from "../engine/enabledFeatures";
 
 /** The components above a resource, nearest first. */
 export function ancestors({ parent }: PolicyResource): readonly PolicyResource[] {
@@ -25,7 +26,7 @@ export function componentTypes({ urn, opts }: Resource): readonly string[] {
 export const isNodeMachine = (resource: Resource): boolean =>
   componentTypes(resource).includes(resourceType.talosNode);
 
-/** Components of this program. Their pods need access to their node. */
+/** Components of the core. Their pods need access to their node. */
 const programComponents: readonly string[] = [
   resourceType.hybridCluster,
   "hybrid:cluster:ClusterNetwork",
@@ -36,8 +37,17 @@ const programComponents: readonly string[] = [
   "hybrid:secrets:Vault",
 ];
 
-export const isProgramResource = (resource: Resource): boolean =>
+export const isCoreResource = (resource: Resource): boolean =>
   componentTypes(resource).some((type) => programComponents.includes(type));
+
+/** The enabled feature that a resource belongs to. */
+export const featureOf = (resource: Resource): DeclaredFeature | undefined =>
+  componentTypes(resource)
+    .map((type) => enabledFeature(/^hybrid:feature:(.+)/.exec(type)?.[1] ?? ""))
+    .find((feature) => feature !== undefined);
+
+export const isProgramResource = (resource: Resource): boolean =>
+  isCoreResource(resource) || featureOf(resource) !== undefined;
 
 /** Types and name of a resource, which are unique in a stack: the URN without stack and project. */
 export const identityOf = ({ urn }: Pick<Resource, "urn">): string =>

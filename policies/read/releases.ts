@@ -1,6 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type Chart, chartNameOf, chartsByName } from "../../catalog";
 import { resourceType } from "../../config/resourceTypes";
+import { featureChart } from "../engine/enabledFeatures";
 import { unchecked } from "../engine/unknown";
 import { isRecord, textOrEmpty, valueAt } from "../../config/values";
 
@@ -13,7 +14,7 @@ export interface Release {
   /** Name of the chart without its repository. */
   readonly chartName: string;
   readonly version: unknown;
-  /** Its entry in the catalogue; undefined for any other chart. */
+  /** Its entry in the catalogue or in an enabled feature; undefined for any other chart. */
   readonly chart: Chart | undefined;
   /** Value at a path such as `a.b`; undefined without one. */
   readonly value: (path: string) => unknown;
@@ -35,7 +36,7 @@ export function releaseOf({ type, name, props }: ResourceValidationArgs): Releas
     namespace: () => textOrEmpty(props["namespace"]),
     chartName,
     version: props["version"],
-    chart: chartsByName.get(chartName),
+    chart: featureChart(chartName) ?? chartsByName.get(chartName),
     value: (path) => {
       if (props["valueYamlFiles"] !== undefined) {
         throw unchecked([`the values of ${subject} are in files, which no rule reads`]);

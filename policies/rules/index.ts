@@ -89,9 +89,9 @@ import { vpsHasOneDatabase } from "./storage/vpsHasOneDatabase";
 
 /**
  * Every rule, in the order in which a preview shows them: placement, nodes, network, DNS, pods,
- * storage, cost, secrets.
+ * storage, cost, secrets, features.
  */
-export const rules: Policies = [
+export const rulesWith = (ofFeatures: Policies): Policies => [
   controlPlanesAreSplitOverSites,
   losingHomeLeavesQuorum,
   losingOneVpsKeepsServices,
@@ -178,7 +178,11 @@ export const rules: Policies = [
   secretsComeFromComponents,
   credentialsAreNotLiterals,
   externalSecretsAreRefreshedAsAgreed,
+  ...ofFeatures,
   // Last, because they report the notes of all other rules.
   exemptionsAreCurrent,
   uncheckedValuesAreListed,
 ];
+
+/** The rules of the core. */
+export const rules: Policies = rulesWith([]);

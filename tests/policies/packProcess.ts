@@ -24,9 +24,12 @@ async function firstLine(child: ChildProcess): Promise<string> {
  *
  * @param config configuration that Pulumi's own language host gives to the process
  */
-export async function startPack(config: object = {}): Promise<PackProcess> {
+export async function startPack(
+  config: object = {},
+  program = packDirectory,
+): Promise<PackProcess> {
   const runner = join(root, "node_modules/@pulumi/pulumi/cmd/run-policy-pack");
-  const child = spawn(process.execPath, [runner, "127.0.0.1:1", packDirectory], {
+  const child = spawn(process.execPath, [runner, "127.0.0.1:1", program], {
     cwd: packDirectory,
     env: {
       PATH: process.env["PATH"],

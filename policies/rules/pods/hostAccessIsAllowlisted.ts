@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { identityOf, isProgramResource } from "../../read/ancestry";
+import { featureOf, identityOf, isCoreResource } from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
@@ -37,13 +37,16 @@ function checkPod(
   // Objects of a YAML file are also resources below it.
   const parent = identityOf({ urn: resource.opts.parent ?? "" });
   if ([identity, parent].some((one) => settings.allowed.includes(one))) return;
-  const isOwn = isProgramResource(resource);
+  const isOwn = isCoreResource(resource);
+  const isDeclared = (list: "hostNetwork" | "hostPorts" | "privileged"): boolean =>
+    featureOf(resource)?.privileges?.[list]?.includes(`${workload.namespace()}/${name}`) === true;
   const found = (actual: string, expected: string): void => {
     const allowedBy = { allowed: [...settings.allowed, identity] };
     report({ subject, actual, expected, allowedBy });
   };
   const mayUse = (list: keyof typeof ownWorkloads): boolean =>
     settings[list].includes(name) ||
+    isDeclared(list) ||
     (isOwn && (ownWorkloads[list] as readonly string[]).includes(name));
   const isPrivileged = mayUse("privileged");
   collectUnknowns([
@@ -68,7 +71,7 @@ function checkPod(
         collectUnknowns(
           elementReaders(valueAt(spec, "ports")).map((read) => () => {
             const port = valueAt(read(), "hostPort");
-            if (port === undefined || isOwn) return;
+            if (port === undefined || isOwn || isDeclared("hostPorts")) return;
             const { hostPortNamespaces: namespaces } = settings;
             if (namespaces.length > 0 && namespaces.includes(workload.namespace())) return;
             const actual = `container '${container}' uses port ${toText(port)} of its node`;

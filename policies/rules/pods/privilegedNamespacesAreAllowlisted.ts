@@ -1,3 +1,4 @@
+import { featureOf } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { nameList } from "../../engine/nameList";
 import { resourceRule } from "../../engine/rule";
@@ -26,6 +27,7 @@ export const privilegedNamespacesAreAllowlisted = resourceRule(
   (resource, { namespaces }, report) => {
     eachObject(resource, (one) => {
       if (one.kind !== "Namespace" || namespaces.includes(one.name)) return;
+      if (featureOf(resource)?.privileges?.namespaces?.includes(one.name) === true) return;
       const { subject, object } = one;
       const level = valueAt(object, "metadata", "labels", enforceLabel);
       if (level === undefined || level === "baseline" || level === "restricted") return;

@@ -1,0 +1,47 @@
+import { type Policies, PolicyPack, type PolicyPackConfig } from "@pulumi/policy";
+import type { Features } from "../config/features/feature";
+import { featureFile } from "../config/features/featureFile";
+import { setEnabledFeatures } from "./engine/enabledFeatures";
+import { readPropertiesOnce } from "./engine/readOnce";
+import { skipRemediation } from "./engine/skipRemediation";
+import {
+  declaredFeatures,
+  initialSettings,
+  onStackConfiguration,
+} from "./engine/stackConfiguration";
+import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
+import { rulesWith } from "./rules";
+
+/**
+ * Serves the rules of the core, and those in `rules.ts` of each feature that the stack enables.
+ *
+ * @param directory the folder that contains `features`
+ */
+export function servePack(features: Features, directory?: string): void {
+  // The SDK reads both at each request, and the configuration can arrive after the pack has started.
+  const policies: Policies = [];
+  const initial: PolicyPackConfig = {};
+  onStackConfiguration((config, stack) => {
+    const enabled = declaredFeatures(config, features);
+    setEnabledFeatures(enabled);
+    const rules = rulesWith(
+      [...enabled.keys()].flatMap(
+        (key) => (featureFile(key, "rules", directory) as Policies | undefined) ?? [],
+      ),
+    );
+    policies.splice(0, policies.length, ...rules.map(suppressUnknownWarnings));
+    Object.assign(initial, initialSettings(rules, config, stack, features));
+  });
+  readPropertiesOnce();
+  skipRemediation(policies);
+  new PolicyPack(
+    "hybrid-cluster",
+    {
+      policies,
+      enforcementLevel: "mandatory",
+      displayName: "Hybrid cluster",
+      description: "Placement, quorum, ports, storage and identity of the hybrid cluster.",
+    },
+    initial,
+  );
+}
