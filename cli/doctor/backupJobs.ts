@@ -4,7 +4,7 @@ import type { Settings } from "../../config/schema";
 
 /** A job of the cluster that uploads backups to a bucket. */
 export interface BackupJob {
-  readonly name: "etcd" | "database" | "secrets";
+  readonly name: string;
   readonly settings: BucketSettings;
   /** Matches the names of the backups; a filter of rclone. */
   readonly pattern: string;
@@ -16,7 +16,7 @@ const runNow = (namespace: string, cronJob: string): string =>
   `kubectl -n ${namespace} create job --from=cronjob/${cronJob} by-hand`;
 
 /** The backup jobs that the stack file configures. */
-export function backupJobs({ cluster, dns, vault }: Settings): readonly BackupJob[] {
+export function backupJobs({ cluster, dns, vault, features = [] }: Settings): readonly BackupJob[] {
   const jobs = [
     {
       name: "etcd",
@@ -37,7 +37,10 @@ export function backupJobs({ cluster, dns, vault }: Settings): readonly BackupJo
       pattern: "*.snap",
       command: runNow("vault", "vault-snapshot"),
     },
-  ] as const;
+    ...features
+      .flatMap(({ plan }) => plan.backups ?? [])
+      .map(({ name, bucket, pattern, command }) => ({ name, settings: bucket, pattern, command })),
+  ];
   return jobs.flatMap(({ settings, ...job }) =>
     settings === undefined ? [] : [{ ...job, settings }],
   );

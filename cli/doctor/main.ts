@@ -3,7 +3,8 @@ import { nearest } from "../../config/nearest";
 import { loadSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { runMain } from "../shared/command";
-import { checks } from "./checks";
+import type { Check } from "./check";
+import { checksFor } from "./checks";
 import { createContext } from "./createContext";
 import { formatJson, formatText, maskSecrets } from "./report";
 import { exitCode, runChecks } from "./runChecks";
@@ -14,7 +15,19 @@ import { exitCode, runChecks } from "./runChecks";
  * 1: a problem; 2: no problem, but a check could not run; 3: invalid arguments or stack file.
  */
 
-const names = checks.map(({ name }) => name);
+/** The checks of `--only`; all without it. @throws Error for an unknown name */
+function selectChecks(checks: readonly Check[], only: readonly string[]): readonly Check[] {
+  const names = checks.map(({ name }) => name);
+  const unknownName = only.find((name) => !names.includes(name));
+  if (unknownName !== undefined) {
+    const suggestion = nearest(unknownName, names);
+    const fix = suggestion === undefined ? "" : `; did you mean '${suggestion}'?`;
+    throw new Error(
+      `--only: unknown check, got '${unknownName}'${fix}\nThe checks are ${names.join(", ")}`,
+    );
+  }
+  return checks.filter(({ name }) => only.length === 0 || only.includes(name));
+}
 
 function parseArguments(args: readonly string[]) {
   const { values } = parseArgs({
@@ -25,14 +38,6 @@ function parseArguments(args: readonly string[]) {
       only: { type: "string", multiple: true, default: [] },
     },
   });
-  const unknownName = values.only.find((name) => !names.includes(name));
-  if (unknownName !== undefined) {
-    const suggestion = nearest(unknownName, names);
-    const fix = suggestion === undefined ? "" : `; did you mean '${suggestion}'?`;
-    throw new Error(
-      `--only: unknown check, got '${unknownName}'${fix}\nThe checks are ${names.join(", ")}`,
-    );
-  }
   return { ...values, stack: values.stack ?? "prod" };
 }
 
@@ -40,7 +45,7 @@ async function main(): Promise<number> {
   const { stack, json, only } = parseArguments(process.argv.slice(2));
   const directory = process.cwd();
   const context = createContext(directory, stack, loadSettings(directory, stack, features));
-  const selected = checks.filter(({ name }) => only.length === 0 || only.includes(name));
+  const selected = selectChecks(checksFor(context.settings), only);
   if (!json) process.stderr.write(`running ${selected.length} checks; nothing is changed …\n`);
   const results = await runChecks(context, selected);
   const secrets = Object.values(await context.secrets().catch(() => ({})));

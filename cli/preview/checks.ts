@@ -28,18 +28,20 @@ function placeholderNote(settings: Settings): string | undefined {
  * accepts example values while the vendors are simulated. Prints notes on standard error.
  *
  * @param text the stack file with its settings decrypted
+ * @returns the settings; undefined if they have problems, which the program reports
  * @throws StackFileError if Talos rejects a machine config
  */
 export async function checkBeforePreview(
   text: string,
   stack: string,
   { isLive }: { readonly isLive: boolean },
-): Promise<void> {
+): Promise<Settings | undefined> {
   const settings = validSettings(text);
-  if (settings === undefined) return;
+  if (settings === undefined) return undefined;
   const notes = [
     await validateMachineConfigs(settings, stack),
     isLive ? undefined : placeholderNote(settings),
   ];
   for (const note of notes) if (note !== undefined) process.stderr.write(`note: ${note}\n`);
+  return settings;
 }

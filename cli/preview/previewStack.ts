@@ -7,6 +7,7 @@ import { checkWithEngine } from "../../config/engineParser";
 import { type Json, objectAt } from "../../config/json";
 import { runPulumi } from "../../config/pulumiCommand";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
+import type { Settings } from "../../config/schema";
 import { StackFileError, readStackFile } from "../../config/stackFile";
 import { printWarning } from "../../config/stackSettings";
 import { parseSection, parseStackFile } from "../../config/stackText";
@@ -45,6 +46,7 @@ const outputOptions = ["--diff", "--json", "-j", "--help", "-h", "--event-log"];
  */
 async function runPreview(
   { root, stack, options }: PreviewRequest,
+  settings: Settings | undefined,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<number> {
@@ -64,7 +66,7 @@ async function runPreview(
       env: { ...env, PULUMI_DEBUG_COMMANDS: "true" },
     });
     const report = existsSync(log)
-      ? previewReport(stack, readFileSync(log, "utf8"), objectAt(policy))
+      ? previewReport(stack, readFileSync(log, "utf8"), objectAt(policy), settings?.features)
       : "";
     // Without any event, the engine has explained why it did not start.
     process.stdout.write(`${report || output.trim()}\n`);
@@ -88,10 +90,14 @@ export async function livePreview(request: PreviewRequest): Promise<number> {
   const written = readStackFile(root, stack);
   // The engine writes a stack file that has no salt. The program prints the warnings.
   refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined, features);
-  await checkBeforePreview(decryptSettings(root, stack, written, features), stack, {
-    isLive: true,
-  });
-  return runPreview(request, [], process.env);
+  const settings = await checkBeforePreview(
+    decryptSettings(root, stack, written, features),
+    stack,
+    {
+      isLive: true,
+    },
+  );
+  return runPreview(request, settings, [], process.env);
 }
 
 /**
@@ -106,7 +112,7 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written, features);
   refuseSecretsInClear(text, stack, features);
-  await checkBeforePreview(text, stack, { isLive: false });
+  const settings = await checkBeforePreview(text, stack, { isLive: false });
   const work = path.join(root, ".lab", "preview");
   const directories: OfflineDirectories = {
     home: path.join(work, "home"),
@@ -133,5 +139,5 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
   });
   const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
   writeFileSync(configFile, dummyStackFile(text, salt, features));
-  return runPreview({ root, stack, options }, ["--config-file", configFile], env);
+  return runPreview({ root, stack, options }, settings, ["--config-file", configFile], env);
 }

@@ -1,3 +1,4 @@
+import type { PlannedFeature } from "../../config/features/plan";
 import { type Json, type JsonObject, objectAt, templateText, textAt } from "../../config/json";
 import { fixesIn, offeredSection, withoutOffer } from "./fixes";
 import { table } from "../shared/table";
@@ -49,7 +50,11 @@ const lastPart = (text: string, separator: string): string =>
   text.slice(text.lastIndexOf(separator) + 1);
 
 /** The innermost component that a resource belongs to, itself included. */
-function groupOf(urn: string, siteOf: ReadonlyMap<string, string>): string {
+function groupOf(
+  urn: string,
+  siteOf: ReadonlyMap<string, string>,
+  featureTitles: ReadonlyMap<string, string>,
+): string {
   const [, , types = "", name = ""] = urn.split("::");
   const component = types.split("$").findLast((type) => type.startsWith("hybrid:")) ?? "";
   const kind = lastPart(component, ":");
@@ -58,7 +63,7 @@ function groupOf(urn: string, siteOf: ReadonlyMap<string, string>): string {
     return `Nodes, ${site}`;
   }
   if (kind === "App") return "Applications";
-  return titles[kind] ?? (kind || "Other resources");
+  return featureTitles.get(component) ?? titles[kind] ?? (kind || "Other resources");
 }
 
 /** @param log event log of the engine: one JSON object a line */
@@ -78,6 +83,17 @@ function readPreview(log: string): Preview {
         return [lastPart(textAt(step, "urn"), ":"), site] as const;
       }),
   );
+  // From the step, because a feature that is switched off has no plan.
+  const featureTitles = new Map(
+    steps
+      .filter((step) => textAt(step, "type").startsWith("hybrid:feature:"))
+      .map((step) => {
+        const title =
+          textAt(step, "new", "inputs", "title") || textAt(step, "old", "inputs", "title");
+        return [textAt(step, "type"), title] as const;
+      })
+      .filter(([, title]) => title !== ""),
+  );
   const changes = steps.flatMap((step): readonly Change[] => {
     const [urn, type, operation] = ["urn", "type", "op"].map((key) => textAt(step, key));
     if (urn === undefined || type === undefined || !Object.hasOwn(signs, operation ?? ""))
@@ -86,7 +102,7 @@ function readPreview(log: string): Preview {
     if (type.startsWith("hybrid:") || type === "pulumi:pulumi:Stack") return [];
     return [
       {
-        group: groupOf(urn, siteOf),
+        group: groupOf(urn, siteOf, featureTitles),
         operation: operation as Operation,
         name: lastPart(urn, ":"),
         kind: lastPart(type, ":"),
@@ -180,8 +196,14 @@ const costPolicy = "monthly-cost-is-shown";
  *
  * @param log event log of the engine
  * @param policySection the section `hybrid:policy` of the stack file
+ * @param features the enabled ones, whose plans can add lines
  */
-export function previewReport(stack: string, log: string, policySection: JsonObject = {}): string {
+export function previewReport(
+  stack: string,
+  log: string,
+  policySection: JsonObject = {},
+  features: readonly PlannedFeature[] = [],
+): string {
   const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera } =
     readPreview(log);
   if (changes.length + unchangedCount + findings.length + errors.length === 0) return "";
@@ -222,6 +244,7 @@ export function previewReport(stack: string, log: string, policySection: JsonObj
         changes.filter((change) => change.group === group),
       ),
     ),
+    ...features.flatMap(({ title, plan }) => section(title, plan.summary?.map(indented) ?? [])),
     ...section("Cost", cost?.map(indented) ?? []),
     ...section(
       "Failure impact",

@@ -57,20 +57,24 @@ async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding>
 }
 
 /** Data for which the stack file configures no backups. */
-function missingJobs({ settings: { cluster, dns, vault } }: CheckContext): readonly Finding[] {
+function missingJobs({ settings }: CheckContext): readonly Finding[] {
+  const { cluster, dns, vault, features = [] } = settings;
   const missing = [
     ...(cluster.etcd.snapshots === undefined ? ["cluster.etcd.snapshots"] : []),
     ...(dns.zones.length > 0 && dns.backup === undefined ? ["dns.backup"] : []),
     ...(vault.storage.backend === "raft" && vault.snapshots === undefined
       ? ["vault.snapshots"]
       : []),
+    ...features
+      .flatMap(({ plan }) => plan.backups ?? [])
+      .flatMap(({ path, bucket }) => (bucket === undefined ? [path] : [])),
   ];
   return missing.map((key) =>
     problem(key, "is not set, so there are no backups", `set a bucket in hybrid:${key}`),
   );
 }
 
-/** Checks that the buckets have recent backups of etcd, the DNS database and Vault. */
+/** Checks that the buckets have recent backups of etcd, the DNS database, Vault and the features. */
 export const backups: Check = {
   name: "copies",
   run: async (context) => {

@@ -1,3 +1,5 @@
+import { featureFile } from "../../../config/features/featureFile";
+import type { Settings } from "../../../config/schema";
 import type { Check } from "../check";
 import { appBackups } from "./appBackups";
 import { backups } from "./backups";
@@ -14,7 +16,7 @@ import { stateBackup } from "./stateBackup";
 import { versions } from "./versions";
 import { volumes } from "./volumes";
 
-/** All checks in the order of the report. Each check follows the checks of its prerequisites. */
+/** The checks of the core in the order of the report. Each check follows the checks of its prerequisites. */
 export const checks: readonly Check[] = [
   versions,
   secretsSet,
@@ -30,4 +32,16 @@ export const checks: readonly Check[] = [
   appBackups,
   prices,
   volumes,
+];
+
+/**
+ * The checks of the core, then those in `doctor.ts` of each enabled feature.
+ *
+ * @param sources the folder that contains `features`
+ */
+export const checksFor = ({ features = [] }: Settings, sources?: string): readonly Check[] => [
+  ...checks,
+  ...features.flatMap(
+    ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
+  ),
 ];

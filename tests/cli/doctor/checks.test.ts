@@ -187,6 +187,31 @@ describe("the check of the backups", () => {
     expect(found[0]?.seen).toContain("cannot be listed");
   });
 
+  it("checks the backups of a plan, and reports one without a bucket", async () => {
+    world = { ...healthy, objects: { ...objects(5), "store/base.tar": hoursAgo(60) } };
+    const context = checkContext({ origin: stub.origin, settings: backupSettings });
+    const { backup } = context.settings.dns;
+    const job = { pattern: "*.tar", command: "kubectl -n store get backups" };
+    const backups = [
+      {
+        ...job,
+        name: "store",
+        path: "store.backup",
+        bucket: backup && { ...backup, prefix: "store" },
+      },
+      { ...job, name: "files", path: "store.files", bucket: undefined },
+    ];
+    const features = [{ key: "store", title: "Store", own: {}, plan: { backups } }];
+    const found = await runCheck(
+      { ...context, settings: { ...context.settings, features } },
+      "copies",
+    );
+    expect(found.filter(({ outcome }) => outcome !== "ok")).toMatchObject([
+      { outcome: "problem", subject: "store.files" },
+      { outcome: "problem", subject: "store in backups/store", fix: job.command },
+    ]);
+  });
+
   it("reports data for which no backups are configured", async () => {
     expect(outcomes(await check("copies"))).toEqual([
       "problem cluster.etcd.snapshots",

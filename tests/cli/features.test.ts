@@ -1,0 +1,72 @@
+import path from "node:path";
+import { checks, checksFor } from "../../cli/doctor/checks";
+import { runFeatureCommand } from "../../cli/feature/featureCommand";
+import { previewReport } from "../../cli/preview/report";
+import { features } from "../support/featureFiles/features";
+import { featureWith, settingsWith } from "../support/plannedFeatures";
+
+const sources = path.join(__dirname, "../support/featureFiles");
+const on = settingsWith(features, { probe: { forbidden: "b" } });
+const off = settingsWith(features, {});
+
+it("adds the doctor's checks of enabled features only", () => {
+  expect(checksFor(off, sources)).toEqual(checks);
+  expect(checksFor(on, sources).slice(checks.length)).toMatchObject([{ name: "probe" }]);
+});
+
+describe("the command of a feature", () => {
+  const context = {
+    directory: sources,
+    stack: "prod",
+    settings: on,
+    args: ["a", "b"],
+    interruption: new AbortController().signal,
+  };
+
+  it("gets its section and its arguments", async () => {
+    expect(await runFeatureCommand("probe", context, sources)).toBe(2);
+  });
+
+  it("is not loaded while the feature is off", () => {
+    expect(() => runFeatureCommand("idle", context, sources)).toThrow(
+      'feature: expected one that is on (probe), got "idle". Fix: correct the name, or add its section to Pulumi.prod.yaml',
+    );
+  });
+});
+
+describe("the report of a preview", () => {
+  const type = "hybrid:feature:wiki";
+  const logOf = (op: string, side: "new" | "old"): string =>
+    [
+      {
+        op,
+        type,
+        urn: `urn:pulumi:prod::hybrid::${type}::wiki`,
+        [side]: { inputs: { title: "Wiki" } },
+      },
+      {
+        op,
+        type: "kubernetes:core/v1:Secret",
+        urn: `urn:pulumi:prod::hybrid::${type}$kubernetes:core/v1:Secret::key`,
+      },
+    ]
+      .map((metadata) => JSON.stringify({ resourcePreEvent: { metadata } }))
+      .join("\n");
+
+  it("has the title and the summary of an enabled feature", () => {
+    const wiki = featureWith({ summary: ["at wiki.example.org"] }, { title: "Wiki" });
+    const planned = settingsWith(
+      { wiki, silent: featureWith({}) },
+      { wiki: {}, silent: {} },
+    ).features;
+    expect(previewReport("prod", logOf("create", "new"), {}, planned)).toMatch(
+      /^prod: 1 to create, 0 unchanged\n {2}Wiki\n +\+ +key +Secret *\n\nWiki\n {2}at wiki.example.org$/,
+    );
+  });
+
+  it("has only the deletions of a feature that is switched off", () => {
+    expect(previewReport("prod", logOf("delete", "old"))).toMatch(
+      /^prod: 1 to delete, 0 unchanged\n {2}Wiki\n +- +key +Secret *$/,
+    );
+  });
+});
