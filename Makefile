@@ -242,7 +242,7 @@ render: $(PACKAGES) ## write every node's machine configuration to dist/render
 	@node start.js cli/render/main.ts $(stack)
 
 .PHONY: schema
-schema: $(PACKAGES) ## write docs/configuration.md and the editors' schema from config/schema.ts
+schema: $(PACKAGES) ## write docs/configuration.md, the editors' schema and the table of rules
 	@node start.js cli/schema/main.ts
 
 .PHONY: check

@@ -1,11 +1,14 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../config/root";
+import { features } from "../../features";
+import { rulePage, withRuleTable } from "./ruleTable";
 import { generatedFiles } from "./schemaFiles";
 
-/* `make schema` writes the files that are generated from `config/schema.ts`. */
+/* `make schema` writes the files that are generated from the schema and the rules. */
 
-for (const [name, text] of Object.entries(generatedFiles())) {
+const files = { ...generatedFiles(), [rulePage]: withRuleTable(features) };
+for (const [name, text] of Object.entries(files)) {
   writeFileSync(path.join(root, name), text);
   process.stdout.write(`${name}\n`);
 }
