@@ -1,4 +1,4 @@
-import { type Change, changeCommand, type Remedy, typeOption } from "./fix";
+import { type Change, changeCommand, changesFix, type Remedy, remedyText, typeOption } from "./fix";
 
 /* For owners' code, which states fixes as text. The product states them with `fix.ts`. */
 
@@ -39,7 +39,9 @@ export function remedyIn(fix: string, stack?: string): Remedy {
   const changes = changesOf(fix).map((change): Change =>
     /^<.*>$/.test(String(change.value)) ? { ...change, isPlaceholder: true } : change,
   );
-  return changes.length > 0 && changes.map((one) => changeCommand(one)).join(" && ") === fix
-    ? { kind: "changes", changes }
+  const [, alternative] = /^(.*?), or run pulumi config /.exec(fix) ?? [];
+  const { remedy } = changesFix(changes, alternative);
+  return changes.length > 0 && remedyText(remedy) === fix
+    ? remedy
     : { kind: "text", text: stack === undefined ? fix : withStack(fix, stack) };
 }

@@ -7,14 +7,14 @@ import {
   mergeJson,
   ownValue,
 } from "../../config/json";
-import { policyKey } from "../../policies/engine/stackFileLine";
+import { policyKey, splitOffer } from "../../policies/engine/stackFileLine";
 
-const offer = /\nTo allow it, write in the stack file: hybrid:policy: (\{.*\})$/m;
-
-/** A message without the settings that it offers. */
-export const withoutOffer = (message: string): string => message.replace(offer, "");
-
-/** The distinct fixes of the messages as shell input. A fix that is not a command becomes a comment. */
+/**
+ * The distinct fixes of the messages as shell input. A fix that is not a command becomes a comment.
+ *
+ * The engine passes on only text, from the program, its hooks, providers and the pack, and `pulumi up` shows all of
+ * it. A message therefore cannot carry a `Remedy`. Its form is `<subject>: <finding>. Fix: <the rest of the line>`.
+ */
 export function fixesIn(messages: readonly string[]): readonly string[] {
   const fixes = messages.flatMap((message) =>
     [...message.matchAll(/^(.*?)\bfix: (.+)$/gim)].map(([, finding = "", fix = ""]) => {
@@ -44,11 +44,9 @@ function union(one: Json | undefined, other: Json): Json {
  * @param current the section in the stack file
  */
 export function offeredSection(messages: readonly string[], current: JsonObject): string {
-  const offers = messages
-    .flatMap((message) => offer.exec(message)?.[1] ?? [])
-    .map((json) => JSON.parse(json) as Json);
+  const offers = messages.map((message) => splitOffer(message).offer).filter(isObject);
   if (offers.length === 0) return "";
-  const section = mergeJson(current, offers.reduce(union));
+  const section = mergeJson(current, offers.reduce<Json>(union, {}));
   // With YAML 1.1, the days of exemptions keep their quotes.
   return stringify({ [policyKey]: section }, { schema: "yaml-1.1" }).trim();
 }

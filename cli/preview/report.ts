@@ -1,6 +1,7 @@
 import type { PlannedFeature } from "../../config/features/plan";
 import { type Json, type JsonObject, objectAt, templateText, textAt } from "../../config/json";
-import { fixesIn, offeredSection, withoutOffer } from "./fixes";
+import { splitOffer } from "../../policies/engine/stackFileLine";
+import { fixesIn, offeredSection } from "./fixes";
 import { table } from "../shared/table";
 
 /** Titles of components, by the last part of their type. */
@@ -173,7 +174,7 @@ const findingLines = (findings: readonly Finding[]): readonly string[] =>
     findings
       .filter(({ policy }) => policy === name)
       .flatMap(({ message }, index) => {
-        const [description = "", ...lines] = withoutOffer(message).split("\n");
+        const [description = "", ...lines] = splitOffer(message).text.split("\n");
         return [...(index === 0 ? [`${name}: ${description}`] : []), ...lines.map(indented)];
       })
       .map(indented),

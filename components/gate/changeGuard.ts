@@ -5,7 +5,6 @@ import { textAt } from "../../config/json";
 import { volumeProblems } from "../../config/planning/appChanges";
 import type { DeployedNode } from "../../config/planning/deployedNodes";
 import type { FixedSettings } from "../../config/planning/fixedSettings";
-import { withStack } from "../../config/printedFix";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import type { HeldVersions } from "../../config/upgradeRun";
@@ -55,7 +54,7 @@ async function checkChanges(settings: Settings, isUpgrade: boolean): Promise<Fix
   if (isUpgrade) return fixedSettings;
   const stack = pulumi.getStack();
   const error = pendingUpgrade(settings, (await deployedStack()).nodes, stack);
-  if (error !== undefined) throw new pulumi.RunError(withStack(error, stack));
+  if (error !== undefined) throw new pulumi.RunError(error);
   return fixedSettings;
 }
 

@@ -2,7 +2,7 @@ import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
-import { setCommand } from "../../config/problem";
+import { changeCommand } from "../../config/fix";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
 import {
   diskImageUrl,
@@ -34,7 +34,7 @@ function hetznerImage(
   if (image.source === "iso" && image.attached) {
     void pulumi.log.warn(
       `hybrid:${isoSetting}: the ISO ${image.name} is attached to new VPS. An installed node that boots ` +
-        `the ISO halts. Fix: after the nodes have joined, ${setCommand(isoSetting, false)}, then 'pulumi up'.`,
+        `the ISO halts. Fix: after the nodes have joined, ${changeCommand({ path: isoSetting, value: false })}, then 'pulumi up'.`,
       opts.parent,
     );
     return { image: placeholderImage, iso: image.name };
@@ -44,7 +44,7 @@ function hetznerImage(
       image: placeholderImage,
       creationError:
         `hybrid:${isoSetting}: a new VPS needs the ISO, got false. Fix: ` +
-        `${setCommand(isoSetting, true)}, then 'pulumi up' again. Existing VPS do not change.`,
+        `${changeCommand({ path: isoSetting, value: true })}, then 'pulumi up' again. Existing VPS do not change.`,
     };
   }
   if (image.id !== undefined) return { image: String(image.id) };

@@ -1,7 +1,6 @@
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { prefixLengthOf } from "../../config/cidr";
-import { withStack } from "../../config/printedFix";
 import { replacedNode } from "../../config/replaceRun";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
 import type { Machine, MachineOptions } from "./machine";
@@ -117,9 +116,8 @@ export function proxmoxMachine(
     pulumi.all([vm.disks, vm.started]).apply(([disks, isStarted]) => {
       // A killed run can leave a stopped VM with the size of its image, which `make recover` replaces.
       if (isStarted === false) return;
-      const problem = systemDiskError(node, diskDatastore, disks);
-      if (problem === undefined) return;
-      const message = withStack(problem, pulumi.getStack());
+      const message = systemDiskError(node, diskDatastore, disks, pulumi.getStack());
+      if (message === undefined) return;
       // The SDK prints the stack trace of an error in `apply`.
       throw Object.assign(new pulumi.RunError(message), { stack: message });
     });

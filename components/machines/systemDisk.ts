@@ -1,4 +1,5 @@
-import { formatValue, setCommand } from "../../config/problem";
+import { changeCommand } from "../../config/fix";
+import { formatValue } from "../../config/problem";
 import type { HomeNodeSettings } from "../../config/schema";
 
 export const systemDiskInterface = "scsi0";
@@ -18,6 +19,7 @@ export function systemDiskError(
   { name, systemDiskGiB }: HomeNodeSettings,
   datastore: string,
   disks: readonly Disk[] = [],
+  stack?: string,
 ): string | undefined {
   const { size = systemDiskGiB, datastoreId = datastore } =
     disks.find((disk) => disk.interface === systemDiskInterface) ?? {};
@@ -31,6 +33,6 @@ export function systemDiskError(
   const path = "sites.home.proxmox.diskDatastore";
   return (
     `hybrid:${path}: the disk of ${name} stays on ${formatValue(datastoreId)} until you move it in Proxmox and refresh the stack, ` +
-    `got ${formatValue(datastore)}. Fix: ${setCommand(path, datastoreId)}`
+    `got ${formatValue(datastore)}. Fix: ${changeCommand({ path, value: datastoreId }, stack)}`
   );
 }

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withStack } from "../../config/printedFix";
-import { formatValue, setCommand } from "../../config/problem";
+import { changeCommand } from "../../config/fix";
+import { formatValue } from "../../config/problem";
 import { proxmoxStorageClass } from "./proxmoxCsiValues";
 
 /** Datastores by StorageClass, from the inputs of the Proxmox CSI driver's release. */
@@ -18,7 +18,11 @@ function datastoresIn(inputs: unknown): ReadonlyMap<string, string> {
 const proxmox = "sites.home.proxmox";
 
 /** The error for a StorageClass whose datastore changes; undefined if there is none. */
-export function datastoreChangeError(before: unknown, after: unknown): string | undefined {
+export function datastoreChangeError(
+  before: unknown,
+  after: unknown,
+  stack?: string,
+): string | undefined {
   const newDatastores = datastoresIn(after);
   for (const [name, datastore] of datastoresIn(before)) {
     const wanted = newDatastores.get(name);
@@ -29,7 +33,7 @@ export function datastoreChangeError(before: unknown, after: unknown): string | 
     const more = `${proxmox}.moreVolumeDatastores.${wanted.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}`;
     return (
       `hybrid:${path}: the StorageClass '${name}' exists and keeps the datastore ${formatValue(datastore)}, got ${formatValue(wanted)}. ` +
-      `Fix: ${setCommand(path, datastore)}, and for a further StorageClass ${setCommand(more, wanted)}`
+      `Fix: ${changeCommand({ path, value: datastore }, stack)}, and for a further StorageClass ${changeCommand({ path: more, value: wanted }, stack)}`
     );
   }
   return undefined;
@@ -44,8 +48,8 @@ export const rejectDatastoreChange = (name: string): pulumi.ResourceHookBinding 
     new pulumi.ResourceHook(
       `${name}-keep-datastores`,
       ({ oldInputs, newInputs }) => {
-        const message = datastoreChangeError(oldInputs, newInputs);
-        if (message !== undefined) throw new Error(withStack(message, pulumi.getStack()));
+        const message = datastoreChangeError(oldInputs, newInputs, pulumi.getStack());
+        if (message !== undefined) throw new Error(message);
       },
       { onDryRun: true },
     ),

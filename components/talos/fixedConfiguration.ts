@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseAllDocuments } from "yaml";
+import { changeCommand } from "../../config/fix";
 import { isList, isObject, type Json, templateText, textAt, valueAt } from "../../config/json";
-import { withStack } from "../../config/printedFix";
-import { formatValue, setCommand } from "../../config/problem";
+import { formatValue } from "../../config/problem";
 import { versionChange } from "./versions";
 
 const firstOf = (list: Json | undefined): string => (isList(list) ? templateText(list[0]) : "");
@@ -53,6 +53,7 @@ export function fixedSettingChange(
   oldInputs: unknown,
   newInputs: unknown,
   isUpgrade = false,
+  stack?: string,
 ): string | undefined {
   const [before, after] = [fixedSettings(oldInputs), fixedSettings(newInputs)];
   // Without a network, the configuration is of another kind, or unknown in this preview.
@@ -67,7 +68,7 @@ export function fixedSettingChange(
         `Fix: in the stack file, set it to ${old}, or replace the node (docs/runbooks/README.md)`
       );
     }
-    return `hybrid:${key}: a running cluster cannot change it, got ${formatValue(wanted)} for ${formatValue(old)}. Fix: ${setCommand(key, old)}`;
+    return `hybrid:${key}: a running cluster cannot change it, got ${formatValue(wanted)} for ${formatValue(old)}. Fix: ${changeCommand({ path: key, value: old }, stack)}`;
   }
   if (isUpgrade) return undefined;
   return versionChange(documentsOf(oldInputs), documentsOf(newInputs), pulumi.getStack());
@@ -98,8 +99,8 @@ export const keepFixedSettings = (
     `${name}-fixed-settings`,
     async ({ oldInputs, newInputs }) => {
       const inputs = [await resolved(oldInputs), await resolved(newInputs)] as const;
-      const problem = fixedSettingChange(nodeName, ...inputs, isUpgrade);
-      if (problem !== undefined) throw new Error(withStack(problem, pulumi.getStack()));
+      const problem = fixedSettingChange(nodeName, ...inputs, isUpgrade, pulumi.getStack());
+      if (problem !== undefined) throw new Error(problem);
     },
     { onDryRun: true },
   );

@@ -1,6 +1,7 @@
 import { kubernetesImages } from "../../catalog/images";
+import { changeCommand } from "../../config/fix";
 import { type Json, textAt } from "../../config/json";
-import { formatValue, setCommand } from "../../config/problem";
+import { formatValue } from "../../config/problem";
 import type { Role } from "../../config/schema";
 import { type HeldVersions, type KubernetesPart, kubernetesParts } from "../../config/upgradeRun";
 import { minorDistance, tagOf, versionObstacle } from "../../config/versions";
@@ -53,7 +54,7 @@ export function versionChange(
     const obstacle = versionObstacle(old, wanted);
     return obstacle === undefined
       ? `hybrid:${key}: 'pulumi up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`
-      : `hybrid:${key}: ${obstacle}, ${got}. Fix: ${setCommand(key, old)}, or set the next minor version and run '${upgrade}'`;
+      : `hybrid:${key}: ${obstacle}, ${got}. Fix: ${changeCommand({ path: key, value: old }, stack)}, or set the next minor version and run '${upgrade}'`;
   }
   return undefined;
 }

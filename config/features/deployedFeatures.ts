@@ -1,5 +1,6 @@
 import { type JsonObject, textAt } from "../json";
-import { formatValue, type Problem, setCommand } from "../problem";
+import { settingFix } from "../fix";
+import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
 import type { Plan, PlannedFeature, PlannedFixedSetting } from "./plan";
 import { isKept, objectsOf, qualifiedName } from "./planObjects";
@@ -37,7 +38,7 @@ export function fixedFeatureProblems(
     if (mayGrow && Number(value) > Number(deployed)) return [];
     const found = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}`;
     const message = `${found}; ${reason}.\n    to change it: ${steps}`;
-    return [{ path, message, fix: setCommand(path, deployed) }];
+    return [{ path, message, ...settingFix(path, deployed) }];
   });
 }
 

@@ -18,7 +18,7 @@ import {
 import { noteUnknownSettings } from "./unknownSettings";
 import { named, shownResource } from "./namedResource";
 import { programInputs } from "./program";
-import { stackFileLine } from "./stackFileLine";
+import { offerLine } from "./stackFileLine";
 import { notingUnchecked } from "./uncheckedValues";
 
 /** A violation: the resource, its value, and the expected value. */
@@ -103,10 +103,7 @@ function reporter(
   return ({ subject, formerSubject, actual, expected, urn, allowedBy, fix = remediationSteps }) => {
     const subjects = [subject, formerSubject ?? subject];
     if (subjects.some((one) => isExempt(configured.exemptions ?? [], one))) return;
-    const permission =
-      allowedBy === undefined
-        ? ""
-        : `\nTo allow it, write in the stack file: ${stackFileLine(name, allowedBy)}`;
+    const permission = allowedBy === undefined ? "" : offerLine(name, allowedBy);
     const message = `${subject}: ${actual}, expected ${expected}. Fix: ${fix}${permission}`;
     // An object of a YAML file registers with the file, and as a resource of its own.
     const isOfYaml = (urn ?? ownUrn).includes("kubernetes:yaml");

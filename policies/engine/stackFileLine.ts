@@ -1,3 +1,5 @@
+import type { Json } from "../../config/json";
+
 /** The section of the stack file that the pack reads its settings from. */
 export const policyKey = "hybrid:policy";
 
@@ -32,4 +34,28 @@ export function stackFileLine(rule: string, settings: Section): string {
   }
   if (Object.keys(rest).length > 0) policy["rules"] = { [rule]: rest };
   return `${policyKey}: ${JSON.stringify(policy)}`;
+}
+
+/*
+ * The engine passes a violation on as text only. The settings that would allow it travel in its last line, as JSON
+ * after a fixed prefix.
+ */
+const offerPrefix = "\nTo allow it, write in the stack file: ";
+
+/** The last line of a violation that these settings allow. */
+export const offerLine = (rule: string, settings: Section): string =>
+  offerPrefix + stackFileLine(rule, settings);
+
+/** Separates a violation from the part of `hybrid:policy` that `offerLine` has added. */
+export function splitOffer(message: string): { readonly text: string; readonly offer?: Json } {
+  const prefix = `${offerPrefix}${policyKey}: `;
+  const start = message.lastIndexOf(prefix);
+  if (start < 0) return { text: message };
+  try {
+    const offer = JSON.parse(message.slice(start + prefix.length)) as Json;
+    return { text: message.slice(0, start), offer };
+  } catch {
+    // The prefix is part of a value that the violation quotes.
+    return { text: message };
+  }
 }
