@@ -60,10 +60,18 @@ it("has the Gateway API version of the local chart", () => {
 });
 
 it("sizeValues returns sizes and replica counts at the paths of the chart", () => {
+  const [controller, webhook] = charts.certManager.workloads;
+  const [own, ofWebhook] = [controller.containers[0].size, webhook.containers[0].size];
   expect(sizeValues(charts.certManager)).toMatchObject({
-    replicaCount: 2,
-    resources: { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "192Mi" } },
-    webhook: { replicaCount: 2, resources: { limits: { memory: "96Mi" } } },
+    replicaCount: controller.replicas.count,
+    resources: {
+      requests: { cpu: `${own.requestMillicores}m`, memory: `${own.requestMiB}Mi` },
+      limits: { memory: `${own.limitMiB}Mi` },
+    },
+    webhook: {
+      replicaCount: webhook.replicas.count,
+      resources: { limits: { memory: `${ofWebhook.limitMiB}Mi` } },
+    },
   });
 });
 

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
+import { defaultVersions } from "../../catalog/images";
 import { HybridCluster } from "../../components/hybridCluster";
 import { PersistentAuth } from "../../components/persistentAuth";
 import type { Settings } from "../../config/schema";
@@ -215,8 +216,8 @@ describe("HybridCluster", () => {
     for (const inputs of generated) {
       expect(inputs).toMatchObject({
         clusterEndpoint: "https://localhost:7445",
-        talosVersion: "v1.13.9",
-        kubernetesVersion: "v1.36.3",
+        talosVersion: defaultVersions.talos,
+        kubernetesVersion: defaultVersions.kubernetes,
         docs: false,
         examples: false,
       });
@@ -294,7 +295,7 @@ describe("HybridCluster", () => {
     const lookups = built.calls.filter(({ token }) => token === "hcloud:index/getImage:getImage");
     expect(lookups.map(({ inputs }) => inputs as unknown)).toEqual([
       {
-        withSelector: "os=talos,version=v1.13.9,schematic=ce4c980550dd2ab1b17bbf2b08801c7e",
+        withSelector: `os=talos,version=${defaultVersions.talos},schematic=ce4c980550dd2ab1b17bbf2b08801c7e`,
         withArchitecture: "x86",
         mostRecent: true,
       },

@@ -1,3 +1,4 @@
+import { defaultVersions } from "../../catalog/images";
 import { validate } from "../../config/validate";
 import { homeNode, prodNodes, settings, settingsInput, vpsNode } from "../support/settings";
 import { homeCp1, moreVps, node, nodes, manyPorts, web } from "./fixture";
@@ -170,7 +171,7 @@ test("validate converts a timestamp of Pulumi to the order date", () => {
 
 test("the schema sets the defaults", () => {
   const { cluster, network, sites, dns, vault } = settings();
-  expect(cluster.talosVersion).toBe("v1.13.9");
+  expect(cluster.talosVersion).toBe(defaultVersions.talos);
   expect(cluster.etcd).toEqual({ heartbeatMilliseconds: 250, electionMilliseconds: 2_500 });
   expect(cluster.allowDownPeerBypass).toBe(false);
   expect(network.podCidr).toBe("10.244.0.0/16");

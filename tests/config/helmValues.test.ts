@@ -1,3 +1,4 @@
+import { charts } from "../../catalog";
 import { memoryOnOneVps } from "../../config/planning/memory";
 import { validate } from "../../config/validate";
 import { settings, settingsInput } from "../support/settings";
@@ -35,11 +36,14 @@ test("accepts null, and values that the catalogue does not describe", () => {
 });
 
 test("counts replicas and memory of the stack file for a VPS", () => {
-  const values = { replicaCount: 3, resources: { requests: { memory: "100Mi" } } };
+  const [{ replicas, containers }] = charts.certManager.workloads;
+  const { requestMiB, limitMiB } = containers[0].size;
+  const resources = { requests: { memory: `${requestMiB + 1}Mi` } };
+  const values = { replicaCount: replicas.count + 1, resources };
   const before = memoryOnOneVps(settings());
   const after = memoryOnOneVps({ ...settings(), helmValues: { "cert-manager": values } });
-  expect(after.requestsMiB - before.requestsMiB).toBe(3 * 100 - 2 * 64);
-  expect(after.limitsMiB - before.limitsMiB).toBe(192);
+  expect(after.requestsMiB - before.requestsMiB).toBe(requestMiB + replicas.count + 1);
+  expect(after.limitsMiB - before.limitsMiB).toBe(limitMiB);
 });
 
 test("rejects memory that a VPS does not have", () => {

@@ -1,3 +1,6 @@
+import { defaultVersions } from "../../catalog/images";
+import { settingsSchema } from "../../config/schema";
+import { allSecretKeys } from "../../config/secrets";
 import { node, nodes, web, type Rejection } from "./fixture";
 import { prodNodes } from "../support/settings";
 
@@ -9,7 +12,7 @@ export const rejectedShapes: readonly Rejection[] = [
     "an unknown section",
     { galera: { members: 3 } },
     [
-      "galera: unknown key; known keys: cluster, network, sites, nodes, certificates, gateway, registryMirrors, talosPatches, helmValues, dns, vault, inference, apps, appBackups, sharedStorage, policy, hcloudToken, hcloudCsiToken, proxmoxApiToken, sealingCertificate, sealingPrivateKey, backupAccessKeyId, backupSecretKey, vaultTransitToken, vaultAwsAccessKeyId, vaultAwsSecretAccessKey, vaultGcpCredentials, vaultAzureClientSecret, vaultPostgresUrl, vaultOidcClientSecret",
+      `galera: unknown key; known keys: ${[...Object.keys(settingsSchema.shape), ...allSecretKeys].join(", ")}`,
     ],
   ],
   [
@@ -102,14 +105,16 @@ export const rejectedShapes: readonly Rejection[] = [
     "releases with leading zeros",
     { cluster: { kubernetesVersion: "v1.36.03" }, dns: { versions: { mariaDb: "11.08.8" } } },
     [
-      "cluster.kubernetesVersion: expected a release such as 'v1.36.3', got \"v1.36.03\"",
-      "dns.versions.mariaDb: expected a release such as '11.8.8', got \"11.08.8\"",
+      `cluster.kubernetesVersion: expected a release such as '${defaultVersions.kubernetes}', got "v1.36.03"`,
+      `dns.versions.mariaDb: expected a release such as '${defaultVersions.mariaDb}', got "11.08.8"`,
     ],
   ],
   [
     "a pre-release",
     { cluster: { kubernetesVersion: "v1.36.0-rc.1" } },
-    ["cluster.kubernetesVersion: expected a release such as 'v1.36.3', got \"v1.36.0-rc.1\""],
+    [
+      `cluster.kubernetesVersion: expected a release such as '${defaultVersions.kubernetes}', got "v1.36.0-rc.1"`,
+    ],
   ],
   [
     "a heartbeat interval below 50 ms",

@@ -80,7 +80,8 @@ describe("the production program", () => {
       .filter(ofType("ConfigurationApply"))
       .map(({ inputs }) => String(inputs?.["configPatches"]));
 
-    expect(patches).toHaveLength(5);
+    expect(patches).toHaveLength(program.filter(({ type }) => type.endsWith(":TalosNode")).length);
+    expect(patches).not.toEqual([]);
     for (const text of patches) expect(text).toMatch(/allowDownPeerBypass: (true|false)/);
   });
 

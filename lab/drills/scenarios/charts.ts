@@ -3,6 +3,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseDocument } from "yaml";
 import { charts as catalog, type InstalledChart } from "../../../catalog";
+import { defaultVersions } from "../../../catalog/images";
 import { isActive, isReady, nameOf } from "../../../cli/maintenance/objects";
 import { exportedState } from "../../../cli/recover/lock";
 import { isReplica } from "../../../cli/replaceNode/volumes";
@@ -69,7 +70,7 @@ async function oneAtATime(context: DrillContext, client: ApiClient): Promise<voi
   const old = (await readyPods()).map(({ metadata }) => textAt(metadata, "uid"));
   const changed = parseDocument(stackFile);
   changed.setIn(["config", "hybrid:vault", "memoryMiB"], 480);
-  changed.setIn(["config", "hybrid:dns", "versions", "mariaDb"], "11.8.9");
+  changed.setIn(["config", "hybrid:dns", "versions", "mariaDb"], `${defaultVersions.mariaDb}1`);
   lab.configure(changed.toString());
   const restarted = new Set<string>();
   const ofService = (names: Iterable<string>, service: string): readonly string[] =>

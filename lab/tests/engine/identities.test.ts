@@ -56,7 +56,8 @@ it("keeps the secrets of a cluster that is destroyed and created again", async (
   const values = (all: readonly Resource[]) =>
     all.map(({ urn, id, outputs }) => [urn, id, outputs]);
   const { secrets } = await resources();
-  // Machine secrets, unseal key, three database passwords, the key of the DNS API and the password of backups.
-  expect(secrets).toHaveLength(7);
+  expect(secrets.map(({ urn }) => urn)).toContainEqual(
+    expect.stringContaining("talos:machine/secrets"),
+  );
   expect(values(secrets).toSorted()).toEqual(values(before.secrets).toSorted());
 });

@@ -1,4 +1,5 @@
 import { parse, parseAllDocuments } from "yaml";
+import { defaultVersions } from "../../../catalog/images";
 import {
   nodeConfiguration,
   renderedFiles,
@@ -92,9 +93,9 @@ describe("the rendered files", () => {
     expect(snapshotCommand(settings())).toBe(
       "hcloud-upload-image upload --architecture x86 --compression xz --image-url " +
         "https://factory.talos.dev/image/" +
-        "ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515/v1.13.9/" +
-        "hcloud-amd64.raw.xz --labels os=talos,version=v1.13.9," +
-        'schematic=ce4c980550dd2ab1b17bbf2b08801c7e --description "Talos v1.13.9"',
+        `ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515/${defaultVersions.talos}/` +
+        `hcloud-amd64.raw.xz --labels os=talos,version=${defaultVersions.talos},` +
+        `schematic=ce4c980550dd2ab1b17bbf2b08801c7e --description "Talos ${defaultVersions.talos}"`,
     );
   });
 });

@@ -1,3 +1,5 @@
+import { charts } from "../../../catalog";
+import { gatewayApiVersion } from "../../../catalog/gatewayApi";
 import { ClusterNetwork } from "../../../components/platform/clusterNetwork";
 import { mtuChain } from "../../../config/planning/mtuChain";
 import { record } from "../../support/record";
@@ -42,7 +44,7 @@ describe("ClusterNetwork", () => {
     const { inputs, opts } = named(await build(), "network-gateway-api");
     expect(inputs).toMatchObject({
       chart: "./charts/gateway-api",
-      version: "1.6.1",
+      version: gatewayApiVersion,
       namespace: "kube-system",
     });
     expect(inputs).not.toHaveProperty("repositoryOpts");
@@ -53,7 +55,7 @@ describe("ClusterNetwork", () => {
     const cilium = releases(await build()).get("cilium");
     expect(cilium?.inputs).toMatchObject({
       chart: "cilium",
-      version: "1.20.5",
+      version: charts.cilium.version,
       repositoryOpts: { repo: "https://helm.cilium.io" },
       namespace: "kube-system",
       skipAwait: false,

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
+import { charts } from "../../../catalog";
 import { ClusterStorage } from "../../../components/platform/clusterStorage";
 import { datastoreChangeError } from "../../../components/platform/fixedDatastores";
 import type { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
@@ -59,9 +60,9 @@ describe("ClusterStorage", () => {
       dependsOn.includes("earlier"),
     ]);
     expect(installed).toEqual([
-      ["proxmox-csi-plugin", "csi-proxmox", "0.5.9", true, true],
-      ["hcloud-csi", "kube-system", "2.22.1", true, true],
-      ["local-path-provisioner", "local-path-storage", "0.0.37", true, true],
+      ["proxmox-csi-plugin", "csi-proxmox", charts.proxmoxCsi.version, true, true],
+      ["hcloud-csi", "kube-system", charts.hcloudCsi.version, true, true],
+      ["local-path-provisioner", "local-path-storage", charts.localPath.version, true, true],
     ]);
   });
 

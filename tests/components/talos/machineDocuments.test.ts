@@ -1,4 +1,5 @@
 import { parse } from "yaml";
+import { defaultVersions } from "../../../catalog/images";
 import { mtuChain } from "../../../config/planning/mtuChain";
 import { serializeDocument } from "../../../components/talos/document";
 import { addressDocument, machineDocuments } from "../../../components/talos/machineDocuments";
@@ -99,7 +100,7 @@ describe("machineDocuments", () => {
         machine: {
           install: {
             disk: "/dev/sda",
-            image: `factory.talos.dev/hcloud-installer/${agentSchematic}:v1.13.9`,
+            image: `factory.talos.dev/hcloud-installer/${agentSchematic}:${defaultVersions.talos}`,
             grubUseUKICmdline: true,
           },
           nodeLabels: {
@@ -125,7 +126,7 @@ describe("machineDocuments", () => {
         machine: {
           install: {
             disk: "/dev/sda",
-            image: `factory.talos.dev/nocloud-installer/${agentSchematic}:v1.13.9`,
+            image: `factory.talos.dev/nocloud-installer/${agentSchematic}:${defaultVersions.talos}`,
             grubUseUKICmdline: true,
           },
           nodeLabels: homeLabels,
@@ -146,13 +147,14 @@ describe("machineDocuments", () => {
       ...unknown[],
     ];
     const image = machine.machine.install.image;
-    expect(image).toMatch(/^factory\.talos\.dev\/nocloud-installer\/[0-9a-f]{64}:v1\.13\.9$/);
+    expect(image).toMatch(/^factory\.talos\.dev\/nocloud-installer\/[0-9a-f]{64}:/);
+    expect(image).toEqual(expect.stringMatching(`:${defaultVersions.talos}$`));
     expect(image).not.toContain(agentSchematic);
     expect(JSON.parse(JSON.stringify(machine).replace(/[0-9a-f]{64}/, gpuSchematic))).toEqual({
       machine: {
         install: {
           disk: "/dev/sda",
-          image: `factory.talos.dev/nocloud-installer/${gpuSchematic}:v1.13.9`,
+          image: `factory.talos.dev/nocloud-installer/${gpuSchematic}:${defaultVersions.talos}`,
           grubUseUKICmdline: true,
         },
         nodeLabels: {
