@@ -1,6 +1,7 @@
 /*
  * The rule of each key of the stack file for its change on a running cluster. The program takes its refusals
  * from this table, and the configuration reference prints it. A key that is no map needs a row.
+ * The rows of a feature are in its `changes`.
  */
 
 /** A change that the program rejects before it changes a resource. */

@@ -295,15 +295,17 @@ export const appsSchema = (app: typeof appSchema) =>
 
 /** The sections of the core. `stackSchemaOf` adds those of features. */
 export const settingsSchema = z.strictObject({
-  cluster,
-  network,
-  sites: z.strictObject({
-    vps: vpsSite.prefault({}).describe("The Hetzner site."),
-    home: homeSite.describe("The home site."),
-  }),
+  cluster: cluster.describe("Name, Talos and Kubernetes release, etcd, and timeouts."),
+  network: network.describe("Pod and service networks, admin networks, and published ports."),
+  sites: z
+    .strictObject({
+      vps: vpsSite.prefault({}).describe("The Hetzner site."),
+      home: homeSite.describe("The home site."),
+    })
+    .describe("The Hetzner location and image; the home LAN and its Proxmox host."),
   nodes: z.array(nodeSchema).min(1).describe("The nodes of the cluster."),
-  certificates,
-  gateway: gateway.prefault({}),
+  certificates: certificates.describe("The certificate authority of the shared Gateway."),
+  gateway: gateway.prefault({}).describe("Host names with TLS."),
   registryMirrors: registryMirrors
     .default({})
     .describe(
@@ -315,9 +317,13 @@ export const settingsSchema = z.strictObject({
       "Patches of the Talos machine config, for `all` nodes, a role (`controlplane`, `worker`) or a node by its name. Each is a document with apiVersion and kind, or a part of the v1alpha1 document. They are applied in this order, after those of the program.",
     ),
   helmValues: helmValuesSchema(Object.values(charts).map(({ name }) => name)),
-  dns: dnsSchema.prefault({}),
-  vault: vaultSchema.prefault({}),
-  inference: inferenceSchema.prefault({}),
+  dns: dnsSchema
+    .prefault({})
+    .describe("Zones, name servers, and their database. Off without a zone."),
+  vault: vaultSchema.prefault({}).describe("Flavor, storage, seal, logins and snapshots of Vault."),
+  inference: inferenceSchema
+    .prefault({})
+    .describe("Language models on a GPU node. Off without `hostname`."),
   apps: appsSchema(appSchema),
   appBackups: bucket({ prefix: "apps", cron: "13 3 * * *" })
     .optional()

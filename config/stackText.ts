@@ -9,6 +9,7 @@ import {
   warningConfigBytes,
 } from "./configSize";
 import { coreTag, engineSyntaxErrors } from "./engineSyntax";
+import { smallestSection } from "./features/enabled";
 import type { Features } from "./features/feature";
 import { stackSchemaOf } from "./features/stackSchema";
 import { editFix, textFix } from "./fix";
@@ -70,6 +71,17 @@ function sizeProblems({
   return [{ path: "config", label: "config", message, ...textFix(configSizeFix), isWarning: true }];
 }
 
+/** Pulumi passes a section without a value as if it were absent. */
+const emptyFeatureProblems = (sections: Entries, features: Features = {}): readonly Problem[] =>
+  Object.entries(features)
+    .filter(([key]) => key in sections && sections[key] === undefined)
+    .map(([path, feature]) => ({
+      path,
+      message: "is empty, which does not switch the feature on",
+      ...editFix(`write hybrid:${path}: ${smallestSection(feature)}, or remove the key`),
+      isWarning: true,
+    }));
+
 const duplicateProblems = ({ duplicates }: YamlText): readonly Problem[] =>
   duplicates.map(({ path, message, fix, line }) => {
     const [root = "", key = root, ...below] = path;
@@ -117,6 +129,7 @@ export function parseStackFile(text: string, features?: Features): ParsedStackFi
     ...topLevelProblems(root, yaml, features),
     ...duplicateProblems(yaml),
     ...namespaceProblems(written, yaml, features),
+    ...emptyFeatureProblems(sections, features),
     ...changedValueProblems(file),
     ...clearSecretProblems(config, sections["apps"], features),
   ];

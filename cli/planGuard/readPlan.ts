@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { backupSecretKeys, secretKeys, vaultSecretKeys } from "../../config/secrets";
-import { dummySecrets, dummySetting } from "../../simulation/engine/dummyStack";
+import { stackSchemaOf } from "../../config/features/stackSchema";
+import { features } from "../../features";
+import { dummySetting } from "../../simulation/engine/dummyStack";
 import { maskedSecret, signatureKey } from "../shared/engineValues";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, previewCommand } from "./planError";
@@ -80,11 +81,10 @@ function rejectOtherDocuments(value: unknown): void {
 }
 
 function rejectSecrets(text: string, { config }: Preview): void {
-  const hasSecret = [...secretKeys, ...backupSecretKeys, ...vaultSecretKeys].some((name) => {
-    const key = `hybrid:${name}`;
-    const value = config[key];
+  const hasSecret = stackSchemaOf(features).secrets.some(({ key, dummy }) => {
+    const value = config[`hybrid:${key}`];
     // `make preview` uses dummy secrets.
-    return ![undefined, maskedSecret, dummySecrets[key] ?? dummySetting].includes(value as string);
+    return ![undefined, maskedSecret, dummy, dummySetting].includes(value as string);
   });
   if (!hasSecret && !plaintextSecret.test(text)) return;
   throw new PlanError(

@@ -1,7 +1,6 @@
 import type { CoreSettings } from "../../config/schema";
-import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../../config/secrets";
 
-/** The YAML example of each section in the configuration reference. */
+/** The YAML example of each section of the core in the configuration reference. */
 export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
   cluster: `
   name: hybrid
@@ -59,26 +58,6 @@ export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
   policy: `
   budget: { totalEuros: 200, vpsEuros: 200 }
   rules: { images-are-pinned: disabled }`,
-};
-
-export const secretDescriptions: Readonly<
-  Record<SecretKey | BackupSecretKey | VaultSecretKey, string>
-> = {
-  hcloudToken: "Required. API token of the Hetzner project, with write access.",
-  hcloudCsiToken: "Required. Second Hetzner token with write access, for the CSI driver.",
-  proxmoxApiToken: "Required. Proxmox API token: `user@realm!token=uuid`.",
-  sealingCertificate: "Required. Certificate (PEM) that encrypts SealedSecrets.",
-  sealingPrivateKey: "Required. Private key (PEM) that decrypts SealedSecrets.",
-  backupAccessKeyId: "For backups. S3 access key id with write access to the buckets.",
-  backupSecretKey: "For backups. S3 secret access key.",
-  vaultTransitToken: "For `vault.unseal.by: transit`. Token that may use the transit key.",
-  vaultAwsAccessKeyId: "For `vault.unseal.by: awskms`. AWS access key id.",
-  vaultAwsSecretAccessKey: "For `vault.unseal.by: awskms`. AWS secret access key.",
-  vaultGcpCredentials: "For `vault.unseal.by: gcpckms`. JSON key of a service account.",
-  vaultAzureClientSecret: "For `vault.unseal.by: azurekeyvault`. Client secret.",
-  vaultPostgresUrl:
-    "For `vault.storage.backend: postgresql`. `postgres://user:password@host:5432/database?sslmode=verify-full`.",
-  vaultOidcClientSecret: "For `vault.oidc`. Client secret at the identity provider.",
 };
 
 /** What the rules of `config/changeRules.ts` mean. */

@@ -1,6 +1,8 @@
 import { z } from "zod";
-import { type ChangeRule, changeRules } from "../../config/changeRules";
+import type { ChangeRule } from "../../config/changeRules";
 import { editorSchemas } from "../../config/editorSchema";
+import type { Feature, Features } from "../../config/features/feature";
+import { stackSchemaOf } from "../../config/features/stackSchema";
 import {
   type Json,
   type JsonObject,
@@ -10,25 +12,33 @@ import {
   templateText,
   textAt,
 } from "../../config/json";
-import { settingsSchema } from "../../config/schema";
-import { allSecretKeys } from "../../config/secrets";
-import { ruleDescriptions, secretDescriptions, sectionExamples } from "./referenceTexts";
+import { features as allFeatures } from "../../features";
+import { ruleDescriptions, sectionExamples } from "./referenceTexts";
 
 /** JSON schemas of the sections of a stack file, with defaults and descriptions. */
-const sectionSchemas = (): JsonObject =>
+const sectionSchemas = (features: Features): JsonObject =>
   objectAt(
-    z.toJSONSchema(settingsSchema, { io: "input", unrepresentable: "any" }) as unknown as Json,
+    z.toJSONSchema(stackSchemaOf(features).sections, {
+      io: "input",
+      unrepresentable: "any",
+    }) as unknown as Json,
     "properties",
   );
 
 /** JSON schema of a stack file, for editors. */
-function stackFileSchema(): JsonObject {
-  const secret = {
-    type: "object",
-    properties: { secure: { type: "string" } },
-    description: "Encrypted; set it with `pulumi config set --secret`.",
-  };
-  const sections = Object.entries(editorSchemas());
+function stackFileSchema(features: Features): JsonObject {
+  const secrets = stackSchemaOf(features).secrets.map(
+    ({ key, description }) =>
+      [
+        key,
+        {
+          type: "object",
+          properties: { secure: { type: "string" } },
+          description: `${description} Encrypted; set it with \`pulumi config set --secret\`.`,
+        },
+      ] as const,
+  );
+  const sections = Object.entries(editorSchemas(features));
   return {
     $schema: "https://json-schema.org/draft/2020-12/schema",
     title: "Stack file of hybrid",
@@ -36,10 +46,9 @@ function stackFileSchema(): JsonObject {
     properties: {
       config: {
         type: "object",
-        properties: {
-          ...Object.fromEntries(sections.map(([key, schema]) => [`hybrid:${key}`, schema])),
-          ...Object.fromEntries(allSecretKeys.map((key) => [`hybrid:${key}`, secret])),
-        },
+        properties: Object.fromEntries(
+          [...sections, ...secrets].map(([key, schema]) => [`hybrid:${key}`, schema]),
+        ),
       },
     },
   };
@@ -143,14 +152,21 @@ const fullPath = (section: string, { path }: Row): string =>
   path.startsWith("[]") ? `${section}${path}` : `${section}.${path}`;
 
 /** Every key of the stack file, each with whether the schema has keys below it. */
-export function stackFileKeys(): ReadonlyMap<string, { readonly hasKeys: boolean }> {
-  const paths = Object.entries(sectionSchemas()).flatMap(([key, schema]) => [
+export function stackFileKeys(
+  features: Features = allFeatures,
+): ReadonlyMap<string, { readonly hasKeys: boolean }> {
+  const paths = Object.entries(sectionSchemas(features)).flatMap(([key, schema]) => [
     key,
     ...rowsBelow("", objectAt(schema)).map((row) => fullPath(key, row)),
   ]);
   const hasKeys = (path: string): boolean =>
     paths.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[]`));
-  return new Map([...paths, ...allSecretKeys].map((path) => [path, { hasKeys: hasKeys(path) }]));
+  return new Map(
+    [...paths, ...stackSchemaOf(features).secretKeys].map((path) => [
+      path,
+      { hasKeys: hasKeys(path) },
+    ]),
+  );
 }
 
 const ruleNames: Readonly<Record<ChangeRule["kind"], string>> = {
@@ -160,23 +176,48 @@ const ruleNames: Readonly<Record<ChangeRule["kind"], string>> = {
   refused: "",
 };
 
+const withLinks = (text: string): string =>
+  text.replaceAll(/docs\/((?:\w+\/)?([\w-]+\.md)(?:#[\w-]+)?)/g, "[$2]($1)");
+
 /** The rule of a key, with links. Empty for a map whose keys have the rules. */
-function ruleOf(path: string): string {
-  const rule = changeRules[path];
+function ruleText(rule: ChangeRule | undefined): string {
   if (rule === undefined) return "";
   const { kind, note, refusal } = rule;
   const changes = refusal?.when === undefined ? "" : ` for ${refusal.when}`;
   const refused =
     refusal && `**Refused**${changes}: ${refusal.reason}. To change it, ${refusal.steps}.`;
-  return [ruleNames[kind], note, refused]
-    .filter(Boolean)
-    .join(" ")
-    .replaceAll(/docs\/((?:\w+\/)?([\w-]+\.md)(?:#[\w-]+)?)/g, "[$2]($1)");
+  return withLinks([ruleNames[kind], note, refused].filter(Boolean).join(" "));
+}
+
+/** The example of a feature, indented to stand below the key of its section. */
+function indented(example: string): string {
+  const lines = example
+    .replace(/^\s*\n/, "")
+    .trimEnd()
+    .split("\n");
+  const margin = lines[0]?.search(/\S/) ?? 0;
+  return lines.map((line) => `\n  ${line.slice(margin)}`.trimEnd() || "\n").join("");
+}
+
+/** How a feature is switched on. */
+function featureNote(feature: Feature, features: Features): string {
+  const needed = Object.entries(features)
+    .filter(([, other]) => feature.needs?.includes(other))
+    .map(([key]) => `[\`hybrid:${key}\`](#hybrid${key.toLowerCase()})`);
+  const appKeys = Object.keys(feature.appKeys ?? {}).map((key) => `\`${key}\``);
+  const charts = feature.charts.map(({ name }) => `\`${name}\``);
+  return [
+    `Optional. It is off without this section${appKeys.length === 0 ? "" : `, unless an application sets ${appKeys.join(" or ")}`}.`,
+    ...(needed.length === 0 ? [] : [`It needs ${needed.join(" and ")}.`]),
+    ...(charts.length === 0 ? [] : [`Charts for \`hybrid:helmValues\`: ${charts.join(", ")}.`]),
+  ].join(" ");
 }
 
 /** The reference of all keys in Markdown. */
-function configurationReference(): string {
-  const sections = Object.entries(sectionSchemas()).flatMap(([key, schema]) => {
+function configurationReference(features: Features): string {
+  const { changeRules, secrets } = stackSchemaOf(features);
+  const ruleOf = (path: string): string => ruleText(changeRules[path]);
+  const sections = Object.entries(sectionSchemas(features)).flatMap(([key, schema]) => {
     if (!isObject(schema)) return [];
     const rows = rowsBelow("", schema).map((row) =>
       [
@@ -194,20 +235,22 @@ function configurationReference(): string {
       "--- | --- | --- | --- | ---",
       ...rows,
     ];
+    const feature = features[key];
+    const example =
+      feature === undefined
+        ? sectionExamples[key as keyof typeof sectionExamples]
+        : indented(feature.example);
     return [
       `## hybrid:${key}`,
-      ...[textAt(schema, "description")].filter(Boolean),
-      [
-        "```yaml",
-        `hybrid:${key}:${sectionExamples[key as keyof typeof sectionExamples]}`,
-        "```",
-      ].join("\n"),
+      withLinks(textAt(schema, "description")),
+      ...(feature === undefined ? [] : [featureNote(feature, features)]),
+      ["```yaml", `hybrid:${key}:${example}`, "```"].join("\n"),
       rows.length > 0 ? table.map((row) => `| ${row} |`).join("\n") : `Change: ${ruleOf(key)}`,
     ];
   });
   return [
     "# Configuration",
-    "Every key of the stack file. `make schema` writes this page from `config/schema.ts`. Units are part of the names: `…MiB` and `…GiB` are binary, `…Bytes` counts octets. `Pulumi.prod.yaml` is a complete example. [values.md](values.md) lists other forms of a value, such as `2Gi`.",
+    "Every key of the stack file. `make schema` writes this page from `config/schema.ts` and `features/`. Units are part of the names: `…MiB` and `…GiB` are binary, `…Bytes` counts octets. `Pulumi.prod.yaml` is a complete example. [values.md](values.md) lists other forms of a value, such as `2Gi`.",
     "## Changes of a running cluster",
     ruleDescriptions,
     ...sections,
@@ -216,8 +259,8 @@ function configurationReference(): string {
     [
       "| key | change | meaning |",
       "| --- | --- | --- |",
-      ...Object.entries(secretDescriptions).map(
-        ([key, text]) => `| \`${key}\` | ${ruleOf(key)} | ${text} |`,
+      ...secrets.map(
+        ({ key, description }) => `| \`${key}\` | ${ruleOf(key)} | ${cell(description)} |`,
       ),
     ].join("\n"),
     "",
@@ -225,7 +268,9 @@ function configurationReference(): string {
 }
 
 /** Texts of the generated files by path. */
-export const generatedFiles = (): Readonly<Record<string, string>> => ({
-  "docs/configuration.md": configurationReference(),
-  "config/stack.schema.json": `${JSON.stringify(stackFileSchema(), undefined, 2)}\n`,
+export const generatedFiles = (
+  features: Features = allFeatures,
+): Readonly<Record<string, string>> => ({
+  "docs/configuration.md": configurationReference(features),
+  "config/stack.schema.json": `${JSON.stringify(stackFileSchema(features), undefined, 2)}\n`,
 });

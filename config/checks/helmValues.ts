@@ -2,7 +2,6 @@ import { charts, type InstalledChart } from "../../catalog";
 import { type ValueKind, valuePaths } from "../../catalog/valuePaths";
 import type { EnabledFeature } from "../features/enabled";
 import type { Features } from "../features/feature";
-import type { PlannedFeature } from "../features/plan";
 import { editFix, removalFix } from "../fix";
 import { isTypoOf, nearest } from "../nearest";
 import { formatValue, type Problem } from "../problem";
@@ -103,27 +102,23 @@ export function featureHelmValues(
   enabled: readonly EnabledFeature[],
   features: Features = {},
 ): readonly Problem[] {
-  const installs = ({ plan }: PlannedFeature, name: string): boolean =>
-    (plan.releases ?? []).some(({ chart }) => chart.name === name);
-  return Object.entries(features).flatMap(([key, feature]) =>
-    feature.charts.flatMap((chart): readonly Problem[] => {
-      const own = values[chart.name];
-      if (own === undefined) return [];
-      const isOn = enabled.some((one) => one.key === key);
-      const isUnplanned = isOn && !planned.some((one) => one.key === key);
-      if (isUnplanned || planned.some((one) => installs(one, chart.name))) {
-        return checkChart(chart, own);
-      }
-      const path = `helmValues.${chart.name}`;
-      const reason = isOn ? "does not install this chart with its settings" : "is not set";
-      return [
-        {
-          path,
-          message: `has no effect, because hybrid:${key} ${reason}`,
-          ...removalFix(path),
-          isWarning: true,
-        },
-      ];
-    }),
-  );
+  const installed = planned
+    .flatMap(({ plan }) => plan.releases ?? [])
+    .map(({ chart }) => chart.name);
+  const all = Object.values(features).flatMap((feature) => feature.charts);
+  return [...new Map(all.map((chart) => [chart.name, chart]))].flatMap(([name, chart]) => {
+    if (values[name] === undefined) return [];
+    const owners = Object.entries(features)
+      .filter(([, feature]) => feature.charts.some((one) => one.name === name))
+      .map(([key]) => key);
+    const on = enabled.filter(({ key }) => owners.includes(key));
+    const isUndecided = on.some(({ key }) => !planned.some((one) => one.key === key));
+    if (isUndecided || installed.includes(name)) return checkChart(chart, values[name]);
+    const path = `helmValues.${name}`;
+    const message =
+      on[0] === undefined
+        ? `has no effect without hybrid:${owners.join(" or hybrid:")}`
+        : `has no effect, because hybrid:${on[0].key} does not install this chart with its settings`;
+    return [{ path, message, ...removalFix(path), isWarning: true }];
+  });
 }

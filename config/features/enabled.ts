@@ -75,6 +75,10 @@ export const neededSecrets = (enabled: readonly EnabledFeature[]): readonly Secr
     }),
   );
 
+/** A section that enables a feature, in one line: its example, unless every key has a default. */
+export const smallestSection = ({ schema, example }: Feature): string =>
+  JSON.stringify(schema.safeParse({}).success ? {} : parse(example));
+
 /** The sections that enabled features need, and that the stack file does not have. */
 export function missingNeeds(
   enabled: readonly EnabledFeature[],
@@ -87,12 +91,11 @@ export function missingNeeds(
     .map((needed): Problem => {
       const path = keyOf(needed, features);
       const users = enabled.filter(({ feature }) => needsOf(feature).includes(needed));
-      const section = needed.schema.safeParse({}).success ? {} : (parse(needed.example) as unknown);
       return {
         path,
         message: `is missing, expected this section because of ${users.map(({ key }) => `hybrid:${key}`).join(" and ")}`,
         cause: "missing",
-        ...editFix(`add a section such as hybrid:${path}: ${JSON.stringify(section)}`),
+        ...editFix(`add a section such as hybrid:${path}: ${smallestSection(needed)}`),
       };
     });
 }

@@ -1,6 +1,7 @@
 import type { z } from "zod";
-import { charts, type InstalledChart } from "../../catalog";
+import { charts } from "../../catalog";
 import { appSchema } from "../appSchema";
+import { type ChangeRule, changeRules } from "../changeRules";
 import { appsSchema, helmValuesSchema, settingsSchema } from "../schema";
 import { coreSecrets, type SecretSpec } from "../secrets";
 import type { Features } from "./feature";
@@ -18,7 +19,8 @@ export interface StackSchema {
   readonly secretKeys: readonly string[];
   /** The keys of all sections and secrets. */
   readonly ownKeys: readonly string[];
-  readonly charts: readonly InstalledChart[];
+  /** The rule of each key and secret for its change on a running cluster. */
+  readonly changeRules: Readonly<Record<string, ChangeRule>>;
 }
 
 /** @throws Error if two features, or a feature and the core, use the same key */
@@ -42,9 +44,8 @@ function compose(features: Features): StackSchema {
     ...appKeys.map(([key]) => key),
   ]);
   const allCharts = [...Object.values(charts), ...list.flatMap((one) => one.charts)];
-  const byName = new Map(allCharts.map((chart) => [chart.name, chart]));
   const core = settingsSchema.extend({
-    helmValues: helmValuesSchema([...byName.keys()]),
+    helmValues: helmValuesSchema([...new Set(allCharts.map(({ name }) => name))]),
     // The type of an application has the keys of the core only.
     apps: appsSchema(
       appSchema.safeExtend(Object.fromEntries(appKeys)) as unknown as typeof appSchema,
@@ -53,8 +54,16 @@ function compose(features: Features): StackSchema {
   const own = Object.entries(features).map(
     ([key, { schema }]) => [key, schema.optional()] as const,
   );
+  const rules = list.flatMap((one) => Object.entries(one.changes ?? {}));
   const sections = core.extend(Object.fromEntries(own));
-  return { core, sections, secrets, secretKeys, ownKeys, charts: [...byName.values()] };
+  return {
+    core,
+    sections,
+    secrets,
+    secretKeys,
+    ownKeys,
+    changeRules: { ...Object.fromEntries(rules), ...changeRules },
+  };
 }
 
 const noFeatures: Features = {};

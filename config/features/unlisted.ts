@@ -5,8 +5,7 @@ import type { Problem } from "../problem";
 import { root } from "../root";
 
 /** The names of the folders in `features/`, which are the keys of their sections. */
-function featureFolders(): readonly string[] {
-  const directory = path.join(root, "features");
+function featureFolders(directory: string): readonly string[] {
   if (!existsSync(directory)) return [];
   return readdirSync(directory, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
@@ -22,8 +21,11 @@ const linesToAdd = [
 ].join("\n      ");
 
 /** The problem of a feature's section or secret in a program that has not passed the list of features. */
-export function unlistedFeature(key: string): Problem | undefined {
-  const folder = featureFolders().find(
+export function unlistedFeature(
+  key: string,
+  directory: string = path.join(root, "features"),
+): Problem | undefined {
+  const folder = featureFolders(directory).find(
     (name) => key.startsWith(name) && /^([A-Z]|$)/.test(key.slice(name.length)),
   );
   if (folder === undefined) return undefined;

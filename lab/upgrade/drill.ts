@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { textAt } from "../../config/json";
 import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { recordsOf } from "../../simulation/talos/records";
 import type { Cluster } from "../drills/cluster";
 import type { Drill, DrillContext } from "../drills/drill";
@@ -103,7 +104,13 @@ async function run(context: DrillContext): Promise<void> {
   );
 
   await context.step("the result", async () => {
-    const { talosVersion, kubernetesVersion: kubernetes } = parseSettings(stackFile).cluster;
+    const { talosVersion, kubernetesVersion: kubernetes } = parseSettings(
+      stackFile,
+      "lab",
+      undefined,
+      undefined,
+      features,
+    ).cluster;
     context.check("every part runs the new version", versionsOf(stage), [
       [talosVersion],
       [kubernetes],

@@ -2,6 +2,7 @@ import { nodeSchematic } from "../../components/schematic";
 import { textAt } from "../../config/json";
 import { schematicAnnotation } from "../../config/schematicId";
 import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { Outages } from "../../simulation/outages";
 import { TalosFaults } from "../../simulation/talos/faults";
 import type { Cluster } from "../drills/cluster";
@@ -23,7 +24,7 @@ async function install(context: DrillContext, cluster: Cluster, stackFile: strin
   const before = machinesOf(stage);
   stage.lab.configure(stackFile);
   checkEnd(context, await runUpgrade(stage), "the new extensions.", true);
-  const settings = parseSettings(stackFile);
+  const settings = parseSettings(stackFile, "lab", undefined, undefined, features);
   for (const node of settings.nodes) {
     const { name, site } = node;
     const object = await cluster.client().get({ apiVersion: "v1", kind: "Node", name });

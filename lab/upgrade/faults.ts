@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { outputOf } from "../../config/processes";
 import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
 import { Outages } from "../../simulation/outages";
 import { type TalosFaultKind, TalosFaults } from "../../simulation/talos/faults";
 import { recordsOf } from "../../simulation/talos/records";
@@ -104,7 +105,13 @@ async function run(context: DrillContext): Promise<void> {
   await context.step("another attempt", async () => {
     configure(context);
     checkEnd(context, await runUpgrade(stage), `The cluster runs Talos ${next}`, true);
-    const { talosVersion } = parseSettings(stage.stackFile).cluster;
+    const { talosVersion } = parseSettings(
+      stage.stackFile,
+      "lab",
+      undefined,
+      undefined,
+      features,
+    ).cluster;
     context.check(
       "every node runs the new version, and can roll back",
       recordsOf(lab.world)

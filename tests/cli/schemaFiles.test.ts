@@ -2,9 +2,11 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { generatedFiles } from "../../cli/schema/schemaFiles";
+import { stackSchemaOf } from "../../config/features/stackSchema";
 import { type Json, objectAt, valueAt } from "../../config/json";
 import { root } from "../../config/root";
-import { settingsSchema } from "../../config/schema";
+import { features } from "../../features";
+import { ledger, madeUpFeatures } from "../support/madeUpFeatures";
 
 const files = generatedFiles();
 
@@ -18,7 +20,11 @@ it("the reference describes every key of the stack file", () => {
   expect(undescribed.map(([, key]) => key)).toEqual([]);
 });
 
-it.each(Object.entries(settingsSchema.shape))(
+it("the reference describes every section", () => {
+  expect(files["docs/configuration.md"]?.match(/^## hybrid:\w+(?=\n\n(\n|```))/gm)).toBeNull();
+});
+
+it.each(Object.entries(stackSchemaOf(features).sections.shape))(
   "the example of %s matches the schema",
   (key, schema) => {
     const blocks = (files["docs/configuration.md"] ?? "").split(/```(?:yaml)?\n/);
@@ -41,4 +47,34 @@ it("the editor schema contains defaults and encrypted keys", () => {
   const version = valueAt(config, "hybrid:cluster", "properties", "talosVersion", "default");
   expect(version).toMatch(/^v1\./);
   expect(valueAt(config, "hybrid:hcloudToken", "properties", "secure", "type")).toBe("string");
+});
+
+describe("with features", () => {
+  const generated = generatedFiles(madeUpFeatures);
+
+  it.each([
+    "## hybrid:wiki\n\nA wiki.\n\nOptional. It is off without this section. It needs [`hybrid:ledger`](#hybridledger).",
+    "unless an application sets `ledger`. Charts for `hybrid:helmValues`: `ledger`.",
+    "```yaml\nhybrid:ledger:\n  sizeGiB: 20\n```",
+    "| `sizeGiB` | at least 1 | `10` | In place. A volume can only grow. | Size of the volume. |",
+    "| `[].ledger` | boolean |  | In place. |",
+    "| `wikiToken` | In place. | For `wiki`. Token of the administrator. |",
+  ])("the reference contains %j", (text) => {
+    expect(generated["docs/configuration.md"]).toContain(text);
+  });
+
+  it("an example with a margin of its own gets the same indentation", () => {
+    const example = "\n    sizeGiB: 20\n    release: |\n      a\n\n      b\n  ";
+    expect(generatedFiles({ ledger: { ...ledger, example } })["docs/configuration.md"]).toContain(
+      "hybrid:ledger:\n  sizeGiB: 20\n  release: |\n    a\n\n    b\n```",
+    );
+  });
+
+  it("the editor schema has their sections, charts and secrets", () => {
+    const schema = JSON.parse(generated["config/stack.schema.json"] ?? "") as Json;
+    const config = objectAt(schema, "properties", "config", "properties");
+    expect(valueAt(config, "hybrid:ledger", "properties", "sizeGiB", "default")).toBe(10);
+    expect(JSON.stringify(config["hybrid:helmValues"])).toContain('"ledger"');
+    expect(valueAt(config, "hybrid:wikiToken", "description")).toContain("administrator");
+  });
 });

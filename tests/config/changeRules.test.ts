@@ -1,30 +1,51 @@
 import { readFileSync } from "node:fs";
+import { parse } from "yaml";
 import { generatedFiles, stackFileKeys } from "../../cli/schema/schemaFiles";
 import { nodeDocuments } from "../../components/talos/machineDocuments";
 import { changeRules } from "../../config/changeRules";
+import { stackSchemaOf } from "../../config/features/stackSchema";
 import { isList, isObject, type Json } from "../../config/json";
 import { clusterMtu } from "../../config/planning/mtuChain";
 import type { Settings } from "../../config/schema";
 import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
+import { madeUpFeatures } from "../support/madeUpFeatures";
 import { recordedFile } from "../support/recordedState";
+import { settings as defaultSettings } from "../support/settings";
 
-const keys = stackFileKeys();
+describe.each([
+  ["the program's features", features],
+  ["made-up features", madeUpFeatures],
+])("with %s", (_, list) => {
+  const keys = stackFileKeys(list);
+  const rules = stackSchemaOf(list).changeRules;
 
-it("every key of the stack file has a row in config/changeRules.ts", () => {
-  const missing = [...keys].filter(([key, { hasKeys }]) => !hasKeys && !(key in changeRules));
-  expect(missing.map(([key]) => key)).toEqual([]);
-});
+  it("every key has a row in config/changeRules.ts, or in `changes` of its feature", () => {
+    const missing = [...keys].filter(([key, { hasKeys }]) => !hasKeys && !(key in rules));
+    expect(missing.map(([key]) => key)).toEqual([]);
+  });
 
-it("every row in config/changeRules.ts has a key of the stack file", () => {
-  expect(Object.keys(changeRules).filter((key) => !keys.has(key))).toEqual([]);
-});
+  it("every row has a key of the stack file", () => {
+    expect(Object.keys(rules).filter((key) => !keys.has(key))).toEqual([]);
+  });
 
-it("a rule refuses every change exactly if its kind is 'refused'", () => {
-  const inconsistent = Object.entries(changeRules).filter(
-    ([, { kind, refusal }]) =>
-      (kind === "refused") !== (refusal !== undefined && refusal.when === undefined),
-  );
-  expect(inconsistent).toEqual([]);
+  it("a rule refuses every change exactly if its kind is 'refused'", () => {
+    const inconsistent = Object.entries(rules).filter(
+      ([, { kind, refusal }]) =>
+        (kind === "refused") !== (refusal !== undefined && refusal.when === undefined),
+    );
+    expect(inconsistent).toEqual([]);
+  });
+
+  it("the reference states a refusal for each fixed setting of a feature's example", () => {
+    const fixed = Object.entries(list).flatMap(([key, feature]) => {
+      const plan = feature.plan(feature.schema.parse(parse(feature.example)), defaultSettings());
+      return (plan.fixedSettings ?? []).map(({ path }) =>
+        `${key}.${path}`.replaceAll(/\[\d+\]/g, "[]"),
+      );
+    });
+    expect(fixed.filter((key) => rules[key]?.refusal === undefined)).toEqual([]);
+  });
 });
 
 it.each([
