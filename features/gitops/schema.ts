@@ -4,44 +4,50 @@ import { dnsName } from "../../config/formats";
 /** The rules of `git check-ref-format --branch`. */
 const branchName = /^(?![-/]|.*(\.\.|\/\/|@\{|\.lock(\/|$)|[/.]$)|(.*\/)?\.)[^\s\p{Cc}~^:?*[\\]+$/u;
 
-export const gitopsSchema = z.strictObject({
-  // `check.ts` checks its form, because a message of the schema would print a password in it.
-  url: z
-    .string()
-    .trim()
-    .describe("The repository: `https://host/owner/repo.git`, or `git@host:owner/repo.git`."),
-  branch: z
-    .string()
-    .overwrite((text) => text.replace(/^refs\/heads\//, ""))
-    .regex(branchName, "a branch such as 'main'")
-    .default("main")
-    .describe("The branch that Flux applies."),
-  path: z
-    .string()
-    .regex(/^(?!(.*\/)?\.\.(\/|$))[^\\\n]+$/, "a directory in the repository, such as 'cluster'")
-    .default(".")
-    .describe("The directory that Flux applies."),
-  hostKey: z
-    .string()
-    .optional()
-    .describe(
-      "Required with SSH. The public keys of the Git server, as `ssh-keyscan` prints them.",
-    ),
-  username: z
-    .string()
-    .regex(/^[^\s:]+$/, "a user name such as 'git'")
-    .optional()
-    .describe("User of a private HTTPS repository. Its token is the secret `hybrid:gitopsToken`."),
-  site: z.enum(["vps", "home"]).default("home").describe("The value of `${site}`."),
-  domain: dnsName
-    .optional()
-    .describe("The value of `${domain}`. Default: the first zone of `hybrid:dns`."),
-  sharedClaims: z
-    .int()
-    .min(0)
-    .max(100)
-    .default(10)
-    .describe("How many claims of the class `shared` can bind, if `hybrid:sharedStorage` is set."),
-});
+export const gitopsSchema = z
+  .strictObject({
+    // `check.ts` checks its form, because a message of the schema would print a password in it.
+    url: z
+      .string()
+      .trim()
+      .describe("The repository: `https://host/owner/repo.git`, or `git@host:owner/repo.git`."),
+    branch: z
+      .string()
+      .overwrite((text) => text.replace(/^refs\/heads\//, ""))
+      .regex(branchName, "a branch such as 'main'")
+      .default("main")
+      .describe("The branch that Flux applies."),
+    path: z
+      .string()
+      .regex(/^(?!(.*\/)?\.\.(\/|$))[^\\\n]+$/, "a directory in the repository, such as 'cluster'")
+      .default(".")
+      .describe("The directory that Flux applies."),
+    hostKey: z
+      .string()
+      .optional()
+      .describe(
+        "Required with SSH. The public keys of the Git server, as `ssh-keyscan` prints them.",
+      ),
+    username: z
+      .string()
+      .regex(/^[^\s:]+$/, "a user name such as 'git'")
+      .optional()
+      .describe(
+        "User of a private HTTPS repository. Its token is the secret `hybrid:gitopsToken`.",
+      ),
+    site: z.enum(["vps", "home"]).default("home").describe("The value of `${site}`."),
+    domain: dnsName
+      .optional()
+      .describe("The value of `${domain}`. Default: the first zone of `hybrid:dns`."),
+    sharedClaims: z
+      .int()
+      .min(0)
+      .max(100)
+      .default(10)
+      .describe(
+        "How many claims of the class `shared` can bind, if `hybrid:sharedStorage` is set.",
+      ),
+  })
+  .describe("Flux applies a Git repository (docs/gitops.md).");
 
 export type Gitops = z.infer<typeof gitopsSchema>;
