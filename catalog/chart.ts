@@ -62,8 +62,12 @@ export interface ChartWorkload {
   readonly placementPaths: readonly ValuePath[];
   /** Pod labels in addition to `app.kubernetes.io/name` and `app.kubernetes.io/instance`. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** The pods lack these two labels, unless `labels` has them. */
+  readonly hasOnlyOwnLabels?: true;
   /** Pod fields that the template always sets. */
   readonly podSpec?: ChartValues;
+  /** Tolerations that the template appends to those of the values. */
+  readonly addedTolerations?: readonly ChartValues[];
   readonly containers: readonly ChartContainer[];
   /** The workload is created only if all of these are true. */
   readonly enabledBy?: readonly ChartSwitch[];
@@ -143,6 +147,8 @@ export interface InstalledChart extends Chart {
   readonly atomic: boolean;
   /** Whether Pulumi does not wait for the pods, because they need later resources to become ready. */
   readonly skipAwait?: true;
+  /** Files with the CRDs that its operator creates and that the chart does not contain. `{version}` is replaced. */
+  readonly definitionUrls?: readonly string[];
 }
 
 type Options = Partial<Omit<ChartWorkload, "name">> & {
@@ -198,4 +204,26 @@ export const csiSidecar = (name: string, resources: ValuePath): ChartContainer =
   name,
   resources,
   size: size(5, 20, 64),
+});
+
+/** Creates a node affinity that excludes the nodes with one of these labels. */
+export const avoidNodes = (labels: Readonly<Record<string, string>>): ChartValues => ({
+  requiredDuringSchedulingIgnoredDuringExecution: {
+    nodeSelectorTerms: [
+      {
+        matchExpressions: Object.entries(labels).map(([key, value]) => ({
+          key,
+          operator: "NotIn",
+          values: [value],
+        })),
+      },
+    ],
+  },
+});
+
+/** Creates a node affinity that prefers the nodes with a label. */
+export const preferNodes = (key: string, value: string): ChartValues => ({
+  preferredDuringSchedulingIgnoredDuringExecution: [
+    { weight: 1, preference: { matchExpressions: [{ key, operator: "In", values: [value] }] } },
+  ],
 });

@@ -1,15 +1,17 @@
-import { type ChartContainer, type InstalledChart, size } from "./chart";
+import { avoidNodes, type ChartContainer, type InstalledChart, size } from "./chart";
 
 const linux = { "kubernetes.io/os": "linux" };
 const allTaints = [{ operator: "Exists" }];
 
+const onNodesWith = (matchLabels: Readonly<Record<string, string>>) => ({
+  requiredDuringSchedulingIgnoredDuringExecution: [
+    { labelSelector: { matchLabels }, topologyKey: "kubernetes.io/hostname" },
+  ],
+});
+
 /** Anti-affinity of the chart: no two pods with these labels on one node. */
 const podAntiAffinity = (matchLabels: Readonly<Record<string, string>>) => ({
-  podAntiAffinity: {
-    requiredDuringSchedulingIgnoredDuringExecution: [
-      { labelSelector: { matchLabels }, topologyKey: "kubernetes.io/hostname" },
-    ],
-  },
+  podAntiAffinity: onNodesWith(matchLabels),
 });
 
 const initContainer = (name: string, isPrivileged?: true): ChartContainer => ({
@@ -19,6 +21,9 @@ const initContainer = (name: string, isPrivileged?: true): ChartContainer => ({
   isInit: true,
   ...(isPrivileged && { isPrivileged }),
 });
+
+const definitions =
+  "https://raw.githubusercontent.com/cilium/cilium/v{version}/pkg/k8s/apis/cilium.io/client/crds/v2";
 
 /** CNI plugin and Gateway controller. */
 export const cilium = {
@@ -36,6 +41,10 @@ export const cilium = {
   version: "1.20.5",
   timeoutSeconds: 900,
   atomic: false,
+  definitionUrls: [
+    `${definitions}/ciliumnetworkpolicies.yaml`,
+    `${definitions}/ciliumclusterwidenetworkpolicies.yaml`,
+  ],
   images: ["image", "operator.image", "envoy.image"],
   defaults: {
     nodeSelector: linux,
@@ -43,9 +52,14 @@ export const cilium = {
     tolerations: allTaints,
     updateStrategy: { rollingUpdate: { maxUnavailable: 2 } },
     MTU: 0,
+    cni: { resources: { limits: { cpu: 1 } } },
     envoy: {
       nodeSelector: linux,
-      affinity: podAntiAffinity({ "k8s-app": "cilium-envoy" }),
+      affinity: {
+        ...podAntiAffinity({ "k8s-app": "cilium-envoy" }),
+        podAffinity: onNodesWith({ "k8s-app": "cilium" }),
+        nodeAffinity: avoidNodes({ "cilium.io/no-schedule": "true" }),
+      },
       tolerations: allTaints,
       updateStrategy: { rollingUpdate: { maxUnavailable: 2 } },
     },
@@ -54,8 +68,9 @@ export const cilium = {
       affinity: podAntiAffinity({ "io.cilium/app": "operator" }),
       tolerations: [
         { key: "node-role.kubernetes.io/control-plane", operator: "Exists" },
+        { key: "node-role.kubernetes.io/master", operator: "Exists" },
         { key: "node.kubernetes.io/not-ready", operator: "Exists" },
-        { key: "node.cilium.io/agent-not-ready", operator: "Exists" },
+        { key: "node.cloudprovider.kubernetes.io/uninitialized", operator: "Exists" },
       ],
       updateStrategy: { rollingUpdate: { maxSurge: "25%", maxUnavailable: "50%" } },
       podDisruptionBudget: { enabled: false, maxUnavailable: 1 },
@@ -72,7 +87,8 @@ export const cilium = {
       name: "cilium",
       placement: "every",
       placementPaths: [""],
-      labels: { "k8s-app": "cilium" },
+      labels: { "k8s-app": "cilium", "app.kubernetes.io/name": "cilium-agent" },
+      hasOnlyOwnLabels: true,
       podSpec: { priorityClassName: "system-node-critical" },
       hostNetwork: true,
       strategy: "updateStrategy",
@@ -98,7 +114,8 @@ export const cilium = {
       name: "cilium-envoy",
       placement: "every",
       placementPaths: ["envoy"],
-      labels: { "k8s-app": "cilium-envoy" },
+      labels: { "k8s-app": "cilium-envoy", "app.kubernetes.io/name": "cilium-envoy" },
+      hasOnlyOwnLabels: true,
       podSpec: { priorityClassName: "system-node-critical" },
       hostNetwork: true,
       strategy: "envoy.updateStrategy",
@@ -117,7 +134,13 @@ export const cilium = {
       name: "cilium-operator",
       placement: "vps",
       placementPaths: ["operator"],
-      labels: { "io.cilium/app": "operator", name: "cilium-operator" },
+      labels: {
+        "io.cilium/app": "operator",
+        name: "cilium-operator",
+        "app.kubernetes.io/name": "cilium-operator",
+      },
+      hasOnlyOwnLabels: true,
+      addedTolerations: [{ key: "node.cilium.io/agent-not-ready", operator: "Exists" }],
       podSpec: { priorityClassName: "system-cluster-critical" },
       hostNetwork: true,
       isSpread: true,
@@ -129,7 +152,7 @@ export const cilium = {
           name: "cilium-operator",
           resources: "operator.resources",
           size: size(20, 96, 256),
-          ports: [9963],
+          ports: [9234, 9963],
         },
       ],
     },

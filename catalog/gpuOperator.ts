@@ -1,4 +1,4 @@
-import { type InstalledChart, size, vpsWorkload } from "./chart";
+import { type InstalledChart, preferNodes, size, vpsWorkload } from "./chart";
 
 /** Size of each container that the operator creates on the GPU node. */
 export const gpuOperandSize = size(10, 32, 256);
@@ -19,13 +19,20 @@ export const gpuOperator = {
   timeoutSeconds: 900,
   atomic: true,
   images: ["operator", "devicePlugin", "validator"],
-  defaults: { operator: { priorityClassName: "system-node-critical" } },
+  defaults: {
+    operator: {
+      priorityClassName: "system-node-critical",
+      affinity: { nodeAffinity: preferNodes("node-role.kubernetes.io/control-plane", "") },
+      resources: { limits: { cpu: "500m" } },
+    },
+  },
   workloads: [
     vpsWorkload("gpu-operator", "operator", {
       placement: "gpu",
       labels: { app: "gpu-operator" },
       size: size(100, 100, 350),
       isLimitedByDefault: true,
+      ports: [8080],
     }),
   ],
 } as const satisfies InstalledChart;

@@ -1,4 +1,6 @@
-import { csiSidecar, type InstalledChart, size } from "./chart";
+import { avoidNodes, csiSidecar, type InstalledChart, preferNodes, size } from "./chart";
+
+const providedBy = "instance.hetzner.cloud/provided-by";
 
 /** CSI driver for Hetzner volumes. */
 export const hcloudCsi = {
@@ -12,6 +14,14 @@ export const hcloudCsi = {
   version: "2.22.1",
   timeoutSeconds: 600,
   atomic: true,
+  images: [
+    ...["hcloudCSIDriver", "csiAttacher", "csiResizer", "csiProvisioner", "livenessProbe"].map(
+      (name) => `controller.image.${name}`,
+    ),
+    ...["hcloudCSIDriver", "csiNodeDriverRegistrar", "livenessProbe"].map(
+      (name) => `node.image.${name}`,
+    ),
+  ],
   storageClasses: {
     path: "storageClasses",
     provisioner: "csi.hetzner.cloud",
@@ -19,8 +29,23 @@ export const hcloudCsi = {
   },
   defaults: {
     global: { enableProvidedByTopology: false },
-    controller: { hcloudToken: { existingSecret: { name: "hcloud", key: "token" } } },
-    node: { tolerations: [{ operator: "Exists" }] },
+    controller: {
+      hcloudToken: { existingSecret: { name: "hcloud", key: "token" } },
+      affinity: { nodeAffinity: preferNodes(providedBy, "cloud") },
+    },
+    node: {
+      affinity: {
+        nodeAffinity: avoidNodes({
+          "instance.hetzner.cloud/is-root-server": "true",
+          [providedBy]: "robot",
+        }),
+      },
+      tolerations: [
+        { effect: "NoExecute", operator: "Exists" },
+        { effect: "NoSchedule", operator: "Exists" },
+        { key: "CriticalAddonsOnly", operator: "Exists" },
+      ],
+    },
     storageClasses: [
       { name: "hcloud-volumes", defaultStorageClass: true, reclaimPolicy: "Delete" },
     ],

@@ -16,6 +16,7 @@ export const powerDnsOperator = {
   timeoutSeconds: 600,
   atomic: true,
   images: ["image"],
+  defaults: { resources: { limits: { cpu: "500m" } } },
   workloads: [
     vpsWorkload("powerdns-operator", "", {
       placementPaths: ["", "global"],
@@ -23,7 +24,7 @@ export const powerDnsOperator = {
       replicas: { path: "replicaCount", default: 1, count: 1 },
       size: size(10, 64, 128),
       isLimitedByDefault: true,
-      ports: [8080, 8081],
+      ports: [8080],
     }),
   ],
 } as const satisfies InstalledChart;

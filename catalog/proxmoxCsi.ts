@@ -1,5 +1,18 @@
 import { csiSidecar, type InstalledChart, size } from "./chart";
 
+const controllerSpread = {
+  maxSkew: 1,
+  topologyKey: "kubernetes.io/hostname",
+  whenUnsatisfiable: "DoNotSchedule",
+  labelSelector: {
+    matchLabels: {
+      "app.kubernetes.io/name": "proxmox-csi-plugin",
+      "app.kubernetes.io/instance": "proxmox-csi-plugin",
+      "app.kubernetes.io/component": "controller",
+    },
+  },
+};
+
 /** CSI driver for Proxmox volumes. */
 export const proxmoxCsi = {
   name: "proxmox-csi-plugin",
@@ -13,6 +26,12 @@ export const proxmoxCsi = {
   version: "0.5.9",
   timeoutSeconds: 600,
   atomic: true,
+  images: [
+    ...["plugin", "attacher", "provisioner", "resizer"].map((name) => `controller.${name}.image`),
+    "node.plugin.image",
+    "node.driverRegistrar.image",
+    "livenessprobe.image",
+  ],
   storageClasses: {
     path: "storageClass",
     provisioner: "csi.proxmox.sinextra.dev",
@@ -30,6 +49,7 @@ export const proxmoxCsi = {
       // The chart ignores `controller.nodeSelector`.
       placementPaths: [""],
       labels: { "app.kubernetes.io/component": "controller" },
+      podSpec: { topologySpreadConstraints: [controllerSpread] },
       strategy: "updateStrategy",
       // The topology spread of the chart includes tainted nodes, so a second replica would stay pending.
       replicas: { path: "replicaCount", default: 1, count: 1 },

@@ -1,6 +1,6 @@
 import { type ChartWorkload, type InstalledChart, vpsWorkload } from "./chart";
 
-/** Both charts have the same structure. */
+/** The workloads that both charts have. */
 const workloads = (name: "openbao" | "vault"): readonly ChartWorkload[] => [
   {
     kind: "StatefulSet",
@@ -29,16 +29,17 @@ const workloads = (name: "openbao" | "vault"): readonly ChartWorkload[] => [
     container: "sidecar-injector",
     enabled: true,
   }),
-  // The chart cannot set affinity or a node selector.
-  {
-    kind: "CronJob",
-    name: `${name}-snapshot`,
-    placement: "vps",
-    placementPaths: [],
-    enabledBy: [{ path: "snapshotAgent.enabled", default: false }],
-    containers: [{ name: "bao-snapshot", resources: "snapshotAgent.resources" }],
-  },
 ];
+
+/** Only OpenBao's chart has it. It cannot set affinity or a node selector. */
+const snapshotAgent: ChartWorkload = {
+  kind: "CronJob",
+  name: "openbao-snapshot",
+  placement: "vps",
+  placementPaths: [],
+  enabledBy: [{ path: "snapshotAgent.enabled", default: false }],
+  containers: [{ name: "bao-snapshot", resources: "snapshotAgent.resources" }],
+};
 
 const shared = {
   namespace: "vault",
@@ -63,7 +64,7 @@ export const openbao = {
   chart: "openbao",
   repository: "https://openbao.github.io/openbao-helm",
   version: "0.29.2",
-  workloads: workloads("openbao"),
+  workloads: [...workloads("openbao"), snapshotAgent],
 } as const satisfies InstalledChart;
 
 export const vault = {

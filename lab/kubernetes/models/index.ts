@@ -49,7 +49,8 @@ const extras: Readonly<Record<string, ChartExtras>> = {
   },
   "sealed-secrets": { definitions: sealedSecretsDefinitions },
   "gpu-operator": {
-    objects: () => [
+    // The operator creates it when it starts.
+    definitions: [
       {
         apiVersion: "node.k8s.io/v1",
         kind: "RuntimeClass",

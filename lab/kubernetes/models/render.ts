@@ -85,6 +85,7 @@ const placementKeys = [
 
 function podSpec(workload: ChartWorkload, { values }: ReleaseContext): JsonObject {
   const { kind, placementPaths, containers, hostNetwork, secret } = workload;
+  const addedTolerations = workload.addedTolerations as readonly JsonObject[] | undefined;
   const isOnHost = typeof hostNetwork === "string" ? read(values, hostNetwork) : hostNetwork;
   const selectors = placementPaths.map((at) => objectAt(read(values, at), "nodeSelector"));
   const lasting = containers.filter(({ isTransient }) => isTransient !== true);
@@ -100,6 +101,9 @@ function podSpec(workload: ChartWorkload, { values }: ReleaseContext): JsonObjec
   const spec = present({
     nodeSelector: Object.assign({}, ...selectors.toReversed()) as JsonObject,
     ...Object.fromEntries(placementKeys.map((key) => [key, firstOf(values, placementPaths, key)])),
+    ...(addedTolerations && {
+      tolerations: [firstOf(values, placementPaths, "tolerations") ?? [], addedTolerations].flat(),
+    }),
     hostNetwork: isOnHost === true ? true : undefined,
     restartPolicy: kind === "Job" ? "OnFailure" : undefined,
     initContainers,
@@ -175,8 +179,10 @@ function objectsOf(
   const name =
     workload.name === fullname ? fullname : workload.name.replace(entry.name, () => fullname);
   const labels = {
-    "app.kubernetes.io/name": entry.name,
-    "app.kubernetes.io/instance": release,
+    ...(workload.hasOnlyOwnLabels !== true && {
+      "app.kubernetes.io/name": entry.name,
+      "app.kubernetes.io/instance": release,
+    }),
     ...workload.labels,
   };
   const annotations = {

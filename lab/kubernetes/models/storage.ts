@@ -87,7 +87,7 @@ export const localPath: ChartExtras = {
         apiVersion: "v1",
         kind: "ConfigMap",
         metadata: { name: textAt(values, "configmap", "name"), namespace },
-        data: { "config.json": JSON.stringify({ nodePathMap }) },
+        data: { "config.json": JSON.stringify({ nodePathMap }, null, 2) },
       },
       storageClass(
         textAt(entry, "name"),
