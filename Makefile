@@ -158,8 +158,8 @@ include $(FEATURE_DRILLS)
 setup: $(foreach key,$(FEATURE_DRILLS:features/%/drill.mk=%),$(DRILL_$(key)))
 
 .PHONY: conformance
-conformance: $(PACKAGES) ## compare the official plugins in ~/.pulumi/plugins with the simulated ones
-	@PATH=$(OWN_PATH) node_modules/.bin/node start.js lab/conformance/main.ts
+conformance: $(PACKAGES) $(if $(call is_one_of,plugins,$(value NAME)),,$(CLUSTER_TOOLS) $(BIN)/helm) ## compare the official plugins and the real charts with their models: NAME=<names> CHARTS=<folder>
+	@PATH=$(OWN_PATH) node_modules/.bin/node start.js lab/conformance/main.ts --name=$(call argument,NAME) --charts=$(call argument,CHARTS)
 
 .PHONY: drill
 drill: $(PACKAGES) $(value DRILL_$(value NAME)) ## list the drills, or run one: NAME=<name>

@@ -1,0 +1,50 @@
+import path from "node:path";
+import { type InstalledChart, charts } from "../../../catalog";
+import { gatewayApi } from "../../../catalog/gatewayApi";
+import type { Features } from "../../../config/features/feature";
+import { gatewayApiChart } from "../../../config/gatewayApiChart";
+import { root } from "../../../config/root";
+
+export interface Selection {
+  readonly charts: readonly InstalledChart[];
+  readonly hasPlugins: boolean;
+  /** Whether all charts are selected. */
+  readonly isEverything: boolean;
+}
+
+/**
+ * Reads `NAME`: `plugins`, `charts`, or names of features and charts. Empty selects everything.
+ *
+ * @throws Error for an unknown name
+ */
+export function select(text: string, features: Features): Selection {
+  const names = text.toLowerCase().match(/[^\s,]+/g) ?? ["plugins", "charts"];
+  if (names.every((name) => name === "plugins")) {
+    return { charts: [], hasPlugins: true, isEverything: false };
+  }
+  const all = [
+    gatewayApi(path.join(root, gatewayApiChart())),
+    ...Object.values(charts),
+    ...Object.values(features).flatMap((feature) => feature.charts),
+  ];
+  const groups = new Map<string, readonly InstalledChart[]>([
+    ["plugins", []],
+    ["charts", all],
+    ...all.map((chart) => [chart.name, [chart]] as const),
+    ...Object.entries(features).map(([key, one]) => [key.toLowerCase(), one.charts] as const),
+  ]);
+  const selected = new Set(
+    names.flatMap((name) => {
+      const group = groups.get(name);
+      if (group !== undefined) return group;
+      throw new Error(
+        `NAME: unknown, got '${name}'. Fix: use one of ${[...groups.keys()].join(", ")}`,
+      );
+    }),
+  );
+  return {
+    charts: [...selected],
+    hasPlugins: names.includes("plugins"),
+    isEverything: all.every((chart) => selected.has(chart)),
+  };
+}

@@ -1,0 +1,53 @@
+import { parse } from "yaml";
+import { readyMadeApps } from "../../../catalog/apps";
+import type { Features } from "../../../config/features/feature";
+import { type Json, type JsonObject, mergeJson, objectAt } from "../../../config/json";
+import { root } from "../../../config/root";
+import { readStackFile } from "../../../config/stackFile";
+
+const bucket = { bucket: "backups", endpoint: "https://s3.example.org" };
+const recipients = ["age1dt2xh0uzrlrkp338a60xttpgx89cr4ydf9qanf3c9qsmvg0p65lsxk0tj5"];
+const issuer = "https://id.example.org";
+
+const app = { image: "ghcr.io/me/app:1.0.0", user: 1_000, port: 8080 };
+
+/** The optional parts of the core. */
+const everything: JsonObject = {
+  "hybrid:cluster": { etcd: { snapshots: { ...bucket, recipients } } },
+  "hybrid:dns": { backup: bucket },
+  "hybrid:vault": { snapshots: bucket },
+  "hybrid:appBackups": bucket,
+  "hybrid:apps": [
+    ...Object.keys(readyMadeApps).map((use) => ({ use, hostname: `${use}.example.org` })),
+    {
+      ...app,
+      name: "blog",
+      site: "vps",
+      hostname: "blog.example.net",
+      calls: ["gitea"],
+      ports: [{ port: 2222, publish: true }],
+      secrets: { A: { generate: 16 }, B: { config: "password" }, C: { vault: "c" } },
+    },
+  ],
+};
+
+/** The charts and settings that exclude those of the first stack. */
+const alternatives: JsonObject = {
+  "hybrid:vault": {
+    flavor: "vault",
+    unseal: { by: "transit", address: "https://keys.example.org", keyName: "hybrid" },
+    oidc: { issuer, clientId: "vault", groups: { admin: ["owners"] } },
+  },
+  "hybrid:inference": { gpuStack: "gpu-operator" },
+};
+
+/** The configurations of stacks that together install every chart. Each is a variant of the lab's stack. */
+export function exampleStacks(features: Features): readonly JsonObject[] {
+  const base = objectAt(parse(readStackFile(root, "lab")) as Json, "config");
+  const examples = Object.fromEntries(
+    Object.entries(features).map(([key, { example }]) => [`hybrid:${key}`, parse(example) as Json]),
+  );
+  return [{ ...everything, ...examples }, alternatives].map((sections) =>
+    objectAt(mergeJson(base, sections)),
+  );
+}
