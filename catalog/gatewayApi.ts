@@ -1,6 +1,7 @@
 import type { InstalledChart } from "./chart";
 
 /** Version that Cilium 1.20 requires. With older CRDs, it accepts no Gateway. */
+// renovate: datasource=go depName=sigs.k8s.io/gateway-api
 export const gatewayApiVersion = "1.6.1";
 
 /** The CRDs of the Gateway API, as a chart in a directory. */

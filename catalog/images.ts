@@ -21,18 +21,24 @@ export const vaultImages = {
 /** Image tags in the values of charts. */
 export const tags = {
   /** The default is `latest`. */
+  // renovate: datasource=docker depName=docker.io/library/busybox
   localPathHelper: "1.37.0",
   /** Older versions let a client decrypt secrets that it has no access to. */
+  // renovate: datasource=docker depName=docker.io/bitnami/sealed-secrets-controller
   sealedSecrets: "0.40.0",
 } as const;
 
 /** Defaults of the versions in the stack file. */
 export const defaultVersions = {
+  // renovate: datasource=github-releases depName=siderolabs/talos
   talos: "v1.13.9",
+  // renovate: datasource=docker depName=ghcr.io/siderolabs/kubelet
   kubernetes: "v1.36.3",
   /** Long-term support release. The next one needs `mariadb-upgrade`, which operator 26.10.1 can run. */
+  // renovate: datasource=docker depName=docker.io/library/mariadb
   mariaDb: "11.8.8",
   /** Newest version that powerdns-operator supports. */
+  // renovate: datasource=docker depName=docker.io/powerdns/pdns-auth-50
   powerDns: "5.0.8",
 } as const;
 

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 /** Version of the provider plugin that these types describe. The engine requires exactly this version. */
+// renovate: datasource=github-releases depName=pulumiverse/pulumi-talos
 export const version = "0.8.1";
 
 const plugin = { version, pluginDownloadURL: "github://api.github.com/pulumiverse" };
