@@ -6,7 +6,7 @@ import { FeatureResources } from "./featureResources";
 
 export interface FeaturesArgs {
   readonly settings: Settings;
-  readonly secrets: object & { readonly features?: FeatureContext["secrets"] };
+  readonly secrets: { readonly features?: FeatureContext["secrets"] };
   /** The folder that contains `features`. */
   readonly directory: string;
 }

@@ -67,12 +67,11 @@ export class FeatureResources extends pulumi.ComponentResource {
     // A resource of `component.ts` need not depend on the namespaces.
     append(...dependsOn, ...dependencies, ...created);
     createInOrder(plan.prerequisites);
-    for (const { chart, values, retainOnDelete } of plan.releases ?? []) {
+    for (const { chart, values } of plan.releases ?? []) {
       append(
         installChart(`${name}-${chart.release}`, chart, values, {
           ...child(),
           protect: false,
-          ...(retainOnDelete && { retainOnDelete }),
           transformations: [withHelmValues(settings.helmValues, [chart])],
         }),
       );

@@ -44,14 +44,9 @@ export function fixedFeatureProblems(
 
 /** What stays when a feature is switched off. Its component stores the text, because that run has no plan of it. */
 export function keptText(plan: Plan): string {
-  const kept = [
-    ...objectsOf(plan)
-      .filter(isKept)
-      .map(({ kind, metadata }) => `${kind} ${qualifiedName(metadata)}`),
-    ...(plan.releases ?? [])
-      .filter(({ retainOnDelete }) => retainOnDelete)
-      .map(({ chart }) => `Helm release ${chart.namespace}/${chart.release}`),
-  ];
+  const kept = objectsOf(plan)
+    .filter(isKept)
+    .map(({ kind, metadata }) => `${kind} ${qualifiedName(metadata)}`);
   const listed = kept.length === 0 ? "" : `Not deleted: ${kept.join(", ")}.`;
   return `${listed} ${plan.kept ?? ""}`.trim();
 }

@@ -7,13 +7,14 @@ import type { JsonObject } from "../json";
 /** An object with this annotation stays in the cluster when its feature is switched off. */
 export const keepAnnotation = { "hybrid.cluster/keep": "true" } as const;
 
-/** A Helm release of a feature. */
+/**
+ * A Helm release of a feature. It is uninstalled when the feature is switched off, so the values give CRDs and
+ * claims among its templates the annotation `helm.sh/resource-policy: keep`.
+ */
 export interface PlannedRelease {
   readonly chart: InstalledChart;
   /** In addition to the resources and replicas of the chart's entry. */
   readonly values: ChartValues;
-  /** The release stays when its feature is switched off. For a chart whose removal would delete CRDs or claims. */
-  readonly retainOnDelete?: true;
 }
 
 /**
