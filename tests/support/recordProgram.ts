@@ -4,6 +4,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
+import type { Features } from "../../config/features/feature";
 import type { Properties } from "../../simulation/plugins/values";
 import { acceptHooks, type Simulation } from "./record";
 
@@ -18,6 +19,15 @@ export interface Request {
   readonly properties: Properties;
   /** Dependencies as `type::name`. The SDK replaces components by their children. */
   readonly dependsOn: readonly string[];
+  /** For inputs: some options of the resource. The parent is `type::name`. */
+  readonly options?: {
+    readonly protect: boolean;
+    readonly retainOnDelete: boolean;
+    readonly ignoreChanges: readonly string[];
+    readonly parent: string;
+    /** For each input, the resources that its value comes from. */
+    readonly sources: Readonly<Record<string, readonly string[]>>;
+  };
 }
 
 export interface RecordedRun {
@@ -42,6 +52,11 @@ const dependenciesOf = (request: Wire): readonly string[] => {
   return [...urns, ...(provider === "" ? [] : [provider])].map(idOf);
 };
 
+function sourcesOf(request: Wire): Readonly<Record<string, readonly string[]>> {
+  const map = request["getPropertydependenciesMap"]?.() as { toArray(): [string, [string[]?]][] };
+  return Object.fromEntries(map.toArray().map(([key, [urns = []]]) => [key, urns.map(idOf)]));
+}
+
 const propertiesOf = (struct: unknown): Properties =>
   (struct as { toJavaScript: () => Properties } | undefined)?.toJavaScript() ?? {};
 
@@ -63,6 +78,13 @@ function recordRequests(): Request[] {
     kind: "inputs",
     properties: propertiesOf(request["getObject"]?.()),
     dependsOn: dependenciesOf(request),
+    options: {
+      protect: request["getProtect"]?.() === true,
+      retainOnDelete: request["getRetainondelete"]?.() === true,
+      ignoreChanges: request["getIgnorechangesList"]?.() as readonly string[],
+      sources: sourcesOf(request),
+      parent: idOf(String(request["getParent"]?.())),
+    },
   }));
   note("registerResourceOutputs", (request) => {
     const [, , type = "", name = ""] = String(request["getUrn"]?.()).split("::");
@@ -95,7 +117,7 @@ function captureOutput(): { readonly printed: () => string; readonly stop: () =>
 }
 
 /** Loads `index.ts` again. Reuses the SDK packages that are already loaded. */
-function program(): unknown {
+function program(features: Features | undefined): unknown {
   let outputs: unknown;
   jest.isolateModules(() => {
     const loaded = {
@@ -107,6 +129,8 @@ function program(): unknown {
       "@pulumiverse/talos": talos,
     };
     for (const [name, exported] of Object.entries(loaded)) jest.doMock(name, () => exported);
+    if (features === undefined) jest.dontMock("../../features");
+    else jest.doMock("../../features", () => ({ features }));
     outputs = jest.requireActual("../../index");
   });
   return outputs;
@@ -117,16 +141,19 @@ function program(): unknown {
  *
  * @param config the stack's configuration in the format of the engine
  * @param secretKeys keys of the encrypted values in `config`
+ * @param features in place of those of `features/index.ts`
  */
 export async function recordProgram(
   config: Readonly<Record<string, string>>,
   secretKeys: readonly string[],
   { call = () => ({}), outputs }: Simulation = {},
+  features?: Features,
 ): Promise<RecordedRun> {
   await pulumi.runtime.setMocks(
     {
       newResource: (args) => ({
-        id: `${args.name}-id`,
+        // The program reads the id of a firewall as a number.
+        id: args.type.endsWith(":Firewall") ? "1" : `${args.name}-id`,
         state: { ...(args.inputs as object), ...outputs?.(args) },
       }),
       call,
@@ -145,7 +172,7 @@ export async function recordProgram(
   try {
     await pulumi.runtime.runInPulumiStack(() => {
       try {
-        return Promise.resolve(program());
+        return Promise.resolve(program(features));
       } catch (error) {
         failure = error;
         return Promise.resolve({});

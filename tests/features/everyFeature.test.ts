@@ -1,0 +1,156 @@
+import { readdirSync } from "node:fs";
+import path from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { charts } from "../../catalog";
+import { renderedFiles } from "../../cli/render/renderedFiles";
+import { featureType } from "../../config/features/deployedFeatures";
+import type { Features } from "../../config/features/feature";
+import { featureFile } from "../../config/features/featureFile";
+import { root } from "../../config/root";
+import { type Settings, settingsSchema } from "../../config/schema";
+import { validate } from "../../config/validate";
+import { features } from "../../features";
+import { exampleSections, recordStack, type Sections } from "../support/featureExamples";
+import { everything } from "../support/programGraph";
+import type { RecordedRun, Request } from "../support/recordProgram";
+import { prodNodes, settingsInput } from "../support/settings";
+import { notes } from "./fixtures/notes";
+import { packViolations } from "./packViolations";
+import { planFaults } from "./planFaults";
+
+/* What holds for every folder of `features/`. `lab/tests/kubernetes/program.test.ts` deploys the same examples. */
+
+const { vpsCp0, vpsCp1, homeCp0, homeWorker0 } = prodNodes;
+const smallest = settingsInput({
+  nodes: [vpsCp0, vpsCp1, homeCp0, homeWorker0],
+  dns: undefined,
+  inference: undefined,
+  gateway: undefined,
+});
+
+/** The clusters in which each example must work. */
+const shapes: Readonly<Record<string, Sections>> = {
+  "all services of the core": settingsInput(everything),
+  "the fewest nodes and services": smallest,
+};
+
+function validSettings(sections: Sections, list: Features): Settings {
+  const { settings, problems } = validate(sections, list);
+  if (settings !== undefined) return settings;
+  throw new Error(problems.map((one) => `${one.path}: ${one.message}`).join("\n"));
+}
+
+/** A client certificate is secret, and differs in each run. */
+const comparable = ({ requests }: RecordedRun): readonly string[] =>
+  requests
+    .map((request) =>
+      JSON.stringify(
+        { ...request, dependsOn: request.dependsOn.toSorted() },
+        (_, value: unknown) => (pulumi.runtime.isRpcSecret(value) ? "[secret]" : value),
+      ),
+    )
+    .sort();
+
+const outputNames = ({ requests }: RecordedRun): readonly string[] =>
+  requests
+    .filter(({ type, kind }) => type === "pulumi:pulumi:Stack" && kind === "outputs")
+    .flatMap(({ properties }) => Object.keys(properties));
+
+describe("the list of features", () => {
+  let withoutList: RecordedRun;
+  beforeAll(async () => {
+    withoutList = await recordStack(smallest, {});
+  });
+
+  it("has each folder of features/", () => {
+    const folders = readdirSync(path.join(root, "features"), { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map(({ name }) => name);
+    expect(Object.keys(features).sort()).toEqual(folders.sort());
+  });
+
+  it("has no key of a section or an output of the core", () => {
+    const taken = [...Object.keys(settingsSchema.shape), ...outputNames(withoutList)];
+    expect(taken).toEqual(expect.arrayContaining(["vault", "kubeconfig"]));
+    expect(Object.keys(features).filter((key) => taken.includes(key))).toEqual([]);
+  });
+
+  it("changes no resource, output or rendered file of a stack without their sections", async () => {
+    const withList = await recordStack(smallest, features);
+    expect(comparable(withList)).toEqual(comparable(withoutList));
+    expect(withList.printed).toBe(withoutList.printed);
+    for (const sections of Object.values(shapes)) {
+      const files = renderedFiles(validSettings(sections, features));
+      expect(files).toEqual(renderedFiles(validSettings(sections, {})));
+    }
+  });
+});
+
+for (const [key, feature] of Object.entries(features)) {
+  describe(`the feature ${key}`, () => {
+    it.each(["component", "rules", "doctor", "command"] as const)(
+      "has no %s.ts without a default export",
+      (name) => {
+        expect(() => featureFile(key, name)).not.toThrow();
+      },
+    );
+
+    describe.each(Object.entries(shapes))("in a cluster with %s", (_, shape) => {
+      const sections = { ...shape, ...exampleSections(features, feature) };
+
+      it("has a valid example, whose plan keeps the contract and overwrites no rendered file", () => {
+        const settings = validSettings(sections, features);
+        const plans = (settings.features ?? []).filter((one) => one.key === key);
+        expect(plans.map(({ plan }) => planFaults(feature, plan))).toEqual([[]]);
+        const names = renderedFiles(settings).map(({ name }) => name);
+        expect(names).toEqual([...new Set(names)]);
+      });
+
+      it("passes the policy pack", async () => {
+        const { requests } = await recordStack(sections, features);
+        expect(requests.map(({ type }) => type)).toContain(featureType(key));
+        expect(await packViolations(sections, requests)).toEqual([]);
+      });
+    });
+  });
+}
+
+describe("these checks reject", () => {
+  it("a plan that breaks the contract", () => {
+    const { plan } = notes();
+    const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "a", namespace: "b" } };
+    const broken = { ...plan, namespaces: ["notes"], objects: [secret, secret] };
+    const faults = planFaults({ charts: [charts.reloader] }, broken);
+    expect([...new Set(faults.map((fault) => fault.split(",")[0]))]).toEqual([
+      "chart notes-crds: is not in 'charts'",
+      "chart notes: is not in 'charts'",
+      "chart reloader: belongs to the core",
+      "Secret b/a: is planned twice",
+      "Secret b/a: would be in clear",
+      "namespace notes-agents: has labels",
+      "secret notesToken: is not in 'secrets'",
+    ]);
+  });
+
+  it("a privileged namespace that no feature declares", async () => {
+    const labels = { "pod-security.kubernetes.io/enforce": "privileged" };
+    const namespace: Request = {
+      type: "kubernetes:core/v1:Namespace",
+      name: "agent",
+      custom: true,
+      kind: "inputs",
+      properties: { metadata: { name: "agent", labels } },
+      dependsOn: [],
+      options: {
+        protect: false,
+        retainOnDelete: true,
+        ignoreChanges: [],
+        parent: "::",
+        sources: {},
+      },
+    };
+    expect(await packViolations(smallest, [namespace])).toContainEqual(
+      expect.stringMatching(/^privileged-namespaces-are-allowlisted: .*agent/s),
+    );
+  });
+});

@@ -1,0 +1,35 @@
+import { charts as coreCharts } from "../../catalog";
+import type { Feature } from "../../config/features/feature";
+import type { Plan } from "../../config/features/plan";
+import { objectsOf, qualifiedName } from "../../config/features/planObjects";
+
+const repeated = (names: readonly string[]): readonly string[] =>
+  names.filter((name, index) => names.indexOf(name) !== index);
+
+/** Where a plan breaks the contract of a feature in a way that its type cannot exclude. */
+export function planFaults(
+  { charts, secrets = [] }: Pick<Feature, "charts" | "secrets">,
+  plan: Plan,
+): readonly string[] {
+  const installed = (plan.releases ?? []).map(({ chart }) => chart.name);
+  const objects = objectsOf(plan).map(({ kind, metadata }) => `${kind} ${qualifiedName(metadata)}`);
+  return [
+    ...installed
+      .filter((name) => !charts.some((chart) => chart.name === name))
+      .map((name) => `chart ${name}: is not in 'charts'`),
+    ...charts
+      .filter(({ name }) => Object.values(coreCharts).some((chart) => chart.name === name))
+      .map(({ name }) => `chart ${name}: belongs to the core`),
+    ...repeated(objects).map((name) => `${name}: is planned twice`),
+    ...objects
+      .filter((name) => name.startsWith("Secret "))
+      .map((name) => `${name}: would be in clear, and belongs in 'secrets' or component.ts`),
+    ...Object.keys(plan.namespaceLabels ?? {})
+      .filter((name) => plan.namespaces?.includes(name) !== true)
+      .map((name) => `namespace ${name}: has labels, but is not in 'namespaces'`),
+    ...(plan.secrets ?? [])
+      .flatMap(({ keys }) => Object.values(keys))
+      .filter((key) => !secrets.some((secret) => secret.key === key))
+      .map((key) => `secret ${key}: is not in 'secrets'`),
+  ];
+}

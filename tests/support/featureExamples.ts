@@ -1,0 +1,57 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { parse } from "yaml";
+import type { Feature, Features } from "../../config/features/feature";
+import { allSecretKeys } from "../../config/secrets";
+import { secret } from "../../simulation/plugins/values";
+import { generatedNames, providerMocks } from "./generatedSecrets";
+import { type RecordedRun, recordProgram } from "./recordProgram";
+
+/** Sections of a stack file, by their key without `hybrid:`. */
+export type Sections = Readonly<Record<string, unknown>>;
+
+/** The example of a feature, and those of the features that it needs. */
+export function exampleSections(features: Features, feature: Feature): Sections {
+  const withNeeds = (one: Feature): readonly Feature[] => [
+    one,
+    ...(one.needs ?? []).flatMap(withNeeds),
+  ];
+  const enabled = Object.entries(features).filter(([, one]) => withNeeds(feature).includes(one));
+  return Object.fromEntries(enabled.map(([key, { example }]) => [key, parse(example) ?? {}]));
+}
+
+/** The sections as the engine passes them to the program and to the pack. */
+export const engineConfig = (sections: Sections): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries(sections).map(([key, value]) => [`hybrid:${key}`, JSON.stringify(value)]),
+  );
+
+/** As many bytes as requested: a feature can derive a key from them. */
+function randomBytes({ type, inputs }: pulumi.runtime.MockResourceArgs): object {
+  if (!type.endsWith(":RandomBytes")) return {};
+  const bytes = Buffer.alloc((inputs as { length: number }).length, "bytes");
+  return { base64: secret(bytes.toString("base64")), hex: secret(bytes.toString("hex")) };
+}
+
+/** Runs the whole program with a list of features against mocks. Each secret has a dummy value. */
+export async function recordStack(sections: Sections, features: Features): Promise<RecordedRun> {
+  const specs = [
+    ...allSecretKeys.map((key) => ({ key, dummy: undefined })),
+    ...Object.entries(features).flatMap(([key, { secrets = [] }]) =>
+      key in sections ? secrets : [],
+    ),
+  ];
+  const secrets = Object.fromEntries(
+    specs.map(({ key, dummy }) => [`hybrid:${key}`, dummy ?? `secret of ${key}`]),
+  );
+  const generated = generatedNames.map((name) => [name, { text: name, core: name }] as const);
+  const { call, outputs } = await providerMocks(Object.fromEntries(generated));
+  return recordProgram(
+    { ...engineConfig(sections), ...secrets },
+    Object.keys(secrets),
+    {
+      ...(call && { call }),
+      outputs: (args) => ({ ...outputs?.(args), ...randomBytes(args) }),
+    },
+    features,
+  );
+}
