@@ -39,7 +39,11 @@ describe.each([
 
   it("the reference states a refusal for each fixed setting of a feature's example", () => {
     const fixed = Object.entries(list).flatMap(([key, feature]) => {
-      const plan = feature.plan(feature.schema.parse(parse(feature.example)), defaultSettings());
+      const plan = feature.plan(
+        feature.schema.parse(parse(feature.example)),
+        defaultSettings(),
+        [],
+      );
       return (plan.fixedSettings ?? []).map(({ path }) =>
         `${key}.${path}`.replaceAll(/\[\d+\]/g, "[]"),
       );
