@@ -64,9 +64,13 @@ function unknownKeys(features?: Features): Problem[] {
   const keys = Object.keys(pulumi.runtime.allConfig())
     .filter((key) => key.startsWith(`${namespace}:`))
     .map(shortKey);
-  return keys
-    .filter((key) => !stackSchemaOf(features).ownKeys.includes(key))
-    .map((key) => unknownOwnKey(key, keys, features));
+  return (
+    keys
+      .filter((key) => !stackSchemaOf(features).ownKeys.includes(key))
+      .map((key) => unknownOwnKey(key, keys, features))
+      // The section and the secrets of a feature that is not loaded have one fix.
+      .filter(({ fix }, index, all) => all.findIndex((other) => other.fix === fix) === index)
+  );
 }
 
 /** The stack file as it is written. The values of the engine are already converted, and have no lines. */

@@ -14,10 +14,10 @@ function featureFolders(directory: string): readonly string[] {
 
 /** With the list alone, the program would accept a section and install nothing. */
 const linesToAdd = [
-  "in index.ts, pass features as the second argument of loadConfig, and add these lines at its end:",
+  "in index.ts, pass features as the second argument of loadConfig, and add two imports at the top and one line at the end",
   'import { createFeatures } from "./components/features/createFeatures";',
   'import { features } from "./features";',
-  "Object.assign(module.exports, createFeatures({ settings, secrets, directory: __dirname }, { ...inCluster, dependsOn: [...platform, vault] }).outputs);",
+  "Object.assign(module.exports, createFeatures({ settings, secrets, directory: __dirname }, { ...inCluster, dependsOn: [...hybrid.platform, vault] }).outputs);",
 ].join("\n      ");
 
 /** The problem of a feature's section or secret in a program that has not passed the list of features. */

@@ -191,6 +191,12 @@ describe("the secrets of a feature", () => {
     );
   });
 
+  it("are one problem with their section in a program without the list", () => {
+    expect(() => load("gitops: {}", ["gitopsToken"])).toThrow(
+      /1 problem:\n +hybrid:gitops: belongs to the feature gitops[^]*createFeatures/,
+    );
+  });
+
   it("get a hint if they are misspelt", () => {
     expect(() => load(both, ["wikiTokn"], madeUpFeatures)).toThrow(
       /1 problem:\n.*did you mean "wikiToken"/,
