@@ -1,4 +1,5 @@
-import { backupSecretKeys, secretKeys, vaultSecretKeys } from "../../../config/secrets";
+import { stackSchemaOf } from "../../../config/features/stackSchema";
+import { features } from "../../../features";
 import { PlanError } from "../../../cli/planGuard/planError";
 import { readPlan } from "../../../cli/planGuard/readPlan";
 import { clusterResources, planText, serverType, vmType } from "./plans";
@@ -122,7 +123,7 @@ describe("a plan", () => {
     }
   });
 
-  it.each([...secretKeys, ...backupSecretKeys, ...vaultSecretKeys])(
+  it.each(stackSchemaOf(features).secretKeys)(
     "is rejected with a plaintext %s, and accepted with a masked one",
     (key) => {
       const errorWith = (value: string): string =>
