@@ -1,4 +1,4 @@
-import { textFix } from "../fix";
+import { editFix, textFix } from "../fix";
 import { type JsonObject, textAt } from "../json";
 import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
@@ -42,9 +42,8 @@ export function namespaceHandovers(settings: Settings, resources: JsonObject): r
     const index = settings.apps.findIndex((app) => app.name === name);
     if (index < 0) return [];
     const message = `expected another name, got ${formatValue(name)}, a namespace that hybrid:${former} still has in the cluster`;
-    const fix = textFix(
-      `choose another name, or add the application after 'pulumi up' has switched hybrid:${former} off`,
-    );
+    // Not "after the run": the namespaces of a feature stay, with its data.
+    const fix = editFix(`choose another name at hybrid:apps[${index}]`);
     return [{ path: `apps[${index}].name`, message, ...fix }];
   });
 }
