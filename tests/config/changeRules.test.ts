@@ -43,6 +43,7 @@ describe.each([
         feature.schema.parse(parse(feature.example)),
         defaultSettings(),
         [],
+        [],
       );
       return (plan.fixedSettings ?? []).map(({ path }) =>
         `${key}.${path}`.replaceAll(/\[\d+\]/g, "[]"),
