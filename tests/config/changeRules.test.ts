@@ -43,7 +43,6 @@ describe.each([
         feature.schema.parse(parse(feature.example)),
         defaultSettings(),
         [],
-        [],
       );
       return (plan.fixedSettings ?? []).map(({ path }) =>
         `${key}.${path}`.replaceAll(/\[\d+\]/g, "[]"),
