@@ -145,12 +145,14 @@ describeWithControlPlane("the admission policy of GitOps", () => {
     await logIn("flux-system", "kustomize-controller");
     await logIn("flux-system", "helm-controller");
     await logIn("own", "flux");
-    await until("the policy", async () =>
-      (await apply(object("ResourceQuota blog/probe"))).includes("would restrict")
-        ? true
-        : as("admin")
-            .delete(referenceTo(object("ResourceQuota blog/probe")), { isForced: true })
-            .then(() => undefined),
+    // The API server loads a new policy within a second.
+    await until("the policy", () =>
+      as("flux")
+        .apply(object("ResourceQuota blog/probe"), { manager: "flux", isDryRun: true })
+        .then(
+          () => undefined,
+          (error: unknown) => messageOf(error).includes("would restrict") || undefined,
+        ),
     );
   });
 
@@ -224,6 +226,10 @@ describeWithControlPlane("the admission policy of GitOps", () => {
     ["would act as another user", object("HelmRelease own/far", { spec: { kubeConfig: {} } })],
   ])("refuses a new object that %s (%#)", async (refusal, one) => {
     expect(await apply(one)).toContain(`${one.metadata.name}: ${refusal}`);
+  });
+
+  it("rejects a misspelt field, as the real definition does", async () => {
+    expect(await apply(kustomization("own/typo", { depends: [] }))).toContain("not declared");
   });
 
   it("lets the controller add and remove its finalizer", async () => {
