@@ -85,6 +85,8 @@ export interface ChartWorkload {
   readonly isSpread?: true;
   /** Path of the update strategy. */
   readonly strategy?: ValuePath;
+  /** The template always sets the strategy `Recreate`. */
+  readonly isRecreated?: true;
   readonly disruptionBudget?: ValuePath;
   /** `true`, or the path of the value that enables it. */
   readonly hostNetwork?: true | ValuePath;

@@ -17,6 +17,7 @@ const controller = (
     size: containerSize,
     ports: [...ports, 8080, 9440],
     labels: { app: name },
+    hasOnlyOwnLabels: true,
     enabledBy: [{ path: `${path}.create`, default: isDefault }],
   });
 
@@ -51,9 +52,12 @@ export const flux = {
   timeoutSeconds: 600,
   // The release contains the CRDs.
   atomic: false,
-  images: Object.keys(tags),
+  images: [...Object.keys(tags), "cli"],
   workloads: [
-    controller("source-controller", "sourceController", large, { ports: [9090] }),
+    {
+      ...controller("source-controller", "sourceController", large, { ports: [9090] }),
+      isRecreated: true,
+    },
     controller("kustomize-controller", "kustomizeController", large),
     controller("helm-controller", "helmController", large),
     controller("notification-controller", "notificationController", small, { ports: [9090, 9292] }),
@@ -65,6 +69,7 @@ export const flux = {
       name: "flux-flux-check",
       placement: "vps",
       placementPaths: ["cli"],
+      hasOnlyOwnLabels: true,
       containers: [
         {
           name: "flux-cli",

@@ -88,7 +88,7 @@ function podSpec(workload: ChartWorkload, { values }: ReleaseContext): JsonObjec
   const addedTolerations = workload.addedTolerations as readonly JsonObject[] | undefined;
   const isOnHost = typeof hostNetwork === "string" ? read(values, hostNetwork) : hostNetwork;
   const selectors = placementPaths.map((at) => objectAt(read(values, at), "nodeSelector"));
-  const lasting = containers.filter(({ isTransient }) => isTransient !== true);
+  const lasting = containers.filter(({ isTransient }) => kind === "Job" || isTransient !== true);
   const [initContainers, running] = [true, false].map((isInit) =>
     lasting.filter((one) => (one.isInit === true) === isInit).map((one) => container(one, values)),
   );
@@ -193,7 +193,8 @@ function objectsOf(
     metadata: present({ labels: { ...labels, ...modelledLabel }, annotations }),
     spec: podSpec(workload, context),
   };
-  const strategy = workload.strategy === undefined ? undefined : read(values, workload.strategy);
+  const chosen = workload.strategy === undefined ? undefined : read(values, workload.strategy);
+  const strategy = workload.isRecreated ? { type: "Recreate" } : chosen;
   const spec = present({
     replicas: replicasOf(workload, values),
     selector: kind === "Job" ? undefined : { matchLabels: labels },
