@@ -14,7 +14,7 @@ import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { stackFileYaml } from "../../simulation/engine/dummyStack";
 import { checkCharts } from "../conformance/charts/check";
-import { compareDefinition } from "../conformance/charts/objects";
+import { compareDefinition, compareObjects } from "../conformance/charts/objects";
 import { exitCodeOf, reportOf } from "../conformance/charts/report";
 import { select } from "../conformance/charts/selection";
 import { chartFolder } from "../conformance/charts/sources";
@@ -22,7 +22,6 @@ import { exampleStacks } from "../conformance/charts/stacks";
 import { helm } from "../conformance/charts/helm";
 import type { ApiObject } from "../kubernetes/apiObject";
 import { definitions } from "../kubernetes/definitions/schema";
-import { describeWithControlPlane } from "./supervisor/testLab";
 
 const work = mkdtempSync(path.join(tmpdir(), "hybrid-charts-"));
 const newDirectory = (): string => mkdtempSync(path.join(work, "a b-"));
@@ -263,7 +262,7 @@ it.each<[string, () => Case, RegExp]>([
   expect(code).toBe(2);
 });
 
-describeWithControlPlane("with the definitions of an operator", () => {
+describe("with the definitions of an operator", () => {
   it("accepts a valid custom resource, and rejects unknown fields, types, rules and versions", async () => {
     const { code, report } = await check({
       chart: { definitionUrls: [`${url()}/pages-{version}.yaml`] },
@@ -301,6 +300,21 @@ it("compares the scope and the version of a definition in the lab", () => {
   expect(compareDefinition(model, other)).toEqual([
     expect.stringMatching(/scope: expected "Cluster", got "Namespaced"/),
     expect.stringMatching(/versions: expected v1, got v2/),
+  ]);
+});
+
+it("accepts a role in the lab with fewer rights than in the chart, but not with more", () => {
+  const role = (...verbs: string[]): readonly ApiObject[] => [
+    {
+      apiVersion: "rbac.authorization.k8s.io/v1",
+      kind: "Role",
+      metadata: { name: "a" },
+      rules: [{ apiGroups: ["apps"], resources: ["deployments"], verbs }],
+    },
+  ];
+  expect(compareObjects(role("get"), role("list", "get"))).toEqual([]);
+  expect(compareObjects(role("get", "delete"), role("get"))).toEqual([
+    "Role a: the lab has 'delete' on apps/deployments, but the chart does not",
   ]);
 });
 

@@ -6,6 +6,7 @@ import {
   type JsonObject,
   objectAt,
   objectsAt,
+  templateText,
   textAt,
   valueAt,
 } from "../../../config/json";
@@ -181,6 +182,25 @@ export function compareDefinition(
   ];
 }
 
+/** What a role or a binding grants. The model can have less than the chart, but not more. */
+function grantsOf(object: ApiObject): readonly string[] {
+  const texts = (rule: JsonObject, key: string): readonly string[] =>
+    [rule[key] ?? []].flat().map(templateText);
+  return [
+    ...objectsAt(object, "rules").flatMap((rule) =>
+      texts(rule, "verbs").flatMap((verb) =>
+        texts(rule, "apiGroups").flatMap((group) =>
+          texts(rule, "resources").map((resource) => `'${verb}' on ${group}/${resource}`),
+        ),
+      ),
+    ),
+    ...objectsAt(object, "subjects").map(
+      (one) =>
+        `${textAt(one, "namespace")}/${textAt(one, "name")} as ${textAt(object, "roleRef", "name")}`,
+    ),
+  ];
+}
+
 /** The model must have all objects of these kinds: other pods depend on them. */
 const completeKinds = new Set(["StorageClass", "CSIDriver"]);
 
@@ -202,6 +222,11 @@ export function compareObjects(
       if (real === undefined) return [`${id}: in the entry, but not in the chart`];
       if (isWorkload(object)) {
         return compareWorkload({ object, all: modelled }, { object: real, all: rendered });
+      }
+      if (object.apiVersion.startsWith("rbac.")) {
+        return grantsOf(object)
+          .filter((grant) => !grantsOf(real).includes(grant))
+          .map((grant) => `${id}: the lab has ${grant}, but the chart does not`);
       }
       // The model states the rules in expressions of its own.
       if (object.kind === "ValidatingAdmissionPolicy") return [];
