@@ -55,8 +55,11 @@ export class ProgramGraph {
 }
 
 /** Runs the program once against mocks. */
-export async function recordGraph(overrides = everything): Promise<ProgramGraph> {
-  const secretKeys = allSecretKeys.map((key) => `hybrid:${key}`);
+export async function recordGraph(
+  overrides = everything,
+  moreSecrets: readonly string[] = [],
+): Promise<ProgramGraph> {
+  const secretKeys = [...allSecretKeys, ...moreSecrets].map((key) => `hybrid:${key}`);
   const sections = Object.entries(stackSections(overrides));
   const config = {
     ...Object.fromEntries(sections.map(([key, value]) => [key, JSON.stringify(value)])),

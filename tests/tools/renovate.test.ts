@@ -67,7 +67,10 @@ it("finds every image of the program with all features, and of the catalogue", a
   const examples = Object.entries(features).map(
     ([key, { example }]) => [key, parse(example) as Json] as const,
   );
-  const { resources } = await recordGraph({ ...everything, ...Object.fromEntries(examples) });
+  const { resources } = await recordGraph(
+    { ...everything, ...Object.fromEntries(examples) },
+    Object.values(features).flatMap(({ secrets = [] }) => secrets.map(({ key }) => key)),
+  );
   const all = [
     ...resources
       .filter(({ type }) => type.startsWith("kubernetes:"))
