@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
+import { withAbsentKey } from "./absentKeys";
 import { appsOf } from "./checks/apps";
 import { appStorageBudget } from "./checks/appStorageBudget";
 import type { PartialSettings } from "./checks/check";
@@ -20,6 +21,7 @@ import { unknownOwnKey } from "./schemaProblems";
 import {
   type BackupSecretKey,
   backupSecretKeys,
+  coreSecrets,
   neededCoreSecrets,
   requiredSecrets,
   type SecretKey,
@@ -34,7 +36,7 @@ import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./upgrade
 import { coreSections, validate } from "./validate";
 import { validParts } from "./validParts";
 
-/** The secrets of the stack file. The type rejects plain strings. */
+/** The secrets of the stack file. The type rejects plain strings. Reading a token that is not set throws. */
 export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
   /** Set if `cluster.etcd.snapshots`, `dns.backup` or `vault.snapshots` is. */
   readonly backup?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>>;
@@ -45,6 +47,8 @@ export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
   /** The secrets that the enabled features need, by key. */
   readonly features: Readonly<Record<string, pulumi.Output<string>>>;
 };
+
+type TokenKey = Exclude<SecretKey, `sealing${string}`>;
 
 interface LoadedConfig {
   readonly settings: Settings;
@@ -96,6 +100,16 @@ const missingAppSecret = (key: string): Problem => ({
   message: `expected the secret apps:${key}, which an application reads, got none`,
   ...secretFix(`apps:${key}`),
 });
+
+/** Adds the tokens of the vendors. That of a site without nodes may be absent. */
+function withTokens(others: Omit<Secrets, TokenKey>, config: pulumi.Config): Secrets {
+  for (const token of coreSecrets.filter(({ site }) => site !== undefined)) {
+    const { key } = token;
+    if (config.get(key)?.trim()) Object.assign(others, { [key]: config.requireSecret(key) });
+    else withAbsentKey(others, key, missingSecret(token));
+  }
+  return others as Secrets;
+}
 
 /**
  * Loads and validates the configuration of the current stack.
@@ -150,25 +164,25 @@ export function loadConfig(
   return {
     settings,
     upgrade: parseHeldVersions(process.env[upgradeVariable]),
-    secrets: {
-      hcloudToken: config.requireSecret("hcloudToken"),
-      hcloudCsiToken: config.requireSecret("hcloudCsiToken"),
-      proxmoxApiToken: config.requireSecret("proxmoxApiToken"),
-      sealingCertificate: config.requireSecret("sealingCertificate"),
-      sealingPrivateKey: config.requireSecret("sealingPrivateKey"),
-      ...(required.backup && {
-        backup: {
-          backupAccessKeyId: config.requireSecret("backupAccessKeyId"),
-          backupSecretKey: config.requireSecret("backupSecretKey"),
-        },
-      }),
-      apps: Object.fromEntries(storedKeys.map((key) => [key, appsConfig.requireSecret(key)])),
-      vault: Object.fromEntries(required.vault.map((key) => [key, config.requireSecret(key)])),
-      features: Object.fromEntries(
-        [...ofFeatures.map(({ key }) => key), ...(required.backup ? backupSecretKeys : [])].map(
-          (key) => [key, config.requireSecret(key)],
+    secrets: withTokens(
+      {
+        sealingCertificate: config.requireSecret("sealingCertificate"),
+        sealingPrivateKey: config.requireSecret("sealingPrivateKey"),
+        ...(required.backup && {
+          backup: {
+            backupAccessKeyId: config.requireSecret("backupAccessKeyId"),
+            backupSecretKey: config.requireSecret("backupSecretKey"),
+          },
+        }),
+        apps: Object.fromEntries(storedKeys.map((key) => [key, appsConfig.requireSecret(key)])),
+        vault: Object.fromEntries(required.vault.map((key) => [key, config.requireSecret(key)])),
+        features: Object.fromEntries(
+          [...ofFeatures.map(({ key }) => key), ...(required.backup ? backupSecretKeys : [])].map(
+            (key) => [key, config.requireSecret(key)],
+          ),
         ),
-      ),
-    },
+      },
+      config,
+    ),
   };
 }

@@ -1,3 +1,4 @@
+import { hostOf } from "./planning/topology";
 import type { NodeSettings, Settings, VpsNodeSettings } from "./schema";
 import { siteLabelKey } from "./siteLabel";
 
@@ -29,7 +30,7 @@ export function topology(
 ): { readonly region: string; readonly zone: string } {
   return node.site === "vps"
     ? { region: locationOf(node, sites), zone: locationOf(node, sites) }
-    : { region: homeRegion, zone: sites.home.proxmox.node };
+    : { region: homeRegion, zone: hostOf(node, sites) };
 }
 
 /** Kubernetes labels of a node. */

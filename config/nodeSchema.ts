@@ -1,14 +1,16 @@
 import { z } from "zod";
-import { day, dnsLabel, ipv4 } from "./formats";
+import { day, dnsLabel, ipv4, proxmoxNode } from "./formats";
 import { serverTypes } from "./serverTypes";
 import { spelt, texts } from "./spellings";
 
 const commonSettings = {
   name: dnsLabel.describe("Host name, Kubernetes node name, and name of the server or VM."),
-  role: z
-    .enum(["controlplane", "worker"])
+  role: z.enum(["controlplane", "worker"]).describe("Control planes vote in etcd."),
+  workloads: z
+    .boolean()
+    .optional()
     .describe(
-      "Control planes vote in etcd. Those on a VPS also run workloads; the one at home does not.",
+      "Whether a control plane also runs workloads. Default: `true` on a VPS, `false` at home.",
     ),
   localPathGiB: z
     .int()
@@ -20,7 +22,7 @@ const commonSettings = {
     .boolean()
     .optional()
     .describe(
-      "Whether the node runs Galera and Vault. Set it only if more than two VPS or more than one home worker have a local-path volume. The pods cannot move to another node later.",
+      "Whether the node runs Galera and Vault. Set it only if more nodes have a local-path volume than they need (docs/shapes.md). The pods cannot move to another node later.",
     ),
 };
 
@@ -102,6 +104,11 @@ const homeNode = z.strictObject({
   ...commonSettings,
   site: z.literal("home"),
   address: ipv4.describe("Static address in the home network."),
+  host: proxmoxNode
+    .optional()
+    .describe(
+      "Proxmox node on which the VM is created. Also its topology zone. Default: `sites.home.proxmox.node`.",
+    ),
   vmId: z.int().min(100).max(999_999_999).describe("Id of the VM in Proxmox."),
   cores: z.int().min(2).max(512).describe("Virtual CPUs."),
   memoryMiB: z.int().min(2_048).max(4_194_304).describe("Memory, fully reserved."),

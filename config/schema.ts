@@ -48,16 +48,27 @@ const cluster = z.strictObject({
     .describe(
       "Kubernetes release of every node; `make upgrade` applies a new minor version. If it is not set, a deployed cluster keeps its release.",
     ),
+  core: z
+    .enum(["vps", "home"])
+    .optional()
+    .describe(
+      "Site with the majority of the control planes. It runs the operators and the API endpoint (docs/shapes.md). Default: `vps` if a control plane is on a VPS, else `home`.",
+    ),
   apiThrough: dnsLabel
     .optional()
     .describe(
-      "Name of the VPS control plane whose API server the program uses. Default: the first one. Set another one while the first is down.",
+      "Name of the control plane at the core site whose API server the program uses. Default: the first one. Set another one while the first is down.",
     ),
   allowDownPeerBypass: z
     .boolean()
     .default(false)
     .describe(
-      "Whether nodes send traffic unencrypted while the KubeSpan connection to a peer is down. Otherwise they drop it.",
+      "Whether nodes send traffic unencrypted while the KubeSpan connection to a peer is down. Otherwise they drop it. In a cluster without a VPS, the default is `true`.",
+    ),
+  discoveryEndpoint: httpsUrl
+    .optional()
+    .describe(
+      "URL of your own Talos discovery service, through which KubeSpan finds its peers. It must run outside the cluster. Default: `https://discovery.talos.dev/`.",
     ),
   etcd: z
     .strictObject({
@@ -125,9 +136,9 @@ const network = z.strictObject({
     .describe("Service network, from /24 to /12. Cannot change on a running cluster."),
   adminCidrs: z
     .array(hostOrNetwork)
-    .min(1)
+    .default([])
     .describe(
-      "Networks that can reach the Kubernetes API (6443) and the Talos API (50000) of a VPS: the public address of your connection, at least one in IPv4.",
+      "Networks that can reach the Kubernetes API (6443) and the Talos API (50000) of a VPS: the public address of your connection, at least one in IPv4. Required with a VPS.",
     ),
   publishedPorts: z
     .array(
@@ -216,8 +227,14 @@ const homeSite = z.strictObject({
     .strictObject({
       endpoint: httpsUrl.describe("URL of the Proxmox API, such as `https://10.2.0.2:8006/`."),
       node: proxmoxNode.describe(
-        "Name of the Proxmox node that runs the VMs. Also the topology zone of the home site.",
+        "Name of the Proxmox node that runs each VM without a `host`. Also the topology zone of these VMs.",
       ),
+      ha: z
+        .boolean()
+        .default(false)
+        .describe(
+          "Whether Proxmox HA restarts the VMs of a failed host on another one. It needs shared datastores. VMs with a GPU stay on their host.",
+        ),
       insecure: z
         .boolean()
         .default(false)
@@ -247,7 +264,7 @@ const homeSite = z.strictObject({
           "Datastores of more StorageClasses: `fast: nvme` creates the class `proxmox-fast`.",
         ),
     })
-    .describe("The Proxmox host and its datastores."),
+    .describe("The Proxmox API, hosts and datastores."),
   extensions: z
     .array(extension)
     .default(["siderolabs/qemu-guest-agent"])
@@ -273,6 +290,28 @@ const gateway = z.strictObject({
     .describe(
       "Host names for which the shared Gateway terminates TLS, each with its own listener and certificate.",
     ),
+  address: ipv4
+    .optional()
+    .describe(
+      "Free address in the home network, which one node at a time announces for the Gateway. Only in a cluster without a VPS. Default: the Gateway listens on the addresses of the nodes.",
+    ),
+  proxy: z
+    .strictObject({
+      hops: z
+        .int()
+        .min(1)
+        .max(8)
+        .default(1)
+        .describe("Number of proxies whose entries in `X-Forwarded-For` the Gateway trusts."),
+      tls: z
+        .boolean()
+        .default(true)
+        .describe(
+          "Whether the proxy connects with TLS. `false`: the Gateway serves plain HTTP, and orders no certificates.",
+        ),
+    })
+    .optional()
+    .describe("Your own reverse proxy in front of the Gateway. Default: none."),
 });
 
 const registryMirrors = z.record(registryHost, z.array(httpsUrl).min(1));
@@ -296,16 +335,22 @@ export const appsSchema = (app: typeof appSchema) =>
 /** The sections of the core. `stackSchemaOf` adds those of features. */
 export const settingsSchema = z.strictObject({
   cluster: cluster.describe("Name, Talos and Kubernetes release, etcd, and timeouts."),
-  network: network.describe("Pod and service networks, admin networks, and published ports."),
+  network: network
+    .prefault({})
+    .describe("Pod and service networks, admin networks, and published ports."),
   sites: z
     .strictObject({
       vps: vpsSite.prefault({}).describe("The Hetzner site."),
-      home: homeSite.describe("The home site."),
+      // The type has the key in every stack: see `absentKeys.ts`.
+      home: homeSite
+        .optional()
+        .describe("The home site. Required with a home node.") as unknown as typeof homeSite,
     })
-    .describe("The Hetzner location and image; the home LAN and its Proxmox host."),
+    .prefault({} as never)
+    .describe("The Hetzner location and image; the home LAN and its Proxmox hosts."),
   nodes: z.array(nodeSchema).min(1).describe("The nodes of the cluster."),
   certificates: certificates.describe("The certificate authority of the shared Gateway."),
-  gateway: gateway.prefault({}).describe("Host names with TLS."),
+  gateway: gateway.prefault({}).describe("Host names with TLS, and how clients reach the Gateway."),
   registryMirrors: registryMirrors
     .default({})
     .describe(

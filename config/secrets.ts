@@ -1,5 +1,6 @@
 import { type Fix, secretFix } from "./fix";
-import type { Settings } from "./schema";
+import { topologyOf, type TopologySettings } from "./planning/topology";
+import type { Settings, Site } from "./schema";
 import { isRecord } from "./values";
 
 /** A secret of the stack file: `hybrid:<key>`. */
@@ -11,6 +12,8 @@ export interface SecretSpec {
   readonly file?: string;
   /** Its value in offline previews and in the lab, if it must have a format. */
   readonly dummy?: string;
+  /** It is needed only with a node at this site. */
+  readonly site?: Site;
 }
 
 const dummyPem = (label: string): string =>
@@ -22,17 +25,20 @@ const dummyToken = (text: string): string => text.padEnd(64, "-");
 const everyStack = [
   {
     key: "hcloudToken",
-    description: "Required. API token of the Hetzner project, with write access.",
+    site: "vps",
+    description: "With a VPS. API token of the Hetzner project, with write access.",
     dummy: dummyToken("dummy-token-of-an-offline-preview"),
   },
   {
     key: "hcloudCsiToken",
-    description: "Required. Second Hetzner token with write access, for the CSI driver.",
+    site: "vps",
+    description: "With a VPS. Second Hetzner token with write access, for the CSI driver.",
     dummy: dummyToken("dummy-token-of-an-offline-driver"),
   },
   {
     key: "proxmoxApiToken",
-    description: "Required. Proxmox API token: `user@realm!token=uuid`.",
+    site: "home",
+    description: "With a home node. Proxmox API token: `user@realm!token=uuid`.",
     dummy: "dummy@pve!offline=00000000-0000-0000-0000-000000000000",
   },
   {
@@ -105,7 +111,7 @@ const keysOf = <Key extends string>(group: Group<Key>): readonly Key[] =>
 const commandsOf = <Key extends string>(group: Group<Key>): Readonly<Record<Key, string>> =>
   Object.fromEntries(group.map((one) => [one.key, secretCommand(one)])) as Record<Key, string>;
 
-/** Secrets that every stack needs. */
+/** Secrets that every stack with both sites needs. */
 export type SecretKey = (typeof everyStack)[number]["key"];
 export const secretKeys = keysOf<SecretKey>(everyStack);
 export const secretCommands = commandsOf<SecretKey>(everyStack);
@@ -144,6 +150,7 @@ const unsealSecrets: Readonly<
 
 /** The settings that determine which secrets are needed. Invalid ones are undefined. */
 interface SecretConsumers {
+  readonly nodes?: TopologySettings["nodes"];
   readonly cluster?: { readonly etcd?: { readonly snapshots?: unknown } | undefined } | undefined;
   readonly dns?: { readonly backup?: unknown } | undefined;
   readonly appBackups?: unknown;
@@ -189,11 +196,14 @@ export function requiredSecrets({
   };
 }
 
-/** The secrets of the core that the settings need. */
+/** The secrets of the core that the settings need. Without nodes, those of both sites. */
 export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpec[] {
   const { backup, vault } = requiredSecrets(settings);
+  const { sites } = topologyOf({ nodes: settings.nodes });
+  const isNeeded = ({ site }: SecretSpec): boolean =>
+    site === undefined || sites.length === 0 || sites.includes(site);
   return [
-    ...everyStack,
+    ...everyStack.filter(isNeeded),
     ...(backup ? forBackups : []),
     ...forVault.filter(({ key }) => vault.includes(key)),
   ];

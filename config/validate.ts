@@ -1,3 +1,4 @@
+import { withAbsentHome } from "./absentKeys";
 import { checks } from "./checks";
 import type { PartialSettings } from "./checks/check";
 import { featureHelmValues } from "./checks/helmValues";
@@ -56,13 +57,13 @@ function evaluate(
   let settings: Settings = core;
   try {
     const accepted = checked.filter(({ problems }) => !problems.some(isError));
-    const plans = plansOf(accepted, core, features);
+    const plans = plansOf(accepted, withAbsentHome(core), features);
     if (plans.length > 0) settings = { ...core, features: plans };
   } catch (error) {
     // A plan may rely on what the checks of the core guarantee.
     if (!problemsOf(core).some(isError)) throw error;
   }
-  return { found: problemsOf(settings), settings };
+  return { found: problemsOf(settings), settings: withAbsentHome(settings) };
 }
 
 /**

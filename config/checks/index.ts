@@ -31,6 +31,7 @@ import { publicAddresses } from "./publicAddresses";
 import { publishedPorts } from "./publishedPorts";
 import { quorumMembers } from "./quorumMembers";
 import { serverLocations } from "./serverLocations";
+import { siteSettings } from "./siteSettings";
 import { talosPatches } from "./talosPatches";
 import { timeouts } from "./timeouts";
 import { uniqueValues } from "./uniqueValues";
@@ -40,6 +41,7 @@ import { vpsMemory } from "./vpsMemory";
 
 /** All checks of the stack file, in the order of their problems in the error message. */
 export const checks: readonly Check[] = [
+  siteSettings,
   versions,
   timeouts,
   hostBits,

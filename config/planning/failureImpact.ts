@@ -1,4 +1,5 @@
 import type { NodeSettings } from "../schema";
+import { isUntainted, majorityOf, type TopologyNode, topologyOf } from "./topology";
 
 /** Nodes and connections that have failed. */
 export interface Failure {
@@ -30,42 +31,14 @@ interface FailureImpact {
 type IsConnected = (from: NodeSettings, to: NodeSettings) => boolean;
 
 const namesOf = (nodes: readonly NodeSettings[]): string[] => nodes.map(({ name }) => name);
-const majorityOf = (members: readonly unknown[]): number => Math.floor(members.length / 2) + 1;
 
-/** The settings that decide whether a node runs Galera and Vault. */
-interface QuorumCandidate {
-  readonly name: string;
-  readonly site: NodeSettings["site"];
-  readonly role: NodeSettings["role"];
-  readonly localPathGiB: number;
-  readonly quorumMember?: boolean | undefined;
-  readonly gpu?: unknown;
-}
+/** Whether applications of the home site can run on a node. */
+export const runsHomeApps = (node: TopologyNode): boolean =>
+  node.site === "home" && isUntainted(node);
 
-/** Whether applications of the home site can run on a node. The control plane and GPU nodes have taints. */
-export const runsHomeApps = (node: {
-  readonly site?: string | undefined;
-  readonly role?: string | undefined;
-  readonly gpu?: unknown;
-}): boolean => node.site === "home" && node.role === "worker" && node.gpu === undefined;
-
-/**
- * The nodes that run the pods of Galera and Vault: two VPS and one home worker without a GPU. If more nodes
- * qualify, `quorumMember` selects them. They are sorted by name, so that the order in the stack file has
- * no effect.
- */
-export function quorumNodes<Node extends QuorumCandidate>(nodes: readonly Node[]): readonly Node[] {
-  const select = (candidates: readonly Node[], count: number): readonly Node[] => {
-    const marked = candidates.filter(({ quorumMember }) => quorumMember === true);
-    return (marked.length >= count ? marked : candidates)
-      .slice(0, count)
-      .sort((left, right) => (left.name < right.name ? -1 : 1));
-  };
-  const withVolume = nodes.filter(({ localPathGiB }) => localPathGiB > 0);
-  const onVps = withVolume.filter(({ site }) => site === "vps");
-  const atHome = withVolume.filter(runsHomeApps);
-  return [...select(onVps, 2), ...select(atHome, 1)];
-}
+/** The nodes that run the pods of Galera and Vault, if `cluster.core` is not set. */
+export const quorumNodes = <Node extends TopologyNode>(nodes: readonly Node[]): readonly Node[] =>
+  topologyOf({ nodes }).quorum;
 
 /** KubeSpan connects each pair of nodes directly. No third node relays traffic for a failed connection. */
 function connectivity({ nodes = [], links = [], siteLink = false }: Failure): IsConnected {
