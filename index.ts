@@ -1,5 +1,3 @@
-import * as proxmox from "@bpg/pulumi-proxmoxve";
-import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "./components/app";
 import { guardApps, reportVolumeProblems } from "./components/apps/guard";
@@ -16,22 +14,19 @@ import { withHelmValues } from "./components/platform/charts";
 import { sharedGateway } from "./components/platform/sharedGateway";
 import { failureImpactSummary } from "./config/planning/failureImpact";
 import { Vault } from "./components/vault";
+import { vendorProviders } from "./components/vendorProviders";
 import { gatewayApiChart } from "./config/gatewayApiChart";
 import { loadConfig } from "./config/load";
+import { hasSite } from "./config/planning/topology";
 import { features } from "./features";
 
 const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems, features);
-const { cluster, sites } = settings;
+const { cluster } = settings;
 // Before the first resource, which waits for it.
 export const fixedSettings = guardChanges(settings, upgrade);
 pulumi.runtime.registerStackTransformation(withHelmValues(settings.helmValues));
 
-const hetzner = new hcloud.Provider("hetzner", { token: secrets.hcloudToken });
-const home = new proxmox.Provider("home", {
-  endpoint: sites.home.proxmox.endpoint,
-  apiToken: secrets.proxmoxApiToken,
-  insecure: sites.home.proxmox.insecure,
-});
+const providers = vendorProviders(settings, secrets);
 
 // Not a child of the cluster: a recreated cluster needs the same keys.
 const auth = new PersistentAuth(`${cluster.name}-auth`, {
@@ -46,12 +41,12 @@ const hybrid = new HybridCluster(
   {
     settings,
     auth,
-    hcloudCsiToken: secrets.hcloudCsiToken,
+    hcloudCsiToken: hasSite(settings, "vps") ? secrets.hcloudCsiToken : undefined,
     gatewayApiChart: gatewayApiChart(),
     hasGateway: false,
     upgrade,
   },
-  { providers: [hetzner, home] },
+  { providers: Object.values(providers) },
 );
 const { network, platform } = hybrid;
 const inCluster = { provider: hybrid.kubernetes };
@@ -129,7 +124,7 @@ export const custom = runCustom(__dirname, {
   settings,
   cluster: hybrid,
   inCluster: appOptions,
-  providers: { hetzner, home },
+  providers,
   createApp,
 });
 guardApps(settings, custom);

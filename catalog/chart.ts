@@ -3,10 +3,11 @@ export type ChartValues = Readonly<Record<string, unknown>>;
 
 /** Nodes for the pods of a workload. */
 export type Placement =
-  /** Nodes of one site. */
+  /** The nodes `alwaysOn` of the topology, which are the VPS of a hybrid cluster. A CSI driver runs at its vendor's site. */
   | "vps"
+  /** The nodes `bulk` of the topology, which are the home workers of a hybrid cluster. */
   | "home"
-  /** The quorum nodes, for replicated data: two VPS and one home worker. */
+  /** The nodes `quorum` of the topology, for replicated data. */
   | "members"
   /** Nodes with a GPU. */
   | "gpu"
@@ -81,7 +82,7 @@ export interface ChartWorkload {
     /** If false, the chart creates one replica. */
     readonly enabledBy?: ChartSwitch;
   };
-  /** Whether no two pods run on the same VPS. */
+  /** Whether no two pods run on the same node. */
   readonly isSpread?: true;
   /** Path of the update strategy. */
   readonly strategy?: ValuePath;

@@ -23,7 +23,7 @@ const initContainer = (name: string, isPrivileged?: true): ChartContainer => ({
 });
 
 const definitions =
-  "https://raw.githubusercontent.com/cilium/cilium/v{version}/pkg/k8s/apis/cilium.io/client/crds/v2";
+  "https://raw.githubusercontent.com/cilium/cilium/v{version}/pkg/k8s/apis/cilium.io/client/crds";
 
 /** CNI plugin and Gateway controller. */
 export const cilium = {
@@ -42,8 +42,10 @@ export const cilium = {
   timeoutSeconds: 900,
   atomic: false,
   definitionUrls: [
-    `${definitions}/ciliumnetworkpolicies.yaml`,
-    `${definitions}/ciliumclusterwidenetworkpolicies.yaml`,
+    `${definitions}/v2/ciliumnetworkpolicies.yaml`,
+    `${definitions}/v2/ciliumclusterwidenetworkpolicies.yaml`,
+    `${definitions}/v2/ciliumloadbalancerippools.yaml`,
+    `${definitions}/v2alpha1/ciliuml2announcementpolicies.yaml`,
   ],
   images: ["image", "operator.image", "envoy.image"],
   defaults: {

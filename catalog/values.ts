@@ -47,6 +47,15 @@ export const sizeValues = ({ workloads }: Chart): ChartValues =>
     ])
     .reduce(mergeValues, {});
 
+/** Values that give each workload one replica and no disruption budget, which could block a drain. */
+export const singleReplicaValues = ({ workloads }: Chart): ChartValues =>
+  workloads
+    .flatMap(({ replicas, disruptionBudget }) => [
+      ...(replicas?.count === undefined ? [] : [nest(replicas.path, 1)]),
+      ...(disruptionBudget === undefined ? [] : [nest(`${disruptionBudget}.enabled`, false)]),
+    ])
+    .reduce(mergeValues, {});
+
 /** Merges the sizes of the catalogue, the values of the program and those of the stack file. */
 export const releaseValues = (
   chart: Chart,

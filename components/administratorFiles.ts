@@ -1,4 +1,5 @@
 import type { Settings, Role, Site } from "../config/schema";
+import { topologyOf } from "../config/planning/topology";
 import { administratorCredentials, type ClientAuthorities } from "./certificates/credentials";
 import { kubeconfig } from "./kubeconfig";
 import { talosconfig } from "./talosconfig";
@@ -10,22 +11,22 @@ export interface NodeAddress {
   readonly address: string;
 }
 
-type ClusterSettings = Pick<Settings["cluster"], "name" | "apiThrough">;
+type ClusterSettings = Pick<Settings["cluster"], "name" | "apiThrough" | "core">;
 
-/** The VPS control planes, whose Kubernetes API is public. `apiThrough` is first. */
+/** The control planes of the core site. `apiThrough` is first. */
 export function apiEndpointNodes(
-  { apiThrough }: ClusterSettings,
+  cluster: ClusterSettings,
   nodes: readonly NodeAddress[],
 ): readonly NodeAddress[] {
-  const onVps = nodes.filter(({ site, role }) => site === "vps" && role === "controlplane");
-  return onVps.toSorted(
+  const { apiThrough } = cluster;
+  return topologyOf({ cluster, nodes }).api.toSorted(
     (one, other) => Number(other.name === apiThrough) - Number(one.name === apiThrough),
   );
 }
 
 /** Configuration files of `kubectl` and `talosctl`. */
 export interface AdministratorFiles {
-  /** One context for each VPS control plane: a secret. */
+  /** One context for each control plane of the core site: a secret. */
   readonly kubeconfig: string;
   /** Endpoints are the addresses of all control planes: a secret. */
   readonly talosconfig: string;

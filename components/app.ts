@@ -5,6 +5,7 @@ import type { WrittenApp } from "../config/appSchema";
 import { completeAppIn } from "../config/planning/apps";
 import { withClusterServices } from "../config/planning/readyMade";
 import type { Settings } from "../config/schema";
+import { placementOf } from "../config/planning/placement";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
@@ -29,7 +30,7 @@ export interface AppArgs {
     Settings,
     "appBackups" | "apps" | "dns" | "gateway" | "sharedStorage" | "vault"
   > &
-    Partial<Pick<Settings, "inference" | "network" | "features">>;
+    Partial<Pick<Settings, "inference" | "network" | "features" | "nodes" | "cluster">>;
   /** Values of `{config: <key>}`, by key. */
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
   /** Keys of the bucket in `hybrid:appBackups`, and the password of the backups. */
@@ -49,7 +50,11 @@ export class App extends pulumi.ComponentResource {
     const { sharedStorage } = settings;
     const listed = settings.apps.find((one) => isDeepStrictEqual(one, args.app));
     const entry = listed ?? declareApp(args.app, settings);
-    const app = { ...completeAppIn(settings, withClusterServices(entry, settings)), sharedStorage };
+    const app = {
+      ...completeAppIn(settings, withClusterServices(entry, settings)),
+      sharedStorage,
+      placement: placementOf(settings),
+    };
     super("hybrid:app:App", name, { app: app.name, site: app.site }, opts);
     const { hostnames, schedule } = app;
     const child = { parent: this };

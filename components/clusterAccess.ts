@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../config/schema";
+import { topologyOf } from "../config/planning/topology";
 import { programCredentials } from "./certificates/credentials";
 import { administratorFiles, apiEndpointNodes } from "./administratorFiles";
 import type { ClusterMembers } from "./clusterMembers";
@@ -16,7 +17,7 @@ export interface ClusterAccessArgs {
 }
 
 export interface ClusterAccess {
-  /** URL of the Kubernetes API on each VPS control plane. */
+  /** URL of the Kubernetes API on each control plane of the core site. */
   readonly endpoints: pulumi.Output<readonly string[]>;
   /** For administrators: a secret. */
   readonly kubeconfig: pulumi.Output<string>;
@@ -37,8 +38,9 @@ const nodeAddresses = (nodes: readonly TalosNode[]) =>
 export function clusterAccess({ settings, auth, members, now }: ClusterAccessArgs): ClusterAccess {
   const { cluster } = settings;
   const { nodes, controlPlanes, bootstrap } = members;
-  const onVps = controlPlanes.filter(({ site }) => site === "vps");
-  const endpoints = nodeAddresses(onVps).apply((addresses) => apiEndpointNodes(cluster, addresses));
+  // Only these: the provider must not wait for the address of another node.
+  const { api } = topologyOf({ cluster, nodes: controlPlanes });
+  const endpoints = nodeAddresses(api).apply((addresses) => apiEndpointNodes(cluster, addresses));
   const authorities = pulumi.secret(auth.machineSecrets).apply(({ certs }) => certs);
   const files = pulumi
     .all([nodeAddresses(nodes), authorities])

@@ -9,6 +9,7 @@ import { authorityOf } from "./certificates/credentials";
 import { vpsFirewallRules } from "./firewallRules";
 import { GateHooks } from "./gate/gateHooks";
 import { bootImages } from "./machines/bootImages";
+import type { HetznerMachineArgs } from "./machines/hetznerMachine";
 import { reportMachineStatus } from "./machines/machineStatus";
 import type { PersistentAuth } from "./persistentAuth";
 import { publishedPorts } from "./publishedPorts";
@@ -36,6 +37,19 @@ export interface ClusterMembers {
 
 type NodeHooks = NonNullable<TalosNodeArgs["hooks"]>;
 
+/** Creates the firewall and the placement group of all VPS. */
+function firewallAndGroup(
+  name: string,
+  settings: Settings,
+  opts: { readonly parent: pulumi.Resource },
+): Pick<HetznerMachineArgs, "firewallId" | "placementGroupId"> {
+  const { cluster, network } = settings;
+  const rules = vpsFirewallRules({ ...network, publishedPorts: publishedPorts(settings) });
+  const firewall = new hcloud.Firewall(name, { name: cluster.name, rules }, opts);
+  const group = new hcloud.PlacementGroup(name, { name: cluster.name, type: "spread" }, opts);
+  return { firewallId: firewall.id.apply(Number), placementGroupId: group.id.apply(Number) };
+}
+
 /**
  * Creates the machines and configures them in this order: the first control plane, the bootstrap, the
  * other control planes one by one, the workers. Each control plane waits until the gate of the
@@ -46,23 +60,12 @@ export function clusterMembers(
   { settings, auth, mtu, upgrade }: ClusterMembersArgs,
   parent: pulumi.Resource,
 ): ClusterMembers {
-  const { cluster, network, sites } = settings;
+  const { cluster, sites } = settings;
   const { machineSecrets, clientConfiguration } = auth;
   const child = { parent };
 
-  const firewall = new hcloud.Firewall(
-    name,
-    {
-      name: cluster.name,
-      rules: vpsFirewallRules({ ...network, publishedPorts: publishedPorts(settings) }),
-    },
-    child,
-  );
-  const placementGroup = new hcloud.PlacementGroup(
-    name,
-    { name: cluster.name, type: "spread" },
-    child,
-  );
+  // Created with the first VPS.
+  let hetzner: ReturnType<typeof firewallAndGroup> | undefined;
   const images = bootImages(name, settings, child);
 
   const generateConfiguration = (machineType: Role): pulumi.Output<string> =>
@@ -136,8 +139,7 @@ export function clusterMembers(
       clusterName: cluster.name,
       location: locationOf(node, sites),
       ...images.hetzner,
-      firewallId: firewall.id.apply(Number),
-      placementGroupId: placementGroup.id.apply(Number),
+      ...(hetzner ??= firewallAndGroup(name, settings, child)),
     };
     return new TalosNode(node.name, { ...common, site: node.site, node, machine }, child);
   };

@@ -17,7 +17,7 @@ export interface CustomContext {
     readonly provider: pulumi.ProviderResource;
     readonly dependsOn: pulumi.Resource[];
   };
-  /** Providers of Hetzner and of Proxmox. */
+  /** Providers of Hetzner and of Proxmox. Reading that of a site without nodes throws. */
   readonly providers: Readonly<Record<"hetzner" | "home", pulumi.ProviderResource>>;
   /** Creates an application, as an entry of `hybrid:apps` does. */
   readonly createApp: (app: WrittenApp, opts?: pulumi.ComponentResourceOptions) => App;

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import type { Settings } from "../config/schema";
 import type { BackupSecretKey } from "../config/secrets";
+import { topologyOf } from "../config/planning/topology";
 import { etcdBackupNamespace, etcdBackupRole } from "./etcd/names";
 import { snapshotNames, snapshotSpec, snapshotStatement } from "./etcd/snapshots";
 import { bucketSecretKeys } from "./platform/bucketUpload";
@@ -10,7 +11,7 @@ import { operatorObject } from "./platform/operatorObject";
 
 export interface EtcdSnapshotsArgs extends Dependencies {
   /** A validated stack file. */
-  readonly settings: Pick<Settings, "cluster">;
+  readonly settings: Pick<Settings, "cluster"> & Partial<Pick<Settings, "nodes">>;
   /** Credentials of the backup bucket, if the stack file configures one. */
   readonly backupKeys?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
 }
@@ -80,12 +81,13 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
         `${name}-job`,
         {
           metadata: { name: snapshotNames.job, namespace: etcdBackupNamespace },
-          spec: snapshotSpec(talosVersion, etcd.snapshots),
+          spec: snapshotSpec(talosVersion, etcd.snapshots, settings.nodes && topologyOf(settings)),
         },
         { ...child, dependsOn: [account, keys] },
       );
     }
-    this.backups = snapshotStatement(etcd.snapshots);
+    const controlPlanes = settings.nodes?.filter(({ role }) => role === "controlplane");
+    this.backups = snapshotStatement(etcd.snapshots, controlPlanes?.length);
     this.registerOutputs({ backups: this.backups });
   }
 }

@@ -13,12 +13,14 @@ import { createNameServers } from "./dns/nameServers";
 import { networkPolicies } from "./dns/networkPolicies";
 import { createZones } from "./dns/zones";
 import { planZones } from "../config/planning/zones/plan";
+import { placementOf } from "../config/planning/placement";
 import { installChart } from "./platform/charts";
 import { openDigest } from "./platform/storageSecrets";
 
 export interface GaleraDnsArgs extends Dependencies {
   /** A validated stack file with at least one zone. */
-  readonly settings: Pick<Settings, "dns" | "nodes" | "network">;
+  readonly settings: Pick<Settings, "dns" | "nodes" | "network"> &
+    Partial<Pick<Settings, "cluster">>;
   readonly credentials: DnsCredentials;
   /** Required if the stack file configures backups. */
   readonly backupKeys?: BackupKeys | undefined;
@@ -26,7 +28,7 @@ export interface GaleraDnsArgs extends Dependencies {
   readonly nodes: readonly { readonly name: string; readonly address: pulumi.Input<string> }[];
 }
 
-/** Authoritative DNS for the owner's zones. It answers as long as one VPS runs. */
+/** Authoritative DNS for the owner's zones. It answers as long as one name server runs. */
 export class GaleraDns extends pulumi.ComponentResource {
   /** Public address of each name server by host name, for the glue records of the parent zones. */
   public readonly nameServers: Readonly<Record<string, pulumi.Output<string>>>;
@@ -43,6 +45,7 @@ export class GaleraDns extends pulumi.ComponentResource {
     const zoneNames = plans.map((plan) => plan.name);
     super("hybrid:dns:GaleraDns", name, { zoneNames }, opts);
     const child = { parent: this };
+    const placement = placementOf(settings);
     const addressOf = (node: string): pulumi.Output<string> => {
       const found = nodes.find((candidate) => candidate.name === node);
       if (found === undefined) {
@@ -87,19 +90,19 @@ export class GaleraDns extends pulumi.ComponentResource {
     const operator = installChart(
       `${name}-powerdns-operator`,
       charts.powerDnsOperator,
-      powerDnsOperatorValues(apiKeyHash),
+      powerDnsOperatorValues(apiKeyHash, placement),
       { ...child, dependsOn: [...api] },
     );
     const { powerDns: powerDnsVersion } = dns.versions;
     const zones = createZones(
       name,
-      { plans, addressOf, powerDnsVersion, dependsOn: [operator, ...api] },
+      { plans, addressOf, powerDnsVersion, placement, dependsOn: [operator, ...api] },
       this,
     );
     installChart(
       `${name}-external-dns`,
       charts.externalDns,
-      externalDnsValues(dns.externalDns, zoneNames, apiKeyHash),
+      externalDnsValues(dns.externalDns, zoneNames, apiKeyHash, placement),
       // ExternalDNS cannot create zones, only records.
       { ...child, dependsOn: [...api, ...zones] },
     );
@@ -111,7 +114,7 @@ export class GaleraDns extends pulumi.ComponentResource {
       },
       { ...child, dependsOn: [...dependsOn] },
     );
-    installChart(`${name}-webhook`, charts.pdnsWebhook, pdnsWebhookValues(), {
+    installChart(`${name}-webhook`, charts.pdnsWebhook, pdnsWebhookValues(placement), {
       ...child,
       dependsOn: [...dependsOn, challengeKey],
     });

@@ -150,7 +150,7 @@ export class GpuInference extends pulumi.ComponentResource {
         apiVersion: "gateway.networking.k8s.io/v1",
         kind: "HTTPRoute",
         ...metadata(inferenceName),
-        spec: routeSpec(hostname, gateway.hostnames),
+        spec: routeSpec(hostname, gateway.hostnames, gateway),
       },
       { ...child, dependsOn: [service] },
     );

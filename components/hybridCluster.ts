@@ -6,6 +6,7 @@ import { clusterAccess } from "./clusterAccess";
 import { clusterMembers } from "./clusterMembers";
 import { planZones } from "../config/planning/zones/plan";
 import { clusterMtu, type MtuChain } from "../config/planning/mtuChain";
+import { placementOf } from "../config/planning/placement";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
 import type { PersistentAuth } from "./persistentAuth";
@@ -23,8 +24,8 @@ export interface HybridClusterArgs {
   /** A validated stack file. */
   readonly settings: Settings;
   readonly auth: Pick<PersistentAuth, "machineSecrets" | "clientConfiguration">;
-  /** Token of the Hetzner project in which the CSI driver creates volumes. */
-  readonly hcloudCsiToken: pulumi.Output<string>;
+  /** Token of the Hetzner project in which the CSI driver creates volumes. Required with a VPS. */
+  readonly hcloudCsiToken?: pulumi.Output<string> | undefined;
   /** Directory of the chart with the CRDs of the Gateway API. */
   readonly gatewayApiChart: string;
   /**
@@ -49,12 +50,12 @@ export interface NodeSummary {
 /** Earlier name of `NodeSummary`. */
 export type NodeRow = NodeSummary;
 
-/** The cluster on both sites: machines, Talos, and the network, storage and certificates in Kubernetes. */
+/** The cluster: machines, Talos, and the network, storage and certificates in Kubernetes. */
 export class HybridCluster extends pulumi.ComponentResource {
   public readonly nodes: readonly NodeSummary[];
-  /** URLs of the Kubernetes API, one for each VPS control plane. */
+  /** URLs of the Kubernetes API, one for each control plane of the core site. */
   public readonly endpoints: pulumi.Output<readonly string[]>;
-  /** One context for each VPS control plane: a secret. */
+  /** One context for each control plane of the core site: a secret. */
   public readonly kubeconfig: pulumi.Output<string>;
   /** Endpoints are the addresses of all control planes: a secret. */
   public readonly talosconfig: pulumi.Output<string>;
@@ -81,9 +82,16 @@ export class HybridCluster extends pulumi.ComponentResource {
 
     this.mtu = clusterMtu(settings.sites);
     const members = clusterMembers(name, { settings, auth, upgrade, mtu: this.mtu }, this);
+    this.nodes = members.nodes.map(({ hostname, site, role, address }) => ({
+      name: hostname,
+      site,
+      role,
+      address,
+    }));
     const access = clusterAccess({ settings, auth, members, now });
     if (upgrade === undefined) reportPendingSchematics(settings, access.providerKubeconfig);
 
+    const placement = placementOf(settings);
     const configured = members.nodes.map(({ configuration }) => configuration);
     const kubernetes = new ClusterProvider(
       name,
@@ -107,13 +115,15 @@ export class HybridCluster extends pulumi.ComponentResource {
       {
         mtu: this.mtu,
         gatewayApiChart,
+        placement,
+        gateway: settings.gateway,
         // Cilium runs on all nodes, so its update must not coincide with a restart of a node.
         dependsOn: configured,
       },
       inCluster,
     );
     if (hasGateway) {
-      sharedGateway(`${name}-network`, { settings, network: this.network, nodes: members.nodes });
+      sharedGateway(`${name}-network`, { settings, network: this.network, nodes: this.nodes });
     }
     const { podNetwork } = this.network;
     const storage = new ClusterStorage(
@@ -126,18 +136,13 @@ export class HybridCluster extends pulumi.ComponentResource {
       {
         email: settings.certificates.email,
         dnsZones: planZones(settings.dns).map((zone) => zone.name),
+        placement,
         dependsOn: podNetwork,
       },
       inCluster,
     );
     this.platform = [...podNetwork, storage, certificates];
 
-    this.nodes = members.nodes.map(({ hostname, site, role, address }) => ({
-      name: hostname,
-      site,
-      role,
-      address,
-    }));
     this.endpoints = access.endpoints;
     this.kubeconfig = access.kubeconfig;
     this.talosconfig = access.talosconfig;

@@ -16,7 +16,7 @@ export interface PublicRouteArgs {
   readonly service: string;
   /** HTTP port of the Service. Without it, the host names resolve but serve no pages. */
   readonly port: number | undefined;
-  /** The pods of the Service. Without them, applications on a VPS cannot call the host names reliably. */
+  /** The pods of the Service. Without them, applications beside the Gateway cannot call the host names reliably. */
   readonly pods?: RoutePods | undefined;
 }
 
@@ -36,7 +36,12 @@ export function publicRoute(
   }
   declarations.hostnames.push(...hostnames);
   declarations.routes.push({ hostnames, namespace, pods });
-  const spec = routeSpec({ name: service, hostnames }, listeners, port === undefined ? [] : [port]);
+  const spec = routeSpec(
+    { name: service, hostnames },
+    listeners,
+    port === undefined ? [] : [port],
+    settings.gateway,
+  );
   const kind = { apiVersion: "gateway.networking.k8s.io/v1", kind: "HTTPRoute" };
   return operatorObject(name, { ...kind, name: service, namespace, spec }, opts);
 }

@@ -4,6 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import type { Settings } from "../config/schema";
 import type { BackupSecretKey, VaultSecretKey } from "../config/secrets";
+import { placementOf } from "../config/planning/placement";
+import { topologyOf } from "../config/planning/topology";
 import type { PersistentAuth } from "./persistentAuth";
 import { bucketSecretKeys } from "./platform/bucketUpload";
 import { installChart } from "./platform/charts";
@@ -27,7 +29,8 @@ const loginSecret = "vault-login";
 
 export interface VaultArgs extends Dependencies {
   /** A validated stack file. */
-  readonly settings: Pick<Settings, "vault" | "nodes"> & Partial<Pick<Settings, "helmValues">>;
+  readonly settings: Pick<Settings, "vault" | "nodes"> &
+    Partial<Pick<Settings, "helmValues" | "cluster">>;
   readonly auth: Pick<PersistentAuth, "unsealKeys" | "sealingCertificate" | "sealingPrivateKey">;
   /** Secrets that the configured seal, storage and OIDC login require. */
   readonly secrets: Readonly<Partial<Record<VaultSecretKey, pulumi.Output<string>>>>;
@@ -35,7 +38,7 @@ export interface VaultArgs extends Dependencies {
   readonly backupKeys?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
 }
 
-/** Vault or OpenBao on three nodes, External Secrets, Sealed Secrets and Reloader. */
+/** Vault or OpenBao on the quorum nodes, External Secrets, Sealed Secrets and Reloader. */
 export class Vault extends pulumi.ComponentResource {
   /** Dependencies of the secrets of services. */
   public readonly ready: readonly pulumi.Resource[];
@@ -55,6 +58,8 @@ export class Vault extends pulumi.ComponentResource {
       opts,
     );
     const child = { parent: this };
+    const placement = placementOf(settings);
+    const serverCount = topologyOf(settings).quorum.length;
 
     const namespace = new k8s.core.v1.Namespace(
       name,
@@ -108,6 +113,8 @@ export class Vault extends pulumi.ComponentResource {
       name,
       {
         flavor,
+        placement,
+        serverCount,
         steps: configurationSteps(flavor, { storage, oidc }),
         isUnsealedManually: !hasAutoUnseal,
         needsIdentityProvider: flavor.name === "vault" && oidc !== undefined,
@@ -135,7 +142,7 @@ export class Vault extends pulumi.ComponentResource {
         `${name}-snapshot`,
         {
           metadata: { name: "vault-snapshot", namespace: vaultNamespace },
-          spec: snapshotSpec(flavor, snapshots),
+          spec: snapshotSpec(flavor, snapshots, placement),
         },
         { ...child, dependsOn: [initialization, keys, createAccount(accounts.snapshot)] },
       );
@@ -143,15 +150,15 @@ export class Vault extends pulumi.ComponentResource {
 
     this.ready = createSecretStores(
       name,
-      { flavor, hasAutoUnseal, dependsOn, initialization },
+      { flavor, hasAutoUnseal, dependsOn, initialization, placement },
       this,
     );
-    createSealedSecrets(name, auth, { parent: this, dependsOn });
-    installChart(`${name}-reloader`, charts.reloader, reloaderValues(), {
+    createSealedSecrets(name, auth, { parent: this, dependsOn }, placement);
+    installChart(`${name}-reloader`, charts.reloader, reloaderValues(placement), {
       ...child,
       dependsOn: [...dependsOn],
     });
-    this.backups = snapshotSummary(settings.vault);
+    this.backups = snapshotSummary(settings.vault, serverCount);
     this.registerOutputs({ backups: this.backups });
   }
 }

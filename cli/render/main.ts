@@ -3,6 +3,7 @@ import path from "node:path";
 import { checkWithEngine } from "../../config/engineParser";
 import { readStackFile } from "../../config/stackFile";
 import { loadSettings } from "../../config/stackSettings";
+import { hasSite } from "../../config/planning/topology";
 import { features } from "../../features";
 import { runMain } from "../shared/command";
 import { validateMachineConfigs } from "./machineConfigs";
@@ -29,6 +30,7 @@ runMain(async () => {
   const directory = path.join("dist/render", stack);
   rmSync(directory, { recursive: true, force: true });
   for (const file of renderedFiles(settings)) write(directory, file);
-  console.log(`\nTo create the snapshot for new VPS:\n  ${snapshotCommand(settings)}`);
+  if (hasSite(settings, "vps"))
+    console.log(`\nTo create the snapshot for new VPS:\n  ${snapshotCommand(settings)}`);
   return 0;
 });

@@ -25,6 +25,7 @@ import { certManagerValues } from "../../components/platform/certManagerValues";
 import { ciliumValues } from "../../components/platform/ciliumValues";
 import { clusterIssuerSpec } from "../../components/platform/clusterIssuer";
 import { gatewaySpec } from "../../components/platform/gateway";
+import { gatewayAddressObjects } from "../../components/platform/gatewayAddress";
 import { defaultStorageClass } from "../../components/platform/defaultStorageClass";
 import { hcloudCsiValues } from "../../components/platform/hcloudCsiValues";
 import { localPathNodes, localPathValues } from "../../components/platform/localPathValues";
@@ -41,6 +42,8 @@ import { publishedPorts } from "../../components/publishedPorts";
 import { failureImpactSummary } from "../../config/planning/failureImpact";
 import type { Settings } from "../../config/schema";
 import { hasOtherLocations } from "../../config/nodeLabels";
+import { placementOf } from "../../config/planning/placement";
+import { hasSite } from "../../config/planning/topology";
 import { featureFiles } from "./featureFiles";
 import { nodeConfiguration } from "./nodeConfiguration";
 
@@ -63,32 +66,42 @@ const valuesOf =
 
 /** Chart values and custom resources of the platform by file name. */
 function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<string, object>> {
-  const { certificates, inference, nodes, sites } = settings;
+  const placement = placementOf(settings);
+  const { certificates, gateway, inference, nodes, sites } = settings;
   const defaultClass = defaultStorageClass(nodes);
   const values = valuesOf(settings);
   return {
-    cilium: values(charts.cilium, ciliumValues(mtu)),
-    "hcloud-csi": values(
-      charts.hcloudCsi,
-      hcloudCsiValues({
-        location: sites.vps.location,
-        hasOtherLocations: hasOtherLocations(settings),
-        tokenHash: digestPlaceholder,
-        defaultClass,
-      }),
-    ),
-    "proxmox-csi": values(
-      charts.proxmoxCsi,
-      proxmoxCsiValues(sites.home.proxmox, digestPlaceholder, defaultClass),
-    ),
-    "local-path": values(charts.localPath, localPathValues(localPathNodes(nodes))),
-    "cert-manager": values(charts.certManager, certManagerValues()),
-    "external-secrets": values(charts.externalSecrets, externalSecretsValues()),
-    "sealed-secrets": values(charts.sealedSecrets, sealedSecretsValues()),
-    reloader: values(charts.reloader, reloaderValues()),
+    cilium: values(charts.cilium, ciliumValues(mtu, placement, gateway)),
+    ...(hasSite(settings, "vps") && {
+      "hcloud-csi": values(
+        charts.hcloudCsi,
+        hcloudCsiValues({
+          location: sites.vps.location,
+          hasOtherLocations: hasOtherLocations(settings),
+          tokenHash: digestPlaceholder,
+          defaultClass,
+        }),
+      ),
+    }),
+    ...(hasSite(settings, "home") && {
+      "proxmox-csi": values(
+        charts.proxmoxCsi,
+        proxmoxCsiValues(sites.home.proxmox, digestPlaceholder, defaultClass),
+      ),
+    }),
+    "local-path": values(charts.localPath, localPathValues(localPathNodes(nodes), placement)),
+    "cert-manager": values(charts.certManager, certManagerValues(placement)),
+    "external-secrets": values(charts.externalSecrets, externalSecretsValues(placement)),
+    "sealed-secrets": values(charts.sealedSecrets, sealedSecretsValues(placement)),
+    reloader: values(charts.reloader, reloaderValues(placement)),
     vault: values(flavors[settings.vault.flavor].chart, vaultValues(settings)),
-    "cluster-issuer": clusterIssuerSpec({ ...certificates, dnsZones: zoneNames(settings) }),
-    gateway: gatewaySpec(listenerHostnames(settings)),
+    "cluster-issuer": clusterIssuerSpec({
+      ...certificates,
+      dnsZones: zoneNames(settings),
+      placement,
+    }),
+    gateway: gatewaySpec(listenerHostnames(settings), gateway),
+    ...(gateway.address !== undefined && gatewayAddressObjects(gateway.address)),
     "metadata-policy": metadataDeny,
     ...(inference.hostname !== undefined && {
       "gpu-stack":
@@ -105,17 +118,21 @@ const zoneNames = ({ dns }: Settings): readonly string[] => planZones(dns).map((
 function dnsFiles(settings: Settings): readonly RenderedFile[] {
   const { dns } = settings;
   if (dns.zones.length === 0) return [];
+  const placement = placementOf(settings);
   const values = valuesOf(settings);
   const documents = {
     galera: mariaDbSpec(settings),
     "mariadb-operator-crds": values(charts.mariaDbOperatorCrds, {}),
-    "mariadb-operator": values(charts.mariaDbOperator, mariaDbOperatorValues()),
-    "powerdns-operator": values(charts.powerDnsOperator, powerDnsOperatorValues(digestPlaceholder)),
+    "mariadb-operator": values(charts.mariaDbOperator, mariaDbOperatorValues(placement)),
+    "powerdns-operator": values(
+      charts.powerDnsOperator,
+      powerDnsOperatorValues(digestPlaceholder, placement),
+    ),
     "external-dns": values(
       charts.externalDns,
-      externalDnsValues(dns.externalDns, zoneNames(settings), digestPlaceholder),
+      externalDnsValues(dns.externalDns, zoneNames(settings), digestPlaceholder, placement),
     ),
-    "cert-manager-webhook-pdns": values(charts.pdnsWebhook, pdnsWebhookValues()),
+    "cert-manager-webhook-pdns": values(charts.pdnsWebhook, pdnsWebhookValues(placement)),
     "network-policies": networkPolicies,
     zones: planZones(dns),
   };
@@ -136,6 +153,7 @@ function dnsFiles(settings: Settings): readonly RenderedFile[] {
 export function renderedFiles(settings: Settings): readonly RenderedFile[] {
   const { sites, network, nodes } = settings;
   const mtu = clusterMtu(sites);
+  const firewall = vpsFirewallRules({ ...network, publishedPorts: publishedPorts(settings) });
   const schematics = new Map(
     nodes.map((node) => [imageKind(node), nodeSchematic(settings, node).document]),
   );
@@ -151,10 +169,7 @@ export function renderedFiles(settings: Settings): readonly RenderedFile[] {
     })),
     ...dnsFiles(settings),
     ...featureFiles(settings),
-    {
-      name: "firewall.yaml",
-      text: stringify(vpsFirewallRules({ ...network, publishedPorts: publishedPorts(settings) })),
-    },
+    ...(hasSite(settings, "vps") ? [{ name: "firewall.yaml", text: stringify(firewall) }] : []),
     { name: "mtu.yaml", text: stringify(mtu) },
     { name: "survival.yaml", text: stringify(failureImpactSummary(nodes), { lineWidth: 0 }) },
   ];

@@ -28,7 +28,7 @@ export interface Declarations {
   /** Host names of all routes. */
   readonly hostnames: string[];
   readonly routes: Route[];
-  /** Public addresses of the VPS. */
+  /** Addresses of the entry. */
   addresses: readonly pulumi.Input<string>[];
   /** Host names of the Gateway's listeners, once they are final. */
   listeners?: readonly string[];

@@ -1,7 +1,13 @@
 import { privateNetworks } from "../../config/specialNetworks";
 import { type AppPort, portsOf } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
-import { gatewayName, gatewayNamespace, listenerFor } from "../platform/gateway";
+import { hybridPlacement } from "../../config/planning/placement";
+import {
+  gatewayName,
+  gatewayNamespace,
+  listenerFor,
+  type ProxySettings,
+} from "../platform/gateway";
 import type { Route } from "./declarations";
 import { routesFor } from "./routes";
 
@@ -29,7 +35,7 @@ const dns = {
   toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
 };
 
-/** The Gateway listens on the addresses of the VPS. Rules for networks and host names never match nodes. */
+/** The Gateway listens on the addresses of nodes. Rules for networks and host names never match nodes. */
 const gateway = { toEntities: ["host", "remote-node"], toPorts: [tcp(443)] };
 
 /**
@@ -58,7 +64,10 @@ const internet = [
   gateway,
 ];
 
-function egressRules({ egress, calls, site, extension }: App, routes: readonly Route[]) {
+function egressRules(
+  { egress, calls, site, extension, placement = hybridPlacement }: App,
+  routes: readonly Route[],
+) {
   const targets = [egress].flat();
   const networks = targets.filter((target) => target.includes("/"));
   const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
@@ -80,8 +89,8 @@ function egressRules({ egress, calls, site, extension }: App, routes: readonly R
       toEndpoints: [podsOf(namespace, labels)],
       toPorts: [tcp(port)],
     })),
-    // The Gateway runs only on the VPS.
-    ...(site === "vps" ? backendRules(called) : []),
+    // The Gateway runs only at the site of the entry.
+    ...(site === placement.entrySite ? backendRules(called) : []),
   ];
 }
 
@@ -127,8 +136,9 @@ export function routeSpec(
   { name, hostnames }: Pick<App, "name" | "hostnames">,
   listeners: readonly string[],
   servicePorts: readonly number[] = [80],
+  proxy?: ProxySettings,
 ) {
-  const sections = new Set(hostnames.map((hostname) => listenerFor(hostname, listeners)));
+  const sections = new Set(hostnames.map((hostname) => listenerFor(hostname, listeners, proxy)));
   return {
     // Without a section, the plain HTTP listener would serve the route too.
     parentRefs: [...sections].map((sectionName) => ({

@@ -2,7 +2,8 @@ import type * as k8s from "@pulumi/kubernetes";
 import type { AppExtension, AppProxy } from "../../config/features/plan";
 import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
-import { atHome, onVps } from "../platform/placement";
+import { hybridPlacement } from "../../config/planning/placement";
+import { atHome, onVps, onWorkloadNodes } from "../platform/placement";
 import { deploymentStrategy } from "./deployment";
 import { escapeDollars } from "./expansion";
 import { fileKey, filesName, labelsOf, programSecret, pullSecret, volumeName } from "./names";
@@ -13,8 +14,12 @@ export { deploymentOptions } from "./deployment";
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 
-/** Affinity to the nodes of a site. */
+/** Affinity to the nodes of a site in a hybrid cluster. */
 export const placement: Readonly<Record<App["site"], object>> = { vps: onVps, home: atHome };
+
+/** Affinity of the pods of an application. */
+export const affinityOf = (app: App): object =>
+  onWorkloadNodes(app.site, app.placement ?? hybridPlacement);
 
 const variables = (values: App["env"]) =>
   Object.entries(values).map(([name, value]) => ({ name, value: escapeDollars(String(value)) }));
@@ -141,7 +146,7 @@ export const runsAs = ({ user }: App) => ({
 });
 
 function podSpec(app: App): PodSpec {
-  const { name, site, podSecurity, replicas, stopSeconds, volumes, files } = app;
+  const { name, podSecurity, replicas, stopSeconds, volumes, files } = app;
   const proxy = app.extension?.proxy;
   const spread = {
     maxSkew: 1,
@@ -150,7 +155,7 @@ function podSpec(app: App): PodSpec {
     labelSelector: { matchLabels: labelsOf(name) },
   };
   return {
-    affinity: placement[site],
+    affinity: affinityOf(app),
     ...(replicas > 1 && { topologySpreadConstraints: [spread] }),
     automountServiceAccountToken: false,
     // A Service 'paperless' would set PAPERLESS_PORT to an URL, which the program of that name rejects.

@@ -49,8 +49,8 @@ export function appServices(
     one.publicPort === undefined ? [] : [servicePort(one, one.publicPort)],
   );
   if (published.length > 0) {
-    // Cilium forwards these from every VPS to the pods, also to home. A host port would need a privileged
-    // namespace and a pod on each VPS. A Gateway on the host network takes no TCPRoute or UDPRoute.
+    // Cilium forwards these from each address of the entry to the pods, at any site. A host port would need a privileged
+    // namespace and a pod on each node. A Gateway on the host network takes no TCPRoute or UDPRoute.
     const externalIPs = allDeclared(settings).then(({ addresses }) => [...addresses]);
     createService("public", `${app.name}-public`, { ports: published, externalIPs });
   }

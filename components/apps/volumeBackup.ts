@@ -7,7 +7,7 @@ import type { App } from "../../config/planning/apps";
 import { bucketSecretKeys } from "../platform/bucketUpload";
 import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
-import { placement, runsAs } from "./pod";
+import { affinityOf, runsAs } from "./pod";
 import { backupScript, restoreScript, volumeDirectory } from "./backupScripts";
 import type { Route } from "./declarations";
 import { labelsOf, volumeName } from "./names";
@@ -107,7 +107,7 @@ export function backupJob(app: App, settings: BucketSettings): CronJobSpec {
       ],
     },
   };
-  const affinity = { ...placement[app.site], ...(app.schedule === undefined && besideApp) };
+  const affinity = { ...affinityOf(app), ...(app.schedule === undefined && besideApp) };
   return snapshotJob(settings.cron, { ...spec, affinity }, backupLabel, deadlineSeconds);
 }
 
@@ -116,7 +116,7 @@ export function restoreJob(app: App, settings: BucketSettings): CronJobSpec {
   const spec = podSpec(app, settings, restoreScript, false);
   const job = snapshotJob(
     settings.cron,
-    { ...spec, affinity: placement[app.site] },
+    { ...spec, affinity: affinityOf(app) },
     backupLabel,
     deadlineSeconds,
   );

@@ -1,47 +1,56 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
 import type { Settings } from "../../config/schema";
-import { onVps, spreadAcrossVps } from "../platform/placement";
+import {
+  type ClusterPlacement,
+  hybridPlacement,
+  withReplicas,
+} from "../../config/planning/placement";
+import { onNodesOf, spreadAcross } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
 import { webhookGroup } from "./dns01";
 import { apiKeySecret, apiUrl } from "./names";
 
 /** Values that the chart reads separately for the operator and for its webhook. */
-const mariaDbOperatorPart = (name: string) => ({
+const mariaDbOperatorPart = (name: string, { core }: ClusterPlacement) => ({
   ha: { enabled: true },
   pdb: { enabled: true, maxUnavailable: 1 },
-  affinity: spreadAcrossVps(name, charts.mariaDbOperator.release),
+  affinity: spreadAcross(core, name, charts.mariaDbOperator.release),
   priorityClassName: "system-cluster-critical",
 });
 
 /**
- * Values of the mariadb-operator chart. Operator and webhook run on both VPS: without a webhook, the API
+ * Values of the mariadb-operator chart. Operator and webhook run on two nodes: without a webhook, the API
  * server rejects every change of a MariaDB object.
  */
-export const mariaDbOperatorValues = () => ({
-  ...mariaDbOperatorPart("mariadb-operator"),
-  // The CRDs are a release of their own: deleting them deletes every database.
-  crds: { enabled: false },
-  // The chart omits the webhook when this is true.
-  currentNamespaceOnly: false,
-  webhook: {
-    ...mariaDbOperatorPart("mariadb-operator-webhook"),
-    // Without cert-manager, the chart installs a certificate controller of its own.
-    cert: { certManager: { enabled: true } },
-  },
-});
+export const mariaDbOperatorValues = (placement: ClusterPlacement = hybridPlacement) =>
+  withReplicas(charts.mariaDbOperator, placement, {
+    ...mariaDbOperatorPart("mariadb-operator", placement),
+    // The CRDs are a release of their own: deleting them deletes every database.
+    crds: { enabled: false },
+    // The chart omits the webhook when this is true.
+    currentNamespaceOnly: false,
+    webhook: {
+      ...mariaDbOperatorPart("mariadb-operator-webhook", placement),
+      // Without cert-manager, the chart installs a certificate controller of its own.
+      cert: { certManager: { enabled: true } },
+    },
+  });
 
 /**
  * Values of the powerdns-operator chart, which writes the zones and records of the stack file.
  *
  * @param apiKeyHash restarts the pod when the API key changes
  */
-export const powerDnsOperatorValues = (apiKeyHash: pulumi.Input<string>) => ({
+export const powerDnsOperatorValues = (
+  apiKeyHash: pulumi.Input<string>,
+  { core }: ClusterPlacement = hybridPlacement,
+) => ({
   // By default the chart creates a Secret whose API key is the word "secret".
   credentials: { existingSecret: apiKeySecret.name },
   api: { url: apiUrl, vhost: "localhost", timeoutSeconds: 10 },
   podAnnotations: { [configHashKey]: apiKeyHash },
-  affinity: onVps,
+  affinity: onNodesOf(core),
 });
 
 /** Prefix of the annotations that ExternalDNS reads. Its default differs between releases. */
@@ -57,6 +66,7 @@ export const externalDnsValues = (
   { ownerId, intervalSeconds }: Settings["dns"]["externalDns"],
   zoneNames: readonly string[],
   apiKeyHash: pulumi.Input<string>,
+  { core }: ClusterPlacement = hybridPlacement,
 ) => ({
   provider: { name: "pdns" },
   sources: ["gateway-httproute"],
@@ -85,15 +95,16 @@ export const externalDnsValues = (
     "txt-wildcard-replacement": "_wildcard",
   },
   podAnnotations: { [configHashKey]: apiKeyHash },
-  affinity: onVps,
+  affinity: onNodesOf(core),
 });
 
 /** Values of the chart that solves DNS-01 challenges of cert-manager in the cluster's own zones. */
-export const pdnsWebhookValues = () => ({
-  groupName: webhookGroup,
-  certManager: {
-    namespace: charts.certManager.namespace,
-    serviceAccountName: charts.certManager.release,
-  },
-  affinity: spreadAcrossVps(charts.pdnsWebhook.release, charts.pdnsWebhook.release),
-});
+export const pdnsWebhookValues = (placement: ClusterPlacement = hybridPlacement) =>
+  withReplicas(charts.pdnsWebhook, placement, {
+    groupName: webhookGroup,
+    certManager: {
+      namespace: charts.certManager.namespace,
+      serviceAccountName: charts.certManager.release,
+    },
+    affinity: spreadAcross(placement.core, charts.pdnsWebhook.release, charts.pdnsWebhook.release),
+  });

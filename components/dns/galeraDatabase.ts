@@ -2,6 +2,7 @@ import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/schema";
+import { placementOf } from "../../config/planning/placement";
 import { installChart } from "../platform/charts";
 import { databaseAccounts, type DnsCredentials } from "./credentials";
 import {
@@ -34,7 +35,8 @@ export interface BackupKeys {
 }
 
 export interface GaleraDatabaseArgs {
-  readonly settings: Pick<Settings, "dns" | "nodes" | "network">;
+  readonly settings: Pick<Settings, "dns" | "nodes" | "network"> &
+    Partial<Pick<Settings, "cluster">>;
   readonly credentials: Pick<DnsCredentials, "databasePasswords">;
   /** Required if the stack file configures backups. */
   readonly backupKeys?: BackupKeys | undefined;
@@ -85,7 +87,7 @@ export function createGaleraDatabase(
   const operator = installChart(
     `${name}-mariadb-operator`,
     charts.mariaDbOperator,
-    mariaDbOperatorValues(),
+    mariaDbOperatorValues(placementOf(settings)),
     { ...child, dependsOn: [crds, operatorNamespace] },
   );
   const passwords = databaseAccounts.map(

@@ -3,7 +3,7 @@ import type { Settings } from "../../config/schema";
 import { type ContainerResources, resourcesOf } from "../../catalog/values";
 import { containers } from "../../catalog/containers";
 import { charts } from "../../catalog";
-import { quorumNodes } from "../../config/planning/failureImpact";
+import { topologyOf } from "../../config/planning/topology";
 import { livenessCommand } from "./galera/liveness";
 import { galeraProviderOptions } from "../../config/planning/galeraOptions";
 import { serverConfiguration, serverSettings } from "./galera/serverConfiguration";
@@ -38,11 +38,15 @@ const probe = (periodSeconds: number, failureThreshold: number): Probe => ({
 
 const operatorImage = `ghcr.io/mariadb-operator/mariadb-operator:${charts.mariaDbOperator.version}`;
 
-/** The Galera cluster: two Galera nodes on the VPS and one at home. Each has a full copy of the data. */
-export function mariaDbSpec({ dns, nodes }: Pick<Settings, "dns" | "nodes">) {
+/** The Galera cluster: one Galera node on each quorum node. Each has a full copy of the data. */
+export function mariaDbSpec(
+  settings: Pick<Settings, "dns" | "nodes"> & Partial<Pick<Settings, "cluster">>,
+) {
+  const { dns } = settings;
+  const { quorum, core } = topologyOf(settings);
   const { versions } = dns;
   const resources = databaseResources(dns);
-  const nodeNames = quorumNodes(nodes).map(({ name }) => name);
+  const nodeNames = quorum.map(({ name }) => name);
   const spec = {
     image: `docker.io/library/mariadb:${versions.mariaDb}`,
     replicas: 3,
@@ -59,7 +63,7 @@ export function mariaDbSpec({ dns, nodes }: Pick<Settings, "dns" | "nodes">) {
     tls: { enabled: false },
     // With metrics enabled, the operator fails unless the CRDs of Prometheus Operator are installed.
     metrics: { enabled: false },
-    affinity: { antiAffinityEnabled: true, nodeAffinity: onNodes(nodeNames) },
+    affinity: { antiAffinityEnabled: true, nodeAffinity: onNodes(nodeNames, core) },
     tolerations: noEvictionTolerations,
     priorityClassName: "system-cluster-critical",
     // The operator's default allows evicting two of three pods. It applies this value only on creation.

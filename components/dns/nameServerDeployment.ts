@@ -4,6 +4,7 @@ import { type ContainerResources, resourcesOf } from "../../catalog/values";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { parseVersion } from "../../config/versions";
+import { placementOf } from "../../config/planning/placement";
 import { noEvictionTolerations } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
 import { apiPort, databaseClientLabel, dnsPort, type NameServerRole, pdnsLabels } from "./names";
@@ -30,11 +31,13 @@ function serverResources({ serverMemoryMiB }: Settings["dns"]): ContainerResourc
   });
 }
 
-/** A VPS with a name server, and its public address. */
+/** A node with a name server, and its public address. */
 export interface PublicEndpoint {
   readonly node: string;
   readonly address: pulumi.Input<string>;
 }
+
+type NameServerSettings = Pick<Settings, "dns"> & Partial<Pick<Settings, "cluster" | "nodes">>;
 
 const roleOf = (endpoint: PublicEndpoint | undefined): NameServerRole =>
   endpoint === undefined ? "api" : "server";
@@ -56,11 +59,12 @@ const publicPorts = ({ address }: PublicEndpoint): Ports =>
   }));
 
 function podTemplate(
-  { dns }: Pick<Settings, "dns">,
+  settings: NameServerSettings,
   labels: Record<string, string>,
   configurationHash: pulumi.Input<string>,
   endpoint?: PublicEndpoint,
 ): PodTemplate {
+  const { dns } = settings;
   const role = roleOf(endpoint);
   const volume = (name: string, mountPath: string, subPath?: string) => ({
     name,
@@ -77,7 +81,7 @@ function podTemplate(
     },
     spec: {
       ...(endpoint === undefined
-        ? { nodeSelector: onSite("vps") }
+        ? { nodeSelector: onSite(placementOf(settings).core) }
         : {
             nodeSelector: { "kubernetes.io/hostname": endpoint.node },
             tolerations: noEvictionTolerations.map((toleration) => ({ ...toleration })),
@@ -141,7 +145,7 @@ function podTemplate(
  * @param endpoint address of a public name server. Without it, the pod serves the API
  */
 export function nameServerSpec(
-  settings: Pick<Settings, "dns">,
+  settings: NameServerSettings,
   configurationHash: pulumi.Input<string>,
   endpoint?: PublicEndpoint,
 ): k8s.types.input.apps.v1.DeploymentSpec {

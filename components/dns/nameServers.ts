@@ -17,7 +17,8 @@ import { nameServerSpec, type PublicEndpoint } from "./nameServerDeployment";
 import { secretConfiguration, secretFileName } from "./powerdns/configuration";
 
 export interface NameServersArgs {
-  readonly settings: Pick<Settings, "dns" | "network">;
+  readonly settings: Pick<Settings, "dns" | "network"> &
+    Partial<Pick<Settings, "cluster" | "nodes">>;
   readonly credentials: DnsCredentials;
   /** One for each name server. */
   readonly endpoints: readonly PublicEndpoint[];
@@ -27,7 +28,7 @@ export interface NameServersArgs {
 }
 
 /**
- * Creates the PowerDNS API server, which writes the zones, and a read-only name server on each VPS.
+ * Creates the PowerDNS API server, which writes the zones, and a read-only name server for each endpoint.
  *
  * @returns dependencies of API clients
  */

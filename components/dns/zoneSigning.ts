@@ -3,6 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { onSite } from "../../config/siteLabel";
+import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import { apiKeySecret, apiUrl } from "./names";
 import { signingLabel } from "./networkPolicies";
 import { powerDnsImage } from "./nameServerDeployment";
@@ -37,6 +38,7 @@ export function signingJobName(zone: string): string {
 export function signingJobSpec(
   zone: string,
   powerDnsVersion: string,
+  { core }: ClusterPlacement = hybridPlacement,
 ): k8s.types.input.batch.v1.JobSpec {
   return {
     // Retries with a growing delay while the API starts.
@@ -45,7 +47,7 @@ export function signingJobSpec(
       metadata: { labels: signingLabel },
       spec: {
         restartPolicy: "Never",
-        nodeSelector: onSite("vps"),
+        nodeSelector: onSite(core),
         automountServiceAccountToken: false,
         securityContext: {
           runAsNonRoot: true,

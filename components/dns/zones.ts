@@ -12,12 +12,14 @@ import {
 } from "./zoneObjects";
 import { signingJobName, signingJobSpec } from "./zoneSigning";
 import type { ZonePlan } from "../../config/planning/zones/plan";
+import type { ClusterPlacement } from "../../config/planning/placement";
 
 export interface ZonesArgs {
   readonly plans: readonly ZonePlan[];
   /** Returns the public address of a node. */
   readonly addressOf: (node: string) => pulumi.Input<string>;
   readonly powerDnsVersion: string;
+  readonly placement?: ClusterPlacement;
   /** powerdns-operator and the PowerDNS API. */
   readonly dependsOn: readonly pulumi.Resource[];
 }
@@ -25,7 +27,7 @@ export interface ZonesArgs {
 /** Creates the zones with their static records, and a signing job for each zone with DNSSEC. */
 export function createZones(
   name: string,
-  { plans, addressOf, powerDnsVersion, dependsOn }: ZonesArgs,
+  { plans, addressOf, powerDnsVersion, dependsOn, placement }: ZonesArgs,
   parent: pulumi.Resource,
 ): readonly pulumi.Resource[] {
   return plans.flatMap((plan) => {
@@ -66,7 +68,7 @@ export function createZones(
       `${name}-${plan.name}-signing`,
       {
         metadata: { name: signingJobName(plan.name), namespace: dnsNamespace },
-        spec: signingJobSpec(plan.name, powerDnsVersion),
+        spec: signingJobSpec(plan.name, powerDnsVersion, placement),
       },
       { parent, dependsOn: [...dependsOn, zone] },
     );

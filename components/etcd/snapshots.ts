@@ -4,9 +4,11 @@ import type { Settings } from "../../config/schema";
 import { bucketUpload } from "../platform/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
+import { controlPlaneToleration } from "../platform/placement";
 import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { onSite } from "../../config/siteLabel";
+import { runsWorkloads, type Topology, type TopologyNode } from "../../config/planning/topology";
 import { snapshotPattern } from "./names";
 
 type SnapshotSettings = NonNullable<Settings["cluster"]["etcd"]["snapshots"]>;
@@ -40,6 +42,7 @@ mv sealed.part "$(date -u +%Y-%m-%dT%H-%M-%SZ)${snapshotPattern.slice(1)}"
 export function snapshotSpec(
   talosVersion: string,
   settings: SnapshotSettings,
+  { core, api }: Pick<Topology<TopologyNode>, "core" | "api"> = { core: "vps", api: [] },
 ): k8s.types.input.batch.v1.CronJobSpec {
   const mounted = { name: "work", mountPath: work };
   const resources = resourcesOf(jobs.etcdSnapshot);
@@ -48,7 +51,8 @@ export function snapshotSpec(
     // The pod uses the Talos API only, with the credentials of a Secret.
     automountServiceAccountToken: false,
     // The snapshot comes from the control plane on which the pod runs.
-    nodeSelector: { ...onSite("vps"), "node-role.kubernetes.io/control-plane": "" },
+    nodeSelector: { ...onSite(core), [controlPlaneToleration.key]: "" },
+    ...(!api.every(runsWorkloads) && { tolerations: [controlPlaneToleration] }),
     securityContext: {
       runAsNonRoot: true,
       runAsUser: 65_532,
@@ -103,9 +107,16 @@ export function snapshotSpec(
 }
 
 /** Description of the backups for the stack output `backups`. */
-export function snapshotStatement(snapshots: SnapshotSettings | undefined): string {
+export function snapshotStatement(
+  snapshots: SnapshotSettings | undefined,
+  controlPlanes = 3,
+): string {
   if (snapshots === undefined) {
-    return "etcd: NONE; if two control planes lose their disks, all Kubernetes objects are lost";
+    const loss =
+      controlPlanes === 1
+        ? "the control plane loses its disk"
+        : "two control planes lose their disks";
+    return `etcd: NONE; if ${loss}, all Kubernetes objects are lost`;
   }
   const { bucket, prefix, cron, retentionDays, recipients } = snapshots;
   return `etcd: to ${bucket}/${prefix} at '${cron}' UTC, kept ${String(retentionDays)} days, encrypted for ${String(recipients.length)} age recipients`;

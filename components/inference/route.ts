@@ -1,15 +1,24 @@
-import { gatewayName, gatewayNamespace, listenerFor } from "../platform/gateway";
+import {
+  gatewayName,
+  gatewayNamespace,
+  listenerFor,
+  type ProxySettings,
+} from "../platform/gateway";
 import { inferenceName } from "./names";
 
-/** HTTPRoute from the shared Gateway to the proxy, for HTTPS only. */
-export const routeSpec = (hostname: string, hostnames: readonly string[]) => ({
+/** HTTPRoute from the shared Gateway to the proxy. It uses HTTPS, unless the owner's proxy terminates TLS. */
+export const routeSpec = (
+  hostname: string,
+  hostnames: readonly string[],
+  gateway?: ProxySettings,
+) => ({
   parentRefs: [
     {
       name: gatewayName,
       namespace: gatewayNamespace,
       // Otherwise the HTTP listener would also accept the route, and clients could send API keys without
       // TLS.
-      sectionName: listenerFor(hostname, hostnames),
+      sectionName: listenerFor(hostname, hostnames, gateway),
     },
   ],
   hostnames: [hostname],

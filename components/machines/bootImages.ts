@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import { changeCommand } from "../../config/fix";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
+import { hasSite } from "../../config/planning/topology";
 import {
   diskImageUrl,
   imageKind,
@@ -57,7 +58,7 @@ function hetznerImage(
 }
 
 /**
- * Registers the schematics with the Image Factory and creates the boot images of both sites. The
+ * Registers the schematics with the Image Factory and creates the boot images of the sites with nodes. The
  * program computes the ids of the schematics, so a preview shows the image URLs.
  */
 export function bootImages(
@@ -66,13 +67,13 @@ export function bootImages(
   opts: { readonly parent: pulumi.Resource },
 ): BootImages {
   const { talosVersion } = settings.cluster;
-  const { node: nodeName, imageDatastore } = settings.sites.home.proxmox;
   const downloads = new Map<string, proxmox.download.File>();
 
   const register = (kind: string, { document }: Schematic): talos.imagefactory.Schematic =>
     new talos.imagefactory.Schematic(`${name}-${kind}`, { schematic: document }, opts);
 
   const download = (node: HomeNodeSettings): proxmox.download.File => {
+    const { node: nodeName, imageDatastore } = settings.sites.home.proxmox;
     const kind = imageKind(node);
     const existing = downloads.get(kind);
     if (existing !== undefined) return existing;
@@ -101,9 +102,10 @@ export function bootImages(
     return file;
   };
 
-  register("vps", nodeSchematic(settings, "vps"));
+  const hasVps = hasSite(settings, "vps");
+  if (hasVps) register("vps", nodeSchematic(settings, "vps"));
   return {
-    hetzner: hetznerImage(settings, opts),
+    hetzner: hasVps ? hetznerImage(settings, opts) : { image: placeholderImage },
     home: (node) => download(node).id,
   };
 }

@@ -8,6 +8,7 @@ import type { DeployedNode } from "../../config/planning/deployedNodes";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { simulatedVariable } from "../../config/simulatedRun";
+import { hasSite } from "../../config/planning/topology";
 
 const connectMilliseconds = 3_000;
 
@@ -63,17 +64,21 @@ export function checkConnection(endpoint: string): Promise<void> {
  * not respond stops no run: one with `--target` must work while a site is down.
  */
 export async function reportMachineStatus(
-  { cluster, sites }: Settings,
+  settings: Settings,
   parent: pulumi.Resource,
 ): Promise<void> {
-  const nodes = (await deployedStack()).nodes.filter(({ name }) => name !== replacedNode());
-  const { endpoint, node: proxmoxNode } = sites.home.proxmox;
+  const { cluster, sites } = settings;
+  // A site that has lost its last node has no provider.
+  const nodes = (await deployedStack()).nodes.filter(
+    ({ name, site }) => name !== replacedNode() && hasSite(settings, site),
+  );
   const ask = {
     vps: async () => {
       const withSelector = `hybrid.cluster/cluster=${cluster.name}`;
       return serverWarnings(nodes, (await hcloud.getServers({ withSelector }, { parent })).servers);
     },
     home: async () => {
+      const { endpoint, node: proxmoxNode } = sites.home.proxmox;
       if (process.env[simulatedVariable] === undefined) await checkConnection(endpoint);
       const { vms } = await proxmox.getVmsLegacy({ tags: [cluster.name] }, { parent });
       return vmWarnings(nodes, vms, { proxmoxNode, stack: pulumi.getStack() });

@@ -1,4 +1,5 @@
 import { charts } from "../../catalog";
+import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
@@ -12,12 +13,14 @@ export interface CertManagerArgs extends Dependencies {
   readonly email: string;
   /** DNS zones of the cluster, which use DNS-01 challenges. */
   readonly dnsZones: readonly string[];
+  /** Default: that of a hybrid cluster. */
+  readonly placement?: ClusterPlacement;
 }
 
 /** cert-manager with one ClusterIssuer for each environment of Let's Encrypt. */
 export class CertManager extends pulumi.ComponentResource {
   public constructor(name: string, args: CertManagerArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { email, dnsZones } = args;
+    const { email, dnsZones, placement = hybridPlacement } = args;
     const dependsOn = dependenciesOf(args);
     super("hybrid:cluster:CertManager", name, { email, dnsZones }, opts);
 
@@ -27,7 +30,7 @@ export class CertManager extends pulumi.ComponentResource {
       // It contains the account keys for Let's Encrypt.
       { parent: this, protect: true },
     );
-    const release = installChart(name, charts.certManager, certManagerValues(), {
+    const release = installChart(name, charts.certManager, certManagerValues(placement), {
       parent: this,
       dependsOn: [...dependsOn, namespace],
     });
@@ -38,7 +41,7 @@ export class CertManager extends pulumi.ComponentResource {
           apiVersion: "cert-manager.io/v1",
           kind: "ClusterIssuer",
           metadata: { name: clusterIssuerName(environment) },
-          spec: clusterIssuerSpec({ email, environment, dnsZones }),
+          spec: clusterIssuerSpec({ email, environment, dnsZones, placement }),
         },
         // The release installs the CRD and its webhook.
         { parent: this, dependsOn: [release] },

@@ -1,6 +1,11 @@
 import { charts } from "../../catalog";
 import type { ChartValues } from "../../catalog/values";
 import { onSite } from "../../config/siteLabel";
+import {
+  type ClusterPlacement,
+  hybridPlacement,
+  withReplicas,
+} from "../../config/planning/placement";
 
 /** Without `maxUnavailable`, the chart's default blocks all drains. */
 const oneAtATime = { enabled: true, maxUnavailable: 1 };
@@ -21,16 +26,16 @@ const preferDifferentNodes = (component: "controller" | "webhook"): readonly Cha
 ];
 
 /**
- * Values of the cert-manager chart. All its pods run on the VPS: `global.nodeSelector` applies to all
+ * Values of the cert-manager chart. All its pods run at the core site: `global.nodeSelector` applies to all
  * components.
  */
-export function certManagerValues() {
-  return {
+export function certManagerValues(placement: ClusterPlacement = hybridPlacement) {
+  return withReplicas(charts.certManager, placement, {
     // A deletion of the CRDs would delete all Certificate objects.
     crds: { enabled: true, keep: true },
     global: {
       priorityClassName: "system-cluster-critical",
-      nodeSelector: onSite("vps"),
+      nodeSelector: onSite(placement.core),
       leaderElection: { namespace: charts.certManager.namespace },
     },
     // The controller exits on an unknown key.
@@ -46,5 +51,5 @@ export function certManagerValues() {
       topologySpreadConstraints: preferDifferentNodes("webhook"),
       podDisruptionBudget: oneAtATime,
     },
-  };
+  });
 }

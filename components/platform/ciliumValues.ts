@@ -1,5 +1,12 @@
+import { charts } from "../../catalog";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import { onSite } from "../../config/siteLabel";
+import {
+  type ClusterPlacement,
+  hybridPlacement,
+  withReplicas,
+} from "../../config/planning/placement";
+import type { Settings } from "../../config/schema";
 import { kubePrismUrl } from "../talos/cluster";
 import { gatewayIdleTimeoutSeconds } from "./gateway";
 
@@ -26,10 +33,14 @@ const agentCapabilities = [
 
 /**
  * Values of the Cilium chart. The agent and Envoy run on all nodes, because a node without them has no
- * pod network. The Gateway listens on the VPS only.
+ * pod network. The Gateway listens on the nodes of the entry, or on `gateway.address`.
  */
-export function ciliumValues(mtu: MtuChain) {
-  return {
+export function ciliumValues(
+  mtu: MtuChain,
+  placement: ClusterPlacement = hybridPlacement,
+  { address, proxy }: Pick<Settings["gateway"], "address" | "proxy"> = {},
+) {
+  return withReplicas(charts.cilium, placement, {
     ipam: { mode: "kubernetes" },
     kubeProxyReplacement: true,
     k8sServiceHost: kubePrism.hostname,
@@ -56,8 +67,12 @@ export function ciliumValues(mtu: MtuChain) {
     updateStrategy: oneAtATime,
     operator: {
       rollOutPods: true,
-      nodeSelector: onSite("vps"),
+      nodeSelector: onSite(placement.core),
       podDisruptionBudget: { enabled: true },
+      // Two pods cannot share a node. The chart sets the same for one replica.
+      ...(placement.replicas === 1 && {
+        updateStrategy: { rollingUpdate: { maxUnavailable: "100%" } },
+      }),
     },
     envoy: {
       enabled: true,
@@ -77,12 +92,18 @@ export function ciliumValues(mtu: MtuChain) {
       enableAppProtocol: true,
       // "auto" silently creates no GatewayClass if the CRDs are missing.
       gatewayClass: { create: "true" },
-      hostNetwork: { enabled: true, nodes: { matchLabels: onSite("vps") } },
+      // Without the host network, Cilium creates a Service of the type LoadBalancer.
+      hostNetwork:
+        address === undefined
+          ? { enabled: true, nodes: { matchLabels: onSite(placement.entrySite) } }
+          : { enabled: false },
+      ...(proxy && { xffNumTrustedHops: proxy.hops }),
     },
+    ...(address !== undefined && { l2announcements: { enabled: true } }),
     // Enabled by default, with certificates that expire after one year and are not renewed.
     hubble: { enabled: false },
     // The default is five minutes, also for routes with a longer timeout. The chart's value
     // `envoy.streamIdleTimeoutDurationSeconds` does not affect the Gateway (cilium#43814).
     extraConfig: { "proxy-stream-idle-timeout-seconds": String(gatewayIdleTimeoutSeconds) },
-  };
+  });
 }

@@ -1,6 +1,7 @@
 import type { Settings } from "../../config/schema";
 import { type DnsSolver, dnsSolver } from "../dns/dns01";
 import { onSite } from "../../config/siteLabel";
+import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import { type Environment, gatewayName, gatewayNamespace } from "./gateway";
 
 interface GatewaySolver {
@@ -33,6 +34,7 @@ export type ClusterIssuerArgs = Pick<Settings["certificates"], "email"> & {
   readonly environment: Environment;
   /** Names in these zones use DNS-01 challenges, all others HTTP-01. */
   readonly dnsZones: readonly string[];
+  readonly placement?: ClusterPlacement;
 };
 
 const acmeServers: Readonly<Record<Environment, string>> = {
@@ -48,6 +50,7 @@ export function clusterIssuerSpec({
   email,
   environment,
   dnsZones,
+  placement = hybridPlacement,
 }: ClusterIssuerArgs): ClusterIssuerSpec {
   return {
     acme: {
@@ -69,8 +72,8 @@ export function clusterIssuerSpec({
                   sectionName: "http",
                 },
               ],
-              // On the VPS, like the Gateway, so that challenges work while home is down.
-              podTemplate: { spec: { nodeSelector: onSite("vps") } },
+              // At the core site, so that challenges work while the other site is down.
+              podTemplate: { spec: { nodeSelector: onSite(placement.core) } },
             },
           },
         },

@@ -4,9 +4,12 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import type { MtuChain } from "../../config/planning/mtuChain";
+import type { ClusterPlacement } from "../../config/planning/placement";
+import type { Settings } from "../../config/schema";
 import { installChart } from "./charts";
 import { ciliumValues } from "./ciliumValues";
 import type { Environment } from "./gateway";
+import { gatewayAddressObjects } from "./gatewayAddress";
 import { createGatewayObjects } from "./gatewayObjects";
 import { metadataDeny } from "./metadataPolicy";
 
@@ -20,6 +23,10 @@ export interface ClusterNetworkArgs extends Dependencies {
   readonly environment?: Environment;
   /** Addresses that ExternalDNS publishes for `hostnames`. */
   readonly publicAddresses?: readonly pulumi.Input<string>[];
+  /** Default: that of a hybrid cluster. */
+  readonly placement?: ClusterPlacement;
+  /** How clients reach the Gateway. Default: directly, at the addresses of the nodes. */
+  readonly gateway?: Pick<Settings["gateway"], "address" | "proxy">;
 }
 
 /** Cilium and the CRDs of the Gateway API. */
@@ -44,10 +51,15 @@ export class ClusterNetwork extends pulumi.ComponentResource {
       {},
       { parent: this, dependsOn: [...dependsOn], retainOnDelete: true },
     );
-    const cilium = installChart(name, charts.cilium, ciliumValues(mtu), {
-      parent: this,
-      dependsOn: [gatewayCrds],
-    });
+    const cilium = installChart(
+      name,
+      charts.cilium,
+      ciliumValues(mtu, args.placement, args.gateway),
+      {
+        parent: this,
+        dependsOn: [gatewayCrds],
+      },
+    );
     const metadataPolicy = new k8s.apiextensions.CustomResource(
       `${name}-metadata-deny`,
       {
@@ -60,12 +72,22 @@ export class ClusterNetwork extends pulumi.ComponentResource {
       { parent: this, dependsOn: [cilium] },
     );
     this.podNetwork = [cilium, metadataPolicy];
+    const address = args.gateway?.address;
+    const addressObjects =
+      address === undefined ? [] : Object.entries(gatewayAddressObjects(address));
+    for (const [noun, object] of addressObjects) {
+      new k8s.apiextensions.CustomResource(`${name}-${noun}`, object, {
+        parent: this,
+        dependsOn: [cilium],
+      });
+    }
     if (hostnames !== undefined) {
       createGatewayObjects(
         name,
         {
           hostnames: Promise.resolve(hostnames),
           environment,
+          gateway: args.gateway,
           dnsTargets: publicAddresses,
           dependsOn: this.podNetwork,
         },

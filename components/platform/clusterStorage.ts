@@ -4,6 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { hasOtherLocations } from "../../config/nodeLabels";
 import type { Settings } from "../../config/schema";
+import { placementOf } from "../../config/planning/placement";
+import { hasSite } from "../../config/planning/topology";
 import { awaitRollout } from "./chartRollout";
 import { installChart } from "./charts";
 import { defaultStorageClass } from "./defaultStorageClass";
@@ -15,15 +17,16 @@ import { proxmoxCsiSecret, proxmoxCsiValues } from "./proxmoxCsiValues";
 import { openDigest } from "./storageSecrets";
 
 export interface ClusterStorageArgs extends Dependencies {
-  readonly settings: Pick<Settings, "nodes" | "sites"> & Partial<Pick<Settings, "helmValues">>;
-  /** Token of the Hetzner project in which the CSI driver creates volumes. */
-  readonly hcloudToken: pulumi.Output<string>;
+  readonly settings: Pick<Settings, "nodes" | "sites"> &
+    Partial<Pick<Settings, "helmValues" | "cluster">>;
+  /** Token of the Hetzner project in which the CSI driver creates volumes. Required with a VPS. */
+  readonly hcloudToken?: pulumi.Output<string> | undefined;
 }
 
 /** The drivers access disks of the host. Talos enforces the baseline profile by default. */
 const privileged = { "pod-security.kubernetes.io/enforce": "privileged" } as const;
 
-/** StorageClasses for Hetzner volumes, Proxmox volumes and node-local volumes, with their drivers. */
+/** StorageClasses for node-local volumes and for the volumes of each site with nodes, with their drivers. */
 export class ClusterStorage extends pulumi.ComponentResource {
   public constructor(
     name: string,
@@ -33,12 +36,16 @@ export class ClusterStorage extends pulumi.ComponentResource {
     const { settings, hcloudToken } = args;
     const dependsOn = dependenciesOf(args);
     const { location } = settings.sites.vps;
-    const { proxmox } = settings.sites.home;
+    const [hasVps, hasHome] = [hasSite(settings, "vps"), hasSite(settings, "home")];
     const nodeNames = localPathNodes(settings.nodes);
     super(
       "hybrid:cluster:ClusterStorage",
       name,
-      { location, volumeDatastore: proxmox.volumeDatastore, localPathNodes: nodeNames },
+      {
+        ...(hasVps && { location }),
+        ...(hasHome && { volumeDatastore: settings.sites.home.proxmox.volumeDatastore }),
+        localPathNodes: nodeNames,
+      },
       opts,
     );
     const child = { parent: this };
@@ -61,18 +68,24 @@ export class ClusterStorage extends pulumi.ComponentResource {
         child,
       );
 
-    const hetznerToken = new k8s.core.v1.Secret(
-      `${name}-hcloud`,
-      {
-        metadata: { name: hcloudSecret.name, namespace: charts.hcloudCsi.namespace },
-        stringData: { [hcloudSecret.key]: hcloudToken },
-      },
-      child,
-    );
-    const tokenHash = openDigest(hcloudToken);
     const defaultClass = defaultStorageClass(settings.nodes);
-    const installHcloud = (...needs: pulumi.Resource[]) =>
-      install(
+    const installHcloud = (...needs: pulumi.Resource[]) => {
+      if (hcloudToken === undefined) {
+        throw new pulumi.ResourceError(
+          "hcloudCsiToken: is missing, but the cluster has a VPS. Fix: pass secrets.hcloudCsiToken to HybridCluster",
+          this,
+        );
+      }
+      const hetznerToken = new k8s.core.v1.Secret(
+        `${name}-hcloud`,
+        {
+          metadata: { name: hcloudSecret.name, namespace: charts.hcloudCsi.namespace },
+          stringData: { [hcloudSecret.key]: hcloudToken },
+        },
+        child,
+      );
+      const tokenHash = openDigest(hcloudToken);
+      return install(
         "hcloud",
         charts.hcloudCsi,
         hcloudCsiValues({
@@ -83,18 +96,20 @@ export class ClusterStorage extends pulumi.ComponentResource {
         }),
         [hetznerToken, ...needs],
       );
+    };
 
-    const account = proxmoxCsiAccount(`${name}-proxmox`, proxmox, child);
-    const proxmoxNamespace = privilegedNamespace("proxmox", charts.proxmoxCsi.namespace);
-    const proxmoxConfig = new k8s.core.v1.Secret(
-      `${name}-proxmox`,
-      {
-        metadata: { name: proxmoxCsiSecret.name, namespace: charts.proxmoxCsi.namespace },
-        stringData: { [proxmoxCsiSecret.key]: account.config },
-      },
-      { ...child, dependsOn: [proxmoxNamespace] },
-    );
     const installProxmox = (...needs: pulumi.Resource[]) => {
+      const { proxmox } = settings.sites.home;
+      const account = proxmoxCsiAccount(`${name}-proxmox`, proxmox, child);
+      const proxmoxNamespace = privilegedNamespace("proxmox", charts.proxmoxCsi.namespace);
+      const proxmoxConfig = new k8s.core.v1.Secret(
+        `${name}-proxmox`,
+        {
+          metadata: { name: proxmoxCsiSecret.name, namespace: charts.proxmoxCsi.namespace },
+          stringData: { [proxmoxCsiSecret.key]: account.config },
+        },
+        { ...child, dependsOn: [proxmoxNamespace] },
+      );
       const chart = charts.proxmoxCsi;
       const release = install(
         "proxmox",
@@ -114,10 +129,10 @@ export class ClusterStorage extends pulumi.ComponentResource {
     // two default classes, but never none.
     const isHcloud = defaultClass === hcloudStorageClass;
     const first = isHcloud ? installHcloud() : installProxmox();
-    if (isHcloud) installProxmox(first);
-    else installHcloud(first);
+    if (isHcloud && hasHome) installProxmox(first);
+    if (!isHcloud && hasVps) installHcloud(first);
     const localPathNamespace = privilegedNamespace("local-path", charts.localPath.namespace);
-    install("local-path", charts.localPath, localPathValues(nodeNames), [
+    install("local-path", charts.localPath, localPathValues(nodeNames, placementOf(settings)), [
       localPathNamespace,
       first,
     ]);

@@ -1,15 +1,12 @@
 import type { NodeSettings } from "../../config/schema";
-import { hasGpu } from "../../config/nodeLabels";
+import { topologyOf } from "../../config/planning/topology";
 import { hcloudStorageClass } from "./hcloudCsiValues";
 import { proxmoxStorageClass } from "./proxmoxCsiValues";
 
 /**
  * The StorageClass of claims without one. Their data is usually not replicated, so node-local volumes
- * are unsuitable. Proxmox volumes are free, but need a worker at home.
+ * are unsuitable. Proxmox volumes are free, but need a home node that runs workloads.
  */
 export function defaultStorageClass(nodes: readonly NodeSettings[]): string {
-  const hasHomeWorker = nodes.some(
-    (node) => node.site === "home" && node.role === "worker" && !hasGpu(node),
-  );
-  return hasHomeWorker ? proxmoxStorageClass : hcloudStorageClass;
+  return topologyOf({ nodes }).bulkSite === "home" ? proxmoxStorageClass : hcloudStorageClass;
 }

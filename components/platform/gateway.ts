@@ -1,3 +1,6 @@
+import { httpListener, terminatesTls } from "../../config/planning/gatewayListeners";
+import type { Settings } from "../../config/schema";
+
 export { clusterIssuerName } from "../../config/clusterIssuer";
 
 /** Namespace of the shared Gateway and of the certificates it serves. */
@@ -8,6 +11,9 @@ export const gatewayIdleTimeoutSeconds = 1_860;
 /** Environments of Let's Encrypt. Browsers do not trust the certificates of `staging`. */
 export const environments = ["staging", "production"] as const;
 export type Environment = (typeof environments)[number];
+
+/** The part of `hybrid:gateway` that decides whether the Gateway has TLS listeners. */
+export type ProxySettings = Pick<Settings["gateway"], "proxy">;
 
 interface AllowedRoutes {
   readonly namespaces: { readonly from: "All" };
@@ -49,11 +55,16 @@ const objectName = (hostname: string): string =>
   hostname.startsWith("*.") ? `${hostname.slice(2)}.0-wildcard` : hostname;
 
 /**
- * Name of the TLS listener for a host name.
+ * Name of the listener for a host name.
  *
  * @throws RangeError if there is none
  */
-export function listenerFor(hostname: string, hostnames: readonly string[]): string {
+export function listenerFor(
+  hostname: string,
+  hostnames: readonly string[],
+  gateway?: ProxySettings,
+): string {
+  if (!terminatesTls(gateway)) return httpListener;
   const wildcard = `*.${hostname.slice(hostname.indexOf(".") + 1)}`;
   const found = [hostname, wildcard].find((one) => hostnames.includes(one));
   if (found === undefined)
@@ -70,14 +81,14 @@ function certificateSecret(hostname: string): string {
 
 /**
  * The cluster's only Gateway. The HTTP listener accepts all host names, for HTTP-01 challenges. Each
- * host name has its own HTTPS listener and certificate.
+ * host name has its own HTTPS listener and certificate, unless a proxy terminates TLS.
  */
-export function gatewaySpec(hostnames: readonly string[]): GatewaySpec {
+export function gatewaySpec(hostnames: readonly string[], gateway?: ProxySettings): GatewaySpec {
   return {
     gatewayClassName: "cilium",
     listeners: [
-      { name: "http", protocol: "HTTP", port: 80, allowedRoutes },
-      ...hostnames.map((hostname): HttpsListener => ({
+      { name: httpListener, protocol: "HTTP", port: 80, allowedRoutes },
+      ...(terminatesTls(gateway) ? hostnames : []).map((hostname): HttpsListener => ({
         // Listener names may contain dots, so the names of two host names never collide.
         name: objectName(hostname),
         protocol: "HTTPS",

@@ -7,12 +7,14 @@ import {
   gatewayName,
   gatewayNamespace,
   gatewaySpec,
+  type ProxySettings,
 } from "./gateway";
 
 interface GatewayObjectsArgs {
   /** Host names of the listeners. */
   readonly hostnames: Promise<readonly string[]>;
   readonly environment: Environment;
+  readonly gateway?: ProxySettings | undefined;
   /** Targets of the records that ExternalDNS creates; empty without ExternalDNS. */
   readonly dnsTargets: readonly pulumi.Input<string>[];
   /** Dependencies of the Gateway, but not of its namespace. */
@@ -22,7 +24,7 @@ interface GatewayObjectsArgs {
 /** Creates the shared Gateway and its namespace. */
 export function createGatewayObjects(
   name: string,
-  { hostnames, environment, dnsTargets, dependsOn }: GatewayObjectsArgs,
+  { hostnames, environment, gateway, dnsTargets, dependsOn }: GatewayObjectsArgs,
   parent: pulumi.Resource,
 ): void {
   const namespace = new k8s.core.v1.Namespace(
@@ -51,7 +53,7 @@ export function createGatewayObjects(
           }),
         },
       },
-      spec: hostnames.then(gatewaySpec),
+      spec: hostnames.then((names) => gatewaySpec(names, gateway)),
     },
     { parent, dependsOn: [...dependsOn, namespace] },
   );

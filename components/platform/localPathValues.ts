@@ -1,6 +1,7 @@
 import { tags } from "../../catalog/images";
 import type { NodeSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
+import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import { localPathDirectory } from "../talos/volumes";
 
 const nobody = 65_534;
@@ -14,11 +15,14 @@ export function localPathNodes(nodes: readonly NodeSettings[]): readonly string[
  * Values of the local-path-provisioner chart. Only nodes with the user volume get volumes: on other
  * nodes, the directory would be on the partition that a reset wipes.
  */
-export function localPathValues(nodeNames: readonly string[]) {
+export function localPathValues(
+  nodeNames: readonly string[],
+  { core }: ClusterPlacement = hybridPlacement,
+) {
   return {
     fullnameOverride: "local-path-provisioner",
     helperImage: { tag: tags.localPathHelper },
-    nodeSelector: onSite("vps"),
+    nodeSelector: onSite(core),
     priorityClassName: "system-cluster-critical",
     storageClass: {
       name: "local-path",

@@ -1,4 +1,6 @@
 import { siteLabelKey } from "../../config/siteLabel";
+import type { ClusterPlacement } from "../../config/planning/placement";
+import type { Site } from "../../config/schema";
 
 interface Expression {
   readonly key: string;
@@ -38,22 +40,25 @@ export interface SpreadAcrossVps extends OnVps {
 const term = (key: string, values: readonly string[]): NodeTerm => ({
   matchExpressions: [{ key, operator: "In", values }],
 });
-const vpsTerm = term(siteLabelKey, ["vps"]);
+const siteTerm = (site: Site): NodeTerm => term(siteLabelKey, [site]);
+
+/** Any node of a site whose taints the pod tolerates. */
+export const onNodesOf = (site: Site): OnVps => ({
+  nodeAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [siteTerm(site)] },
+  },
+});
 
 /** Any VPS. */
-export const onVps: OnVps = {
-  nodeAffinity: {
-    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [vpsTerm] },
-  },
-};
+export const onVps: OnVps = onNodesOf("vps");
 
 /**
- * At most one pod of a Deployment revision on each VPS. Pods of older revisions do not count:
- * otherwise a rolling update with one pod on each VPS could never start.
+ * At most one pod of a Deployment revision on each node of a site. Pods of older revisions do not count:
+ * otherwise a rolling update with one pod on each node could never start.
  */
-export function spreadAcrossVps(name: string, instance: string): SpreadAcrossVps {
+export function spreadAcross(site: Site, name: string, instance: string): SpreadAcrossVps {
   return {
-    ...onVps,
+    ...onNodesOf(site),
     podAntiAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: [
         {
@@ -71,17 +76,20 @@ export function spreadAcrossVps(name: string, instance: string): SpreadAcrossVps
   };
 }
 
+export const spreadAcrossVps = (name: string, instance: string): SpreadAcrossVps =>
+  spreadAcross("vps", name, instance);
+
 /**
  * Only these nodes. A volume stays on the node where its pod was first scheduled, so a pod that moves
- * while a VPS is down could never move back. VPS are preferred, so that the first pod of a
- * StatefulSet runs on one.
+ * while a node is down could never move back. The core site is preferred, so that the first pod of a
+ * StatefulSet runs there.
  */
-export function onNodes(nodeNames: readonly string[]): NodeAffinity {
+export function onNodes(nodeNames: readonly string[], core: Site = "vps"): NodeAffinity {
   return {
     requiredDuringSchedulingIgnoredDuringExecution: {
       nodeSelectorTerms: [term("kubernetes.io/hostname", nodeNames)],
     },
-    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: vpsTerm }],
+    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: siteTerm(core) }],
   };
 }
 
@@ -135,3 +143,16 @@ export const atHome: AtHome = {
     },
   },
 };
+
+/** The nodes of a site that run applications. Taints exclude GPU nodes and the other control planes. */
+export const onWorkloadNodes = (
+  site: Site,
+  { usesHomeControlPlanes }: Pick<ClusterPlacement, "usesHomeControlPlanes">,
+): AtHome | OnVps => (site === "home" && !usesHomeControlPlanes ? atHome : onNodesOf(site));
+
+/** Toleration for the taint of a control plane that runs no workloads. */
+export const controlPlaneToleration = {
+  key: "node-role.kubernetes.io/control-plane",
+  operator: "Exists",
+  effect: "NoSchedule",
+} as const;

@@ -2,23 +2,41 @@ import type * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { listenerHostnames } from "../../config/planning/apps";
 import type { Settings, Site } from "../../config/schema";
+import { type TopologyNode, topologyOf } from "../../config/planning/topology";
 import { allDeclared, declarationsOf } from "../apps/declarations";
 import type { ClusterNetwork } from "./clusterNetwork";
 import { createGatewayObjects } from "./gatewayObjects";
 
 export interface SharedGatewayArgs extends Dependencies {
   readonly settings: Pick<Settings, "gateway" | "certificates" | "dns"> &
-    Partial<Pick<Settings, "apps" | "features">>;
+    Partial<Pick<Settings, "apps" | "features" | "nodes" | "cluster">>;
   readonly network: ClusterNetwork;
-  readonly nodes: readonly { readonly site: Site; readonly address: pulumi.Input<string> }[];
+  readonly nodes: readonly {
+    readonly name?: string;
+    readonly site: Site;
+    readonly address: pulumi.Input<string>;
+  }[];
 }
 
-/** Creates the Gateway for traffic from the internet. cert-manager issues a certificate for each host name. */
+/** The addresses at which clients reach the Gateway and the published ports. */
+function entryAddresses(
+  settings: SharedGatewayArgs["settings"],
+  nodes: SharedGatewayArgs["nodes"],
+): readonly pulumi.Input<string>[] {
+  const { entry } = topologyOf<TopologyNode>({ ...settings, nodes: settings.nodes ?? nodes });
+  if (entry.address !== undefined) return [entry.address];
+  const names = entry.nodes.map(({ name }) => name);
+  return nodes
+    .filter(({ name, site }) => site === entry.site && (name === undefined || names.includes(name)))
+    .map(({ address }) => address);
+}
+
+/** Creates the Gateway for traffic from clients. cert-manager issues a certificate for each host name. */
 export function sharedGateway(
   name: string,
   { settings, network, nodes, ...dependencies }: SharedGatewayArgs,
 ): void {
-  const publicAddresses = nodes.filter(({ site }) => site === "vps").map(({ address }) => address);
+  const publicAddresses = entryAddresses(settings, nodes);
   declarationsOf(settings).addresses = publicAddresses;
   const listeners = allDeclared(settings).then((declarations) => {
     declarations.listeners = listenerHostnames(settings, declarations.hostnames);
@@ -29,6 +47,7 @@ export function sharedGateway(
     {
       hostnames: listeners,
       environment: settings.certificates.environment,
+      gateway: settings.gateway,
       dnsTargets: settings.dns.zones.length > 0 ? publicAddresses : [],
       // The dependencies prevent failed challenges: cert-manager retries them after up to 30 minutes.
       dependsOn: [...network.podNetwork, ...dependenciesOf(dependencies)],

@@ -1,11 +1,16 @@
 import { charts } from "../../catalog";
 import { tags } from "../../catalog/images";
-import { atHome, spreadAcrossVps } from "../platform/placement";
+import {
+  type ClusterPlacement,
+  hybridPlacement,
+  withReplicas,
+} from "../../config/planning/placement";
+import { onWorkloadNodes, spreadAcross } from "../platform/placement";
 
 /** Values of the external-secrets chart, which copies secrets from Vault to Kubernetes Secrets. */
-export function externalSecretsValues() {
+export function externalSecretsValues(placement: ClusterPlacement = hybridPlacement) {
   const { release } = charts.externalSecrets;
-  return {
+  return withReplicas(charts.externalSecrets, placement, {
     // Otherwise both replicas process every object.
     leaderElect: true,
     // Deleting the CRDs deletes every Secret that External Secrets created.
@@ -16,25 +21,25 @@ export function externalSecretsValues() {
     // The webhook repeats the validation of the CRDs, and blocks every change while it is down.
     webhook: { create: false },
     certController: { create: false },
-    affinity: spreadAcrossVps(release, release),
+    affinity: spreadAcross(placement.core, release, release),
     priorityClassName: "system-cluster-critical",
     podDisruptionBudget: { enabled: true, minAvailable: 1 },
     livenessProbe: { enabled: true },
     readinessProbe: { enabled: true },
-  };
+  });
 }
 
 /**
  * Values of the reloader chart, which restarts workloads with its annotation when their Secrets change.
- * It runs at home, because the VPS have little memory.
+ * It runs at home if it can, because the VPS have little memory.
  */
-export const reloaderValues = () => ({
+export const reloaderValues = (placement: ClusterPlacement = hybridPlacement) => ({
   fullnameOverride: charts.reloader.release,
   reloader: {
     // The other strategy adds environment variables, which `pulumi up` would remove again.
     reloadStrategy: "annotations",
     deployment: {
-      affinity: atHome,
+      affinity: onWorkloadNodes(placement.bulkSite, placement),
       containerSecurityContext: {
         allowPrivilegeEscalation: false,
         readOnlyRootFilesystem: true,
@@ -45,14 +50,14 @@ export const reloaderValues = () => ({
 });
 
 /**
- * Values of the sealed-secrets chart. The controller runs at home, because the VPS have little memory.
+ * Values of the sealed-secrets chart. The controller runs at home if it can, because the VPS have little memory.
  * While home is down, decrypted Secrets remain and new SealedSecrets wait.
  */
-export const sealedSecretsValues = () => ({
+export const sealedSecretsValues = (placement: ClusterPlacement = hybridPlacement) => ({
   // The default name that `kubeseal` connects to.
   fullnameOverride: "sealed-secrets-controller",
   image: { tag: tags.sealedSecrets },
   // Disables key renewal. Must be a string: the chart treats the number 0 as unset.
   keyrenewperiod: "0",
-  affinity: atHome,
+  affinity: onWorkloadNodes(placement.bulkSite, placement),
 });

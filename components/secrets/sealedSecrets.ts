@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
+import type { ClusterPlacement } from "../../config/planning/placement";
 import { installChart } from "../platform/charts";
 import { sealedSecretsValues } from "./chartValues";
 
@@ -18,6 +19,7 @@ export function createSealedSecrets(
     parent,
     dependsOn,
   }: { readonly parent: pulumi.Resource; readonly dependsOn: readonly pulumi.Resource[] },
+  placement?: ClusterPlacement,
 ): void {
   const chart = charts.sealedSecrets;
   const keypair = new k8s.core.v1.Secret(
@@ -34,7 +36,7 @@ export function createSealedSecrets(
     { parent, dependsOn: [...dependsOn] },
   );
   // The controller generates its own key pair if it finds none at its start.
-  installChart(`${name}-sealed-secrets`, chart, sealedSecretsValues(), {
+  installChart(`${name}-sealed-secrets`, chart, sealedSecretsValues(placement), {
     parent,
     dependsOn: [...dependsOn, keypair],
   });

@@ -1,4 +1,5 @@
 import { charts } from "../../catalog";
+import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { installChart } from "../platform/charts";
@@ -46,6 +47,7 @@ interface SecretStoresArgs {
   readonly dependsOn: readonly pulumi.Resource[];
   /** The job that initializes Vault. */
   readonly initialization: pulumi.Resource;
+  readonly placement?: ClusterPlacement;
 }
 
 /**
@@ -55,7 +57,13 @@ interface SecretStoresArgs {
  */
 export function createSecretStores(
   name: string,
-  { flavor, hasAutoUnseal, dependsOn, initialization }: SecretStoresArgs,
+  {
+    flavor,
+    hasAutoUnseal,
+    dependsOn,
+    initialization,
+    placement = hybridPlacement,
+  }: SecretStoresArgs,
   parent: pulumi.Resource,
 ): readonly pulumi.Resource[] {
   const child = { parent };
@@ -67,7 +75,7 @@ export function createSecretStores(
   const operator = installChart(
     `${name}-external-secrets`,
     charts.externalSecrets,
-    externalSecretsValues(),
+    externalSecretsValues(placement),
     { ...child, dependsOn: [namespaceObject] },
   );
   return (Object.keys(secretStoreNames) as readonly StoreRole[]).map((role) => {

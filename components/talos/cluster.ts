@@ -1,4 +1,5 @@
 import type { NodeSettings, Settings } from "../../config/schema";
+import { runsWorkloads } from "../../config/planning/topology";
 import { apiUrl } from "../kubeconfig";
 import { kubePrismPort } from "./machine";
 
@@ -12,7 +13,10 @@ export interface ClusterPatch {
     };
     readonly discovery: {
       readonly enabled: true;
-      readonly registries: { readonly kubernetes: { readonly disabled: true } };
+      readonly registries: {
+        readonly kubernetes: { readonly disabled: true };
+        readonly service?: { readonly endpoint: string };
+      };
     };
     readonly proxy?: { readonly disabled: true };
     readonly allowSchedulingOnControlPlanes?: boolean;
@@ -54,9 +58,10 @@ export function endpointDocument(address: string): EndpointDocument {
 /** Cluster network and discovery of each node, and the Kubernetes components of a control plane. */
 export function clusterPatch(
   { cluster, network }: Pick<Settings, "cluster" | "network">,
-  { role, site }: NodeSettings,
+  node: NodeSettings,
 ): ClusterPatch {
   const { heartbeatMilliseconds, electionMilliseconds } = cluster.etcd;
+  const { discoveryEndpoint: endpoint } = cluster;
   return {
     cluster: {
       network: {
@@ -66,11 +71,16 @@ export function clusterPatch(
         serviceSubnets: [network.serviceCidr],
       },
       // The Kubernetes registry does not work with the node authorizer, and causes loops with KubeSpan.
-      discovery: { enabled: true, registries: { kubernetes: { disabled: true } } },
-      ...(role === "controlplane" && {
+      discovery: {
+        enabled: true,
+        registries: {
+          kubernetes: { disabled: true },
+          ...(endpoint !== undefined && { service: { endpoint } }),
+        },
+      },
+      ...(node.role === "controlplane" && {
         proxy: { disabled: true },
-        // The home control plane only provides the etcd quorum; other workloads would slow its disk down.
-        allowSchedulingOnControlPlanes: site === "vps",
+        allowSchedulingOnControlPlanes: runsWorkloads(node),
         // The default of both is the cluster endpoint, which differs between the nodes. Tokens are valid
         // for one issuer and audience, so both must be the same everywhere and never change.
         apiServer: {

@@ -17,7 +17,7 @@ export interface ResolverConfig extends TypedDocument {
 }
 
 /** Name of a VM's only interface. Talos' `nocloud` image disables predictable interface names. */
-const homeInterface = "eth0";
+export const homeInterface = "eth0";
 
 /**
  * The network configuration of a home VM. It repeats the data of the cloud-init drive, because a
@@ -29,9 +29,10 @@ const homeInterface = "eth0";
  */
 export function interfaceDocuments(
   node: NodeSettings,
-  { home }: Settings["sites"],
+  sites: Settings["sites"],
 ): readonly [LinkConfig, ResolverConfig] | readonly [] {
   if (node.site === "vps") return [];
+  const { home } = sites;
   return [
     {
       apiVersion: "v1alpha1",

@@ -11,6 +11,7 @@ import {
   kubeSpanConfig,
 } from "./network";
 import { type RegistryMirrorConfig, registryMirrors } from "./registries";
+import { type TimeSyncConfig, timeDocuments } from "./time";
 import { localPathVolumes, type UserVolumeConfig, type VolumeConfig } from "./volumes";
 
 export type TalosDocument =
@@ -20,6 +21,7 @@ export type TalosDocument =
   | KubeSpanConfig
   | LinkConfig
   | ResolverConfig
+  | TimeSyncConfig
   | VolumeConfig
   | UserVolumeConfig
   | RegistryMirrorConfig;
@@ -36,6 +38,7 @@ export function machineDocuments(
     hostnameConfig(node.name),
     kubeSpanConfig(settings, mtu),
     ...interfaceDocuments(node, settings.sites),
+    ...timeDocuments(settings, node),
     ...localPathVolumes(node.localPathGiB),
     ...registryMirrors(nodeMirrors(settings)),
   ];

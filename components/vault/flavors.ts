@@ -38,6 +38,10 @@ export const flavors = {
 export const imageOf = ({ image }: Flavor): string =>
   `${image.registry}/${image.repository}:${image.tag}`;
 
+/**
+ * The most servers that Vault has. A single server has the certificate and the configuration of three, so that
+ * the others can join it later.
+ */
 export const vaultServerCount = 3;
 
 /** Host name of each Vault server. It does not change when the pod moves to another node. */

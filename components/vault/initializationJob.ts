@@ -5,6 +5,7 @@ import { resourcesOf } from "../../catalog/values";
 import { configHashKey } from "../platform/storageSecrets";
 import { unprivileged } from "../platform/unprivileged";
 import { onSite } from "../../config/siteLabel";
+import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import { tlsSecret } from "./certificates";
 import { activeUrl, type Flavor, imageOf } from "./flavors";
 import {
@@ -25,8 +26,9 @@ interface StepSecret {
 
 export interface InitializationJobArgs extends Pick<
   InitializationArgs,
-  "flavor" | "steps" | "isUnsealedManually"
+  "flavor" | "steps" | "isUnsealedManually" | "serverCount"
 > {
+  readonly placement?: ClusterPlacement;
   /** Whether the job fails until the identity provider responds. */
   readonly needsIdentityProvider: boolean;
   /** Secret with the files of `secretField`. Required if a step has one. */
@@ -64,7 +66,7 @@ export const caVolume = (flavor: Flavor) => ({
 });
 
 function jobSpec(
-  { flavor, stepSecret }: InitializationJobArgs,
+  { flavor, stepSecret, placement = hybridPlacement }: InitializationJobArgs,
   configMap: string,
 ): k8s.types.input.batch.v1.JobSpec {
   const secretVolume =
@@ -81,7 +83,7 @@ function jobSpec(
         restartPolicy: "OnFailure",
         // For the login to Vault. The account has no Kubernetes permissions.
         serviceAccountName: accounts.configuration,
-        nodeSelector: onSite("vps"),
+        nodeSelector: onSite(placement.core),
         securityContext: clientUser,
         containers: [
           {

@@ -8,6 +8,8 @@ export interface InitializationArgs {
   readonly steps: readonly ConfigurationStep[];
   /** Whether key holders initialize and unseal Vault. The job then waits for them. */
   readonly isUnsealedManually: boolean;
+  /** Number of Vault servers; default: three. */
+  readonly serverCount?: number;
   /** Mount paths in the job: script and steps, files of `secretField`, and a volume in memory. */
   readonly directories: {
     readonly files: string;
@@ -88,7 +90,7 @@ status() { ${binary} status -format=json "$@" 2>/dev/null || [ $? -eq 2 ]; }
 is_initialized() {
   while :; do
     silent=
-    for server in ${vaultUrls(flavor).join(" ")}; do
+    for server in ${vaultUrls(flavor).slice(0, args.serverCount).join(" ")}; do
       case $(status -address="$server" || true) in
         *'"initialized": true'*) return 0 ;;
         '') silent=$server ;;

@@ -6,7 +6,8 @@ import { resourcesOf } from "../../catalog/values";
 import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { onSite } from "../../config/siteLabel";
-import { type Flavor, imageOf } from "./flavors";
+import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
+import { type Flavor, imageOf, vaultServerCount } from "./flavors";
 import { accountTokenFile, caVolume, clientUser, clientVariables } from "./initializationJob";
 import { accounts, vaultClientLabel } from "./names";
 import { directories } from "./serverConfiguration";
@@ -41,13 +42,14 @@ ${binary} token revoke -self >/dev/null
 export function snapshotSpec(
   flavor: Flavor,
   settings: SnapshotSettings,
+  { core }: ClusterPlacement = hybridPlacement,
 ): k8s.types.input.batch.v1.CronJobSpec {
   const workMount = { name: "work", mountPath: workDirectory };
   return snapshotJob(
     settings.cron,
     {
       serviceAccountName: accounts.snapshot,
-      nodeSelector: onSite("vps"),
+      nodeSelector: onSite(core),
       securityContext: clientUser,
       initContainers: [
         {
@@ -76,15 +78,17 @@ export function snapshotSpec(
 }
 
 /** Text of the stack output `backups.secrets`: the snapshot target, or what is lost without snapshots. */
-export function snapshotSummary({
-  storage,
-  snapshots,
-}: Pick<Settings["vault"], "storage" | "snapshots">): string {
+export function snapshotSummary(
+  { storage, snapshots }: Pick<Settings["vault"], "storage" | "snapshots">,
+  serverCount = vaultServerCount,
+): string {
   if (storage.backend === "postgresql") {
     return "secrets: stored in PostgreSQL. Back up that database, and keep it longer than the cluster";
   }
   if (snapshots === undefined) {
-    return "secrets: NONE. All secrets in Vault are lost if two of its three volumes are lost. Fix: set hybrid:vault.snapshots";
+    const loss =
+      serverCount === 1 ? "its only volume is lost" : "two of its three volumes are lost";
+    return `secrets: NONE. All secrets in Vault are lost if ${loss}. Fix: set hybrid:vault.snapshots`;
   }
   const { bucket, prefix, cron, retentionDays } = snapshots;
   return `secrets: to ${bucket}/${prefix} at '${cron}' UTC, kept ${String(retentionDays)} days. A restore needs the unseal key of that time`;

@@ -3,9 +3,9 @@ import { resourcesOf } from "../../catalog/values";
 import type { Settings } from "../../config/schema";
 import type { VaultSecretKey } from "../../config/secrets";
 import { noEvictionTolerations, onNodes } from "../platform/placement";
-import { quorumNodes } from "../../config/planning/failureImpact";
+import { topologyOf } from "../../config/planning/topology";
 import { tlsSecret } from "./certificates";
-import { type Flavor, flavors, vaultServerCount } from "./flavors";
+import { type Flavor, flavors } from "./flavors";
 import { apiPort } from "./names";
 import { sealOf } from "./seal";
 import { directories, vaultConfiguration } from "./serverConfiguration";
@@ -19,7 +19,7 @@ interface SecretVariable {
   readonly secretKey: string;
 }
 
-export type VaultSettings = Pick<Settings, "vault" | "nodes">;
+export type VaultSettings = Pick<Settings, "vault" | "nodes"> & Partial<Pick<Settings, "cluster">>;
 
 /** Labels of the Vault server pods only. */
 export const serverLabels = ({ chart, name }: Flavor): Readonly<Record<string, string>> => ({
@@ -51,9 +51,11 @@ function secretVariables(settings: Settings["vault"]): readonly SecretVariable[]
 }
 
 /**
- * Values of the Vault chart and of the OpenBao chart: three servers, two on the VPS and one at home.
+ * Values of the Vault chart and of the OpenBao chart: one server on each quorum node.
  */
-export function vaultValues({ vault, nodes }: VaultSettings) {
+export function vaultValues(settings: VaultSettings) {
+  const { vault } = settings;
+  const { quorum, core } = topologyOf(settings);
   const { storage, memoryMiB } = vault;
   const flavor: Flavor = flavors[vault.flavor];
   const { registry, repository, tag } = flavor.image;
@@ -69,7 +71,10 @@ export function vaultValues({ vault, nodes }: VaultSettings) {
       // With ordered startup, a failed server blocks those after it. The Vault chart has no such setting.
       ...(isOpenBao && { podManagementPolicy: "Parallel" }),
       affinity: {
-        nodeAffinity: onNodes(quorumNodes(nodes).map(({ name }) => name)),
+        nodeAffinity: onNodes(
+          quorum.map(({ name }) => name),
+          core,
+        ),
         // A custom affinity replaces the anti-affinity of the chart.
         podAntiAffinity: {
           requiredDuringSchedulingIgnoredDuringExecution: [
@@ -104,10 +109,10 @@ export function vaultValues({ vault, nodes }: VaultSettings) {
       authDelegator: { enabled: true },
       ha: {
         enabled: true,
-        replicas: vaultServerCount,
+        replicas: quorum.length,
         // The variable with the pod name. The chart defines the one with the host name after this value.
         apiAddr: `https://$(${flavor.variablePrefix}_K8S_POD_NAME).${flavor.chart.release}-internal:${String(apiPort)}`,
-        disruptionBudget: { enabled: true, maxUnavailable: 1 },
+        disruptionBudget: { enabled: quorum.length > 1, maxUnavailable: 1 },
         ...(storage.backend === "raft"
           ? { raft: { enabled: true, setNodeId: true, config } }
           : { raft: { enabled: false }, config }),

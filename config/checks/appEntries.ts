@@ -34,7 +34,10 @@ export const completeAppsOf = (settings: PartialSettings): readonly AppEntry<App
     .filter(({ app }) => app.use !== undefined || app.site !== undefined)
     .map(({ path, app }) => ({
       path,
-      app: completeAppIn({ features: settings.features ?? [] }, { ...app, image: app.image ?? "" }),
+      app: completeAppIn(
+        { features: settings.features ?? [], nodes: settings.nodes },
+        { ...app, image: app.image ?? "" },
+      ),
     }));
 
 /** A problem of one key of an application, which an edit of its entry solves. */

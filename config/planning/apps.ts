@@ -4,7 +4,9 @@ import type { AppExtension } from "../features/plan";
 import type { Settings } from "../schema";
 import { privateNetworks } from "../specialNetworks";
 import { extensionsOf, mergedExtension } from "./appExtensions";
+import type { ClusterPlacement } from "./placement";
 import { registryParts } from "./readyMade";
+import { isUntainted, type TopologySettings } from "./topology";
 import type { DnsSettings } from "./zones/parseZones";
 import { planZones } from "./zones/plan";
 
@@ -44,17 +46,28 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly setupScript?: string;
     /** The export that has the directories of `shared`. */
     readonly sharedStorage?: Settings["sharedStorage"];
+    /** Default: that of a hybrid cluster. */
+    readonly placement?: ClusterPlacement;
     /** What features add. Its variables are not in `env` and `secrets`. */
     readonly extension?: AppExtension;
   };
 
-type ClusterFacts = Partial<Pick<Settings, "network" | "features">>;
+type ClusterFacts = Partial<Pick<Settings, "network" | "features">> &
+  Pick<TopologySettings, "nodes">;
 
 /** The Gateway connects from the pod network, which is always within a private network. */
 const gatewayNetworks = ({ network }: ClusterFacts): readonly string[] =>
   network === undefined
     ? privateNetworks.map(({ cidr }) => cidr).filter((cidr) => !cidr.includes(":"))
     : [network.podCidr];
+
+/** The preferred site of a ready-made application, or the other one if only that runs workloads. */
+function defaultSite({ nodes = [] }: ClusterFacts, preferred: App["site"]): App["site"] {
+  const sites = nodes.flatMap((node) =>
+    node?.site !== undefined && isUntainted(node) ? [node.site] : [],
+  );
+  return sites.includes(preferred) ? preferred : (sites[0] ?? preferred);
+}
 
 /** Settings of the ready-made application, under those of the owner. */
 function withReadyMade(
@@ -74,7 +87,14 @@ function withReadyMade(
     ([name]) => !own.includes(name.toLowerCase()) || Object.hasOwn(env, name),
   );
   const parts = use === "registry" && registryParts(settings);
-  return { ...readyMade, ...settings, ...parts, env: { ...Object.fromEntries(kept), ...env } };
+  const site = defaultSite(cluster, readyMade.site);
+  return {
+    ...readyMade,
+    site,
+    ...settings,
+    ...parts,
+    env: { ...Object.fromEntries(kept), ...env },
+  };
 }
 
 /** @throws RangeError without an image or a site, which the checks of the stack file refuse */

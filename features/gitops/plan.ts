@@ -5,6 +5,7 @@ import { isValid, parseZoneName } from "../../config/planning/zones/names";
 import type { CoreSettings } from "../../config/schema";
 import { sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
 import { onSite } from "../../config/siteLabel";
+import { placementOf } from "../../config/planning/placement";
 import { flux, tags } from "./chart";
 import { guard, guardName } from "./guard";
 import { isSsh, repositoryUrl } from "./repository";
@@ -17,24 +18,23 @@ const name = "hybrid";
 export const credentials = { name: "hybrid-git", namespace } as const;
 const skipAwait = { "pulumi.com/skipAwait": "true" } as const;
 
-const onVps = { nodeSelector: onSite("vps") };
-const values = {
+const fluxValues = (onCore: { readonly nodeSelector: Readonly<Record<string, string>> }) => ({
   // Deleting the CRDs would delete the Kustomizations of the repository, which would prune their workloads.
   crds: { annotations: { "helm.sh/resource-policy": "keep" } },
   rbac: { roleRef: { name: guardName } },
-  cli: onVps,
-  sourceController: { ...onVps, tag: tags.sourceController },
+  cli: onCore,
+  sourceController: { ...onCore, tag: tags.sourceController },
   kustomizeController: {
-    ...onVps,
+    ...onCore,
     tag: tags.kustomizeController,
     container: { additionalArgs: ["--feature-gates=StrictPostBuildSubstitutions=true"] },
   },
-  helmController: { ...onVps, tag: tags.helmController },
-  notificationController: { ...onVps, tag: tags.notificationController },
-  imageReflectionController: { ...onVps, create: false },
-  imageAutomationController: { ...onVps, create: false },
-  sourceWatcher: onVps,
-};
+  helmController: { ...onCore, tag: tags.helmController },
+  notificationController: { ...onCore, tag: tags.notificationController },
+  imageReflectionController: { ...onCore, create: false },
+  imageAutomationController: { ...onCore, create: false },
+  sourceWatcher: onCore,
+});
 
 /** The class has no provisioner, so each claim needs a volume in advance. Each volume is the whole export. */
 function sharedVolumes(count: number, { sharedStorage }: CoreSettings): readonly PlannedObject[] {
@@ -62,7 +62,8 @@ function firstZone({ dns }: CoreSettings): string | undefined {
 }
 
 export function planGitops(own: Gitops, core: CoreSettings): Plan {
-  const { branch, site, username, domain = firstZone(core) } = own;
+  const placement = placementOf(core);
+  const { branch, site = placement.bulkSite, username, domain = firstZone(core) } = own;
   const url = repositoryUrl(own.url);
   if (url === undefined) throw new RangeError("hybrid:gitops.url: expected a checked URL");
   const path = `./${posix.relative("/", posix.join("/", own.path))}`;
@@ -82,7 +83,7 @@ export function planGitops(own: Gitops, core: CoreSettings): Plan {
         data: { site, issuer, ...(domain !== undefined && { domain }) },
       },
     ],
-    releases: [{ chart: flux, values }],
+    releases: [{ chart: flux, values: fluxValues({ nodeSelector: onSite(placement.core) }) }],
     objects: [
       {
         apiVersion: "source.toolkit.fluxcd.io/v1",

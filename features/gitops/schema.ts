@@ -35,7 +35,12 @@ export const gitopsSchema = z
       .describe(
         "User of a private HTTPS repository. Its token is the secret `hybrid:gitopsToken`.",
       ),
-    site: z.enum(["vps", "home"]).default("home").describe("The value of `${site}`."),
+    site: z
+      .enum(["vps", "home"])
+      .optional()
+      .describe(
+        "The value of `${site}`. Default: `home` if a home node runs workloads, else `vps`.",
+      ),
     domain: dnsName
       .optional()
       .describe("The value of `${domain}`. Default: the first zone of `hybrid:dns`."),

@@ -20,6 +20,10 @@ function settingsOf(values: JsonObject): JsonObject {
     )
       .map(([key, value]) => `${key}=${templateText(value)}`)
       .join(","),
+    "gateway-api-xff-num-trusted-hops": shown("gatewayAPI", "xffNumTrustedHops") || "0",
+    ...(valueAt(values, "l2announcements", "enabled") === true && {
+      "enable-l2-announcements": "true",
+    }),
   };
 }
 
