@@ -1,8 +1,10 @@
+import { chartsByName } from "../../catalog";
 import { repositoryOf } from "../read/images";
 import { eligibleNodes, nodeList } from "../read/placement";
+import { provisionerPlaces } from "../read/programClaims";
 import { eachProgramWorkload } from "../read/programWorkloads";
 import type { Program, Report } from "./rule";
-import { toText, valueAt } from "../../config/values";
+import { elementReaders, toText, valueAt } from "../../config/values";
 import { someContainer, type Workload } from "../read/workloads";
 
 /** Whether a workload is an authoritative name server. */
@@ -11,25 +13,37 @@ export const isNameServer = ({ podSpec }: Workload): boolean =>
     /(?:^|\/)pdns-auth/.test(repositoryOf(toText(valueAt(container, "image")))),
   );
 
+/** Whether a workload listens on a port of its node. */
+export function takesPort({ podSpec }: Workload, hostPort: number): boolean {
+  return someContainer(podSpec, (container) =>
+    elementReaders(valueAt(container, "ports")).some(
+      (read) => valueAt(read(), "hostPort") === hostPort,
+    ),
+  );
+}
+
+/** Whether a workload is in one of the namespaces. Without any, its namespace may be unknown. */
+export const isInNamespace = (workload: Workload, namespaces: readonly string[]): boolean =>
+  namespaces.length > 0 && namespaces.includes(workload.namespace());
+
+/** Whether a workload is part of the storage driver of a site. */
+export const isDriverOf = ({ chart = "" }: Workload, site: "vps" | "home"): boolean =>
+  provisionerPlaces[chartsByName.get(chart)?.storageClasses?.provisioner ?? ""] === site;
+
 /**
  * Reports workloads that belong to a site and may run elsewhere.
  *
- * @param namespaces namespaces whose workloads belong to the site
+ * @param siteOf the site of a workload; undefined for one that the rule does not place
  */
 export function checkSite(
   program: Program,
-  site: "vps" | "home",
-  namespaces: readonly string[],
+  siteOf: (workload: Workload) => string | undefined,
   report: Report,
 ): void {
   eachProgramWorkload(program, (workload, nodes, urn) => {
-    const { subject, placement, chart, isPlaceable, podSpec, keyOf } = workload;
-    const belongs =
-      placement === undefined
-        ? (site === "vps" && isNameServer(workload)) ||
-          (namespaces.length > 0 && namespaces.includes(workload.namespace()))
-        : placement === site;
-    if (!belongs || (!isPlaceable && chart === undefined)) return;
+    const { subject, chart, isPlaceable, podSpec, keyOf } = workload;
+    const site = siteOf(workload);
+    if (site === undefined || (!isPlaceable && chart === undefined)) return;
     const elsewhere = eligibleNodes(isPlaceable ? podSpec : undefined, nodes).filter(
       (node) => node.site !== site,
     );

@@ -11,6 +11,7 @@ import { parseSection } from "../../config/stackText";
 import { clusterPorts } from "../read/firewalls";
 import type { DeclaredFeature } from "./enabledFeatures";
 import { shortKeys } from "./stackFileLine";
+import { topologySettings } from "./topologySettings";
 import { formerRules, noteUnknownRules } from "./unknownSettings";
 import { elementReaders, valueAt } from "../../config/values";
 
@@ -36,13 +37,22 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
   const section = (name: keyof typeof shape): unknown =>
     cleanForm(shape[name], parseSection(config[`hybrid:${name}`]));
 
+  const nodes = shape.nodes.safeParse(section("nodes")).data;
   const network = shape.network.safeParse(section("network")).data;
-  if (network !== undefined) {
+  // A cluster without a VPS needs no such section.
+  if (network !== undefined && (config["hybrid:network"] ?? nodes) !== undefined) {
     const apps = shape.apps.safeParse(section("apps")).data ?? [];
     const published = [...network.publishedPorts, ...publicPortsOf(apps)].map(portText);
     const publicPorts = [...clusterPorts, ...published];
     const { adminCidrs } = network;
     set("open-ports-are-allowlisted", { publicPorts, adminCidrs });
+  }
+
+  if (nodes !== undefined) {
+    const cluster = shape.cluster.safeParse(section("cluster")).data;
+    const gateway = shape.gateway.safeParse(section("gateway")).data;
+    for (const [rule, values] of Object.entries(topologySettings({ nodes, cluster, gateway })))
+      set(rule, values);
   }
 
   const apiKeySeconds = valueAt(section("vault"), "refresh", "apiKeySeconds");

@@ -2,6 +2,7 @@ import { nameList } from "../../engine/nameList";
 import { parse } from "yaml";
 import { privateRanges, reach } from "../../read/addresses";
 import { resourceRule } from "../../engine/rule";
+import { coreSetting } from "../../engine/siteSetting";
 import { resourceType } from "../../../config/resourceTypes";
 import { collectUnknowns, known } from "../../engine/unknown";
 import { elementReaders, isRecord, toText, valueAt } from "../../../config/values";
@@ -25,24 +26,35 @@ function serversIn(kubeconfig: unknown): readonly string[] {
 const hostOf = (server: string): string =>
   URL.canParse(server) ? new URL(server).hostname : server;
 
-/** The address of KubePrism works on a node only, and one at home only while home is online. */
+/** Machines of the lab have other addresses in 127.0.0.0/8. */
+const isLoopback = (host: string): boolean => /^(?:localhost|127\.0\.0\.\d+)$/.test(host);
+
+/** The address of KubePrism works on a node only, and one of the other site only while that site is online. */
 export const kubeconfigLeadsToVps = resourceRule(
   {
     name: "kubeconfig-leads-to-vps",
-    description: "Kubeconfigs use the public address of a VPS.",
+    description: "Kubeconfigs use the address of a control plane at the core site.",
     severity: "high",
     remediationSteps:
-      "use a control plane of the site vps as the endpoint, and list it first in `hybrid:nodes`.",
+      "use a control plane of the core site as the endpoint, and list it first in `hybrid:nodes`.",
     thresholds: {
+      coreSite: coreSetting,
       privateCidrs: nameList("IPv4 ranges that are not public.", ...privateRanges),
     },
   },
-  (resource, { privateCidrs }, report) => {
+  (resource, { coreSite, privateCidrs }, report) => {
     const { type, name, props } = resource;
     const check = (subject: string, what: string, host: string): void => {
       const actual = `${what} ${host}`;
-      const isWrong = host === "localhost" || reach(host, privateCidrs) === "private";
-      if (isWrong) report({ subject, actual, expected: "a public address of a VPS" });
+      if (coreSite === "vps") {
+        const isWrong = host === "localhost" || reach(host, privateCidrs) === "private";
+        if (isWrong) report({ subject, actual, expected: "a public address of a VPS" });
+        return;
+      }
+      // An owner's provider may lead to another cluster.
+      const isOwn = type === resourceType.kubeconfig || isProgramResource(resource);
+      const isWrong = isLoopback(host) || (isOwn && reach(host, privateCidrs) === "public");
+      if (isWrong) report({ subject, actual, expected: "the address of a control plane at home" });
     };
     if (type === resourceType.kubeconfig) {
       const subject = `kubeconfig '${name}'`;

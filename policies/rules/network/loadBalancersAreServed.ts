@@ -1,6 +1,6 @@
 import { eachObject } from "../../read/kubernetesObjects";
 import { releaseOf } from "../../read/releases";
-import { programRule } from "../../engine/rule";
+import { type Finding, programRule } from "../../engine/rule";
 import { known, collectUnknowns } from "../../engine/unknown";
 import { isRecord, valueAt } from "../../../config/values";
 
@@ -19,6 +19,10 @@ function loadBalancerKeys(value: unknown, path: readonly string[] = []): readonl
   });
 }
 
+/** The namespace to which a pool of Cilium is limited, as that of `gateway.address` is. */
+const namespaceOfPool = (pool: unknown): unknown =>
+  valueAt(pool, "spec", "serviceSelector", "matchLabels", "io.kubernetes.service.namespace");
+
 /** Without a controller, the Service never gets an address, and `pulumi up` waits for it until it fails. */
 export const loadBalancersAreServed = programRule(
   {
@@ -30,31 +34,47 @@ export const loadBalancersAreServed = programRule(
     thresholds: {},
   },
   ({ inputs }, _settings, report) => {
-    let isServed = false;
-    const found: Parameters<typeof report>[0][] = [];
+    /** Namespaces whose Services get an address; undefined stands for all. */
+    const served = new Set<unknown>();
+    const found: (Finding & { readonly namespace: () => string | undefined })[] = [];
     const expected = "ClusterIP";
     collectUnknowns([
       ...inputs.map((resource) => () => {
         const release = releaseOf(resource);
         const { urn } = resource;
         if (release !== undefined) {
-          if (controllers.test(release.chartName)) isServed = true;
+          if (controllers.test(release.chartName)) served.add(undefined);
           for (const key of loadBalancerKeys(release.value(""))) {
             const actual = `values.${key} is LoadBalancer, and nothing serves load balancers here`;
-            found.push({ subject: release.subject, actual, expected, urn });
+            found.push({
+              subject: release.subject,
+              actual,
+              expected,
+              urn,
+              namespace: release.namespace,
+            });
           }
           return;
         }
         eachObject(resource, (one) => {
-          if (one.kind === "CiliumLoadBalancerIPPool") isServed = true;
+          if (one.kind === "CiliumLoadBalancerIPPool") served.add(namespaceOfPool(one.object));
           if (one.kind !== "Service") return;
           if (valueAt(one.object, "spec", "type") !== "LoadBalancer") return;
           const actual = "spec.type is LoadBalancer, and nothing serves load balancers here";
-          found.push({ subject: one.subject, actual, expected, urn });
+          found.push({
+            subject: one.subject,
+            actual,
+            expected,
+            urn,
+            namespace: () => one.namespace,
+          });
         });
       }),
       () => {
-        if (!isServed) found.forEach(report);
+        if (served.has(undefined)) return;
+        for (const { namespace, ...finding } of found) {
+          if (served.size === 0 || !served.has(namespace())) report(finding);
+        }
       },
     ]);
   },

@@ -18,7 +18,8 @@ export const etcdToleratesTheDistance = programRule(
         type: "integer",
         minimum: 1,
         default: 200,
-        description: "Shortest heartbeat of etcd, in milliseconds.",
+        description:
+          "Shortest heartbeat of etcd, in milliseconds. It is 100 with one control plane, or with all at home.",
       },
       minimumElectionHeartbeats: {
         type: "integer",

@@ -15,10 +15,10 @@ const exactly = (what: string) =>
 export const controlPlanesAreSplitOverSites = stackRule(
   {
     name: "control-planes-are-split-over-sites",
-    description: "A cluster has three control planes, or a larger odd number.",
+    description: "A cluster has an odd number of control planes.",
     severity: "critical",
     remediationSteps:
-      "set `role: controlplane` on two nodes of site vps and on one of site home in `hybrid:nodes`.",
+      "set `role: controlplane` on three nodes in `hybrid:nodes`, at least two of them at the core site.",
     thresholds: {
       vpsControlPlanes: exactly("on VPS"),
       homeControlPlanes: exactly("at home"),
@@ -26,7 +26,7 @@ export const controlPlanesAreSplitOverSites = stackRule(
         type: "integer",
         minimum: 1,
         default: 3,
-        description: "Fewest control planes of both sites.",
+        description: "Fewest control planes of both sites. It is 1 if `hybrid:nodes` has only one.",
       },
     },
   },

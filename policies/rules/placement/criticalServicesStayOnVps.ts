@@ -1,20 +1,40 @@
 import { nameList } from "../../engine/nameList";
 import { programRule } from "../../engine/rule";
-import { checkSite } from "../../engine/sitePlacement";
+import {
+  checkSite,
+  isDriverOf,
+  isInNamespace,
+  isNameServer,
+  takesPort,
+} from "../../engine/sitePlacement";
+import { coreSetting, entrySetting } from "../../engine/siteSetting";
+import type { Workload } from "../../read/workloads";
 
-/** Name servers, certificates and secrets must work while home is offline. */
+/** Certificates and secrets must work without the other site. Resolvers reach name servers at the entry only. */
 export const criticalServicesStayOnVps = programRule(
   {
     name: "critical-services-stay-on-vps",
     description:
-      "Authoritative name servers and the operators of the cluster run on VPS nodes only.",
+      "Operators run at the core site only, and authoritative name servers at the entry.",
     severity: "critical",
-    remediationSteps: "set the node selector `hybrid.cluster/site: vps`.",
+    remediationSteps: "set the node selector `hybrid.cluster/site` to that site.",
     thresholds: {
-      namespaces: nameList("Namespaces whose workloads must run on VPS nodes."),
+      coreSite: coreSetting,
+      entrySite: entrySetting,
+      namespaces: nameList("Namespaces whose workloads must run at the core site."),
     },
   },
-  (program, { namespaces }, report) => {
-    checkSite(program, "vps", namespaces, report);
+  (program, { coreSite, entrySite, namespaces }, report) => {
+    const siteOf = (workload: Workload): string | undefined => {
+      const { placement } = workload;
+      if (placement === "vps") return isDriverOf(workload, "vps") ? "vps" : coreSite;
+      if (placement !== undefined) return undefined;
+      if (isNameServer(workload)) {
+        // The server without the port is the API of the zones, which the operators use.
+        return coreSite === entrySite || takesPort(workload, 53) ? entrySite : coreSite;
+      }
+      return isInNamespace(workload, namespaces) ? coreSite : undefined;
+    };
+    checkSite(program, siteOf, report);
   },
 );

@@ -1,5 +1,6 @@
 import { disruptionsAllowed, eachMemberGroup } from "../../read/members";
 import { releaseOf } from "../../read/releases";
+import type { Workload } from "../../read/workloads";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { valueAt } from "../../../config/values";
@@ -15,8 +16,13 @@ export const disruptionBudgetsKeepQuorum = programRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    const check = (subject: string, allowed: number | undefined, urn: string): void => {
-      if (allowed !== undefined && allowed <= 1) return;
+    const check = (
+      { subject, replicas }: Workload,
+      allowed: number | undefined,
+      urn: string,
+    ): void => {
+      // A single member has no budget, which would only block the drain.
+      if ((allowed ?? replicas()) <= 1) return;
       const actual = `lets ${allowed ?? "any number of"} members be evicted at once`;
       report({ subject, actual, expected: "1 at most", urn });
     };
@@ -26,7 +32,8 @@ export const disruptionBudgetsKeepQuorum = programRule(
         return release === undefined ? [] : [[resource.urn, release] as const];
       }),
     );
-    eachMemberGroup(program, ({ subject, spec, replicas }, _nodes, urn) => {
+    eachMemberGroup(program, (group, _nodes, urn) => {
+      const { spec, replicas } = group;
       const release = releases.get(urn);
       // The operator's own budget is half of the members, rounded up; the charts' is 1.
       const standard = { maxUnavailable: undefined, minAvailable: "50%" };
@@ -36,7 +43,7 @@ export const disruptionBudgetsKeepQuorum = programRule(
           maxUnavailable: valueAt(budget, "maxUnavailable"),
           minAvailable: valueAt(budget, "minAvailable"),
         };
-        check(subject, disruptionsAllowed(budget === undefined ? standard : own, replicas()), urn);
+        check(group, disruptionsAllowed(budget === undefined ? standard : own, replicas()), urn);
         return;
       }
       collectUnknowns([
@@ -45,7 +52,7 @@ export const disruptionBudgetsKeepQuorum = programRule(
           const isOff = release.value(`${at}.enabled`) === false;
           const own = release.value(`${at}.maxUnavailable`) ?? 1;
           const budget = { maxUnavailable: own, minAvailable: undefined };
-          check(subject, isOff ? undefined : disruptionsAllowed(budget, replicas()), urn);
+          check(group, isOff ? undefined : disruptionsAllowed(budget, replicas()), urn);
         },
       ]);
     });

@@ -1,28 +1,51 @@
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
+import { entrySetting } from "../../engine/siteSetting";
 import { isRecord, formatJson } from "../../../config/values";
 
-/** Without a selector, every node listens, also those at home. */
+/** Without a selector, every node listens. An announced address needs the Service, which the host network replaces. */
 export const gatewayListensOnVpsOnly = resourceRule(
   {
     name: "gateway-listens-on-vps-only",
-    description: "The Gateway listens on VPS nodes only.",
+    description:
+      "The Gateway listens at the entry only: on the VPS, else on home nodes or `gateway.address`.",
     severity: "high",
     remediationSteps:
-      "set `gatewayAPI.hostNetwork.enabled: true` and `gatewayAPI.hostNetwork.nodes.matchLabels: {hybrid.cluster/site: vps}` in Cilium's values.",
-    thresholds: {},
+      "set `gatewayAPI.hostNetwork.enabled: true` and `gatewayAPI.hostNetwork.nodes.matchLabels: {hybrid.cluster/site: <site>}` in Cilium's values.",
+    thresholds: {
+      entrySite: entrySetting,
+      isAnnounced: {
+        type: "boolean",
+        default: false,
+        description:
+          "Whether the Gateway has an address of its own in the LAN. It follows `gateway.address`.",
+      },
+    },
   },
-  (resource, _settings, report) => {
+  (resource, { entrySite, isAnnounced }, report) => {
     const release = releaseOf(resource);
     if (release?.chartName !== "cilium" || release.value("gatewayAPI.enabled") !== true) return;
     const { subject } = release;
-    if (release.value("gatewayAPI.hostNetwork.enabled") !== true) {
-      report({ subject, actual: "the gateway has no node to listen on", expected: "VPS nodes" });
+    const isOnHosts = release.value("gatewayAPI.hostNetwork.enabled") === true;
+    if (isAnnounced) {
+      if (!isOnHosts && release.value("l2announcements.enabled") === true) return;
+      report({
+        subject,
+        actual: "no node announces gateway.address",
+        expected: "an L2 announcement",
+        fix: "set `l2announcements.enabled: true` and `gatewayAPI.hostNetwork.enabled: false` in Cilium's values.",
+      });
+      return;
+    }
+    const nodes = entrySite === "vps" ? "VPS nodes" : "home nodes";
+    const fix = `set \`gatewayAPI.hostNetwork.enabled: true\` and \`gatewayAPI.hostNetwork.nodes.matchLabels: {hybrid.cluster/site: ${entrySite}}\` in Cilium's values.`;
+    if (!isOnHosts) {
+      report({ subject, actual: "the gateway has no node to listen on", expected: nodes, fix });
       return;
     }
     const labels = release.value("gatewayAPI.hostNetwork.nodes.matchLabels");
-    if (isRecord(labels) && labels["hybrid.cluster/site"] === "vps") return;
+    if (isRecord(labels) && labels["hybrid.cluster/site"] === entrySite) return;
     const actual = `the gateway listens on nodes with labels ${formatJson(labels)}`;
-    report({ subject, actual, expected: "VPS nodes only" });
+    report({ subject, actual, expected: `${nodes} only`, fix });
   },
 );

@@ -1,34 +1,39 @@
 import { clusters, controlPlanesBySite } from "../../read/clusterNodes";
 import { stackRule } from "../../engine/rule";
+import { atSite, coreSetting } from "../../engine/siteSetting";
 import { collectUnknowns } from "../../engine/unknown";
 
 /** Without a majority of the etcd members, the Kubernetes API stops. */
 export const losingHomeLeavesQuorum = stackRule(
   {
     name: "losing-home-leaves-quorum",
-    description: "The control planes on VPS keep the quorum of etcd while home is offline.",
+    description:
+      "The control planes of the core site keep the quorum of etcd without the other site.",
     severity: "critical",
     remediationSteps:
-      "move control planes to site vps in `hybrid:nodes` until they are more than half of all.",
+      "move control planes to the core site in `hybrid:nodes` until they are more than half of all.",
     thresholds: {
+      coreSite: coreSetting,
       spareVpsMembers: {
         type: "integer",
         minimum: 0,
         default: 0,
-        description: "Members the VPS site has beyond the bare majority.",
+        description: "Members the core site has beyond the bare majority.",
       },
     },
   },
-  (resources, { spareVpsMembers }, report) => {
+  (resources, { coreSite, spareVpsMembers }, report) => {
     collectUnknowns(
       clusters(resources).map((cluster) => () => {
-        const { vps, all } = controlPlanesBySite(cluster);
+        const { vps, home, all } = controlPlanesBySite(cluster);
+        const members = coreSite === "vps" ? vps : home;
         const needed = Math.floor(all / 2) + 1 + spareVpsMembers;
-        if (vps < needed) {
+        if (members < needed) {
           report({
             subject: cluster.name,
-            actual: `${vps} of ${all} etcd members are on VPS`,
+            actual: `${members} of ${all} etcd members are ${atSite(coreSite)}`,
             expected: `at least ${needed} there`,
+            fix: `move control planes to site ${coreSite} in \`hybrid:nodes\` until they are more than half of all.`,
             urn: cluster.urn,
           });
         }

@@ -2,54 +2,67 @@ import { eligibleNodes, type ProgramNode, programNodes } from "../../read/placem
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { type Program, programRule } from "../../engine/rule";
+import { entrySetting } from "../../engine/siteSetting";
 import { resourceType } from "../../../config/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, isRecord, valueAt } from "../../../config/values";
-import { someContainer, type Workload } from "../../read/workloads";
+import { isRecord } from "../../../config/values";
+import { takesPort } from "../../engine/sitePlacement";
 
-function takesPort({ podSpec }: Workload, hostPort: number): boolean {
-  return someContainer(podSpec, (container) =>
-    elementReaders(valueAt(container, "ports")).some(
-      (read) => valueAt(read(), "hostPort") === hostPort,
-    ),
-  );
-}
+const minimum = (what: string) =>
+  ({
+    type: "integer",
+    minimum: 1,
+    default: 2,
+    description: `Fewest nodes of that site with ${what}. It is 1 if \`hybrid:nodes\` allows no more.`,
+  }) as const;
 
-/** VPS nodes with a name server. */
-function nameServerNodes(program: Program, port: number): ReadonlySet<string> | undefined {
+/** Nodes of a site with a name server. */
+function nameServerNodes(
+  program: Program,
+  entrySite: string,
+  port: number,
+): ReadonlySet<string> | undefined {
   const found = new Set<string>();
   const servers: string[] = [];
   eachProgramWorkload(program, (workload, nodes) => {
     if (!takesPort(workload, port)) return;
     servers.push(workload.subject);
-    const onVps = eligibleNodes(workload.podSpec, nodes).filter(({ site }) => site === "vps");
-    const own = workload.kind === "DaemonSet" ? onVps : onVps.slice(0, workload.replicas());
+    const atEntry = eligibleNodes(workload.podSpec, nodes).filter(({ site }) => site === entrySite);
+    const own = workload.kind === "DaemonSet" ? atEntry : atEntry.slice(0, workload.replicas());
     for (const { name } of own) found.add(name);
   });
   return servers.length > 0 ? found : undefined;
 }
 
-/** Number of VPS nodes on which the Gateway listens; undefined without a Gateway. */
-function gatewayNodes({ inputs }: Program, nodes: readonly ProgramNode[]): number | undefined {
+/** Number of nodes of a site on which the Gateway listens; undefined without a Gateway. */
+function gatewayNodes(
+  { inputs }: Program,
+  entrySite: string,
+  nodes: readonly ProgramNode[],
+): number | undefined {
   for (const resource of inputs) {
     const release = releaseOf(resource);
     if (release?.chartName !== "cilium") continue;
     if (release.value("gatewayAPI.enabled") !== true) continue;
     const nodeSelector = release.value("gatewayAPI.hostNetwork.nodes.matchLabels");
     const podSpec = isRecord(nodeSelector) ? { nodeSelector } : {};
-    return eligibleNodes(podSpec, nodes).filter(({ site }) => site === "vps").length;
+    return eligibleNodes(podSpec, nodes).filter(({ site }) => site === entrySite).length;
   }
   return undefined;
 }
 
-/** Resolvers keep the address of a lost VPS in their caches, so the other VPS must already serve. */
+/** Resolvers keep the address of a lost node in their caches, so another one must already serve. */
 export const losingOneVpsKeepsServices = programRule(
   {
     name: "losing-one-vps-keeps-services",
-    description: "The API, the Gateway and DNS keep working without any one VPS.",
+    description:
+      "The Gateway and DNS keep working without any one node of an entry that has several.",
     severity: "critical",
-    remediationSteps: "use two VPS nodes, with a name server and the Gateway on each.",
+    remediationSteps: "run a name server and the Gateway on each node of the entry.",
     thresholds: {
+      entrySite: entrySetting,
+      minimumNodes: minimum("the Gateway"),
+      minimumNameServers: minimum("a name server"),
       dnsPort: {
         type: "integer",
         minimum: 1,
@@ -59,22 +72,27 @@ export const losingOneVpsKeepsServices = programRule(
       },
     },
   },
-  (program, { dnsPort }, report) => {
+  (program, { entrySite, minimumNodes, minimumNameServers, dnsPort }, report) => {
     if (!program.inputs.some(({ type }) => type === resourceType.talosNode)) return;
     const nodes = programNodes(program.inputs);
-    const check = (subject: string, count: number | undefined): void => {
-      if (count === undefined || count >= 2) return;
-      report({ subject, actual: `runs on ${count} VPS`, expected: "2 or more" });
+    const check = (subject: string, count: number | undefined, least = minimumNodes): void => {
+      if (count === undefined || count >= least) return;
+      const actual = `runs on ${count} ${entrySite === "vps" ? "VPS" : "home nodes"}`;
+      report({ subject, actual, expected: `${least} or more` });
     };
     collectUnknowns([
       () => {
-        check("cluster", nodes.filter(({ site }) => site === "vps").length);
+        check("cluster", nodes.filter(({ site }) => site === entrySite).length);
       },
       () => {
-        check("gateway", gatewayNodes(program, nodes));
+        check("gateway", gatewayNodes(program, entrySite, nodes));
       },
       () => {
-        check("authoritative DNS", nameServerNodes(program, dnsPort)?.size);
+        check(
+          "authoritative DNS",
+          nameServerNodes(program, entrySite, dnsPort)?.size,
+          minimumNameServers,
+        );
       },
     ]);
   },

@@ -10,8 +10,7 @@ import { resourceType } from "../../../config/resourceTypes";
 export const quorumMembersAreOdd = programRule(
   {
     name: "quorum-members-are-odd",
-    description:
-      "Replicated databases have three members or another odd number, each with a node of its own.",
+    description: "Replicated databases have an odd number of members, each with a node of its own.",
     severity: "critical",
     remediationSteps:
       "set three replicas: `replicas` of a MariaDB, `server.ha.replicas` of OpenBao and Vault, with `server.ha.enabled: true`.",
@@ -20,7 +19,8 @@ export const quorumMembersAreOdd = programRule(
         type: "integer",
         minimum: 1,
         default: 3,
-        description: "Fewest members of a replicated database.",
+        description:
+          "Fewest members of a replicated database. It is 1 if `hybrid:nodes` has no three nodes for them.",
       },
     },
   },

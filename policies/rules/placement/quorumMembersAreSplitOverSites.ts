@@ -1,5 +1,6 @@
 import { eachMemberGroup, eligibleBySite } from "../../read/members";
 import { programRule } from "../../engine/rule";
+import { atSite, coreSetting, otherSite } from "../../engine/siteSetting";
 
 const anyNumber = -1;
 const exactly = (what: string) =>
@@ -11,19 +12,23 @@ const exactly = (what: string) =>
   }) as const;
 
 /**
- * The database runs on while home is away only if a majority of its members is on VPS. A local volume
- * ties each member to its first node, so no other split may be possible at the start.
+ * The database outlasts the other site only if a majority of its members is at the core site. A local
+ * volume ties each member to its first node, so no other split may be possible at the start.
  */
 export const quorumMembersAreSplitOverSites = programRule(
   {
     name: "quorum-members-are-split-over-sites",
-    description: "Replicated databases always have a majority of their members on VPS.",
+    description: "Replicated databases always have a majority of their members at the core site.",
     severity: "critical",
     remediationSteps:
-      "require the host names of two VPS and of one node at home, by `kubernetes.io/hostname` in a required node affinity.",
-    thresholds: { vpsMembers: exactly("on VPS"), homeMembers: exactly("at home") },
+      "require the host names of three nodes, at least two of them at the core site, by `kubernetes.io/hostname` in a required node affinity.",
+    thresholds: {
+      coreSite: coreSetting,
+      vpsMembers: exactly("on VPS"),
+      homeMembers: exactly("at home"),
+    },
   },
-  (program, { vpsMembers, homeMembers }, report) => {
+  (program, { coreSite, vpsMembers, homeMembers }, report) => {
     eachMemberGroup(program, (group, nodes, urn) => {
       const { vps, home } = eligibleBySite(group, nodes, program);
       const { subject } = group;
@@ -41,8 +46,9 @@ export const quorumMembersAreSplitOverSites = programRule(
       const members = group.replicas();
       const majority = Math.floor(members / 2) + 1;
       const minority = members - majority;
-      if (vps >= majority && home <= minority) return;
-      const expected = `at least ${majority} on VPS and at most ${minority} at home`;
+      const [atCore, elsewhere] = coreSite === "vps" ? [vps, home] : [home, vps];
+      if (atCore >= majority && elsewhere <= minority) return;
+      const expected = `at least ${majority} ${atSite(coreSite)} and at most ${minority} ${atSite(otherSite(coreSite))}`;
       report({ subject, actual, expected, urn });
     });
   },

@@ -86,6 +86,12 @@ export const storageBelongsToItsSite = programRule(
               return;
             }
             if (place === "node") return;
+            if (!nodes.some(({ site }) => site === place)) {
+              const actual = `claim '${claim}' has the class ${name} of site ${place}, which has no node`;
+              const others = [...places].filter(([, at]) => at !== place && at !== "node");
+              report({ subject, actual, expected: others.map(([one]) => one).join(", "), urn });
+              return;
+            }
             if ((sites.get(workload) ?? place) !== place) {
               const actual = `claim '${claim}' of class ${name} is on another site than its other volumes`;
               report({ subject, actual, expected: "volumes of one site", urn });
