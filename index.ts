@@ -111,7 +111,7 @@ const createApp: CustomContext["createApp"] = (app, opts) =>
 const apps = settings.apps.map((app) => [app.name, createApp(app)] as const);
 
 export const { nodes, endpoints, kubeconfig, talosconfig, mtu } = hybrid;
-export const survival = failureImpactSummary(settings.nodes);
+export const survival = failureImpactSummary(settings);
 export const nameServers = dns?.nameServers;
 export const dsCommands = dns?.dsCommands;
 export const backups = { dns: dns?.backups, secrets: vault.backups, etcd: etcd.backups };

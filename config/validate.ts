@@ -13,11 +13,13 @@ import {
 import type { Features } from "./features/feature";
 import { plansOf } from "./features/plans";
 import { stackSchemaOf } from "./features/stackSchema";
+import { hasSite } from "./planning/topology";
 import type { Problem } from "./problem";
-import type { Settings } from "./schema";
+import type { CoreSettings, Settings } from "./schema";
 import { schemaProblems } from "./schemaProblems";
 import { withSettledFixes } from "./settledFixes";
 import { validParts } from "./validParts";
+import { valueAt } from "./values";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -32,6 +34,16 @@ const isError = ({ isWarning }: Problem): boolean => !isWarning;
 export const coreSections = (sections: Sections): Sections =>
   Object.fromEntries(Object.entries(sections).filter(([key]) => key in stackSchemaOf().core.shape));
 
+/**
+ * Without the internet, a node that reboots finds no KubeSpan peers. In one LAN it can reach them without the
+ * tunnel.
+ */
+function withShapeDefaults(core: CoreSettings, written: Sections): CoreSettings {
+  const isSet = valueAt(written, "cluster", "allowDownPeerBypass") !== undefined;
+  if (isSet || hasSite(core, "vps")) return core;
+  return { ...core, cluster: { ...core.cluster, allowDownPeerBypass: true } };
+}
+
 /** All problems of the sections, and their settings if those of the core match the schema. */
 function evaluate(
   input: Sections,
@@ -39,7 +51,8 @@ function evaluate(
 ): { readonly found: readonly Problem[]; readonly settings: Settings | undefined } {
   const { core: schema } = stackSchemaOf(features);
   const ofCore = coreSections(input);
-  const core = schema.safeParse(cleanForm(schema, ofCore)).data;
+  const parsed = schema.safeParse(cleanForm(schema, ofCore)).data;
+  const core = parsed && withShapeDefaults(parsed, ofCore);
   const parts = core ?? validParts(schema, ofCore);
   const enabled = enabledFeatures(input, features);
   const ofTypes = unknownServerTypes(parts, input);

@@ -181,13 +181,14 @@ const findingLines = (findings: readonly Finding[]): readonly string[] =>
   );
 
 /** Rewords a value of the stack output `survival`, which must itself stay unchanged. */
-const explainImpact = (impact: string, hasGalera: boolean): string =>
+const explainImpact = (impact: string, members: readonly string[]): string =>
   impact
-    .replace(/services of three members (keep|LOSE)/, (_, verb: string) =>
-      hasGalera ? `Galera and Vault ${verb}` : `Vault ${verb === "keep" ? "keeps" : "LOSES"}`,
-    )
-    .replace("home pods managed", "home pods run")
-    .replace("home pods unmanaged", "home pods run, but cannot be changed");
+    .replace(/services of three members (keep|LOSE)/, (_, verb: string) => {
+      const singular = verb === "keep" ? "keeps" : "LOSES";
+      return `${members.join(" and ")} ${members.length > 1 ? verb : singular}`;
+    })
+    .replaceAll("pods managed", "pods run")
+    .replaceAll("pods unmanaged", "pods run, but cannot be changed");
 
 const costPolicy = "monthly-cost-is-shown";
 
@@ -217,6 +218,8 @@ export function previewReport(
     .find(({ policy }) => policy === costPolicy)
     ?.message.split("\n")
     .slice(1);
+  const hasRaft = textAt(outputs, "fixedSettings", "vault.storage.backend") !== "postgresql";
+  const members = [...(hasGalera ? ["Galera"] : []), ...(hasRaft ? ["Vault"] : [])];
   const impact = new Map<string, string[]>();
   for (const [what, effect] of Object.entries(objectAt(outputs, "survival"))) {
     impact.set(templateText(effect), [...(impact.get(templateText(effect)) ?? []), what]);
@@ -251,7 +254,7 @@ export function previewReport(
       "Failure impact",
       [...impact].flatMap(([effect, causes]) => [
         `  if ${causes.join(" or ")} fails:`,
-        `    ${explainImpact(effect, hasGalera)}`,
+        `    ${explainImpact(effect, members)}`,
       ]),
     ),
     ...section("Advice", findingLines(advisory)),

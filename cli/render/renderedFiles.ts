@@ -171,7 +171,7 @@ export function renderedFiles(settings: Settings): readonly RenderedFile[] {
     ...featureFiles(settings),
     ...(hasSite(settings, "vps") ? [{ name: "firewall.yaml", text: stringify(firewall) }] : []),
     { name: "mtu.yaml", text: stringify(mtu) },
-    { name: "survival.yaml", text: stringify(failureImpactSummary(nodes), { lineWidth: 0 }) },
+    { name: "survival.yaml", text: stringify(failureImpactSummary(settings), { lineWidth: 0 }) },
   ];
 }
 

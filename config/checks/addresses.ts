@@ -30,10 +30,11 @@ function nodeAddresses(settings: PartialSettings): AddressAt[] {
       path: `${path}.address`,
       address: node.address,
     })),
+    { path: "gateway.address", address: settings.gateway?.address },
   ];
 }
 
-/** Rejects a node address that another node or a required host has. */
+/** Rejects an address of a node or of the Gateway that another node or a required host has. */
 export const addresses: Check = (settings) => {
   const owners = new Map<string, string>();
   for (const { path, address } of requiredHosts(settings)) {

@@ -1,5 +1,5 @@
 import { editFix } from "../fix";
-import { runsHomeApps } from "../planning/failureImpact";
+import { isUntainted } from "../planning/topology";
 import { attachmentLimit, attachmentsLabel } from "../planning/volumeAttachments";
 import type { Problem } from "../problem";
 import { valueAt } from "../values";
@@ -16,7 +16,7 @@ type Site = keyof typeof places;
 /** The limit of each node that runs applications of a site. */
 function limitsOf(settings: PartialSettings, site: Site): readonly number[] {
   return nodesOf(settings)
-    .filter(({ node }) => (site === "home" ? runsHomeApps(node) : node.site === site))
+    .filter(({ node }) => node.site === site && isUntainted(node))
     .map(({ node: { role = "", name = "" } }) => {
       const labels = ["all", role, name]
         .flatMap((target) => settings.talosPatches?.[target] ?? [])

@@ -1,6 +1,6 @@
 import { registry } from "../../catalog/registry";
 import { editFix } from "../fix";
-import { completeApp } from "../planning/apps";
+import { completeAppIn } from "../planning/apps";
 import { type Problem, formatValue } from "../problem";
 import { appsOf } from "./apps";
 import type { Check } from "./check";
@@ -9,6 +9,7 @@ import type { Check } from "./check";
 export const appServices: Check = (settings) => {
   const problems: Problem[] = [];
   const entries = appsOf(settings);
+  const cluster = { features: [], nodes: settings.nodes };
   const firstRegistry = entries.find(({ app }) => app.use === "registry");
   for (const { path, app } of entries) {
     if (app.use === undefined && (app.image === undefined || app.site === undefined)) continue;
@@ -16,7 +17,7 @@ export const appServices: Check = (settings) => {
       problems.push({ path: `${path}.${key}`, message, ...editFix(fix) });
     };
     const at = `at hybrid:${path}`;
-    const { site, port, volumes, shared = {} } = completeApp(app);
+    const { site, port, volumes, shared = {} } = completeAppIn(cluster, app);
     if (app.use === "registry" && path !== firstRegistry?.path) {
       const message = "expected one registry, got a second one; both need the same node ports";
       refuse("use", message, `remove the entry ${at}`);

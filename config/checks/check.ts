@@ -1,4 +1,4 @@
-import { quorumNodes } from "../planning/failureImpact";
+import { topologyOf } from "../planning/topology";
 import type { Problem } from "../problem";
 import type {
   CoreSettings,
@@ -48,14 +48,13 @@ export function quorumNodesOf(
   settings: PartialSettings,
 ): readonly { readonly name: string; readonly site: string; readonly localPathGiB: number }[] {
   if (!hasValidRoles(settings)) return [];
-  const candidates = nodesOf(settings).flatMap(({ node }) => {
-    const { name, site, role, localPathGiB, quorumMember } = node;
-    if (name === undefined || site === undefined || role === undefined) return [];
-    if (localPathGiB === undefined) return [];
-    const gpu = node.site === "home" ? node.gpu : undefined;
-    return [{ name, site, role, localPathGiB, quorumMember, gpu }];
+  const nodes = nodesOf(settings).flatMap(({ node }) => {
+    const { name, site, localPathGiB } = node;
+    if (name === undefined || site === undefined || localPathGiB === undefined) return [];
+    return [{ ...node, name, site, localPathGiB }];
   });
-  return candidates.length === settings.nodes?.length ? quorumNodes(candidates) : [];
+  const { cluster } = settings;
+  return nodes.length === settings.nodes?.length ? topologyOf({ cluster, nodes }).quorum : [];
 }
 
 /** Names of nodes for a message. */

@@ -4,7 +4,7 @@ import { formatValue, type Problem } from "../problem";
 import { type Check, homeNodesOf } from "./check";
 
 /**
- * Checks that the router and all home nodes have a host address in the home LAN. Home nodes have no public
+ * Checks that the router, the Gateway and all home nodes have a host address in the home LAN. Home nodes have no public
  * address, so they reach each other only there.
  */
 export const homeLan: Check = (settings) => {
@@ -21,6 +21,7 @@ export const homeLan: Check = (settings) => {
       path: `${path}.address`,
       address: node.address,
     })),
+    { path: "gateway.address", address: settings.gateway?.address },
   ];
   const { first, last } = rangeOf(lanCidr);
   return hosts.flatMap(({ path, address }): Problem[] => {

@@ -1,5 +1,6 @@
 import { editFix, settingFix } from "../fix";
 import { type InstalledPods, installedPods } from "../planning/memory";
+import { isUntainted, runsWorkloads, topologyOf } from "../planning/topology";
 import type { Problem } from "../problem";
 import type { HomeNodeSettings } from "../schema";
 import type { ValidParts } from "../validParts";
@@ -7,7 +8,12 @@ import { podsOfApps } from "./apps";
 import { type Check, homeNodesOf, type PartialSettings } from "./check";
 
 /** Memory for Talos, the kubelet and the pods of the core that run on every node. */
-const systemMiB = 2_048;
+const workerSystemMiB = 2_048;
+/** Memory for etcd, the API server, the scheduler and the controller manager. */
+const controlPlaneMiB = 1_024;
+
+const systemMiBOf = ({ role }: ValidParts<HomeNodeSettings>): number =>
+  workerSystemMiB + (role === "controlplane" ? controlPlaneMiB : 0);
 
 const sum = (values: readonly number[]): number =>
   values.reduce((total, value) => total + value, 0);
@@ -15,7 +21,7 @@ const sum = (values: readonly number[]): number =>
 const isOfFeature = ({ features = [] }: PartialSettings, { section }: InstalledPods): boolean =>
   features.some(({ key }) => key === section);
 
-/** The pods that cannot leave a home worker, beside those that `systemMiB` covers. */
+/** The pods that cannot leave a home worker, beside those that `systemMiBOf` covers. */
 function boundPods(
   settings: PartialSettings,
   { gpu, localPathGiB }: ValidParts<HomeNodeSettings>,
@@ -34,7 +40,8 @@ const requestOf = ({ size }: InstalledPods): number => Math.ceil(size.requestMiB
 export const homeMemory: Check = (settings) =>
   homeNodesOf(settings).flatMap(({ path: nodePath, node }): Problem[] => {
     const { memoryMiB, role } = node;
-    if (memoryMiB === undefined || role !== "worker") return [];
+    if (memoryMiB === undefined || role === undefined || !runsWorkloads(node)) return [];
+    const systemMiB = systemMiBOf(node);
     const pods = boundPods(settings, node).filter((one) => requestOf(one) > 0);
     const minimumMiB = systemMiB + sum(pods.map(requestOf));
     if (pods.length === 0 || memoryMiB >= minimumMiB) return [];
@@ -44,14 +51,18 @@ export const homeMemory: Check = (settings) =>
     return [{ path, message, ...settingFix(path, minimumMiB) }];
   });
 
-/** Each pod of the applications and features at home, with the path that sizes it. */
+/** Each pod of the applications, features and operators at home, with the path that sizes it. */
 function podsAtHome(settings: PartialSettings) {
+  const { alwaysOn } = topologyOf(settings);
   const ofFeatures = installedPods(settings)
-    .filter((pods) => pods.placement === "home" && isOfFeature(settings, pods))
+    .filter((pods) => pods.site === "home")
+    .filter((pods) => pods.placement === "vps" || isOfFeature(settings, pods))
     .flatMap((pods) => {
-      const section = pods.section ?? "";
-      const pod = { section, path: section, requestsMiB: requestOf(pods) };
-      return Array.from({ length: pods.replicas ?? 1 }, () => pod);
+      const { section = "helmValues", replicas = 1, isSpread } = pods;
+      const pod = { section, path: pods.section ?? "nodes", requestsMiB: requestOf(pods) };
+      const isOnePerNode = isSpread === true && pods.placement === "vps";
+      const length = isOnePerNode ? Math.min(replicas, alwaysOn.length) : replicas;
+      return Array.from({ length }, () => pod);
     });
   const ofApps = podsOfApps(settings, "home").map(({ path, requestsMiB }) => ({
     section: "apps",
@@ -66,12 +77,14 @@ export const homeAppMemory: Check = (settings) => {
   const pods = podsAtHome(settings);
   const sections = [...new Set(pods.map(({ section }) => section))];
   const [first] = sections;
-  if (first === undefined) return [];
+  if (first === undefined || topologyOf(settings).alwaysOn.length === 0) return [];
   const requestsMiB = sum(pods.map((pod) => pod.requestsMiB));
   const freeByNode = homeNodesOf(settings)
-    .filter(({ node }) => node.role === "worker" && node.gpu === undefined)
-    .map(({ node }) => (node.memoryMiB ?? 0) - sum(boundPods(settings, node).map(requestOf)))
-    .map((free) => Math.max(0, free - systemMiB));
+    .filter(({ node }) => isUntainted(node))
+    .map(({ node }) => {
+      const usedMiB = systemMiBOf(node) + sum(boundPods(settings, node).map(requestOf));
+      return Math.max(0, (node.memoryMiB ?? 0) - usedMiB);
+    });
   const freeMiB = sum(freeByNode);
   const keys = sections.map((section) => `hybrid:${section}`).join(" or ");
   const fix = sections.every((section) => section === "apps")
@@ -79,7 +92,7 @@ export const homeAppMemory: Check = (settings) => {
     : editFix(`raise memoryMiB of a home worker, or lower the memory in ${keys}`);
   if (requestsMiB > freeMiB) {
     const message = `expected memory requests of at most ${freeMiB} MiB at home, got ${requestsMiB}`;
-    return [{ path: first, message, ...fix }];
+    return [{ path: first === "helmValues" ? "nodes" : first, message, ...fix }];
   }
   // A pod cannot span nodes. It needs a place of its size, as does each larger pod.
   const places = (sizeMiB: number): number =>

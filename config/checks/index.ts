@@ -9,14 +9,16 @@ import { appNames } from "./appNames";
 import { appPorts } from "./appPorts";
 import { apps } from "./apps";
 import { appServices } from "./appServices";
+import { appSites } from "./appSites";
 import type { Check } from "./check";
 import { clusterNetworks } from "./clusterNetworks";
-import { apiEndpointNode, controlPlanes } from "./controlPlanes";
+import { apiEndpointNode, controlPlanes, hostMajority, workloadNodes } from "./controlPlanes";
 import { dnsDatabase } from "./dnsDatabase";
 import { dnsNameServers } from "./dnsNameServers";
 import { dnsRecords } from "./dnsRecords";
 import { endpoints } from "./endpoints";
 import { extensions } from "./extensions";
+import { gatewayEntry } from "./gatewayEntry";
 import { gatewayHostnames } from "./gatewayHostnames";
 import { gpu } from "./gpu";
 import { helmValues } from "./helmValues";
@@ -39,8 +41,7 @@ import { vault } from "./vault";
 import { versions } from "./versions";
 import { vpsMemory } from "./vpsMemory";
 
-/** All checks of the stack file, in the order of their problems in the error message. */
-export const checks: readonly Check[] = [
+const inOrder: readonly Check[] = [
   siteSettings,
   versions,
   timeouts,
@@ -57,6 +58,8 @@ export const checks: readonly Check[] = [
   helmValues,
   controlPlanes,
   apiEndpointNode,
+  workloadNodes,
+  hostMajority,
   placementGroup,
   uniqueValues,
   addresses,
@@ -68,6 +71,7 @@ export const checks: readonly Check[] = [
   vpsMemory,
   homeMemory,
   homeAppMemory,
+  gatewayEntry,
   gatewayHostnames,
   dnsNameServers,
   dnsRecords,
@@ -75,6 +79,7 @@ export const checks: readonly Check[] = [
   vault,
   inference,
   apps,
+  appSites,
   appHostnames,
   appNames,
   appPorts,
@@ -84,3 +89,9 @@ export const checks: readonly Check[] = [
   appAttachments,
   appExtensions,
 ];
+
+/** All checks of the stack file, in the order of their problems in the error message. */
+export const checks: readonly Check[] = inOrder.map(
+  // In the copy, an absent `sites.home` is undefined: see `absentKeys.ts`.
+  (check) => (settings) => check({ ...settings, sites: settings.sites && { ...settings.sites } }),
+);

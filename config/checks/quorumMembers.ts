@@ -1,39 +1,31 @@
 import { changesFix, editFix, removalFix, settingFix } from "../fix";
-import type { NodeSettings } from "../schema";
+import {
+  isUntainted,
+  type QuorumGroup,
+  quorumGroups,
+  type TopologyNode,
+  topologyOf,
+} from "../planning/topology";
 import type { Problem } from "../problem";
-import { type Check, hasValidRoles, type NodeAt, nodeNames, nodesOf } from "./check";
+import type { Site } from "../schema";
+import { type Check, hasValidRoles, nodesOf } from "./check";
 
-interface Group {
-  readonly count: number;
-  readonly name: string;
-  readonly plural: string;
-  readonly includes: (candidate: NodeAt<NodeSettings>) => boolean;
-}
+type Node = TopologyNode & { readonly path: string };
 
-/** Nodes for the three pods of Galera and of Vault. */
-const groups: readonly Group[] = [
-  { count: 2, name: "VPS", plural: "VPS", includes: ({ node }) => node.site === "vps" },
-  {
-    count: 1,
-    name: "home worker without a GPU",
-    plural: "home workers without a GPU",
-    includes: ({ node }) =>
-      node.site === "home" && node.role === "worker" && node.gpu === undefined,
-  },
-];
+const kinds = {
+  vps: { one: "VPS", several: "VPS" },
+  home: { one: "home worker without a GPU", several: "home workers without a GPU" },
+} as const;
 
-const isMarked = ({ node }: NodeAt<NodeSettings>): boolean => node.quorumMember === true;
+const isMarked = ({ quorumMember }: Node): boolean => quorumMember === true;
 
 /** If more nodes qualify than needed, `quorumMember` must select them, because the pods cannot move. */
-function selectionProblems(
-  { count, plural }: Group,
-  qualified: readonly NodeAt<NodeSettings>[],
-): Problem[] {
-  const marked = qualified.filter(isMarked);
-  if (qualified.length === count || marked.length === count) return [];
-  const names = nodeNames(marked.length > 0 ? marked : qualified);
-  const message = `expected quorumMember on ${count} of ${qualified.length} ${plural} with a local-path volume, got it on ${marked.length} (${names}); it selects the nodes of Galera and Vault`;
-  const unmarked = qualified.filter((candidate) => !isMarked(candidate));
+function selectionProblems({ site, count, candidates }: QuorumGroup<Node>): Problem[] {
+  const marked = candidates.filter(isMarked);
+  if (candidates.length === count || marked.length === count) return [];
+  const names = (marked.length > 0 ? marked : candidates).map((node) => node.name ?? node.path);
+  const message = `expected quorumMember on ${count} of ${candidates.length} ${kinds[site].several} with a local-path volume, got it on ${marked.length} (${names.join(", ")}); it selects the nodes of Galera and Vault`;
+  const unmarked = candidates.filter((candidate) => !isMarked(candidate));
   const [surplus] = marked;
   const fix =
     marked.length > count && surplus !== undefined
@@ -46,42 +38,72 @@ function selectionProblems(
   return [{ path: "nodes", message, ...fix }];
 }
 
-function groupProblems(group: Group, nodes: readonly NodeAt<NodeSettings>[]): Problem[] {
-  const { count, name } = group;
-  const candidates = nodes.filter(group.includes);
-  const withoutVolume = candidates.filter(({ node }) => node.localPathGiB === 0);
+function volumeProblems(nodes: readonly Node[], site: Site, count: number): Problem[] {
+  const atSite = nodes.filter((node) => node.site === site);
+  const candidates = atSite.filter(isUntainted);
+  const withoutVolume = candidates.filter(({ localPathGiB }) => localPathGiB === 0);
   const found = candidates.length - withoutVolume.length;
-  if (found >= count) {
-    return selectionProblems(
-      group,
-      candidates.filter(({ node }) => node.localPathGiB !== 0),
-    );
-  }
+  if (found >= count) return [];
+  const kind = count > 1 ? kinds[site].several : kinds[site].one;
   const [next] = withoutVolume;
+  const hasTainted = atSite.some((node) => !isUntainted(node) && node.gpu === undefined);
+  const combined = hasTainted ? ", or give a control plane 'workloads: true' and localPathGiB" : "";
   return [
     {
       path: "nodes",
-      message: `expected a local-path volume on at least ${count} ${name}, got ${found} of ${candidates.length}; Galera and Vault store their data there`,
+      message: `expected a local-path volume on at least ${count} ${kind}, got ${found} of ${candidates.length}; Galera and Vault store their data there`,
       ...(next
         ? settingFix(`${next.path}.localPathGiB`, 20)
-        : editFix(`add another ${name} with localPathGiB`)),
+        : editFix(`add another ${kinds[site].one} with localPathGiB${combined}`)),
     },
   ];
 }
 
-/** Checks that two VPS and one home worker have the volumes for Galera and Vault. */
+/** The volumes that three members lack, in the layout that the nodes come closest to. */
+function threeMemberProblems(nodes: readonly Node[], core: Site): Problem[] {
+  const other = core === "vps" ? "home" : "vps";
+  const inCore = nodes.filter((node) => node.site === core && isUntainted(node));
+  const staysInCore =
+    !nodes.some(({ site }) => site === other) ||
+    (inCore.length >= 3 && !nodes.some((node) => node.site === other && node.localPathGiB !== 0));
+  return staysInCore
+    ? volumeProblems(nodes, core, 3)
+    : [...volumeProblems(nodes, core, 2), ...volumeProblems(nodes, other, 1)];
+}
+
+function misplacedMarks(nodes: readonly Node[], core: Site): Problem[] {
+  const groups = quorumGroups(nodes, core);
+  return nodes.filter(isMarked).flatMap((node): Problem[] => {
+    const path = `${node.path}.quorumMember`;
+    if (!isUntainted(node) || node.localPathGiB === 0) {
+      const message =
+        "expected only on a node that runs workloads, with localPathGiB and without a GPU, got true";
+      return [{ path, message, ...removalFix(path) }];
+    }
+    if (groups.some(({ site, count }) => site === node.site || count === 1)) return [];
+    const message = `expected on three nodes, got it on three of site ${core} and on this one`;
+    return [{ path, message, ...removalFix(path) }];
+  });
+}
+
+/**
+ * Checks the volumes of Galera and Vault. A cluster with several control planes needs three, unless
+ * `quorumMember` selects a single node.
+ */
 export const quorumMembers: Check = (settings) => {
-  const nodes = nodesOf(settings);
-  const isValid =
-    hasValidRoles(settings) && nodes.every(({ node }) => node.localPathGiB !== undefined);
-  if (!isValid) return [];
-  const misplaced = nodes
-    .filter(isMarked)
-    .filter((one) => one.node.localPathGiB === 0 || !groups.some((group) => group.includes(one)))
-    .map(({ path: nodePath }): Problem => {
-      const path = `${nodePath}.quorumMember`;
-      const message = `expected only on a VPS or a home worker without a GPU, with localPathGiB, got true`;
-      return { path, message, ...removalFix(path) };
-    });
-  return [...misplaced, ...groups.flatMap((group) => groupProblems(group, nodes))];
+  const nodes = nodesOf(settings).map(({ path, node }): Node => ({ ...node, path }));
+  const { core, quorum, alwaysOn, api } = topologyOf(settings);
+  const isValid = hasValidRoles(settings) && nodes.every((node) => node.localPathGiB !== undefined);
+  // Other checks report a core site without a control plane, or without a node for workloads.
+  if (!isValid || alwaysOn.length === 0 || api.length === 0) return [];
+  const misplaced = misplacedMarks(nodes, core);
+  const selections = quorumGroups(nodes, core).flatMap(selectionProblems);
+  if (quorum.length === 3) return [...misplaced, ...selections];
+  const marked = nodes.filter(isMarked);
+  const isSelected = marked.length === 1 && quorum.some(({ name }) => name === marked[0]?.name);
+  const needsThree =
+    nodes.filter(({ role }) => role === "controlplane").length > 1 ||
+    marked.length - misplaced.length > Number(marked.some(({ site }) => site === core));
+  if (needsThree && !isSelected) return [...misplaced, ...threeMemberProblems(nodes, core)];
+  return [...misplaced, ...(quorum.length === 0 ? volumeProblems(nodes, core, 1) : selections)];
 };

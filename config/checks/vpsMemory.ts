@@ -1,11 +1,12 @@
 import { editFix } from "../fix";
 import { installedParts } from "../planning/installedParts";
 import { memoryOnOneVps } from "../planning/memory";
+import { isUntainted, topologyOf } from "../planning/topology";
 import type { Problem } from "../problem";
 import type { VpsNodeSettings } from "../schema";
 import { serverTypes } from "../serverTypes";
 import type { ValidParts } from "../validParts";
-import { memoryOfApps } from "./apps";
+import { memoryOfApps, podsOfApps } from "./apps";
 import { type Check, type PartialSettings, vpsNodesOf } from "./check";
 import { closestType, type TypeName } from "./serverTypeChoice";
 
@@ -19,11 +20,24 @@ const maximumShares = { requests: 0.7, limits: 1.5 } as const;
 export const runsQuorumPods = (node: ValidParts<VpsNodeSettings>): boolean =>
   node.role !== "worker" || node.localPathGiB !== 0;
 
+/** Without a home site for bulk data, the VPS that remain after a failure share the applications. */
+function appsOnOneVps(settings: PartialSettings): ReturnType<typeof memoryOfApps> {
+  const { bulk, bulkSite } = topologyOf(settings);
+  const remaining = bulkSite === "vps" ? Math.max(1, bulk.length - 1) : 1;
+  const all = memoryOfApps(settings, "vps");
+  const share = (kind: keyof typeof all): number =>
+    Math.max(
+      Math.ceil(all[kind] / remaining),
+      ...podsOfApps(settings, "vps").map((pod) => pod[kind]),
+    );
+  return { requestsMiB: share("requestsMiB"), limitsMiB: share("limitsMiB") };
+}
+
 /** A message for each sum of memory that is too large for a server type. */
 function shortages(settings: PartialSettings, type: TypeName): readonly string[] {
   const memoryMiB = serverTypes[type].memoryGiB * 1_024;
   const program = memoryOnOneVps(settings);
-  const apps = memoryOfApps(settings, "vps");
+  const apps = appsOnOneVps(settings);
   return (["requests", "limits"] as const).flatMap((kind) => {
     const sumMiB = Math.ceil(program[`${kind}MiB`] + apps[`${kind}MiB`]);
     const maximumMiB = Math.floor(memoryMiB * maximumShares[kind]);
@@ -40,8 +54,9 @@ export const fitsOnVps = (settings: PartialSettings, type: TypeName): boolean =>
 
 /** Checks that the smallest VPS can run all pods of the other VPS. */
 export const vpsMemory: Check = (settings) => {
-  const [smallest] = vpsNodesOf(settings)
-    .filter(({ node }) => runsQuorumPods(node))
+  const nodes = vpsNodesOf(settings).filter(({ node }) => isUntainted(node));
+  const members = nodes.filter(({ node }) => runsQuorumPods(node));
+  const [smallest] = (members.length > 0 ? members : nodes)
     .flatMap(({ node: { serverType, location = settings.sites?.vps?.location ?? "" } }) =>
       serverType === undefined ? [] : [{ serverType, location, size: serverTypes[serverType] }],
     )
@@ -49,7 +64,10 @@ export const vpsMemory: Check = (settings) => {
   if (smallest === undefined) return [];
   const { serverType, location, size } = smallest;
   // No pod of the model API runs on a VPS.
-  const sections = ["apps", ...installedParts(settings).flatMap(({ section }) => section ?? [])]
+  const sections = [
+    "apps",
+    ...new Set(installedParts(settings).flatMap(({ section }) => section ?? [])),
+  ]
     .filter((section) => section !== "inference")
     .map((section) => `hybrid:${section}`);
   return shortages(settings, serverType).map((message): Problem => {

@@ -1,5 +1,12 @@
-import type { NodeSettings } from "../schema";
-import { isUntainted, majorityOf, type TopologyNode, topologyOf } from "./topology";
+import type { NodeSettings, Site } from "../schema";
+import {
+  isUntainted,
+  majorityOf,
+  type Topology,
+  type TopologyNode,
+  topologyOf,
+  type TopologySettings,
+} from "./topology";
 
 /** Nodes and connections that have failed. */
 export interface Failure {
@@ -10,23 +17,41 @@ export interface Failure {
   readonly siteLink?: boolean;
 }
 
+/** `unmanaged`: the pods run, but Kubernetes neither reschedules nor changes them. */
+type PodState = "managed" | "unmanaged" | "down";
+
 /** The parts of the cluster that still run after a failure. */
-interface FailureImpact {
+export interface FailureImpact {
   /** Connected etcd members. */
   readonly etcdMembers: number;
   readonly etcdHasQuorum: boolean;
   /** Control planes whose API server accepts writes. */
   readonly writableOn: readonly string[];
-  /** VPS nodes that receive public traffic. */
+  /** Nodes that receive the traffic of clients; with `gateway.address`, those that can announce it. */
   readonly ingressOn: readonly string[];
+  /** Nodes that serve applications with `access: home` beside a public entry. */
+  readonly homeIngressOn: readonly string[];
   /** VPS nodes that answer DNS queries. PowerDNS reads from the Galera node on the same VPS. */
   readonly dnsOn: readonly string[];
-  /** Connected Galera nodes. */
+  /** Connected nodes of Galera and Vault. */
   readonly databaseMembers: number;
   readonly databaseIsWritable: boolean;
-  /** Applications of the home site. `unmanaged`: the pods run, but Kubernetes neither reschedules nor changes them. */
-  readonly homePods: "managed" | "unmanaged" | "down";
+  /** Applications of the home site. */
+  readonly homePods: PodState;
+  /** Applications of the VPS. */
+  readonly vpsPods: PodState;
 }
+
+type ImpactSettings = Omit<TopologySettings, "nodes"> & {
+  readonly nodes: readonly NodeSettings[];
+  readonly dns?: { readonly zones: readonly unknown[] };
+  readonly vault?: { readonly storage: { readonly backend: string } };
+};
+
+/** The settings of a stack. A list of nodes stands for a stack with the defaults of all other keys. */
+type Stack = ImpactSettings | readonly NodeSettings[];
+
+const settingsOf = (stack: Stack): ImpactSettings => ("nodes" in stack ? stack : { nodes: stack });
 
 type IsConnected = (from: NodeSettings, to: NodeSettings) => boolean;
 
@@ -60,60 +85,107 @@ function largestGroup(
 }
 
 /** Calculates which parts of the cluster still run after a failure. */
-export function failureImpact(nodes: readonly NodeSettings[], failure: Failure): FailureImpact {
+export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
+  const settings = settingsOf(stack);
+  const { nodes } = settings;
+  const { quorum, entry, homeEntry } = topologyOf(settings);
   const isConnected = connectivity(failure);
-  const running = nodes.filter((node) => isConnected(node, node));
+  const isRunning = (node: NodeSettings): boolean => isConnected(node, node);
   const controlPlanes = nodes.filter(({ role }) => role === "controlplane");
   const etcd = largestGroup(controlPlanes, isConnected);
   const etcdHasQuorum = etcd.length >= majorityOf(controlPlanes);
   const writable = etcdHasQuorum ? etcd : [];
-  const galera = quorumNodes(nodes);
-  const connectedGalera = largestGroup(galera, isConnected);
-  const homeWorkers = running.filter(runsHomeApps);
-  const isManaged = homeWorkers.some((node) =>
-    writable.some((member) => isConnected(node, member)),
-  );
-  const publicNodes = namesOf(running.filter(({ site }) => site === "vps"));
+  const isManaged = (node: NodeSettings): boolean =>
+    writable.some((member) => isConnected(node, member));
+  const runningAt = (site: Site): NodeSettings[] =>
+    nodes.filter((node) => node.site === site && isRunning(node));
+  const podsAt = (site: Site): PodState => {
+    const running = runningAt(site).filter(isUntainted);
+    return running.length === 0 ? "down" : running.some(isManaged) ? "managed" : "unmanaged";
+  };
+  const connectedQuorum = largestGroup(quorum, isConnected);
   return {
     etcdMembers: etcd.length,
     etcdHasQuorum,
     writableOn: namesOf(writable),
-    ingressOn: publicNodes,
-    dnsOn: publicNodes,
-    databaseMembers: connectedGalera.length,
-    databaseIsWritable: connectedGalera.length >= majorityOf(galera),
-    homePods: homeWorkers.length === 0 ? "down" : isManaged ? "managed" : "unmanaged",
+    // A node announces the address only while it can renew a Lease.
+    ingressOn: namesOf(entry.nodes.filter(entry.mode === "l2" ? isManaged : isRunning)),
+    homeIngressOn: namesOf(homeEntry.filter(isRunning)),
+    dnsOn: namesOf(runningAt("vps")),
+    databaseMembers: connectedQuorum.length,
+    databaseIsWritable: connectedQuorum.length >= majorityOf(quorum),
+    homePods: podsAt("home"),
+    vpsPods: podsAt("vps"),
   };
 }
 
-/** The texts are part of the stack output `survival`, so they do not change. */
-function summarize({
-  etcdHasQuorum,
-  ingressOn,
-  databaseIsWritable,
-  homePods,
-}: FailureImpact): string {
+/**
+ * The impact on the services that a stack has. The texts are part of the stack output `survival`, so they do not
+ * change.
+ */
+export function describeImpact(stack: Stack, impact: FailureImpact): string {
+  const settings = settingsOf(stack);
+  const { core, entry, homeEntry, quorum } = topologyOf(settings);
+  const { etcdHasQuorum, ingressOn, homeIngressOn, databaseIsWritable } = impact;
+  const hasPodsAt = (site: Site): boolean =>
+    settings.nodes.some((node) => node.site === site && isUntainted(node));
+  const hasMembers =
+    settings.vault?.storage.backend !== "postgresql" || (settings.dns?.zones.length ?? 0) > 0;
+  const servedOn = (names: readonly string[], address?: string): string =>
+    names.length > 0 ? `on ${address ?? names.join(", ")}` : "DOWN";
+  const members =
+    quorum.length > 1
+      ? `services of three members ${databaseIsWritable ? "keep" : "LOSE"} quorum`
+      : `Vault ${databaseIsWritable ? "up" : "DOWN"}`;
   return [
     `cluster ${etcdHasQuorum ? "up" : "DOWN"}`,
-    `ingress ${ingressOn.length > 0 ? `on ${ingressOn.join(", ")}` : "DOWN"}`,
-    `services of three members ${databaseIsWritable ? "keep" : "LOSE"} quorum`,
-    `home pods ${homePods}`,
+    `ingress ${servedOn(ingressOn, entry.address)}`,
+    ...(homeEntry.length > 0 ? [`LAN ingress ${servedOn(homeIngressOn)}`] : []),
+    ...(hasMembers ? [members] : []),
+    ...(hasPodsAt("home") ? [`home pods ${impact.homePods}`] : []),
+    // At the core site, they share the state of the cluster.
+    ...(core === "home" && hasPodsAt("vps") ? [`VPS pods ${impact.vpsPods}`] : []),
   ].join("; ");
 }
 
-/** The impact of the failure of each node, of each site and of the connection between the sites. */
-export function failureImpactSummary(
-  nodes: readonly NodeSettings[],
-): Readonly<Record<string, string>> {
-  const onSite = (site: NodeSettings["site"]): string[] =>
-    namesOf(nodes.filter((node) => node.site === site));
-  const failures: readonly (readonly [string, Failure])[] = [
-    ...nodes.map(({ name }) => [name, { nodes: [name] }] as const),
-    ["every VPS", { nodes: onSite("vps") }],
-    ["home", { nodes: onSite("home") }],
-    ["the link between the sites", { siteLink: true }],
-  ];
-  return Object.fromEntries(
-    failures.map(([name, failure]) => [name, summarize(failureImpact(nodes, failure))]),
-  );
+/** A failure with its key in the stack output `survival`. */
+export interface NamedFailure {
+  readonly name: string;
+  readonly kind: "node" | "host" | "site" | "link";
+  readonly failure: Failure;
 }
+
+/** A site with one node is that node, and the only Proxmox host is the home site. */
+function domainFailures({ domains, hosts }: Topology<NodeSettings>): readonly NamedFailure[] {
+  return domains.flatMap(({ kind, name, nodes }): NamedFailure[] => {
+    const failure = { nodes: namesOf(nodes) };
+    if (kind === "host" && hosts.length > 1) return [{ name: `host ${name}`, kind, failure }];
+    if (kind !== "site" || nodes.length === 1) return [];
+    return [{ name: name === "vps" ? "every VPS" : name, kind, failure }];
+  });
+}
+
+/** The failure of each node, Proxmox host and site, and of the connection between the sites. */
+export function failuresOf(stack: Stack): readonly NamedFailure[] {
+  const settings = settingsOf(stack);
+  const topology = topologyOf(settings);
+  const link = { name: "the link between the sites", failure: { siteLink: true } };
+  return [
+    ...settings.nodes.map(({ name }): NamedFailure => ({
+      name,
+      kind: "node",
+      failure: { nodes: [name] },
+    })),
+    ...domainFailures(topology),
+    ...(topology.sites.length > 1 ? [{ ...link, kind: "link" as const }] : []),
+  ];
+}
+
+/** The impact of each failure of `failuresOf`, before Proxmox HA restarts a VM. */
+export const failureImpactSummary = (stack: Stack): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    failuresOf(stack).map(({ name, failure }) => [
+      name,
+      describeImpact(stack, failureImpact(stack, failure)),
+    ]),
+  );

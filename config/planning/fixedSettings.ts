@@ -1,3 +1,4 @@
+import { homeSiteOf } from "../absentKeys";
 import { changeRules, isAppliedByReplacement, type RefusedKey } from "../changeRules";
 import { fixedFeatureProblems, fixedFeatureSettings } from "../features/deployedFeatures";
 import { removalFix, settingFix } from "../fix";
@@ -9,9 +10,9 @@ import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { minorDistance } from "../versions";
 import type { DeployedNode } from "./deployedNodes";
-import { quorumNodes } from "./failureImpact";
 import { homeChanges, nodeChanges } from "./nodeChanges";
 import { type RefusedChange, refusedChange } from "./refusedChange";
+import { topologyOf } from "./topology";
 
 type Value = string | number;
 
@@ -70,7 +71,11 @@ function settingsTable(settings: Settings): readonly FixedSetting[] {
     fixed("cluster.name", cluster.name, nodeConfig),
     fixed("network.podCidr", network.podCidr, nodeConfig),
     fixed("network.serviceCidr", network.serviceCidr, nodeConfig),
-    fixed("sites.home.proxmox.volumeDatastore", sites.home.proxmox.volumeDatastore, proxmoxCsi),
+    fixed(
+      "sites.home.proxmox.volumeDatastore",
+      homeSiteOf(settings)?.proxmox.volumeDatastore,
+      proxmoxCsi,
+    ),
     fixed("vault.flavor", vault.flavor, vaultServers),
     fixed("vault.storage.backend", storage.backend, vaultServers),
     storage.backend === "raft"
@@ -100,10 +105,12 @@ function settingsTable(settings: Settings): readonly FixedSetting[] {
 
 /** The settings that only the resources of a state hold. */
 const settingsOfResources = ({ sites, vault }: Settings): readonly FixedSetting[] => [
-  ...Object.entries(sites.home.proxmox.moreVolumeDatastores).map(([name, datastore]) => ({
-    ...fixed("sites.home.proxmox.moreVolumeDatastores", datastore, proxmoxCsi),
-    key: `sites.home.proxmox.moreVolumeDatastores.${name}`,
-  })),
+  ...Object.entries(homeSiteOf({ sites })?.proxmox.moreVolumeDatastores ?? {}).map(
+    ([name, datastore]) => ({
+      ...fixed("sites.home.proxmox.moreVolumeDatastores", datastore, proxmoxCsi),
+      key: `sites.home.proxmox.moreVolumeDatastores.${name}`,
+    }),
+  ),
   {
     ...fixed("vault.unseal.keyNumber", vault.unseal.keyNumber, unsealKey),
     canFollow: (deployed: Value) => vault.unseal.keyNumber > Number(deployed),
@@ -123,8 +130,8 @@ export function fixedSettingsOf(settings: Settings): FixedSettings {
     ["vault.unseal.by", vault.unseal.by],
     [
       "nodes.quorumMember",
-      quorumNodes(nodes)
-        .map(({ name }) => name)
+      topologyOf(settings)
+        .quorum.map(({ name }) => name)
         .join(", "),
     ],
     ...nodes
@@ -182,7 +189,7 @@ export function fixedSettingProblems(
   const { nodes = [], fixedSettings } = deployed;
   return [
     ...clusterChanges(settings, deployed),
-    ...homeChanges(settings, nodes),
+    ...(homeSiteOf(settings) ? homeChanges(settings, nodes) : []),
     ...nodeChanges(settings, nodes),
     ...outdatedOrderDates(settings, fixedSettings),
     ...fixedFeatureProblems(settings, deployed),

@@ -1,11 +1,14 @@
 import { charts, type InstalledChart } from "../../catalog";
 import { containers } from "../../catalog/containers";
 import type { PlannedPods, PlannedRelease } from "../features/plan";
-import type { CoreSettings, Settings } from "../schema";
+import type { CoreSettings, Settings, Site } from "../schema";
 import type { ValidParts } from "../validParts";
+import { hasSite } from "./topology";
 
 /** The settings that decide what a stack installs. An invalid size counts as 0. */
-export type InstallationSettings = ValidParts<Pick<CoreSettings, "dns" | "vault" | "inference">> &
+export type InstallationSettings = ValidParts<
+  Pick<CoreSettings, "nodes" | "dns" | "vault" | "inference">
+> &
   Pick<Settings, "features">;
 
 /** A release of the core has no values: the program enables exactly the workloads that have a size. */
@@ -20,6 +23,8 @@ interface InstalledPart {
   readonly namespaces: readonly string[];
   readonly releases: readonly InstalledRelease[];
   readonly pods: readonly PlannedPods[];
+  /** The site of its pods, if that does not depend on the topology. */
+  readonly site?: Site;
 }
 
 const releasesOf = (...entries: readonly InstalledChart[]): readonly InstalledRelease[] =>
@@ -40,11 +45,12 @@ const cluster: InstalledPart = {
     "gateway",
     "etcd-backup",
     charts.vault.namespace,
+    // A cluster can get the other site later.
+    charts.hcloudCsi.namespace,
+    charts.proxmoxCsi.namespace,
   ],
   releases: releasesOf(
     charts.cilium,
-    charts.hcloudCsi,
-    charts.proxmoxCsi,
     charts.localPath,
     charts.certManager,
     charts.externalSecrets,
@@ -53,6 +59,17 @@ const cluster: InstalledPart = {
   ),
   pods: [{ name: "CoreDNS", placement: "vps", size: containers.coreDns, replicas: 2 }],
 };
+
+/** The CSI driver of each site with nodes. Without nodes, those of both sites. */
+const storageParts = (settings: InstallationSettings): readonly InstalledPart[] =>
+  (["vps", "home"] as const)
+    .filter((site) => settings.nodes === undefined || hasSite(settings, site))
+    .map((site) => ({
+      site,
+      namespaces: [],
+      releases: releasesOf(site === "vps" ? charts.hcloudCsi : charts.proxmoxCsi),
+      pods: [],
+    }));
 
 const dnsPart = ({ dns }: InstallationSettings): InstalledPart => ({
   section: "dns",
@@ -64,8 +81,15 @@ const dnsPart = ({ dns }: InstallationSettings): InstalledPart => ({
     charts.externalDns,
     charts.pdnsWebhook,
   ),
+  pods: [{ name: "Galera", placement: "members", size: configured(dns?.databaseMemoryMiB) }],
+});
+
+const nameServerPart = ({ dns }: InstallationSettings): InstalledPart => ({
+  section: "dns",
+  site: "vps",
+  namespaces: [],
+  releases: [],
   pods: [
-    { name: "Galera", placement: "members", size: configured(dns?.databaseMemoryMiB) },
     // At home, the reserve for the system covers this sidecar.
     { name: "Galera agent", placement: "vps", size: containers.galeraAgent },
     { name: "PowerDNS", placement: "vps", size: configured(dns?.serverMemoryMiB), replicas: 2 },
@@ -101,7 +125,10 @@ export function installedParts(settings: InstallationSettings): readonly Install
   const { dns, inference, features = [] } = settings;
   return [
     cluster,
-    ...(dns?.zones?.length === 0 || dns === undefined ? [] : [dnsPart(settings)]),
+    ...storageParts(settings),
+    ...(dns?.zones?.length === 0 || dns === undefined
+      ? []
+      : [dnsPart(settings), nameServerPart(settings)]),
     vaultPart(settings),
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...features.map(({ key, plan: { namespaces = [], releases = [], pods = [] } }) => ({

@@ -3,7 +3,9 @@ import { isMap, mergeValues } from "../../catalog/values";
 import { claimedGib } from "../cost/quantity";
 import type { PlannedPods } from "../features/plan";
 import { type Json, valueAt } from "../json";
+import type { Site } from "../schema";
 import { type InstallationSettings, type InstalledRelease, installedParts } from "./installedParts";
+import { topologyOf, type TopologySettings } from "./topology";
 
 /** Memory requests and limits of all pods on one VPS. */
 interface MemoryDemand {
@@ -11,14 +13,17 @@ interface MemoryDemand {
   readonly limitsMiB: number;
 }
 
-type MemorySettings = InstallationSettings & {
-  readonly helmValues?: Readonly<Record<string, unknown>> | undefined;
-};
+type MemorySettings = InstallationSettings &
+  Pick<TopologySettings, "cluster"> & {
+    readonly helmValues?: Readonly<Record<string, unknown>> | undefined;
+  };
 
 /** Pods with the part of the stack that they belong to. */
 export interface InstalledPods extends PlannedPods {
   /** Section of the stack file; undefined for what every cluster has. */
   readonly section: string | undefined;
+  /** The site of pods with the placement `vps` or `home` in this topology. */
+  readonly site: Site | undefined;
 }
 
 const sum = (values: readonly number[]): number =>
@@ -90,19 +95,28 @@ function podsOf(workload: ChartWorkload): readonly PlannedPods[] {
 }
 
 /** All pods of a stack but those of its applications. */
-export const installedPods = (settings: MemorySettings): readonly InstalledPods[] =>
-  installedParts(settings).flatMap(({ section, releases, pods }) =>
+export function installedPods(settings: MemorySettings): readonly InstalledPods[] {
+  const { core, bulkSite, sites } = topologyOf({
+    cluster: settings.cluster,
+    nodes: settings.nodes,
+  });
+  const siteOf = ({ placement }: PlannedPods, own: Site | undefined): Site | undefined => {
+    if (placement !== "vps" && placement !== "home") return undefined;
+    return own ?? (sites.length === 0 ? placement : placement === "vps" ? core : bulkSite);
+  };
+  return installedParts(settings).flatMap(({ section, releases, pods, site }) =>
     releases
       .flatMap((release) => workloadsOf(release, settings.helmValues?.[release.chart.name]))
       .flatMap(podsOf)
       .concat(pods)
-      .map((one) => ({ ...one, section })),
+      .map((one) => ({ ...one, section, site: siteOf(one, site) })),
   );
+}
 
 /** Number of pods on one VPS while the other VPS is down. */
-function countOnOneVps({ placement, isSpread, replicas = 1 }: PlannedPods): number {
+function countOnOneVps({ placement, site, isSpread, replicas = 1 }: InstalledPods): number {
   if (placement === "every" || placement === "members") return 1;
-  if (placement !== "vps") return 0;
+  if (site !== "vps") return 0;
   return isSpread === true ? Math.min(1, replicas) : replicas;
 }
 

@@ -1,3 +1,4 @@
+import { homeSiteOf } from "../absentKeys";
 import type { Settings } from "../schema";
 
 /** MTU of each network layer, in bytes. */
@@ -44,7 +45,8 @@ export function mtuChain(underlayMtusBytes: readonly [number, ...number[]]): Mtu
   };
 }
 
-/** The MTU chain of a cluster on both sites. */
-export function clusterMtu({ vps, home }: Settings["sites"]): MtuChain {
-  return mtuChain([vps.underlayMtuBytes, home.underlayMtuBytes]);
+/** The MTU chain of a cluster. The VPS site counts also without a node, so that the first VPS changes no pod's MTU. */
+export function clusterMtu(sites: Settings["sites"]): MtuChain {
+  const home = homeSiteOf({ sites });
+  return mtuChain([sites.vps.underlayMtuBytes, ...(home ? [home.underlayMtuBytes] : [])]);
 }

@@ -1,0 +1,21 @@
+import { changesFix } from "../fix";
+import { isUntainted } from "../planning/topology";
+import type { Problem } from "../problem";
+import { appsOf } from "./appEntries";
+import { type Check, hasValidRoles, nodesOf } from "./check";
+
+/** Rejects an application at a site where no node runs workloads. */
+export const appSites: Check = (settings) => {
+  const sites = nodesOf(settings).flatMap(({ node }) =>
+    isUntainted(node) ? (node.site ?? []) : [],
+  );
+  const [available] = sites;
+  if (!hasValidRoles(settings) || available === undefined) return [];
+  return appsOf(settings).flatMap(({ path: appPath, app: { site } }): Problem[] => {
+    if (site === undefined || sites.includes(site)) return [];
+    const path = `${appPath}.site`;
+    const message = `expected "${available}", got "${site}", where no node runs workloads`;
+    const fix = changesFix([{ path, value: available }], `add a worker on site ${site}`);
+    return [{ path, message, ...fix }];
+  });
+};
