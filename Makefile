@@ -110,11 +110,18 @@ plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<fil
 OWN_CHARTS := $(shell grep -rliE --include='*.ts' 'helm|chart' custom 2>/dev/null)
 CLUSTER_TOOLS := $(PULUMI) build $(LAB_TOOLS) $(if $(OWN_CHARTS),$(BIN)/helm)
 
+# Only the command line selects the stack file of the lab.
+ifneq ($(filter FILE,$(ON_COMMAND_LINE)),)
+lab_file = $(call required,FILE,make lab FILE=<stack file>)
+else ifneq ($(filter STACK,$(ON_COMMAND_LINE)),)
+lab_file = $(if $(IS_LAB),,Pulumi.$(stack).yaml)
+endif
+
 # With two jobs, downloads run while a tool compiles.
 .PHONY: lab
-lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos
+lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos: FILE=<stack file>
 	@$(MAKE) --jobs=2 --silent --no-print-directory AGAIN='make lab' $(CLUSTER_TOOLS)
-	@node start.js lab/makeLab.ts
+	@node start.js lab/makeLab.ts $(lab_file)
 
 .PHONY: lab-down
 lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files

@@ -39,7 +39,7 @@ export const encryptionWarnings = (file: ParsedStackFile): readonly Problem[] =>
   }));
 
 /** Values that the program only passes on. They may be passwords, so only a deployment decrypts them. */
-const isPassedOn = (path: Path): boolean =>
+export const isPassedOn = (path: Path): boolean =>
   /^(helmValues|talosPatches|apps\[.*\.(env|files|args|command))[.[]/.test(z.core.toDotPath(path));
 
 /** Stands for an encrypted value in rendered files and offline runs. */

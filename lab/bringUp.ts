@@ -1,12 +1,10 @@
 import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { decryptSettings } from "../config/encryptedSettings";
-import { readStackFile } from "../config/stackFile";
-import { parseSettings, printWarning } from "../config/stackSettings";
-import { features } from "../features";
 import { WatchedClient } from "./kubernetes/watchedClient";
-import { Lab, LabError, type LabOptions } from "./lab";
+import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
 import { recoverKilled } from "./recover/recoverLab";
+import { makeLab, readSource, type Source, writeSourceRecord } from "./stackFile/source";
+import { setUpVendors } from "./stackFile/vendors";
 import { type ClusterView, clusterView, isSettled } from "./summary/clusterView";
 import { summary } from "./summary/summary";
 import { supervisorStatus } from "./supervisor/control";
@@ -16,6 +14,8 @@ const settlingSeconds = 120;
 
 /** A command of the user that works on a lab. */
 export interface LabCommand extends LabOptions {
+  /** Path of any stack file, which replaces `Pulumi.lab.yaml`. */
+  readonly file?: string | undefined;
   readonly say: (text: string) => void;
   readonly interruption: AbortSignal;
 }
@@ -38,10 +38,19 @@ async function settledView(kubeconfig: string, signal: AbortSignal): Promise<Clu
   }
 }
 
-async function deploy(options: LabCommand): Promise<number> {
-  const { directory, root, say, interruption } = options;
-  const lab = new Lab(options);
+async function deploy(
+  options: LabCommand,
+  { stackFile, settings, record }: Source,
+): Promise<number> {
+  const { directory, root, say, interruption, file } = options;
+  const lab = new Lab({ ...options, stackFile });
   try {
+    writeSourceRecord(directory, record);
+    setUpVendors(lab.world, settings);
+    if (file !== undefined) {
+      const copy = path.relative(root, lab.forOperators.configFile);
+      say(`${copy} is the copy of ${file}, with loopback addresses and dummy secrets\n`);
+    }
     say("starting the simulated vendors …\n");
     await lab.start();
     await recoverKilled(lab, (line) => {
@@ -54,13 +63,13 @@ async function deploy(options: LabCommand): Promise<number> {
     if (code !== 0) {
       throw new LabError(
         `'pulumi up' failed with exit code ${code}; its messages are above, and in ${directory}/log/pulumi.log. ` +
-          `Fix: run 'make lab' again, or 'make lab-down' to start from the beginning`,
+          `Fix: run '${makeLab(file)}' again, or 'make lab-down' to start from the beginning`,
       );
     }
     const kubeconfig = String((outputs ?? (await lab.outputs()))["kubeconfig"]);
     writeFileSync(kubeconfigFile, kubeconfig, { mode: 0o600 });
     const view = await settledView(kubeconfig, interruption);
-    say(`\n${summary(view, path.relative(root, kubeconfigFile))}\n`);
+    say(`\n${summary(view, path.relative(root, kubeconfigFile), file)}\n`);
     for (const problem of supervisorStatus(directory)?.problems ?? []) say(`PROBLEM: ${problem}\n`);
     return isSettled(view) ? 0 : 1;
   } finally {
@@ -69,26 +78,20 @@ async function deploy(options: LabCommand): Promise<number> {
 }
 
 /**
- * Deploys the stack `lab` to simulated vendors, and prints what runs where.
+ * Deploys a stack file as the stack `lab` to simulated vendors, and prints what runs where.
  *
  * @returns the exit code: 1 if not every pod is ready
  * @throws LabError that says how to continue, also after an interruption
  */
 export function bringUp(options: LabCommand): Promise<number> {
-  const { directory, interruption, root } = options;
-  const stackFile = decryptSettings(
-    root,
-    "lab",
-    options.stackFile ?? readStackFile(root, "lab"),
-    features,
-  );
+  const { directory, interruption, file } = options;
   return exclusively(directory, "make lab", async () => {
-    parseSettings(stackFile, "lab", printWarning, root, features);
-    return deploy({ ...options, stackFile }).catch((error: unknown) => {
+    const source = readSource({ networks: defaultNetworks, ...options });
+    return deploy(options, source).catch((error: unknown) => {
       if (!interruption.aborted) throw error;
       throw new LabError(
         "interrupted: existing resources and the control plane stay. " +
-          "'make lab' continues, 'make lab-down' removes everything",
+          `'${makeLab(file)}' continues, 'make lab-down' removes everything`,
       );
     });
   });

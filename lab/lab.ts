@@ -3,6 +3,7 @@ import path from "node:path";
 import { parse } from "yaml";
 import { runPulumi } from "../config/pulumiCommand";
 import { root as projectDirectory } from "../config/root";
+import type { Settings } from "../config/schema";
 import { readStackFile } from "../config/stackFile";
 import { features } from "../features";
 import {
@@ -25,21 +26,19 @@ import { installPlugins } from "../simulation/plugins/install";
 import { changeSetting } from "../simulation/settings";
 import { Store } from "../simulation/store";
 import type { TimingProfile } from "./controlPlane/timing";
+import { LabError } from "./labError";
+import { type LabNetworks, onLoopback } from "./stackFile/loopback";
+import { readSourceRecord, writeSourceRecord } from "./stackFile/source";
+import { setUpVendors } from "./stackFile/vendors";
 import { startSupervisor, stopSupervisor } from "./supervisor/control";
+
+export { LabError, type LabNetworks };
 
 /** The lab of `make lab`. */
 export const labDirectory = path.join(projectDirectory, ".lab", "lab");
 
-/** Loopback networks of one lab, as the first three octets. Labs that run at the same time need different ones. */
-export interface LabNetworks {
-  /** Simulates the public network of Hetzner. */
-  readonly publicPrefix: string;
-  /** Simulates the home network. */
-  readonly homePrefix: string;
-}
-
 /** The networks in `Pulumi.lab.yaml`. */
-const defaultNetworks: LabNetworks = { publicPrefix: "127.20.0", homePrefix: "127.20.1" };
+export const defaultNetworks: LabNetworks = { publicPrefix: "127.20.0", homePrefix: "127.20.1" };
 
 export interface LabOptions {
   /** Directory of Pulumi.yaml. */
@@ -96,9 +95,6 @@ function dummiesIn(text: string): Readonly<Record<string, string>> {
   );
 }
 
-/** A command of the lab failed; the message says how to continue. */
-export class LabError extends Error {}
-
 /** The program on the real engine, with simulated vendors and a real Kubernetes control plane. */
 export class Lab {
   /** The simulated vendors. */
@@ -108,6 +104,7 @@ export class Lab {
   readonly #stateDirectory: string;
   readonly #configFile: string;
   readonly #env: NodeJS.ProcessEnv;
+  #adopted: Settings | undefined;
 
   public constructor(options: LabOptions) {
     const { directory, root, networks = defaultNetworks } = options;
@@ -173,6 +170,28 @@ export class Lab {
   /** `pulumi stack init` after the state was lost. */
   public initStack(): Promise<Finished> {
     return this.#run(initArguments(stack), { cwd: this.directory });
+  }
+
+  /**
+   * Maps any stack file to the lab's networks, and gives the vendors what it expects to exist. An address
+   * has the same replacement in each call.
+   *
+   * @returns the text for `configure`
+   */
+  public adopt(text: string): string {
+    const record = readSourceRecord(this.directory);
+    const { stackFile, settings, addresses } = onLoopback(text, this.#networks, {
+      known: record.addresses,
+    });
+    writeSourceRecord(this.directory, { ...record, addresses });
+    setUpVendors(this.world, settings);
+    this.#adopted = settings;
+    return stackFile;
+  }
+
+  /** The settings of the last call of `adopt`. */
+  public get adopted(): Settings | undefined {
+    return this.#adopted;
   }
 
   /** Replaces the configuration by that of another stack file, except for the secrets. */

@@ -2,8 +2,10 @@ import { existsSync } from "node:fs";
 import { command } from "../cli/shared/command";
 import { run } from "../config/processes";
 import { program, root } from "../config/root";
-import { Lab, LabError, labDirectory } from "./lab";
+import { defaultNetworks, Lab, LabError, labDirectory } from "./lab";
 import { withHetznerApi } from "./runbooks/hetznerApi";
+import { readSource, readSourceRecord, writeSourceRecord } from "./stackFile/source";
+import { setUpVendors } from "./stackFile/vendors";
 import { exclusively } from "./supervisor/supervisorSocket";
 import { inLab } from "./upgrade/command";
 
@@ -12,7 +14,12 @@ export function labCommand(target: string, file: string): void {
   command(async (interruption) => {
     if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: make lab");
     return exclusively(labDirectory, `make ${target} STACK=lab`, async () => {
-      const lab = new Lab({ root, directory: labDirectory });
+      const place = { root, directory: labDirectory, networks: defaultNetworks };
+      const { file: source } = readSourceRecord(labDirectory);
+      const { stackFile, settings, record } = readSource({ ...place, file: source });
+      const lab = new Lab({ ...place, stackFile });
+      writeSourceRecord(labDirectory, record);
+      setUpVendors(lab.world, settings);
       await lab.start();
       const { cwd, env } = inLab(lab);
       return withHetznerApi(lab, async (HCLOUD_ENDPOINT) => {

@@ -19,7 +19,7 @@ interface Outputs {
 export class Cluster {
   #client: { readonly kubeconfig: string; readonly api: ApiClient } | undefined;
   readonly #outputs: Outputs;
-  public readonly nodes: readonly NodeSettings[];
+  readonly #labNodes: readonly NodeSettings[];
 
   public constructor(
     root: string,
@@ -27,7 +27,12 @@ export class Cluster {
     outputs: Readonly<Record<string, unknown>>,
   ) {
     this.#outputs = outputs as unknown as Outputs;
-    this.nodes = loadSettings(root, "lab", features).nodes;
+    this.#labNodes = loadSettings(root, "lab", features).nodes;
+  }
+
+  /** The nodes of the stack file that the lab has adopted, else those of `Pulumi.lab.yaml`. */
+  public get nodes(): readonly NodeSettings[] {
+    return this.lab.adopted?.nodes ?? this.#labNodes;
   }
 
   /** Node names in the order of the inventory. */

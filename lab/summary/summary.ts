@@ -1,4 +1,5 @@
 import { table } from "../../cli/shared/table";
+import { makeLab } from "../stackFile/source";
 import type { ClusterView, WorkloadView } from "./clusterView";
 
 /** Nodes with their number of pods, such as `lab-vps-cp-0, lab-vps-cp-1 ×2`. */
@@ -13,6 +14,7 @@ function placement({ readyOn }: WorkloadView, nodeCount: number): string {
 export function summary(
   { nodes, workloads, notSimulated }: ClusterView,
   kubeconfigFile: string,
+  stackFile?: string,
 ): string {
   return [
     "Nodes",
@@ -59,7 +61,10 @@ export function summary(
         "# use kubectl; 'make tools' installs .tools/bin/kubectl",
       ],
       ["make drill", "# list the failure drills"],
-      ["edit Pulumi.lab.yaml, then make lab", "# change the cluster"],
+      [
+        `edit ${stackFile ?? "Pulumi.lab.yaml"}, then ${makeLab(stackFile)}`,
+        "# change the cluster",
+      ],
       ["make lab-down", "# remove everything"],
     ]),
   ].join("\n");

@@ -127,7 +127,13 @@ export class HetznerCloud {
   /** Adds an object with a new id. */
   public add<K extends Kind>(kind: K, object: Omit<Kinds[K], "id">): Kinds[K] {
     const id = firstId + this.store.next("hetzner id");
+    if (this.find(kind, id) !== undefined) return this.add(kind, object);
     return this.#put(kind, { ...object, id } as unknown as Kinds[K]);
+  }
+
+  /** Adds an object that the owner created earlier, unless its id is known. */
+  public include<K extends Kind>(kind: K, object: Kinds[K]): void {
+    if (this.find(kind, object.id) === undefined) this.#put(kind, object);
   }
 
   public change<K extends Kind>(kind: K, id: number, changes: Partial<Kinds[K]>): Kinds[K] {

@@ -1,0 +1,89 @@
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { shellWord } from "../../cli/shared/shell";
+import { decryptSettings } from "../../config/encryptedSettings";
+import { formatValue } from "../../config/problem";
+import type { Settings } from "../../config/schema";
+import { readStackFile, readStackFileAt } from "../../config/stackFile";
+import { parseSettings, printWarning } from "../../config/stackSettings";
+import { features } from "../../features";
+import { LabError } from "../labError";
+import { type AddressTable, type LabNetworks, onLoopback } from "./loopback";
+
+/** What a lab keeps of the stack file that it runs. */
+interface SourceRecord {
+  /** Absent for `Pulumi.lab.yaml`. */
+  readonly file?: string | undefined;
+  readonly cluster?: string;
+  readonly addresses?: AddressTable;
+}
+
+const recordFile = (directory: string): string => path.join(directory, "source.json");
+
+export const readSourceRecord = (directory: string): SourceRecord =>
+  existsSync(recordFile(directory))
+    ? (JSON.parse(readFileSync(recordFile(directory), "utf8")) as SourceRecord)
+    : {};
+
+export function writeSourceRecord(directory: string, record: SourceRecord): void {
+  writeFileSync(recordFile(directory), `${JSON.stringify(record, null, 2)}\n`);
+}
+
+/** A stack file as a lab deploys it. */
+export interface Source {
+  readonly stackFile: string;
+  readonly settings: Settings;
+  readonly record: SourceRecord;
+}
+
+interface SourceOptions {
+  readonly root: string;
+  readonly directory: string;
+  readonly networks: LabNetworks;
+  /** Any stack file, relative to `root`. Default: `Pulumi.lab.yaml`, whose addresses are not mapped. */
+  readonly file?: string | undefined;
+  /** Replaces the text of `Pulumi.lab.yaml`. */
+  readonly stackFile?: string;
+}
+
+function labSource({ root, stackFile: text = readStackFile(root, "lab") }: SourceOptions): Source {
+  const stackFile = decryptSettings(root, "lab", text, features);
+  const settings = parseSettings(stackFile, "lab", printWarning, root, features);
+  return { stackFile, settings, record: { cluster: settings.cluster.name } };
+}
+
+function fileSource({ root, directory, networks }: SourceOptions, file: string): Source {
+  const location = path.resolve(root, file);
+  if (!existsSync(location) || !statSync(location).isFile()) {
+    throw new LabError(
+      `FILE: expected a stack file, got ${formatValue(file)}. Fix: write a path such as FILE=Pulumi.prod.yaml`,
+    );
+  }
+  const { text } = readStackFileAt(location, features);
+  const { addresses: known } = readSourceRecord(directory);
+  const { addresses, ...mapped } = onLoopback(text, networks, { known, file, warn: printWarning });
+  return { ...mapped, record: { file, cluster: mapped.settings.cluster.name, addresses } };
+}
+
+/**
+ * Reads and checks the stack file of `make lab`. It writes nothing.
+ *
+ * @throws Error if the file is invalid, or describes another cluster than the one in `directory`
+ */
+export function readSource(options: SourceOptions): Source {
+  const { directory, file } = options;
+  const source = file === undefined ? labSource(options) : fileSource(options, file);
+  const { name } = source.settings.cluster;
+  const { cluster = name, file: last } = readSourceRecord(directory);
+  if (cluster !== name && last !== file) {
+    throw new LabError(
+      `the lab runs the cluster ${formatValue(cluster)} of ${last ?? "Pulumi.lab.yaml"}, got ${formatValue(name)}. ` +
+        `Fix: run '${makeLab(last)}' to keep it, or 'make lab-down' first`,
+    );
+  }
+  return source;
+}
+
+/** The command that deploys a stack file. */
+export const makeLab = (file: string | undefined): string =>
+  file === undefined ? "make lab" : `make lab FILE=${shellWord(file)}`;

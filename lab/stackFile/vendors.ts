@@ -1,0 +1,33 @@
+import type { Settings } from "../../config/schema";
+import { HetznerCloud } from "../../simulation/hetzner/cloud";
+import { networkSettings } from "../../simulation/network/network";
+import { changeSetting } from "../../simulation/settings";
+import type { Store } from "../../simulation/store";
+
+function setUpHetzner(cloud: HetznerCloud, { nodes, sites: { vps } }: Settings): void {
+  for (const node of nodes) {
+    if (node.site !== "vps" || node.primaryIpv4 === undefined) continue;
+    const { id, address } = node.primaryIpv4;
+    cloud.include("primary_ip", {
+      id,
+      name: `primary_ip-${id}`,
+      labels: {},
+      location: node.location ?? vps.location,
+      ip: address,
+      assigneeId: null,
+      autoDelete: false,
+      protection: { delete: false },
+    });
+  }
+  if (vps.image.source === "snapshot" && vps.image.id !== undefined) {
+    const created = new Date().toISOString();
+    cloud.include("image", { id: vps.image.id, name: "Talos", labels: {}, created, sizeGb: 0.1 });
+  }
+}
+
+/** Gives the simulated vendors what a stack file expects to exist. The home router gets an admin address. */
+export function setUpVendors(world: Store, settings: Settings): void {
+  setUpHetzner(new HetznerCloud(world), settings);
+  const admin = settings.network.adminCidrs.find((cidr) => !cidr.includes(":"));
+  if (admin !== undefined) changeSetting(world, networkSettings.homeAddress, admin.split("/")[0]);
+}

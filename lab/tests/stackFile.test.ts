@@ -1,0 +1,126 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { parse, stringify } from "yaml";
+import { type JsonObject, mergeJson } from "../../config/json";
+import { root } from "../../config/root";
+import { readStackFile } from "../../config/stackFile";
+import { features } from "../../features";
+import { withHosts } from "../stackFile/endpoints";
+import { onLoopback, refuseRemoteHosts } from "../stackFile/loopback";
+import { readSource, writeSourceRecord } from "../stackFile/source";
+
+const networks = { publicPrefix: "127.30.0", homePrefix: "127.30.1" };
+const production = readStackFile(root, "prod");
+const withConfig = (config: JsonObject): string =>
+  stringify(mergeJson(parse(production) as JsonObject, { config }));
+const encrypted = { secure: "v1:AAAA:owners-ciphertext" };
+
+describe("the forms of an endpoint", () => {
+  const replaced = (key: string, text: string): unknown =>
+    (withHosts({ later: { [key]: text } }, () => "HOST") as { later: JsonObject }).later[key];
+
+  it.each([
+    ["any", "192.168.1.5", "HOST"],
+    ["any", "2001:db8::1", "HOST"],
+    ["any", "192.168.1.5:53", "HOST:53"],
+    ["any", "[2001:db8::1]:53", "HOST:53"],
+    ["any", "ns.example.net:53", "HOST:53"],
+    ["server", "nas.lan", "HOST"],
+    ["any", "https://pve:8006/", "https://HOST:8006/"],
+    ["any", "HTTPS://[2001:db8::1]/a", "HTTPS://HOST/a"],
+    ["any", "https://10.2.0.2/24", "https://HOST/24"],
+    ["any", "git@git.example.net:me/a.git", "git@HOST:me/a.git"],
+    ["any", "--a=smtp://me:pw@bücher.example:25 --b=10.0.0.1", "--a=smtp://me:pw@HOST:25 --b=HOST"],
+  ])("finds the host in %s: %s", (key, text, expected) => {
+    expect(replaced(key, text)).toBe(expected);
+  });
+
+  it.each([
+    ["hostname", "www.example.org"],
+    ["email", "ops@example.org"],
+    ["image", "example.org/sonarr:4.0.1.1"],
+    ["any", "10.0.0.0/8"],
+    ["any", "v1.2.3.4"],
+    ["host", "atlas"],
+  ])("finds none in %s: %s", (key, text) => {
+    expect(replaced(key, text)).toBe(text);
+  });
+});
+
+describe("a stack file on loopback", () => {
+  const bucket = { bucket: "backups", endpoint: "https://s3.example.net/" };
+
+  it("keeps no endpoint of the core or of a feature, no secret and no provider setting", () => {
+    const { stackFile, settings } = onLoopback(
+      withConfig({
+        ...Object.fromEntries(
+          Object.entries(features).map(([key, { example }]) => [`hybrid:${key}`, parse(example)]),
+        ),
+        "hybrid:appBackups": bucket,
+        "hybrid:registryMirrors": { "docker.io": ["https://a.example.net", "https://10.9.9.9"] },
+        "hybrid:sharedStorage": { server: "nas.example.net", path: "/tank" },
+        "hybrid:hcloudToken": encrypted,
+        "kubernetes:kubeconfig": "/home/me/kubeconfig",
+        "mine:hook": "https://hooks.example.net/",
+      }),
+      networks,
+    );
+    expect(stackFile.match(/:\/\/(?!127\.30\.).*/g)).toBeNull();
+    // The admin network only filters.
+    expect(stackFile.match(/\b(?!127\.)\d+(\.\d+){3}/g)).toEqual(["203.0.113.7"]);
+    expect(stackFile).not.toMatch(/owners-ciphertext|kubeconfig/);
+    expect(settings.sharedStorage?.server).toBe("nas.example.net.localhost");
+    expect(settings.sites.home.lanCidr).toBe("127.30.1.0/24");
+  });
+
+  it("keeps the address of a node when another node takes its place in the file", () => {
+    const first = onLoopback(production, networks);
+    const edited = production.replace("10.2.1.1\n", "10.2.7.1\n");
+    const second = onLoopback(edited, networks, { known: first.addresses });
+    const addresses = [first, second].map(({ settings }) =>
+      settings.nodes.flatMap((node) => (node.site === "home" ? node.address : [])),
+    );
+    expect(addresses[1]?.slice(1)).toEqual(addresses[0]?.slice(1));
+    expect(addresses[0]).not.toContain(addresses[1]?.[0]);
+  });
+
+  it("is refused if the loopback network has too few addresses", () => {
+    const hooks = Array.from({ length: 260 }, (_, index) => `https://h${index}.example.net/`);
+    expect(() => onLoopback(withConfig({ "mine:hooks": hooks }), networks)).toThrow(
+      /mine:hooks.*\[259\]: the lab found no loopback address for it, got "h259.example.net". Fix/,
+    );
+  });
+
+  it("is refused if a default of the schema is an endpoint", () => {
+    const { settings } = onLoopback(production, networks);
+    const later = { key: "later", own: { api: "https://api.example.net/" } };
+    expect(() => {
+      refuseRemoteHosts({ ...settings, features: [later as never] });
+    }).toThrow('hybrid:later.api: the lab found no loopback address for it, got "api.example.net"');
+  });
+
+  it("is refused if it needs an encrypted setting", () => {
+    const text = withConfig({ "hybrid:certificates": { email: encrypted } });
+    expect(() => onLoopback(text, networks)).toThrow(
+      "hybrid:certificates.email: the lab decrypts nothing",
+    );
+  });
+});
+
+describe("the stack file of 'make lab'", () => {
+  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-source-"));
+  const options = { root, directory, networks };
+  afterAll(() => {
+    rmSync(directory, { recursive: true });
+  });
+
+  it("must exist", () => {
+    expect(() => readSource({ ...options, file: "docs" })).toThrow("FILE: expected a stack file");
+  });
+
+  it("must describe the cluster that the lab runs", () => {
+    writeSourceRecord(directory, readSource({ ...options, file: "Pulumi.prod.yaml" }).record);
+    expect(() => readSource(options)).toThrow("run 'make lab FILE=Pulumi.prod.yaml' to keep it");
+  });
+});
