@@ -9,9 +9,23 @@ import type { Gitops } from "./schema";
 
 const forms = "'https://host/owner/repo.git' or 'git@host:owner/repo.git'";
 
+/** The path of a repository's web page in GitLab, GitHub or Forgejo. The match is that of the repository. */
+const webPage =
+  /^\/[^@]+?(?=\/-\/)|^\/[^/@]+\/[^/@]+(?=\/(tree|blob|src\/(branch|tag|commit))\/(?!.*\.git$))/;
+
 /** The problem of a URL. It prints no text that can contain a credential. */
 function urlProblem(text: string, url: URL | undefined): Problem | undefined {
   const path = "gitops.url";
+  const repository = webPage.exec(url?.pathname ?? "")?.[0];
+  if (url?.protocol === "https:" && repository !== undefined) {
+    return {
+      path,
+      message: "expected the address of a repository, got that of a web page",
+      ...editFix(
+        `set url to ${url.origin}${repository}.git, and select the directory with branch and path`,
+      ),
+    };
+  }
   const hasUser = url !== undefined && !isSsh(url) && url.username !== "";
   if (hasUser || (url !== undefined && url.password + url.search !== "")) {
     return {
@@ -26,7 +40,8 @@ function urlProblem(text: string, url: URL | undefined): Problem | undefined {
   // A password with a slash ends up in the path.
   const hasPath = isSupported && /^\/[^@]+$/.test(url.pathname);
   if (hasPath && url.hash === "") return undefined;
-  const got = /[@?]/.test(text) ? "another text (not shown)" : formatValue(text);
+  const mayHaveSecret = /[@?]/.test(text.replace(/^(ssh:\/\/)?git@/, ""));
+  const got = mayHaveSecret ? "another text (not shown)" : formatValue(text);
   return {
     path,
     message: `expected ${forms}, got ${got}`,
@@ -40,12 +55,23 @@ const unused = (key: string, protocol: string): Problem => ({
   ...removalFix(`gitops.${key}`),
 });
 
+const userWithPassword: Problem = {
+  path: "gitops.username",
+  message: "expected a user name such as 'git', got a text with a colon or a space (not shown)",
+  ...editFix("keep only the name; the token belongs in the secret hybrid:gitopsToken"),
+};
+
 function accessProblems({ url: text, hostKey, username }: ValidParts<Gitops>): readonly Problem[] {
   if (text === undefined) return [];
   const url = repositoryUrl(text);
   const problem = urlProblem(text, url);
   if (problem !== undefined || url === undefined) return problem ? [problem] : [];
-  if (!isSsh(url)) return hostKey === undefined ? [] : [unused("hostKey", "HTTPS")];
+  if (!isSsh(url)) {
+    return [
+      ...(hostKey === undefined ? [] : [unused("hostKey", "HTTPS")]),
+      ...(/[\s:]/.test(username ?? "") ? [userWithPassword] : []),
+    ];
+  }
   const problems = username === undefined ? [] : [unused("username", "SSH")];
   if (hostKeysOf(hostKey ?? "").length > 0) return problems;
   // The text is not printed, because it may be a private key.

@@ -1,12 +1,15 @@
 import { z } from "zod";
 import { dnsName } from "../../config/formats";
 
-/** The rules of `git check-ref-format --branch`. */
-const branchName = /^(?![-/]|.*(\.\.|\/\/|@\{|\.lock(\/|$)|[/.]$)|(.*\/)?\.)[^\s\p{Cc}~^:?*[\\]+$/u;
+/** No way out of the repository, and no manifest. */
+const directory = /^(?!(.*\/)?\.\.(\/|$)|.*\.ya?ml$)[^\\\n]+$/;
+/** The rules of `git check-ref-format --branch`, and no other reference, such as a tag. */
+const branchName =
+  /^(?![-/]|refs\/|.*(\.\.|\/\/|@\{|\.lock(\/|$)|[/.]$)|(.*\/)?\.)[^\s\p{Cc}~^:?*[\\]+$/u;
 
 export const gitopsSchema = z
   .strictObject({
-    // `check.ts` checks its form, because a message of the schema would print a password in it.
+    // `check.ts` checks the form of `url` and `username`: a message of the schema would print a password in them.
     url: z
       .string()
       .trim()
@@ -19,7 +22,8 @@ export const gitopsSchema = z
       .describe("The branch that Flux applies."),
     path: z
       .string()
-      .regex(/^(?!(.*\/)?\.\.(\/|$))[^\\\n]+$/, "a directory in the repository, such as 'cluster'")
+      .trim()
+      .regex(directory, "a directory in the repository, such as 'cluster'")
       .default(".")
       .describe("The directory that Flux applies."),
     hostKey: z
@@ -30,7 +34,8 @@ export const gitopsSchema = z
       ),
     username: z
       .string()
-      .regex(/^[^\s:]+$/, "a user name such as 'git'")
+      .trim()
+      .min(1)
       .optional()
       .describe(
         "User of a private HTTPS repository. Its token is the secret `hybrid:gitopsToken`.",

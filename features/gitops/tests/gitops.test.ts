@@ -66,23 +66,56 @@ describe("the repository", () => {
     },
   );
 
+  it.each(["ssh://git@git.example.org:me/x.git", "git@git.example.org/me/x.git"])(
+    "refuses the mixed form %s, and prints it",
+    (url) => {
+      expect(problemsOf({ url })).toContain(`got "${url}"`);
+    },
+  );
+
+  it.each([
+    ["me/x/tree/main/cluster", "me/x"],
+    ["me/x/src/branch/main", "me/x"],
+    ["me/group/x/-/tree/main?ref_type=heads", "me/group/x"],
+  ])("answers the web page %s with its repository", (page, repository) => {
+    const url = `https://git.example.org/${repository}.git`;
+    expect(problemsOf({ url: `https://git.example.org/${page}` })).toContain(`set url to ${url},`);
+    expect(problemsOf({ url })).toBe("");
+  });
+
+  it("accepts a repository in a group that is named like a web page", () => {
+    expect(problemsOf({ url: "https://git.example.org/me/group/tree/x.git" })).toBe("");
+  });
+
+  it("refuses a token in the user name, and does not print it", () => {
+    expect(problemsOf({ username: "me:s3cret" })).toMatch(/^gitops\.username: .*gitopsToken/);
+    expect(problemsOf({ username: "me:s3cret" })).not.toContain("s3cret");
+  });
+
   it("refuses the key of the other protocol", () => {
     expect(problemsOf({ hostKey: key })).toContain("rm --path hybrid:gitops.hostKey");
     expect(problemsOf({ url: ssh, hostKey: key, username: "me" })).toContain("gitops.username");
   });
 
-  it.each(["cluster/a", "./cluster/a/", "/cluster//a"])("reads the path %s", (path) => {
-    expect(objectOf(planOf({ path }), "Kustomization")).toMatchObject({
-      spec: { path: "./cluster/a" },
-    });
-  });
-
-  it.each([{ path: "../x" }, { branch: "a b" }, { branch: "a..b" }, { branch: "" }])(
-    "refuses %j",
-    (input) => {
-      expect(() => section(input)).toThrow(/such as/);
+  it.each(["cluster/a", "./cluster/a/", "/cluster//a", " cluster/a\n"])(
+    "reads the path %s",
+    (path) => {
+      expect(objectOf(planOf({ path }), "Kustomization")).toMatchObject({
+        spec: { path: "./cluster/a" },
+      });
     },
   );
+
+  it.each([
+    { path: "../x" },
+    { path: "a/kustomization.yaml" },
+    { branch: "refs/tags/v1" },
+    { branch: "a b" },
+    { branch: "a..b" },
+    { branch: "" },
+  ])("refuses %j", (input) => {
+    expect(() => section(input)).toThrow(/such as/);
+  });
 
   it("reads a full reference as its branch", () => {
     expect(section({ branch: "refs/heads/release/1.x" }).branch).toBe("release/1.x");
