@@ -6,7 +6,7 @@ import type { PartialSettings } from "./checks/check";
 import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedVersions } from "./deployedVersions";
-import { enabledFeatures, neededSecrets } from "./features/enabled";
+import { enabledFeatures, neededSecrets, unusedSecrets } from "./features/enabled";
 import type { Features } from "./features/feature";
 import { stackSchemaOf } from "./features/stackSchema";
 import { withFilesBeside } from "./filesBeside";
@@ -119,7 +119,9 @@ export function loadConfig(
   }
   const { settings, problems: settingProblems, warnings } = validate(sections, features);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
-  const ofFeatures = neededSecrets(enabledFeatures(sections, features));
+  const enabled = enabledFeatures(sections, features);
+  const ofFeatures = neededSecrets(enabled);
+  const isSet = (key: string): boolean => Boolean(config.get(key)?.trim());
   const required = requiredSecrets(settings ?? valid);
   const appsConfig = new pulumi.Config("apps");
   const appKeys = appSecretKeys(appsOf(valid).map(({ app }) => app));
@@ -130,8 +132,9 @@ export function loadConfig(
     ...settingProblems,
     ...placeholdersOfRun(valid),
     ...[...neededCoreSecrets(settings ?? valid), ...ofFeatures]
-      .filter(({ key }) => !config.get(key)?.trim())
+      .filter(({ key }) => !isSet(key))
       .map(missingSecret),
+    ...(settings === undefined ? [] : unusedSecrets(enabled, isSet)),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];
   const problems = joinProblems(

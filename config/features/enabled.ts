@@ -1,5 +1,5 @@
 import { parse } from "yaml";
-import { editFix } from "../fix";
+import { changesFix, editFix } from "../fix";
 import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
 import type { SecretSpec } from "../secrets";
@@ -73,6 +73,22 @@ export const neededSecrets = (enabled: readonly EnabledFeature[]): readonly Secr
       const own = validOwn(one);
       return own !== undefined && (secret.isNeeded?.(own) ?? true);
     }),
+  );
+
+/** Warns of each secret that is set, but that the section of its feature does not use. */
+export const unusedSecrets = (
+  enabled: readonly EnabledFeature[],
+  isSet: (key: string) => boolean,
+): readonly Problem[] =>
+  enabled.flatMap((one) =>
+    (one.feature.secrets ?? [])
+      .filter((secret) => isSet(secret.key) && !neededSecrets([one]).includes(secret))
+      .map(({ key, description }) => ({
+        path: key,
+        message: `has no effect with these settings of hybrid:${one.key}. ${description}`,
+        ...changesFix([{ path: key }], `complete hybrid:${one.key}`),
+        isWarning: true,
+      })),
   );
 
 /** A section that enables a feature, in one line: its example, unless every key has a default. */

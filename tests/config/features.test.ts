@@ -167,6 +167,15 @@ describe("helmValues of a feature's chart", () => {
 });
 
 describe("the secrets of a feature", () => {
+  let warnings: string[] = [];
+  beforeEach(() => {
+    warnings = [];
+    jest
+      .spyOn(jest.requireActual<typeof pulumi.log>("@pulumi/pulumi/log"), "warn")
+      .mockImplementation((text) => Promise.resolve(void warnings.push(text)));
+  });
+  afterEach(() => jest.restoreAllMocks());
+
   function load(sections: string, secrets: readonly string[], list?: Features) {
     const keys = [...secretKeys, ...secrets].map((key) => `hybrid:${key}`);
     const all = Object.entries({ ...settingsInput(), ...(parse(sections) as object) });
@@ -183,6 +192,13 @@ describe("the secrets of a feature", () => {
     expect(Object.keys(loaded)).toEqual(["wikiToken"]);
     await expect(pulumi.isSecret(loaded["wikiToken"] ?? pulumi.output(""))).resolves.toBe(true);
     expect(load("{}", ["wikiToken"], madeUpFeatures).secrets.features).toEqual({});
+  });
+
+  it("get a warning if they are set, and its section does not use them", () => {
+    load("ledger: { isExternal: true }", ["ledgerKey"], madeUpFeatures);
+    expect(warnings.join()).not.toContain("ledgerKey");
+    load("ledger: {}", ["ledgerKey"], madeUpFeatures);
+    expect(warnings.join()).toMatch(/hybrid:ledgerKey: has no effect.*ledger\.isExternal/);
   });
 
   it("are reported with their commands beside the problems of the section", () => {
