@@ -24,5 +24,7 @@ export const resourceType = {
   homeFile: "proxmoxve:index/fileLegacy:FileLegacy",
   homeImage: "proxmoxve:download/file:File",
   homeVm: "proxmoxve:index/vmLegacy:VmLegacy",
+  haResource: "proxmoxve:index/haresource:Haresource",
+  haRule: "proxmoxve:index/harule:Harule",
   homeContainer: "proxmoxve:index/containerLegacy:ContainerLegacy",
 } as const;

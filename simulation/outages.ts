@@ -4,6 +4,8 @@ import type { Store } from "./store";
 export type Outage =
   /** `machine` is a `Machine.id`. */
   | { readonly kind: "machineDown"; readonly machine: string }
+  /** A Proxmox host is off, with its VMs. `loseHost` also runs the HA manager. */
+  | { readonly kind: "hostDown"; readonly host: string }
   /** The site has no connection to the internet. Its machines still reach each other. */
   | { readonly kind: "siteCutOff"; readonly site: Site }
   /** The sites cannot reach each other, but are connected to the internet. */

@@ -71,6 +71,13 @@ export const examples: Readonly<Record<string, Properties>> = {
     maps: [{ id: "10de:2b85", node: "atlas", path: "0000:01:00" }],
   },
   "proxmoxve:index/acl:Acl": { path: "/", roleId: "csi", userId: "csi@pve" },
+  "proxmoxve:index/haresource:Haresource": { resourceId: "vm:2101" },
+  "proxmoxve:index/harule:Harule": {
+    rule: "talos-2101",
+    type: "node-affinity",
+    resources: ["vm:2101"],
+    nodes: { atlas: 1 },
+  },
   "proxmoxve:index/roleLegacy:RoleLegacy": { roleId: "csi", privileges: ["VM.Audit"] },
   "proxmoxve:index/userLegacy:UserLegacy": { userId: "csi@pve" },
   "proxmoxve:index/vmLegacy:VmLegacy": {

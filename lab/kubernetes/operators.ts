@@ -1,4 +1,5 @@
 import { numberAt, textAt } from "../../config/json";
+import type { Store } from "../../simulation/store";
 import type { ApiClient } from "./apiClient";
 import { annotationOf, type ApiObject, referenceTo } from "./apiObject";
 import { type Controller, type ControllerOptions, runControllers } from "./controllers";
@@ -90,11 +91,11 @@ const operators: readonly Controller[] = [
     },
   },
   ...featureOperators(),
-  volumes,
 ];
 
 /** Simulates the operators: creates the objects and conditions that other resources wait for. */
 export const simulateOperators = (
   client: WatchedClient,
   options: ControllerOptions,
-): Promise<void> => runControllers(client, operators, options);
+  world?: Store,
+): Promise<void> => runControllers(client, [...operators, volumes(world)], options);

@@ -1,4 +1,6 @@
 import { objectAt, textAt, valueAt } from "../../config/json";
+import { hosts, hostsWithAccess } from "../../simulation/proxmox/home";
+import type { Store } from "../../simulation/store";
 import type { ApiClient } from "./apiClient";
 import { annotationOf, type ApiObject } from "./apiObject";
 import type { Controller } from "./controllers";
@@ -6,18 +8,44 @@ import type { Controller } from "./controllers";
 const storageApi = "storage.k8s.io/v1";
 const options = { manager: "lab", takesOver: true };
 
-/** The volumes of a CSI driver belong to a region and zone, the others to a node. */
-const topologyKeys = (storageClass: ApiObject): readonly string[] =>
-  textAt(storageClass, "provisioner").startsWith("csi.")
-    ? ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"]
-    : ["kubernetes.io/hostname"];
+const zoneKey = "topology.kubernetes.io/zone";
 
-function volumeFor(claim: ApiObject, storageClass: ApiObject, node: ApiObject): ApiObject {
+/**
+ * The nodes that can attach a volume. That of a CSI driver belongs to a region and zone, any other to a
+ * node. One on a shared Proxmox datastore belongs to the hosts of the datastore, or to no zone if all have it.
+ */
+export function volumeTopology(
+  storageClass: ApiObject,
+  node: ApiObject,
+  world?: Store,
+): Readonly<Record<string, readonly string[]>> {
+  const label = (key: string): string => textAt(node, "metadata", "labels", key);
+  const own = (key: string): Record<string, readonly string[]> => ({ [key]: [label(key)] });
+  const provisioner = textAt(storageClass, "provisioner");
+  if (!provisioner.startsWith("csi.")) return own("kubernetes.io/hostname");
+  const region = own("topology.kubernetes.io/region");
+  if (world === undefined || !provisioner.startsWith("csi.proxmox."))
+    return { ...region, ...own(zoneKey) };
+  const datastore = textAt(storageClass, "parameters", "storage");
+  const isEverywhere = hosts(world).every(({ datastores }) =>
+    datastores.some(({ id, isShared }) => id === datastore && isShared),
+  );
+  return isEverywhere
+    ? region
+    : { ...region, [zoneKey]: hostsWithAccess(world, label(zoneKey), datastore) };
+}
+
+function volumeFor(
+  claim: ApiObject,
+  storageClass: ApiObject,
+  node: ApiObject,
+  world?: Store,
+): ApiObject {
   const { name } = claim.metadata;
   const [namespace, uid] = [textAt(claim.metadata, "namespace"), textAt(claim.metadata, "uid")];
-  const matchExpressions = topologyKeys(storageClass).map((key) => {
-    return { key, operator: "In", values: [textAt(node, "metadata", "labels", key)] };
-  });
+  const matchExpressions = Object.entries(volumeTopology(storageClass, node, world)).map(
+    ([key, values]) => ({ key, operator: "In", values }),
+  );
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
@@ -39,6 +67,7 @@ async function provision(
   client: ApiClient,
   claim: ApiObject,
   storageClasses: readonly ApiObject[],
+  world?: Store,
 ): Promise<void> {
   const className = textAt(claim, "spec", "storageClassName");
   const storageClass = storageClasses.find(({ metadata }) => metadata.name === className);
@@ -46,7 +75,7 @@ async function provision(
   if (storageClass === undefined || name === "") return;
   if (textAt(claim, "status", "phase") !== "Pending") return;
   const node = await client.get({ apiVersion: "v1", kind: "Node", name });
-  if (node !== undefined) await client.apply(volumeFor(claim, storageClass, node), options);
+  if (node !== undefined) await client.apply(volumeFor(claim, storageClass, node, world), options);
 }
 
 /** The scheduler considers a class without a published capacity full. */
@@ -69,14 +98,18 @@ async function publishCapacity(
   }
 }
 
-/** Provisions volumes in place of the storage drivers. No vendor has a disk for them. */
-export const volumes: Controller = {
+/**
+ * Provisions volumes in place of the storage drivers. No vendor has a disk for them.
+ *
+ * @param world has the Proxmox datastores; without it, none is shared
+ */
+export const volumes = (world?: Store): Controller => ({
   name: "storage drivers (simulated)",
   reconcile: async (client) => {
     const storageClasses = await client.list(storageApi, "StorageClass");
     await publishCapacity(client, storageClasses);
     for (const claim of await client.list("v1", "PersistentVolumeClaim")) {
-      await provision(client, claim, storageClasses);
+      await provision(client, claim, storageClasses, world);
     }
   },
-};
+});

@@ -1,7 +1,7 @@
 import { command } from "../../cli/shared/command";
 import { readDesired } from "../../simulation/desired";
 import { machineOperations } from "../../simulation/machineOperations";
-import { writeAheadLog } from "../../simulation/store";
+import { Store, writeAheadLog } from "../../simulation/store";
 import type { TimingProfile } from "../controlPlane/timing";
 import { simulateOperators } from "../kubernetes/operators";
 import { Changes } from "./changes";
@@ -18,6 +18,7 @@ command(async (interruption) => {
   const [directory = "", timingProfile] = process.argv.slice(2);
   await killControlPlane(directory);
   const changes = new Changes();
+  const world = new Store(directory);
   const supervisor = new Supervisor({
     directory,
     say,
@@ -25,7 +26,7 @@ command(async (interruption) => {
     timingProfile: timingProfile as TimingProfile,
     readDesired: readDesired(directory),
     machineOperations: machineOperations(directory),
-    runOperators: (client, signal) => simulateOperators(client, { signal, say }),
+    runOperators: (client, signal) => simulateOperators(client, { signal, say }, world),
   });
   const endWatch = changes.watchFile(writeAheadLog(directory));
   await supervisor.run(interruption).finally(endWatch);

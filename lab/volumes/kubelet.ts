@@ -80,7 +80,7 @@ export async function startKubelet(
   const lease = { name: "lease", reconcile: () => kubelets.reconcile([node]) };
   const options = { signal: new AbortController().signal, say: console.error };
   const others = new OtherPods(Connection.fromKubeconfig(kubeconfig));
-  void runControllers(others, [lease, volumes, simulatedPods()], options);
+  void runControllers(others, [lease, volumes(), simulatedPods()], options);
   void runControllers(
     WatchedClient.fromKubeconfig(kubeconfig),
     [{ name: "restic", reconcile }],

@@ -2,7 +2,18 @@ import { type FaultKind, Faults } from "../faults";
 import type { Collection, Store } from "../store";
 import { VendorError } from "../vendorError";
 import { proxmoxError, taskFailedCode } from "./home";
-import type { AclEntry, PciMapping, Role, StoredFile, Token, User, Vm, Volume } from "./objects";
+import type {
+  AclEntry,
+  HaResource,
+  HaRule,
+  PciMapping,
+  Role,
+  StoredFile,
+  Token,
+  User,
+  Vm,
+  Volume,
+} from "./objects";
 
 /** The client of a request. */
 export interface Caller {
@@ -17,13 +28,26 @@ interface Kinds {
   readonly volume: Volume;
   readonly file: StoredFile;
   readonly mapping: PciMapping;
+  readonly haResource: HaResource;
+  readonly haRule: HaRule;
   readonly role: Role;
   readonly user: User;
   readonly token: Token;
   readonly acl: AclEntry;
 }
 type Kind = keyof Kinds;
-const kinds = ["vm", "volume", "file", "mapping", "role", "user", "token", "acl"] as const;
+const kinds = [
+  "vm",
+  "volume",
+  "file",
+  "mapping",
+  "haResource",
+  "haRule",
+  "role",
+  "user",
+  "token",
+  "acl",
+] as const;
 
 /** Errors of injected faults. */
 const faults: Readonly<Record<FaultKind, readonly [reason: string, code: string]>> = {

@@ -1,3 +1,4 @@
+import { Outages } from "../outages";
 import { setting } from "../settings";
 import type { Store } from "../store";
 import { VendorError } from "../vendorError";
@@ -22,7 +23,9 @@ export type ContentType = "images" | "import" | "iso";
 
 export interface Datastore {
   readonly id: string;
-  readonly type: "dir" | "zfspool";
+  readonly type: "cephfs" | "dir" | "rbd" | "zfspool";
+  /** Set if all hosts that list it see the same content. */
+  readonly isShared?: true;
   readonly contents: readonly ContentType[];
   readonly sizeGiB: number;
 }
@@ -57,12 +60,37 @@ export const atlas: ProxmoxHost = {
 export const hosts = (store: Store): readonly ProxmoxHost[] =>
   setting<readonly ProxmoxHost[]>(store, hostsSetting, [atlas]);
 
-/** @throws VendorError if the host does not exist */
+export const isHostDown = (store: Store, name: string): boolean =>
+  new Outages(store).current().some((outage) => outage.kind === "hostDown" && outage.host === name);
+
+/** @throws VendorError if the host does not exist or is down */
 export function getHost(store: Store, name: string): ProxmoxHost {
   const host = hosts(store).find((candidate) => candidate.name === name);
+  if (isHostDown(store, name)) throw proxmoxError(595, "No route to host");
   if (host !== undefined) return host;
   throw proxmoxError(500, `hostname lookup '${name}' failed - failed to get address info`);
 }
+
+/** The hosts that can access what one host has written to a datastore. */
+export function hostsWithAccess(
+  store: Store,
+  node: string,
+  datastoreId: string,
+): readonly string[] {
+  const sharing = hosts(store)
+    .filter(({ datastores }) =>
+      datastores.some(({ id, isShared }) => id === datastoreId && isShared),
+    )
+    .map(({ name }) => name);
+  return sharing.includes(node) ? sharing : [node];
+}
+
+/** Whether a host can access a file or a volume. */
+export const canAccess = (
+  store: Store,
+  host: string,
+  { node, datastoreId }: { readonly node: string; readonly datastoreId: string },
+): boolean => hostsWithAccess(store, node, datastoreId).includes(host);
 
 /** @throws VendorError if the datastore does not exist or does not support the content type */
 export function datastoreFor(host: ProxmoxHost, id: string, content: ContentType): Datastore {

@@ -1,15 +1,24 @@
 import type { ProxmoxCluster } from "./cluster";
-import { type ContentType, datastoreFor, getHost, type ProxmoxHost, proxmoxError } from "./home";
+import {
+  canAccess,
+  type ContentType,
+  datastoreFor,
+  getHost,
+  type ProxmoxHost,
+  proxmoxError,
+} from "./home";
 import type { PciMapping, StoredFile } from "./objects";
 import { checkPrivileges } from "./permissions";
 
-/** The file with this id on a host; default: on any host. Each host has its own datastores. */
+const isFile = (cluster: ProxmoxCluster, file: StoredFile, id: string, node = file.node): boolean =>
+  file.id === id && canAccess(cluster.store, node, file);
+
+/** The file with this id that a host can access; default: any host. */
 export const findFile = (
   cluster: ProxmoxCluster,
   id: string,
   node?: string,
-): StoredFile | undefined =>
-  cluster.all("file").find((file) => file.id === id && file.node === (node ?? file.node));
+): StoredFile | undefined => cluster.all("file").find((file) => isFile(cluster, file, id, node));
 
 /** Creates a file without downloading it. */
 export const download = (cluster: ProxmoxCluster, request: Omit<StoredFile, "id">): StoredFile => {
@@ -33,9 +42,8 @@ export const download = (cluster: ProxmoxCluster, request: Omit<StoredFile, "id"
 export const deleteFile = (cluster: ProxmoxCluster, id: string, node?: string): void => {
   cluster.request("delete_file", () => {
     const files = cluster.objects("file");
-    const isMeant = (file: StoredFile): boolean =>
-      file.id === id && file.node === (node ?? file.node);
-    const [key, file] = files.entries().find(([, one]) => isMeant(one)) ?? [];
+    if (node !== undefined) getHost(cluster.store, node);
+    const [key, file] = files.entries().find(([, one]) => isFile(cluster, one, id, node)) ?? [];
     if (key === undefined || file === undefined)
       throw proxmoxError(500, `file '${id}' does not exist`);
     const { datastoreId } = file;

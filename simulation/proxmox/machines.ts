@@ -3,6 +3,7 @@ import type { MachineVendor } from "../machine";
 import { setting } from "../settings";
 import type { Store } from "../store";
 import { ProxmoxCluster } from "./cluster";
+import { runningHosts } from "./haManager";
 import { homeNetworksSetting } from "./home";
 import type { Vm, VmConfig } from "./objects";
 import { machineIdOf } from "./vmPower";
@@ -18,8 +19,9 @@ function isDisconnected(store: Store, { config, firstNics = config.nics }: Vm): 
 export function proxmoxMachines(store: Store): MachineVendor {
   const cluster = new ProxmoxCluster(store);
   return {
-    machines: () =>
-      cluster.all("vm").map((vm) => {
+    machines: () => {
+      const hosts = runningHosts(cluster);
+      return cluster.all("vm").map((vm) => {
         const { config, node, running, vmId } = vm;
         const { cores, memoryMiB } = running ?? config;
         return {
@@ -28,14 +30,15 @@ export function proxmoxMachines(store: Store): MachineVendor {
           name: config.name,
           location: node,
           addresses: config.addresses,
-          isPoweredOn: vm.status === "running",
+          isPoweredOn: vm.status === "running" && hosts.includes(node),
           ...(isDisconnected(store, vm) && { isDisconnected: true }),
           cpuCount: cores,
           memoryMiB,
           gpuCount: running?.devices.length ?? 0,
           providerId: `proxmox://${homeRegion}/${vmId}`,
         };
-      }),
+      });
+    },
     // The program does not enable the Proxmox firewall.
     firewallAllows: () => true,
   };

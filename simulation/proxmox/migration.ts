@@ -1,24 +1,36 @@
 import type { ProxmoxCluster } from "./cluster";
-import { getHost, proxmoxError } from "./home";
+import { canAccess, datastoreFor, getHost, proxmoxError } from "./home";
 import type { Vm } from "./objects";
+import { reserveResources } from "./vmPower";
 import { getVm } from "./vms";
 import { disksOf } from "./volumes";
 
-/** Moves a VM with its disks to another host, as `qm migrate --online --with-local-disks` does. */
+/** A VM with its configuration on another host. */
+export const onHost = (vm: Vm, node: string): Vm => ({
+  ...vm,
+  node,
+  firstNode: vm.firstNode ?? vm.node,
+});
+
+/** Moves a VM and its local disks to another host, as `qm migrate --online --with-local-disks` does. */
 export const migrateVm = (cluster: ProxmoxCluster, vmId: number, node: string): Vm =>
   cluster.request("migrate_vm", () => {
     const vm = getVm(cluster, vmId);
-    const disks = disksOf(cluster, vmId);
-    getHost(cluster.store, node);
+    getHost(cluster.store, vm.node);
+    const target = getHost(cluster.store, node);
     if (vm.config.mappings.length > 0) {
       throw proxmoxError(500, "can't migrate VM which uses local devices: hostpci0");
     }
-    const foreign = disks.find(({ ownerVmId }) => ownerVmId !== vmId);
-    if (foreign !== undefined) {
-      throw proxmoxError(500, `can't migrate local disk '${foreign.id}': owned by other VM`);
+    const local = disksOf(cluster, vmId).filter((disk) => !canAccess(cluster.store, node, disk));
+    for (const disk of local) {
+      if (disk.ownerVmId !== vmId) {
+        throw proxmoxError(500, `can't migrate local disk '${disk.id}': owned by other VM`);
+      }
+      datastoreFor(target, disk.datastoreId, "images");
     }
-    for (const disk of disks) cluster.objects("volume").put(disk.id, { ...disk, node });
-    const moved = { ...vm, node, firstNode: vm.firstNode ?? vm.node };
+    const moved = onHost(vm, node);
+    if (vm.status === "running") reserveResources(cluster, moved);
+    for (const disk of local) cluster.objects("volume").put(disk.id, { ...disk, node });
     cluster.objects("vm").put(`${vmId}`, moved);
     return moved;
   });

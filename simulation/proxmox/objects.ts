@@ -68,6 +68,26 @@ export interface PciMapEntry {
   readonly iommuGroup: number;
 }
 
+/** A VM that the HA manager keeps running. */
+export interface HaResource {
+  /** `vm:2101` */
+  readonly id: string;
+  readonly state: string;
+  /** Whether the VM returns to the preferred host of its rule. */
+  readonly failsBack: boolean;
+}
+
+/** A node affinity rule. */
+export interface HaRule {
+  readonly id: string;
+  /** Ids of HA resources. */
+  readonly resources: readonly string[];
+  /** Priorities by host. */
+  readonly nodes: Readonly<Record<string, number>>;
+  /** Whether the VMs may run only on these hosts. */
+  readonly isStrict: boolean;
+}
+
 export interface Role {
   readonly id: string;
   readonly privileges: readonly string[];

@@ -34,6 +34,9 @@ export const ownerPrivileges: readonly string[] = [
   "Realm.AllocateUser",
 ];
 
+/** Privileges of that role with `sites.home.proxmox.ha`. */
+export const ownerPrivilegesWithHa: readonly string[] = [...ownerPrivileges, "Sys.Console"];
+
 /** The caller's privileges at a path, including inherited ones. */
 function privilegesAt(cluster: ProxmoxCluster, path: string): readonly string[] {
   const [user = ""] = cluster.caller.account.split("!", 1);

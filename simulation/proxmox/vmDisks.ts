@@ -1,5 +1,5 @@
 import type { ProxmoxCluster } from "./cluster";
-import { proxmoxError } from "./home";
+import { canAccess, proxmoxError } from "./home";
 import type { Volume } from "./objects";
 import { checkPrivileges } from "./permissions";
 import { getVm } from "./vms";
@@ -28,6 +28,9 @@ export const attachVolume = (cluster: ProxmoxCluster, volumeId: string, vmId: nu
     checkPrivileges(cluster, `/storage/${volume.datastoreId}`, "Datastore.Allocate");
     if (volume.attachedTo !== null) {
       throw proxmoxError(500, `volume '${volumeId}' is attached to VM ${volume.attachedTo.vmId}`);
+    }
+    if (!canAccess(cluster.store, getVm(cluster, vmId).node, volume)) {
+      throw proxmoxError(500, `volume '${volumeId}' does not exist`);
     }
     const used = new Set(disksOf(cluster, vmId).map(({ attachedTo }) => attachedTo?.slot));
     let number = 1;

@@ -1,17 +1,21 @@
 import { logPower } from "../powerLog";
 import type { ProxmoxCluster } from "./cluster";
-import { getHost, proxmoxError } from "./home";
+import { canAccess, getHost, proxmoxError } from "./home";
 import { deviceAddress } from "./hostObjects";
 import type { Vm } from "./objects";
 import { checkPrivileges } from "./permissions";
 import { getVm } from "./vms";
+import { disksOf } from "./volumes";
 
 /** `Machine.id` of a VM. */
 export const machineIdOf = ({ node, firstNode = node, vmId, generation }: Vm): string =>
   `proxmox/${firstNode}/${vmId}#${generation}`;
 
 /** Resources that a VM uses from its start. @throws VendorError if they are missing or in use */
-function reserveResources(cluster: ProxmoxCluster, { node, vmId, config }: Vm): Vm["running"] {
+export function reserveResources(
+  cluster: ProxmoxCluster,
+  { node, vmId, config }: Vm,
+): Vm["running"] {
   const host = getHost(cluster.store, node);
   for (const { bridge } of config.nics) {
     if (!host.bridges.includes(bridge)) {
@@ -49,6 +53,10 @@ function setPower(cluster: ProxmoxCluster, vmId: number, power: "off" | "on"): V
     const vm = getVm(cluster, vmId);
     const status = power === "on" ? "running" : "stopped";
     if (vm.status === status) return vm;
+    const missing = disksOf(cluster, vmId).find((disk) => !canAccess(cluster.store, node, disk));
+    if (power === "on" && missing !== undefined) {
+      throw proxmoxError(500, `volume '${missing.id}' does not exist`);
+    }
     const running = power === "on" ? reserveResources(cluster, vm) : null;
     const changed: Vm = { ...vm, status, running };
     const { name } = vm.config;

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isObject } from "../../config/json";
 import type { ProxmoxCluster } from "./cluster";
+import { purgeFromHa } from "./ha";
 import { getHost, proxmoxError } from "./home";
 import { findFile } from "./hostObjects";
 import type { Vm, VmConfig } from "./objects";
@@ -134,7 +135,7 @@ export const updateVm = (cluster: ProxmoxCluster, vmId: number, settings: Partia
   });
 
 /**
- * Deletes a stopped VM and its disks, but no Kubernetes volumes.
+ * Deletes a stopped VM, its disks and its HA resource, but no Kubernetes volumes.
  *
  * @param destroysUnreferencedDisks also deletes detached disks with its id
  */
@@ -161,6 +162,7 @@ export function deleteVm(
     for (const { id, ownerVmId } of cluster.all("volume")) {
       if (destroysUnreferencedDisks && ownerVmId === vmId) volumes.remove(id);
     }
+    purgeFromHa(cluster, `vm:${vmId}`);
     cluster.objects("vm").remove(`${vmId}`);
   });
 }

@@ -1,5 +1,5 @@
 import type { ProxmoxCluster } from "./cluster";
-import { type Datastore, datastoreFor, getHost, proxmoxError } from "./home";
+import { canAccess, type Datastore, datastoreFor, getHost, proxmoxError } from "./home";
 import type { Volume } from "./objects";
 
 export const freeGiB = (
@@ -9,7 +9,7 @@ export const freeGiB = (
 ): number =>
   cluster
     .all("volume")
-    .filter((volume) => volume.node === node && volume.datastoreId === id)
+    .filter((volume) => volume.datastoreId === id && canAccess(cluster.store, node, volume))
     .reduce((free, volume) => free - volume.sizeGiB, sizeGiB);
 
 export type VolumeRequest = Omit<Volume, "id"> & {

@@ -1,4 +1,4 @@
-import { taskFailedCode } from "../../proxmox/home";
+import { isHostDown, taskFailedCode } from "../../proxmox/home";
 import { type Caller, ProxmoxCluster, root } from "../../proxmox/cluster";
 import {
   createMapping,
@@ -24,6 +24,7 @@ import {
   vendorResource,
 } from "../vendorResource";
 import { acl, role, token, user } from "./proxmoxve/access";
+import { haResource, haRule } from "./proxmoxve/ha";
 import { hostlessId, startingTask, vm } from "./proxmoxve/vm";
 
 type ClusterResource = VendorResource<ProxmoxCluster>;
@@ -52,6 +53,7 @@ const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
     "add the privilege to the token's role on the Proxmox host: " +
       "'pveum role modify hybrid --append 1 --privs <privilege>'",
   ],
+  [/No route to host/, "start the host, or see docs/runbooks/proxmox-hosts.md#a-host-is-lost"],
   [/out of space/, "free space on the datastore, or set another one in the stack file"],
   [/is locked/, "wait until the backup or other task has ended, then run 'pulumi up' again"],
   [/protection mode/, "set protection to false and run 'pulumi up' first"],
@@ -99,10 +101,12 @@ const image: ClusterResource = {
       deleteFile(api, id, text(inputs["nodeName"]));
     }),
   read: (cluster, id, recorded) => {
-    const file = findFile(cluster, id, text(recorded["nodeName"]));
-    if (file === undefined) return undefined;
-    const { node: nodeName, contentType, datastoreId, fileName, url } = file;
-    return { nodeName, contentType, datastoreId, fileName, url };
+    const host = text(recorded["nodeName"]);
+    const file = findFile(cluster, id, host);
+    // The provider takes every failed request for a missing file.
+    if (file === undefined || isHostDown(cluster.store, host ?? file.node)) return undefined;
+    const { node, contentType, datastoreId, fileName, url } = file;
+    return { nodeName: host ?? node, contentType, datastoreId, fileName, url };
   },
 };
 
@@ -148,6 +152,8 @@ export function proxmoxve(world: Store): ProviderModel {
     "proxmoxve:index/vmLegacy:VmLegacy": vm,
     "proxmoxve:download/file:File": image,
     "proxmoxve:hardware/mapping/pci:Pci": mapping,
+    "proxmoxve:index/haresource:Haresource": haResource,
+    "proxmoxve:index/harule:Harule": haRule,
     "proxmoxve:index/roleLegacy:RoleLegacy": role,
     "proxmoxve:index/userLegacy:UserLegacy": user,
     "proxmoxve:user/token:Token": token,
@@ -169,6 +175,8 @@ export function proxmoxve(world: Store): ProviderModel {
           ),
         );
         const vms = visible
+          // The provider skips hosts that do not respond.
+          .filter(({ node }) => !isHostDown(world, node))
           .filter(({ config }) => tags.every((tag) => config.tags.includes(tag)))
           .map(({ vmId, node, status, config }) => ({
             vmId,

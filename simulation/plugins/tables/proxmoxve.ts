@@ -29,6 +29,29 @@ export const proxmoxveTable: ProviderTable = {
         string: "comment maps[].comment maps[].subsystemId",
       }),
     },
+    // The two HA types are from the source of the provider, not from a running plugin.
+    "proxmoxve:index/haresource:Haresource": {
+      library: "framework",
+      imported: splitWords("comment failback group maxRelocate maxRestart resourceId state type"),
+      properties: properties({
+        boolean: "failback",
+        integer: "maxRelocate maxRestart",
+        "string computed": "type",
+        "string required": "resourceId",
+        string: "comment group state~started",
+      }),
+    },
+    "proxmoxve:index/harule:Harule": {
+      library: "framework",
+      imported: splitWords("affinity comment disable nodes resources rule strict type"),
+      properties: properties({
+        boolean: "disable~false strict~false",
+        "integer{}": "nodes",
+        "string required replaces": "rule type",
+        string: "affinity comment",
+        "string[] required set": "resources",
+      }),
+    },
     "proxmoxve:index/roleLegacy:RoleLegacy": {
       library: "sdk",
       imported: splitWords("roleId privileges"),

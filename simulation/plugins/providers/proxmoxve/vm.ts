@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ProxmoxCluster } from "../../../proxmox/cluster";
-import { proxmoxError } from "../../../proxmox/home";
+import { getHost, proxmoxError } from "../../../proxmox/home";
 import type { VmConfig } from "../../../proxmox/objects";
 import { hasPrivilege } from "../../../proxmox/permissions";
 import { startVm, stopVm } from "../../../proxmox/vmPower";
@@ -41,6 +41,7 @@ function read(cluster: ProxmoxCluster, id: string, recorded: Properties): Proper
   const vm = cluster.objects("vm").get(id);
   // Proxmox lists only VMs for which the account has this privilege.
   if (vm === undefined || !hasPrivilege(cluster, `/vms/${id}`, "VM.Audit")) return undefined;
+  getHost(cluster.store, vm.node);
   const { config, macAddress } = vm;
   const stored = config.stored as Properties;
   const slots = disksOf(cluster, vm.vmId).map(({ attachedTo }) => attachedTo?.slot);
@@ -68,9 +69,9 @@ function read(cluster: ProxmoxCluster, id: string, recorded: Properties): Proper
 
 /** The provider sends updates and deletions to the host in the state, which a migrated VM has left. */
 function checkHost(cluster: ProxmoxCluster, vmId: number, recorded: Properties): void {
-  const node = text(recorded["nodeName"]);
+  const node = getHost(cluster.store, text(recorded["nodeName"]) ?? "").name;
   if (getVm(cluster, vmId).node === node) return;
-  const file = `nodes/${node ?? ""}/qemu-server/${vmId}.conf`;
+  const file = `nodes/${node}/qemu-server/${vmId}.conf`;
   throw proxmoxError(500, `Configuration file '${file}' does not exist`);
 }
 
@@ -124,7 +125,7 @@ export const vm: VendorResource<ProxmoxCluster> = {
   },
   destroy: async (requests, { id, inputs }) => {
     const destroysUnreferencedDisks = flag(inputs["deleteUnreferencedDisksOnDestroy"], true);
-    await requests.sendUnlessGone("stop", (api) => {
+    await requests.send("stop", (api) => {
       checkHost(api, Number(id), inputs);
       stopVm(api, Number(id));
     });

@@ -1,0 +1,63 @@
+import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
+import { hostOf } from "../../config/planning/topology";
+import type { Settings } from "../../config/schema";
+import { changeSetting } from "../settings";
+import type { Store } from "../store";
+import { atlas, type Datastore, hostsSetting, type ProxmoxHost } from "./home";
+import { ownerPrivilegesSetting, ownerPrivilegesWithHa } from "./permissions";
+
+type Proxmox = Settings["sites"]["home"]["proxmox"];
+
+/** A stack file does not state which datastores are shared. Here, all are but those named `local…`. */
+function datastoresOf(proxmox: Proxmox): readonly Datastore[] {
+  const { imageDatastore, diskDatastore, volumeDatastore, moreVolumeDatastores } = proxmox;
+  const ofDisks = [diskDatastore, volumeDatastore, ...Object.values(moreVolumeDatastores)];
+  return [...new Set([imageDatastore, ...ofDisks])].map((id) => {
+    const hasFiles = id === imageDatastore;
+    const isLocal = id.startsWith("local");
+    return {
+      id,
+      ...(isLocal
+        ? { type: hasFiles ? "dir" : "zfspool" }
+        : { type: hasFiles ? "cephfs" : "rbd", isShared: true }),
+      contents: [
+        ...(hasFiles ? (["iso", "import"] as const) : []),
+        ...(ofDisks.includes(id) ? (["images"] as const) : []),
+      ],
+      sizeGiB: 4_000,
+    };
+  });
+}
+
+/** The hosts that a stack file names, with its bridge, its datastores and the GPUs of their VMs. */
+export function hostsOfStack({
+  nodes,
+  sites,
+}: Pick<Settings, "nodes" | "sites">): readonly ProxmoxHost[] {
+  const vms = nodes.filter((node) => node.site === "home");
+  const on = (host: string): typeof vms => vms.filter((vm) => hostOf(vm, sites) === host);
+  return proxmoxHosts({ nodes, sites }).map((name) => ({
+    name,
+    memoryMiB: Math.max(
+      atlas.memoryMiB,
+      on(name).reduce((sum, { memoryMiB }) => sum + memoryMiB, 0),
+    ),
+    bridges: [sites.home.proxmox.bridge],
+    pciDevices: on(name).flatMap(({ gpu }) => {
+      if (gpu === undefined) return [];
+      const { pciPath: path, deviceId: id, subsystemId, iommuGroup } = gpu;
+      return [{ path, id, subsystemId, iommuGroup }];
+    }),
+    datastores: datastoresOf(sites.home.proxmox),
+  }));
+}
+
+/** Gives a world the hosts and the role that a stack file needs. */
+export function setUpProxmox(world: Store, settings: Pick<Settings, "nodes" | "sites">): void {
+  const hosts = hostsOfStack(settings);
+  if (hosts.length === 0) return;
+  changeSetting(world, hostsSetting, hosts);
+  if (settings.sites.home.proxmox.ha) {
+    changeSetting(world, ownerPrivilegesSetting, ownerPrivilegesWithHa);
+  }
+}
