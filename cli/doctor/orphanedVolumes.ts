@@ -59,10 +59,10 @@ export function orphanedVolumes(
       })),
     ...proxmox
       .filter((disk) => isFromProxmoxDriver(disk) && !used.proxmox.has(disk.volid))
-      .map(({ volid, size }) => ({
+      .map(({ volid, size, host }) => ({
         subject: `Proxmox disk ${volid}`,
         seen: `${gib(size)}, not used by a PersistentVolume`,
-        removal: `pvesm free ${volid}`,
+        removal: `${host === undefined ? "" : `on ${host}: `}pvesm free ${volid}`,
       })),
   ];
 }

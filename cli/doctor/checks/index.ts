@@ -9,6 +9,7 @@ import { hetznerTokens } from "./hetznerTokens";
 import { lock } from "./lock";
 import { placeholders } from "./placeholders";
 import { prices } from "./prices";
+import { proxmoxHosts } from "./proxmoxHosts";
 import { proxmoxToken } from "./proxmoxToken";
 import { reachability } from "./reachability";
 import { secretsSet } from "./secretsSet";
@@ -23,6 +24,7 @@ export const checks: readonly Check[] = [
   placeholders,
   hetznerTokens,
   proxmoxToken,
+  proxmoxHosts,
   clock,
   certificates,
   reachability,

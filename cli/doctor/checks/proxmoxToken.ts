@@ -33,6 +33,9 @@ export const requiredPrivileges = [
   "Realm.AllocateUser",
 ] as const;
 
+/** Proxmox requires this for every change of HA. */
+const haPrivilege = "Sys.Console";
+
 const key = "proxmoxApiToken";
 
 async function checkPrivileges(context: CheckContext): Promise<Finding> {
@@ -41,8 +44,12 @@ async function checkPrivileges(context: CheckContext): Promise<Finding> {
     const fix = `pveum user token add hybrid@pve pulumi --privsep 0, then ${setSecretCommand(context, key)}`;
     return problem(key, "does not exist in Proxmox VE", fix);
   }
-  const missing = requiredPrivileges.filter((privilege) => !privileges.includes(privilege));
-  if (missing.length === 0) return ok(key, `has all ${requiredPrivileges.length} privileges`);
+  const needed = [
+    ...requiredPrivileges,
+    ...(context.settings.sites.home.proxmox.ha ? [haPrivilege] : []),
+  ];
+  const missing = needed.filter((privilege) => !privileges.includes(privilege));
+  if (missing.length === 0) return ok(key, `has all ${needed.length} privileges`);
   return problem(
     key,
     `lacks ${missing.join(", ")} at /`,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
 import { type CheckContext, UnavailableError } from "../checkContext";
 import {
   curlCommand,
@@ -53,31 +54,102 @@ export async function tokenPrivileges(
   return Object.keys(parsed.data.data["/"] ?? {});
 }
 
-const disksSchema = z.object({
-  data: z.array(z.object({ volid: z.string(), size: z.number().default(0) })),
+/** @param [subject, command] what the request lists, and how to list it by hand. @throws UnavailableError */
+async function list<T>(
+  context: CheckContext,
+  token: string,
+  path: string,
+  schema: z.ZodType<T>,
+  [subject, command]: readonly [string, string?],
+): Promise<T> {
+  const [url, response] = await get(context, path, token);
+  const { status, phrase } = response;
+  const body = z.object({ data: schema });
+  const parsed = status === 200 ? body.safeParse(jsonBody(url, response)) : undefined;
+  if (parsed?.success === true) return parsed.data.data;
+  throw new UnavailableError(
+    `Proxmox VE does not list ${subject}: HTTP ${status} ${phrase}`,
+    command ?? `pvesh get /${path}`,
+  );
+}
+
+/** The API returns 0 or 1, or omits the key. */
+const flag = z.coerce.boolean().default(false);
+
+const memberSchema = z.object({ type: z.string(), name: z.string(), online: flag });
+
+export type Host = z.infer<typeof memberSchema>;
+
+/** The hosts of the Proxmox cluster; one without a cluster. @throws UnavailableError */
+export const clusterHosts = async (
+  context: CheckContext,
+  token: string,
+): Promise<readonly Host[]> =>
+  (await list(context, token, "cluster/status", z.array(memberSchema), ["its hosts"])).filter(
+    ({ type }) => type === "node",
+  );
+
+export async function hasQdevice(context: CheckContext, token: string): Promise<boolean> {
+  const schema = z.record(z.string(), z.unknown());
+  const status = await list(context, token, "cluster/config/qdevice", schema, ["its QDevice"]);
+  return status["State"] === "Connected";
+}
+
+const interfacesSchema = z.array(
+  z.object({ address: z.string().optional(), address6: z.string().optional() }),
+);
+
+/** The addresses in the network configuration of a host. */
+export const hostAddresses = async (
+  context: CheckContext,
+  token: string,
+  host: string,
+): Promise<readonly string[]> =>
+  (
+    await list(context, token, `nodes/${host}/network`, interfacesSchema, [
+      `the addresses of ${host}`,
+    ])
+  ).flatMap(({ address, address6 }) => [address ?? [], address6 ?? []].flat());
+
+const datastoreSchema = z.object({
+  storage: z.string(),
+  content: z.string().transform((types) => types.split(",").filter(Boolean)),
+  active: flag,
+  shared: flag,
 });
 
-export type ProxmoxDisk = z.infer<typeof disksSchema>["data"][number];
+export type Datastore = z.infer<typeof datastoreSchema>;
 
-/** All disks of the datastores that hold Kubernetes volumes. @throws UnavailableError */
+export const datastoresOn = (
+  context: CheckContext,
+  token: string,
+  host: string,
+): Promise<readonly Datastore[]> =>
+  list(context, token, `nodes/${host}/storage`, z.array(datastoreSchema), [
+    `the datastores of ${host}`,
+  ]);
+
+const diskSchema = z.object({ volid: z.string(), size: z.number().default(0) });
+
+/** `host` is set in a stack with several hosts. */
+export type ProxmoxDisk = z.infer<typeof diskSchema> & { readonly host?: string };
+
+/** All disks of the datastores that hold Kubernetes volumes, each once. @throws UnavailableError */
 export async function proxmoxDisks(
   context: CheckContext,
   token: string,
 ): Promise<readonly ProxmoxDisk[]> {
-  const { node, volumeDatastore, moreVolumeDatastores } = context.settings.sites.home.proxmox;
-  const disks: ProxmoxDisk[] = [];
-  for (const datastore of new Set([volumeDatastore, ...Object.values(moreVolumeDatastores)])) {
-    const path = `nodes/${node}/storage/${datastore}/content?content=images`;
-    const [url, response] = await get(context, path, token);
-    const { status, phrase } = response;
-    const parsed = status === 200 ? disksSchema.safeParse(jsonBody(url, response)) : undefined;
-    if (parsed?.success !== true) {
-      throw new UnavailableError(
-        `Proxmox VE does not list the disks of ${datastore}: HTTP ${status} ${phrase}`,
-        `pvesm list ${datastore}`,
-      );
+  const { volumeDatastore, moreVolumeDatastores } = context.settings.sites.home.proxmox;
+  const hosts = proxmoxHosts(context.settings);
+  const disks = new Map<string, ProxmoxDisk>();
+  for (const host of hosts) {
+    for (const datastore of new Set([volumeDatastore, ...Object.values(moreVolumeDatastores)])) {
+      const path = `nodes/${host}/storage/${datastore}/content?content=images`;
+      const what = [`the disks of ${datastore}`, `pvesm list ${datastore}`] as const;
+      for (const disk of await list(context, token, path, z.array(diskSchema), what)) {
+        disks.set(disk.volid, { ...disk, ...(hosts.length > 1 && { host }) });
+      }
     }
-    disks.push(...parsed.data.data);
   }
-  return disks;
+  return [...disks.values()];
 }

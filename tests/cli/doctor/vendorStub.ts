@@ -14,6 +14,8 @@ export interface World {
   /** Privileges at `/` by token. */
   readonly proxmoxTokens: Readonly<Record<string, readonly string[]>>;
   readonly proxmoxDisks: readonly { readonly volid: string; readonly size: number }[];
+  /** Further responses of Proxmox VE, by path. */
+  readonly proxmoxData?: Readonly<Record<string, unknown>>;
   /** Objects of the bucket with their modification times. */
   readonly objects: Readonly<Record<string, Date>>;
   readonly bucketKeyId: string;
@@ -57,7 +59,7 @@ function proxmox(world: World, url: URL, authorization: string): Reply {
   if (held === undefined) return { status: 401, phrase: "no such token", body: '{"data":null}' };
   const data = url.pathname.endsWith("/access/permissions")
     ? { "/": Object.fromEntries(held.map((privilege) => [privilege, 1])) }
-    : world.proxmoxDisks;
+    : (world.proxmoxData?.[url.pathname.replace("/api2/json/", "")] ?? world.proxmoxDisks);
   return json(200, { data });
 }
 
