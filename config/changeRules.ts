@@ -41,6 +41,17 @@ const otherNetwork = refused(
   "Proxmox would move all running VMs at once, with their old addresses",
   "move one VM at a time in Proxmox, then run `pulumi refresh --stack <stack>`; if the addresses change too, replace each VM (docs/runbooks/move-vms.md#another-bridge-or-vlan)",
 );
+const otherHost = {
+  ...nodeByNode,
+  note: "With `ha`, Proxmox migrates the running VMs.",
+  refusal: {
+    ...refused(
+      "a VM and its local volumes stay on their host",
+      `${replaceNode}, or migrate a VM without a GPU in Proxmox and run \`pulumi refresh --stack <stack>\`; for one VM after the other. Then move the local volumes (docs/runbooks/move-vms.md#another-proxmox-host)`,
+    ).refusal,
+    when: "a VM that HA does not manage",
+  },
+};
 const otherLocation = refused("a server and its address cannot move", otherNode);
 const otherPrimaryIp = refused(
   "the server would be powered off, and etcd and the other nodes know its old address",
@@ -137,11 +148,11 @@ const rules = {
   "sites.home.nameservers": nodeByNode,
   "sites.home.underlayMtuBytes": nodeByNode,
   "sites.home.proxmox.endpoint": { ...inPlace, note: "It must lead to the same Proxmox cluster." },
-  "sites.home.proxmox.node": refused(
-    "the VMs and the Proxmox volumes stay on their host",
-    "migrate one VM at a time in Proxmox, run `pulumi refresh --stack <stack>`, replace each VM that has a GPU, and move the volumes (docs/runbooks/move-vms.md#another-proxmox-host)",
-  ),
-  "sites.home.proxmox.ha": inPlace,
+  "sites.home.proxmox.node": otherHost,
+  "sites.home.proxmox.ha": {
+    ...inPlace,
+    note: "Needs the privilege `Sys.Console`, also to switch it off. Migrates each VM to its host.",
+  },
   "sites.home.proxmox.insecure": inPlace,
   "sites.home.proxmox.bridge": otherNetwork,
   "sites.home.proxmox.vlanId": otherNetwork,
@@ -192,7 +203,7 @@ const rules = {
     "the running VM keeps its address, and etcd and the other nodes know it",
     `${replaceNode} (docs/runbooks/move-vms.md#other-addresses)`,
   ),
-  "nodes[].host": { ...inPlace, note: "Applies to new VMs." },
+  "nodes[].host": otherHost,
   "nodes[].vmId": refused(
     "the VM would be deleted, and its Kubernetes node keeps the old id",
     otherNode,

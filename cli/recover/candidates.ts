@@ -83,6 +83,8 @@ const lookups: Readonly<Record<string, (inputs: Inputs) => Lookup | undefined>> 
   "hcloud:index/server:Server": byName("servers"),
   [vmType]: byId("/", "nodeName", "vmId"),
   "proxmoxve:hardware/mapping/pci:Pci": byId("", "name"),
+  "proxmoxve:index/haresource:Haresource": byId("", "resourceId"),
+  "proxmoxve:index/harule:Harule": byId("", "rule"),
   "proxmoxve:index/roleLegacy:RoleLegacy": byId("", "roleId"),
   "proxmoxve:index/userLegacy:UserLegacy": byId("", "userId"),
   "proxmoxve:user/token:Token": byId("!", "userId", "tokenName"),

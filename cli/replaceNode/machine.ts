@@ -1,4 +1,6 @@
+import { imageKind } from "../../components/schematic";
 import { type Json, objectsAt, textAt, valueAt } from "../../config/json";
+import { imageSuffix } from "../../config/planning/proxmoxHosts";
 import { resourceType } from "../../config/resourceTypes";
 import { createContext } from "../doctor/createContext";
 import { jsonBody, sendRequest } from "../doctor/http";
@@ -24,18 +26,29 @@ export function identityOf(stack: Stack, node: DeployedNode): string {
  * Options of `pulumi preview` and `pulumi up` that change only this node and its boot image. Such a run
  * needs no Kubernetes API, which the program may reach through this very node.
  */
-export function pulumiOptions(node: DeployedNode, replaces: boolean): readonly string[] {
+export function pulumiOptions(
+  { settings }: Stack,
+  node: DeployedNode,
+  replaces: boolean,
+): readonly string[] {
   const own = (type: string, suffix = ""): string =>
     `**$${resourceType.talosNode}$${type}::${node.name}${suffix}`;
-  const shared = (type: string): string => `**${resourceType.hybridCluster}$${type}::**`;
+  const shared = (type: string, name = "**"): string =>
+    `**${resourceType.hybridCluster}$${type}::${name}`;
   const targets = [
     own(typeOf(node)),
     own(resourceType.configurationApply),
     ...(node.site === "home"
       ? [
           own(resourceType.pciMapping, "-gpu"),
+          own(resourceType.haResource),
+          own(resourceType.haRule),
           shared(resourceType.schematic),
-          shared(resourceType.homeImage),
+          // Another host may be down.
+          shared(
+            resourceType.homeImage,
+            `*-image-${imageKind(node)}${imageSuffix(settings, node)}`,
+          ),
         ]
       : []),
   ];

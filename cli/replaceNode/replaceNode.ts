@@ -29,7 +29,7 @@ const refused = ({ name }: DeployedNode, reasons: readonly string[]): Error =>
 /** Prints the preview at its end, unless its errors have a cause with a message of its own. */
 async function preview(stack: Stack, node: DeployedNode, replaces: boolean): Promise<void> {
   stack.log("previewing the replacement …");
-  const args = ["preview", "--suppress-progress", ...pulumiOptions(node, replaces)];
+  const args = ["preview", "--suppress-progress", ...pulumiOptions(stack, node, replaces)];
   const { code, output } = await tryPulumi(stack, args, replacing(node));
   const pending = code === 0 ? [] : otherChanges(stack, output);
   if (pending.length > 0) throw refused(node, pending);
@@ -94,7 +94,7 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
     if (plan !== undefined) await retire(stack, plan);
     // The stack file may have changed since the first run, so a continued run has its own preview.
     if (!isOld) await preview(stack, node, false);
-    const up = ["up", "--yes", "--skip-preview", ...pulumiOptions(node, isOld)];
+    const up = ["up", "--yes", "--skip-preview", ...pulumiOptions(stack, node, isOld)];
     await pulumi(stack, up, { ...replacing(node), isShown: true });
     const controlPlanes = stack.controlPlanes.map((one) =>
       one.name === node.name ? { ...one, address: addressAfter(stack, node) } : one,

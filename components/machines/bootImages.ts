@@ -3,8 +3,9 @@ import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import { changeCommand } from "../../config/fix";
+import { imageSuffix } from "../../config/planning/proxmoxHosts";
+import { hasSite, hostOf } from "../../config/planning/topology";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
-import { hasSite } from "../../config/planning/topology";
 import {
   diskImageUrl,
   imageKind,
@@ -68,25 +69,31 @@ export function bootImages(
 ): BootImages {
   const { talosVersion } = settings.cluster;
   const downloads = new Map<string, proxmox.download.File>();
+  const schematics = new Map<string, talos.imagefactory.Schematic>();
 
-  const register = (kind: string, { document }: Schematic): talos.imagefactory.Schematic =>
-    new talos.imagefactory.Schematic(`${name}-${kind}`, { schematic: document }, opts);
+  const register = (kind: string, { document }: Schematic): talos.imagefactory.Schematic => {
+    const schematic =
+      schematics.get(kind) ??
+      new talos.imagefactory.Schematic(`${name}-${kind}`, { schematic: document }, opts);
+    schematics.set(kind, schematic);
+    return schematic;
+  };
 
   const download = (node: HomeNodeSettings): proxmox.download.File => {
-    const { node: nodeName, imageDatastore } = settings.sites.home.proxmox;
     const kind = imageKind(node);
-    const existing = downloads.get(kind);
+    const suffix = imageSuffix(settings, node);
+    const imageName = `${name}-image-${kind}${suffix}`;
+    const existing = downloads.get(imageName);
     if (existing !== undefined) return existing;
     const schematic = nodeSchematic(settings, node);
-    const imageName = `${name}-image-${kind}`;
     const file = new proxmox.download.File(
       imageName,
       {
-        nodeName,
-        datastoreId: imageDatastore,
+        nodeName: hostOf(node, settings.sites),
+        datastoreId: settings.sites.home.proxmox.imageDatastore,
         contentType: "import",
         url: diskImageUrl("nocloud", schematic.id, talosVersion),
-        fileName: `talos-${talosVersion}-${schematic.id.slice(0, 12)}.qcow2`,
+        fileName: `talos-${talosVersion}-${schematic.id.slice(0, 12)}${suffix}.qcow2`,
         // Do not download the image again if its size at the factory changes.
         overwrite: false,
         // Adopts the file of an interrupted run. The name contains version and schematic, so it is the same image.
@@ -98,7 +105,7 @@ export function bootImages(
         hooks: { onError: [awaitImageBuild(imageName)] },
       },
     );
-    downloads.set(kind, file);
+    downloads.set(imageName, file);
     return file;
   };
 

@@ -1,16 +1,14 @@
-import { connect } from "node:net";
-import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import { deployedStack } from "../../config/deployedStack";
 import { messageOf } from "../../config/messageOf";
-import type { DeployedNode } from "../../config/planning/deployedNodes";
+import type { DeployedNode, DeployedVm } from "../../config/planning/deployedNodes";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
-import { simulatedVariable } from "../../config/simulatedRun";
 import { hasSite } from "../../config/planning/topology";
+import { type ListedVm, listVms, refreshCommand } from "./movedVms";
 
-const connectMilliseconds = 3_000;
+export { checkConnection } from "./movedVms";
 
 /** Warnings about the servers of these nodes that are off. */
 export const serverWarnings = (
@@ -24,40 +22,48 @@ export const serverWarnings = (
         `${name}: the server is switched off, and 'pulumi up' does not start it. Fix: hcloud server poweron ${name}`,
     );
 
-/** Warnings about the VMs of these nodes that are stopped, or on another Proxmox node than the stack file's. */
+interface VmContext {
+  /** The host of each VM without a `host`. */
+  readonly proxmoxNode: string;
+  readonly stack: string;
+  readonly ha?: boolean;
+  /** The nodes of the stack file. */
+  readonly entries?: Settings["nodes"];
+}
+
+function warningsOfVm(
+  { name, host: recorded, hasGpu }: DeployedVm,
+  { vmId, nodeName, status }: ListedVm,
+  { proxmoxNode, stack, ha = false, entries = [] }: VmContext,
+): readonly string[] {
+  const entry = entries.filter((one) => one.site === "home").find((one) => one.name === name);
+  const wanted = entry?.host ?? proxmoxNode;
+  const refresh = nodeName === recorded ? undefined : refreshCommand(name, stack);
+  const isRemoved = entries.length > 0 && entry === undefined;
+  // With HA, all hosts have the volumes, and the VM returns by itself.
+  const isAway = nodeName !== wanted && !isRemoved && !(ha && !hasGpu);
+  return [
+    status === "stopped" &&
+      `${name}: the VM is switched off. Fix: run 'qm start ${vmId}' on ${nodeName}, or add --refresh to 'pulumi up', which then starts it`,
+    isAway
+      ? `${name}: the VM is on ${nodeName}, and cannot attach local volumes of ${wanted}. Fix: migrate it back, or ` +
+        `${refresh === undefined ? "" : `run ${refresh} and `}set its 'host' (docs/runbooks/move-vms.md#another-proxmox-host)`
+      : refresh !== undefined &&
+        `${name}: the VM has moved from ${recorded} to ${nodeName}. Its next update or deletion needs a refresh. Fix: ${refresh}`,
+  ].filter((warning) => warning !== false);
+}
+
+/** Warnings about the VMs of these nodes that are stopped, or on another host than the state or the stack file has. */
 export const vmWarnings = (
   nodes: readonly DeployedNode[],
-  vms: readonly { readonly vmId: number; readonly nodeName: string; readonly status?: string }[],
-  { proxmoxNode, stack }: { readonly proxmoxNode: string; readonly stack: string },
+  vms: readonly ListedVm[],
+  context: VmContext,
 ): readonly string[] =>
   nodes.flatMap((node) => {
-    const vm = node.site === "home" ? vms.find(({ vmId }) => vmId === node.vmId) : undefined;
-    if (node.site !== "home" || vm === undefined) return [];
-    const { vmId, nodeName, status } = vm;
-    const refresh = nodeName === node.host ? "" : `run 'pulumi refresh --stack ${stack}'. Then `;
-    return [
-      status === "stopped" &&
-        `${node.name}: the VM is switched off. Fix: run 'qm start ${vmId}' on ${nodeName}, or add --refresh to 'pulumi up', which then starts it`,
-      nodeName !== proxmoxNode &&
-        `${node.name}: the VM is on ${nodeName}, and cannot attach volumes of ${proxmoxNode}. ` +
-          `Fix: ${refresh}migrate it back, or move all VMs (docs/runbooks/move-vms.md#another-proxmox-host)`,
-    ].filter((warning) => warning !== false);
+    if (node.site !== "home") return [];
+    const vm = vms.find(({ vmId }) => vmId === node.vmId);
+    return vm === undefined ? [] : warningsOfVm(node, vm, context);
   });
-
-/** The provider has no timeout, and would wait for minutes for a host that is down. */
-export function checkConnection(endpoint: string): Promise<void> {
-  const { hostname, port } = new URL(endpoint);
-  const host = hostname.replace(/^\[(.*)\]$/, "$1");
-  return new Promise<void>((resolve, reject) => {
-    const socket = connect({ host, port: Number(port || 443), timeout: connectMilliseconds });
-    socket.on("connect", () => {
-      socket.destroy();
-      resolve();
-    });
-    socket.on("timeout", () => socket.destroy(new Error(`${endpoint} does not respond`)));
-    socket.on("error", reject);
-  });
-}
 
 /**
  * Warns of servers and VMs that are off. Without a refresh, the engine does not see them. A vendor that does
@@ -67,7 +73,7 @@ export async function reportMachineStatus(
   settings: Settings,
   parent: pulumi.Resource,
 ): Promise<void> {
-  const { cluster, sites } = settings;
+  const { cluster, sites, nodes: entries } = settings;
   // A site that has lost its last node has no provider.
   const nodes = (await deployedStack()).nodes.filter(
     ({ name, site }) => name !== replacedNode() && hasSite(settings, site),
@@ -78,10 +84,9 @@ export async function reportMachineStatus(
       return serverWarnings(nodes, (await hcloud.getServers({ withSelector }, { parent })).servers);
     },
     home: async () => {
-      const { endpoint, node: proxmoxNode } = sites.home.proxmox;
-      if (process.env[simulatedVariable] === undefined) await checkConnection(endpoint);
-      const { vms } = await proxmox.getVmsLegacy({ tags: [cluster.name] }, { parent });
-      return vmWarnings(nodes, vms, { proxmoxNode, stack: pulumi.getStack() });
+      const { endpoint, node: proxmoxNode, ha } = sites.home.proxmox;
+      const vms = await listVms(cluster.name, endpoint, parent);
+      return vmWarnings(nodes, vms, { proxmoxNode, ha, entries, stack: pulumi.getStack() });
     },
   };
   await Promise.all(

@@ -1,9 +1,13 @@
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { prefixLengthOf } from "../../config/cidr";
+import { isHaManaged } from "../../config/planning/proxmoxHosts";
+import { hostOf } from "../../config/planning/topology";
 import { replacedNode } from "../../config/replaceRun";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
+import { highAvailability } from "./highAvailability";
 import type { Machine, MachineOptions } from "./machine";
+import { listVms, rejectStaleHost } from "./movedVms";
 import { systemDiskError, systemDiskInterface } from "./systemDisk";
 
 /** Settings that all home VMs of a cluster share. */
@@ -40,7 +44,8 @@ export function proxmoxMachine(
   opts: MachineOptions,
 ): Machine {
   const { clusterName, home, imageId } = args;
-  const { bridge, vlanId, diskDatastore, node: proxmoxNode } = home.proxmox;
+  const { bridge, vlanId, diskDatastore, endpoint } = home.proxmox;
+  const proxmoxNode = hostOf(node, { home });
   const mapping = node.gpu && gpuMapping(node, node.gpu, proxmoxNode, parent);
   const vm = new proxmox.VmLegacy(
     node.name,
@@ -104,10 +109,18 @@ export function proxmoxMachine(
     {
       ...opts,
       parent,
+      hooks: {
+        ...opts.hooks,
+        // Before the gate waits for the control planes.
+        beforeUpdate: [
+          rejectStaleHost(node.name, () => listVms(clusterName, endpoint, parent)),
+          ...(opts.hooks?.beforeUpdate ?? []),
+        ],
+      },
       protect: node.role === "controlplane" || node.gpu !== undefined || node.localPathGiB > 0,
       // VM id and address are unique.
       deleteBeforeReplace: true,
-      // The CSI driver attaches disks. Neither a new image nor a migration by hand may replace the VM.
+      // The CSI driver attaches disks. Neither a new image nor a move to another host may replace the VM.
       ignoreChanges: ["disks", "nodeName"],
     },
   );
@@ -124,5 +137,7 @@ export function proxmoxMachine(
   }
   // A new VM can have the same id, but Proxmox generates a new MAC address.
   const identity = vm.networkDevices.apply((devices) => devices[0]?.macAddress ?? "");
-  return { resource: vm, address: pulumi.output(node.address), identity };
+  const machine = { resource: vm, address: pulumi.output(node.address), identity };
+  if (isHaManaged(node, home.proxmox)) highAvailability(node, proxmoxNode, machine, parent);
+  return machine;
 }

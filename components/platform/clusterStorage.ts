@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { hasOtherLocations } from "../../config/nodeLabels";
+import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
 import type { Settings } from "../../config/schema";
 import { placementOf } from "../../config/planning/placement";
 import { hasSite } from "../../config/planning/topology";
@@ -114,7 +115,7 @@ export class ClusterStorage extends pulumi.ComponentResource {
       const release = install(
         "proxmox",
         chart,
-        proxmoxCsiValues(proxmox, openDigest(account.config), defaultClass),
+        proxmoxCsiValues(proxmox, openDigest(account.config), defaultClass, proxmoxHosts(settings)),
         [proxmoxConfig, ...account.grants, ...needs],
         rejectDatastoreChange(name),
       );

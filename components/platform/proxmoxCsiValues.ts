@@ -31,6 +31,7 @@ export function proxmoxCsiValues(
   proxmox: Pick<Proxmox, "node" | "volumeDatastore" | "moreVolumeDatastores">,
   configHash: pulumi.Input<string>,
   defaultClass: string,
+  hosts: readonly string[] = [proxmox.node],
 ) {
   return {
     existingConfigSecret: proxmoxCsiSecret.name,
@@ -59,7 +60,8 @@ export function proxmoxCsiValues(
         {
           matchLabelExpressions: [
             { key: "topology.kubernetes.io/region", values: [homeRegion] },
-            { key: "topology.kubernetes.io/zone", values: [proxmox.node] },
+            // The driver binds a volume to its host only if the datastore is local.
+            { key: "topology.kubernetes.io/zone", values: [...hosts] },
           ],
         },
       ],

@@ -1,11 +1,12 @@
 import { placeholder, removalFix, settingFix } from "../fix";
+import { hostOf } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
 import { type Check, homeNodesOf } from "./check";
 
 /** The PCI address without the function. All functions of a device are passed through together. */
 const deviceOf = (pciPath: string): string => pciPath.replace(/\.[0-7]$/, "");
 
-/** Checks that each GPU belongs to one VM, and that this VM is a worker without a local-path volume. */
+/** Checks that each GPU of a host belongs to one VM, and that this VM is a worker without a local-path volume. */
 export const gpu: Check = (settings) => {
   const problems: Problem[] = [];
   const owners = new Map<string, string>();
@@ -19,8 +20,9 @@ export const gpu: Check = (settings) => {
     for (const [key, device] of Object.entries(devices)) {
       if (device === undefined) continue;
       const path = `${nodePath}.gpu.${key}`;
-      const owner = owners.get(device);
-      owners.set(device, owner ?? path);
+      const place = `${hostOf(node, settings.sites) ?? ""} ${device}`;
+      const owner = owners.get(place);
+      owners.set(place, owner ?? path);
       if (owner === undefined) continue;
       const message = `expected an unused device, got ${device}, which hybrid:${owner} uses`;
       problems.push({ path, message, ...removalFix(`${nodePath}.gpu`) });

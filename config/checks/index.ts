@@ -29,6 +29,7 @@ import { localPathSize } from "./localPathSize";
 import { mtu } from "./mtu";
 import { hostBits, overlappingNetworks } from "./networks";
 import { placementGroup } from "./placementGroup";
+import { proxmoxHa } from "./proxmoxHa";
 import { publicAddresses } from "./publicAddresses";
 import { publishedPorts } from "./publishedPorts";
 import { quorumMembers } from "./quorumMembers";
@@ -53,6 +54,7 @@ const inOrder: readonly Check[] = [
   mtu,
   homeLan,
   endpoints,
+  proxmoxHa,
   extensions,
   talosPatches,
   helmValues,

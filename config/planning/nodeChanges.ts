@@ -5,6 +5,7 @@ import { formatValue } from "../problem";
 import type { HomeNodeSettings, NodeSettings, Settings, VpsNodeSettings } from "../schema";
 import { type ServerType, serverTypes } from "../serverTypes";
 import type { DeployedNode, DeployedServer, DeployedVm } from "./deployedNodes";
+import { isHaManaged } from "./proxmoxHosts";
 import { type RefusedChange, refusedChange } from "./refusedChange";
 
 type Value = string | number | undefined;
@@ -92,10 +93,26 @@ function otherGpu(
   ];
 }
 
+/** The host from which a VM would have to move. One that was migrated by hand keeps its zone, and stays where it is. */
+const hostFor = (wanted: string, { host, zone }: DeployedVm): string =>
+  zone === wanted ? zone : host;
+
+/** HA migrates a running VM to the host of its rule. */
+function otherHost(
+  node: HomeNodeSettings,
+  vm: DeployedVm,
+  entry: string,
+  sites: Settings["sites"],
+): readonly RefusedChange[] {
+  if (node.host === undefined || isHaManaged(node, sites.home.proxmox)) return [];
+  return ifChanged("nodes[].host", entry, vm, [hostFor(node.host, vm), node.host]);
+}
+
 function changesOfNode(
   node: NodeSettings,
   deployed: DeployedNode,
   entry: string,
+  sites: Settings["sites"],
 ): readonly RefusedChange[] {
   const changed = (key: RefusedKey, ...values: [Value, Value]): readonly RefusedChange[] =>
     ifChanged(key, entry, deployed, values);
@@ -116,6 +133,7 @@ function changesOfNode(
       ...changed("nodes[].address", deployed.address, node.address),
       ...changed("nodes[].vmId", deployed.vmId, node.vmId),
       ...changed("nodes[].systemDiskGiB", deployed.systemDiskGiB, node.systemDiskGiB),
+      ...otherHost(node, deployed, entry, sites),
       ...otherGpu(node, deployed, entry),
     ];
   }
@@ -142,14 +160,16 @@ function takenOver(
 
 /** Changes of `hybrid:nodes` that a running server or VM cannot take. */
 export function nodeChanges(
-  { nodes }: Settings,
+  { nodes, sites }: Settings,
   deployed: readonly DeployedNode[],
 ): readonly RefusedChange[] {
   const removed = deployed.filter(({ name }) => !nodes.some((node) => node.name === name));
   return nodes.flatMap((node, index) => {
     const own = deployed.find(({ name }) => name === node.name);
     const entry = `nodes[${index}]`;
-    return own === undefined ? takenOver(node, removed, entry) : changesOfNode(node, own, entry);
+    return own === undefined
+      ? takenOver(node, removed, entry)
+      : changesOfNode(node, own, entry, sites);
   });
 }
 
@@ -165,13 +185,14 @@ export function homeChanges(
   const changed = (
     key: "bridge" | "diskDatastore" | "node" | "vlanId",
     valueOf: (vm: DeployedVm) => Value,
+    affected = vms,
   ): readonly RefusedChange[] => {
-    const differing = vms.filter((vm) => valueOf(vm) !== wanted[key]);
+    const differing = affected.filter((vm) => valueOf(vm) !== wanted[key]);
     const [first] = differing;
     if (first === undefined) return [];
     const path = `sites.home.proxmox.${key}` as const;
     const names = differing.map(({ name }) => name).join(", ");
-    const isStarted = vms.some((vm) => valueOf(vm) !== valueOf(first));
+    const isStarted = affected.some((vm) => valueOf(vm) !== valueOf(first));
     return [
       refusedChange(path, {
         path,
@@ -184,9 +205,17 @@ export function homeChanges(
   const moving = vms.filter((vm) => vm.bridge !== wanted.bridge || vm.vlanId !== wanted.vlanId);
   // One VM may follow the others, which also reverts a change by hand.
   const followsOthers = moving.length === 1 && vms.length > 1;
+  const onDefaultHost = vms.filter(({ name }) =>
+    nodes.some(
+      (node) =>
+        node.name === name &&
+        node.site === "home" &&
+        node.host === undefined &&
+        !isHaManaged(node, wanted),
+    ),
+  );
   return [
-    // A VM that was migrated by hand keeps its zone, and stays where it is.
-    ...changed("node", ({ host, zone }) => (zone === wanted.node ? zone : host)),
+    ...changed("node", (vm) => hostFor(wanted.node, vm), onDefaultHost),
     ...(followsOthers ? [] : changed("bridge", ({ bridge }) => bridge)),
     ...(followsOthers ? [] : changed("vlanId", ({ vlanId }) => vlanId)),
     ...changed("diskDatastore", ({ diskDatastore }) => diskDatastore ?? wanted.diskDatastore),

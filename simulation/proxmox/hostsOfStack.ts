@@ -1,7 +1,7 @@
 import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
 import { hostOf } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
-import { changeSetting } from "../settings";
+import { changeSetting, setting } from "../settings";
 import type { Store } from "../store";
 import { atlas, type Datastore, hostsSetting, type ProxmoxHost } from "./home";
 import { ownerPrivilegesSetting, ownerPrivilegesWithHa } from "./permissions";
@@ -52,11 +52,13 @@ export function hostsOfStack({
   }));
 }
 
-/** Gives a world the hosts and the role that a stack file needs. */
+/** Gives a world the hosts and the role that a stack file needs. The hosts of an earlier call stay. */
 export function setUpProxmox(world: Store, settings: Pick<Settings, "nodes" | "sites">): void {
   const hosts = hostsOfStack(settings);
   if (hosts.length === 0) return;
-  changeSetting(world, hostsSetting, hosts);
+  const earlier = setting<readonly ProxmoxHost[]>(world, hostsSetting, []);
+  const others = earlier.filter(({ name }) => !hosts.some((host) => host.name === name));
+  changeSetting(world, hostsSetting, [...hosts, ...others]);
   if (settings.sites.home.proxmox.ha) {
     changeSetting(world, ownerPrivilegesSetting, ownerPrivilegesWithHa);
   }

@@ -2,21 +2,23 @@ import { isNodeMachine } from "../../read/ancestry";
 import { programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, toText } from "../../../config/values";
+import { elementReaders, formatJson, toText } from "../../../config/values";
 
 const wanted = { deleteUnreferencedDisksOnDestroy: false, onBoot: true };
 
 /**
- * High availability moves a VM away from its GPU and its disks. A VM that deletes unreferenced disks
+ * High availability moves a VM away from its GPU and its local disks. The program's own HA resources are for VMs
+ * without a GPU on shared datastores. A VM that deletes unreferenced disks
  * deletes the volumes of the cluster.
  */
 export const homeMachinesStayOnTheirHost = programRule(
   {
     name: "home-machines-stay-on-their-host",
-    description: "Proxmox neither moves the VM of a node nor deletes the volumes of the cluster.",
+    description:
+      "Proxmox moves the VM of a node only with `sites.home.proxmox.ha` and without a GPU, and deletes no volumes of the cluster.",
     severity: "high",
     remediationSteps:
-      "remove the high availability resource; set `deleteUnreferencedDisksOnDestroy: false` and `onBoot: true` on the VM.",
+      "remove your high availability resource, and set `sites.home.proxmox.ha` instead; set `deleteUnreferencedDisksOnDestroy: false` and `onBoot: true` on the VM.",
     thresholds: {},
   },
   ({ inputs }, _settings, report) => {
@@ -30,6 +32,8 @@ export const homeMachinesStayOnTheirHost = programRule(
           const id = toText(props["resourceId"]);
           const moved = machines.find((vm) => id === `vm:${toText(vm.props["vmId"])}`);
           if (moved === undefined) return;
+          const isOwn = urn.endsWith(`$${resourceType.talosNode}$${type}::${moved.name}`);
+          if (isOwn && elementReaders(moved.props["hostpcis"]).length === 0) return;
           const actual = `moves VM '${moved.name}' between hosts`;
           report({ subject: `'${name}' (${type})`, actual, expected: "no node", urn });
         }),

@@ -72,6 +72,7 @@ const examples: Readonly<
   },
   "nodes[].primaryIpv4.address": { edits: { "nodes[0].primaryIpv4.address": "198.51.100.99" } },
   "nodes[].address": { edits: { "nodes[2].address": "192.168.20.99" } },
+  "nodes[].host": { edits: { "nodes[3].host": "borealis" } },
   "nodes[].vmId": { edits: { "nodes[3].vmId": 2_999 } },
   "nodes[].systemDiskGiB": { edits: { "nodes[3].systemDiskGiB": 200 } },
   "nodes[].gpu": { edits: { "nodes[3].gpu": { pciPath: "0000:02:00" } } },
@@ -127,6 +128,29 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     ),
   });
   const vms = ["talos-pve-cp-0", worker, gpuNode];
+
+  it("accepts another host for a VM that is there, or that HA migrates", () => {
+    const moved = { "nodes[3].host": "borealis" };
+    expect(refused(moved, refreshed({ host: "borealis" }, worker))).toEqual([]);
+    expect(refused({ "nodes[3].host": "atlas" }, refreshed({ host: "borealis" }, worker))).toEqual(
+      [],
+    );
+    const withHa = { ...moved, [`${proxmox}.ha`]: true };
+    expect(refused(withHa)).toEqual([]);
+    expect(refused({ ...withHa, "nodes[4].host": "borealis" })).toEqual(["nodes[4].host"]);
+  });
+
+  it("only asks for a refresh of a VM that HA has moved", () => {
+    const found = [{ vmId: 2_201, nodeName: "borealis" }];
+    const context = { proxmoxNode: "atlas", stack: "prod", ha: true };
+    expect(vmWarnings(deployed.nodes, found, context)).toEqual([
+      expect.stringMatching(
+        /has moved from atlas to borealis.*--target '\*\*:VmLegacy::talos-pve-worker-0'$/,
+      ),
+    ]);
+    const { nodes = [] } = refreshed({ host: "borealis" }, worker);
+    expect(vmWarnings(nodes, found, context)).toEqual([]);
+  });
 
   it("accepts its stack file without a warning", () => {
     expect(deployed.nodes).toHaveLength(running.nodes.length);

@@ -19,10 +19,17 @@ const highAvailability = (resourceId: string): Subject => ({
   name: "x",
   inputs: { resourceId },
 });
+const ownHa: Subject = {
+  type: "proxmoxve:index/haresource:Haresource",
+  name: "vm",
+  inputs: { resourceId: "vm:2201" },
+  parent: nodeOf("vm"),
+};
 
 describeRule(homeMachinesStayOnTheirHost, {
   accepts: [
     { of: "a VM that stays on its host", resources: [vm({})] },
+    { of: "the program's high availability of a node", resources: [vm({}), ownHa] },
     {
       of: "high availability of an owner's VM",
       resources: [vm({}), ownersVm({ vmId: 300, onBoot: false }), highAvailability("vm:300")],
@@ -34,6 +41,13 @@ describeRule(homeMachinesStayOnTheirHost, {
       resources: [vm({}), highAvailability("vm:2201")],
       findings: [
         "'x' (proxmoxve:index/haresourceLegacy:HaresourceLegacy): moves VM 'vm' between hosts, expected no node",
+      ],
+    },
+    {
+      of: "the program's high availability of a node with a GPU",
+      resources: [vm({ hostpcis: [{ device: "hostpci0", mapping: "gpu" }] }), ownHa],
+      findings: [
+        "'vm' (proxmoxve:index/haresource:Haresource): moves VM 'vm' between hosts, expected no node",
       ],
     },
     {
