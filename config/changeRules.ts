@@ -116,7 +116,10 @@ const rules = {
   "cluster.core": { ...inPlace, note: "Moves the operators and the API endpoint." },
   "cluster.apiThrough": inPlace,
   "cluster.allowDownPeerBypass": nodeByNode,
-  "cluster.discoveryEndpoint": nodeByNode,
+  "cluster.discoveryEndpoint": {
+    ...nodeByNode,
+    note: "Nodes at different services do not find each other: change all nodes with talosctl first (docs/network.md#discovery-service).",
+  },
   "cluster.etcd.heartbeatMilliseconds": atEtcdStart,
   "cluster.etcd.electionMilliseconds": atEtcdStart,
   ...bucket("cluster.etcd.snapshots"),

@@ -1,6 +1,7 @@
 import { editFix, placeholder, removalFix, settingFix } from "../fix";
 import { hasSite } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
+import { controlPlanes } from "./controlPlanes";
 import { quorumMembers } from "./quorumMembers";
 import { type Check, type PartialSettings, quorumNodesOf } from "./check";
 
@@ -18,7 +19,9 @@ function shapeProblem(settings: PartialSettings): Problem | undefined {
     message: `expected no zone, got ${settings.dns?.zones?.length ?? 0}; ${reason}`,
     ...editFix(`${edit}, ${elsewhere}`),
   });
-  if (quorum.length === 0 || quorumMembers(settings).length > 0) return undefined;
+  // Other checks report nodes that form no cluster.
+  const isCluster = [controlPlanes, quorumMembers].every((check) => check(settings).length === 0);
+  if (quorum.length === 0 || !isCluster) return undefined;
   if (quorum.length === 1) {
     const reason = "Galera, the database of the name servers, cannot run on one node";
     return refuse(reason, "use three nodes with localPathGiB, at least one of them a VPS");

@@ -77,7 +77,9 @@ export const homeAppMemory: Check = (settings) => {
   const pods = podsAtHome(settings);
   const sections = [...new Set(pods.map(({ section }) => section))];
   const [first] = sections;
-  if (first === undefined || topologyOf(settings).alwaysOn.length === 0) return [];
+  const { alwaysOn, sites } = topologyOf(settings);
+  // Other checks report a site without nodes for these pods.
+  if (first === undefined || alwaysOn.length === 0 || !sites.includes("home")) return [];
   const requestsMiB = sum(pods.map((pod) => pod.requestsMiB));
   const freeByNode = homeNodesOf(settings)
     .filter(({ node }) => isUntainted(node))

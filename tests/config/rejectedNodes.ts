@@ -103,14 +103,9 @@ export const rejectedNodes: readonly Rejection[] = [
     ],
   ],
   [
-    "a single control plane",
-    node("vpsCp1", { role: "worker" }, { homeCp0: { role: "worker" } }),
-    ["nodes: expected at least 3 control planes, got 1; with fewer, etcd tolerates no failure"],
-  ],
-  [
     "no control plane",
     { nodes: nodes().map((one) => ({ ...one, role: "worker" })) },
-    ["nodes: expected at least 3 control planes, got 0; with fewer, etcd tolerates no failure"],
+    ["nodes: expected 1 or 3 control planes, got 0"],
   ],
   [
     "five control planes of which two are on VPS",
@@ -342,7 +337,7 @@ export const rejectedNodes: readonly Rejection[] = [
     node("homeCp0", { quorumMember: true }, { homeGpu0: { quorumMember: true } }),
     ["nodes[2].quorumMember", "nodes[4].quorumMember"].map(
       (path) =>
-        `${path}: expected only on a VPS or a home worker without a GPU, with localPathGiB, got true`,
+        `${path}: expected only on a node that runs workloads, with localPathGiB and without a GPU, got true`,
     ),
   ],
   [

@@ -176,7 +176,7 @@ describe("quorumNodes", () => {
     expect(quorumNodes([gpuWithVolume, ...nodes])).not.toContain(gpuWithVolume);
   });
 
-  it("keeps the selected nodes if further nodes are appended", () => {
+  it("keeps the nodes of a hybrid cluster if further nodes are appended", () => {
     const anyNode = fc
       .record({ isVps: fc.boolean(), isWorker: fc.boolean(), localPathGiB: fc.constantFrom(0, 40) })
       .map(({ isVps, isWorker, localPathGiB }) => (name: string) => {
@@ -190,8 +190,11 @@ describe("quorumNodes", () => {
         fc.array(anyNode, { maxLength: 8 }),
         fc.array(anyNode, { maxLength: 3 }),
         (before, more) => {
-          const all = [...before, ...more].map((make, index) => make(`node-${index}`));
-          const first = quorumNodes(all.slice(0, before.length)).map(({ name }) => name);
+          const added = [...before, ...more].map((make, index) => make(`node-${index}`));
+          const all = [...nodes, ...added];
+          const first = quorumNodes(all.slice(0, nodes.length + before.length)).map(
+            ({ name }) => name,
+          );
           const then = quorumNodes(all);
           expect(then.map(({ name }) => name)).toEqual(expect.arrayContaining(first));
           expect(new Set(then).size).toBe(then.length);
