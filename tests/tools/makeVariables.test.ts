@@ -136,11 +136,12 @@ describe("a switch", () => {
 describe("a value", () => {
   const text =
     'bob\'s "a",  b; touch ran; `touch ran` $(shell touch ran) $(touch ran) $HOME $$ #%*\\ é:x=y)\nz\\';
-  const names = "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME ROUNDS SEED".split(" ");
+  const names = "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME ROUNDS SEED FILE".split(" ");
   const all = Object.fromEntries(names.map((name) => [name, `${name} ${text}`]));
   const read: Readonly<Record<string, readonly string[]>> = {
     preview: ["STACK"],
     "plan-guard": ["PLAN"],
+    lab: ["FILE"],
     drill: ["NAME"],
     bench: ["NAME"],
     recover: ["STACK"],
@@ -161,11 +162,21 @@ describe("a value", () => {
     const expected = (read[target] ?? []).map(
       (name) => `${target === "replace-node" ? `${name}=` : ""}${name} ${text}`,
     );
-    const results = [make(target, all), ...(target in read ? [make(target, {}, all)] : [])];
+    const readsEnvironment = target in read && target !== "lab";
+    const results = [make(target, all), ...(readsEnvironment ? [make(target, {}, all)] : [])];
     for (const { status, stderr, words } of results) {
       expect([status, stderr, existsSync(at("ran"))]).toEqual([0, "", false]);
       expect(words.filter((word) => word.includes("bob"))).toEqual(expected);
     }
+  });
+
+  it("selects the stack file of make lab only on the command line", () => {
+    const results = [
+      make("lab", { STACK: "prod" }),
+      make("lab", { STACK: "lab" }),
+      make("lab", {}, { STACK: "prod", FILE: "other.yaml" }),
+    ];
+    expect(results.map(({ words }) => words.slice(3))).toEqual([["Pulumi.prod.yaml"], [], []]);
   });
 
   it.each([
