@@ -12,6 +12,7 @@ import { HybridCluster } from "./components/hybridCluster";
 import { PersistentAuth } from "./components/persistentAuth";
 import { withHelmValues } from "./components/platform/charts";
 import { sharedGateway } from "./components/platform/sharedGateway";
+import { ProviderDns } from "./components/providerDns";
 import { failureImpactSummary } from "./config/planning/failureImpact";
 import { Vault } from "./components/vault";
 import { vendorProviders } from "./components/vendorProviders";
@@ -60,11 +61,18 @@ const dns =
         { settings, backupKeys, credentials: auth, nodes: hybrid.nodes, dependsOn: platform },
         inCluster,
       );
+const providerDns =
+  secrets.dnsToken &&
+  new ProviderDns(
+    `${cluster.name}-dns-provider`,
+    { settings, token: secrets.dnsToken, dependsOn: platform },
+    inCluster,
+  );
 sharedGateway(`${cluster.name}-network`, {
   settings,
   network,
   nodes: hybrid.nodes,
-  dependsOn: dns === undefined ? [] : [dns],
+  dependsOn: [dns, providerDns].filter((one) => one !== undefined),
 });
 
 const vault = new Vault(

@@ -1,3 +1,4 @@
+import { certManager } from "./certManager";
 import { type InstalledChart, size, vpsWorkload } from "./chart";
 
 /** Creates DNS records for HTTP routes. */
@@ -25,4 +26,14 @@ export const externalDns = {
       ports: [7979],
     }),
   ],
+} as const satisfies InstalledChart;
+
+/**
+ * The release for the zones at a provider: one ExternalDNS has one provider. It shares the provider's secret
+ * with cert-manager.
+ */
+export const providerExternalDns = {
+  ...externalDns,
+  release: "external-dns-provider",
+  namespace: certManager.namespace,
 } as const satisfies InstalledChart;

@@ -2,7 +2,7 @@ import { authentik } from "./authentik";
 import { certManager } from "./certManager";
 import type { Chart } from "./chart";
 import { cilium } from "./cilium";
-import { externalDns } from "./externalDns";
+import { externalDns, providerExternalDns } from "./externalDns";
 import { externalSecrets } from "./externalSecrets";
 import { fluxInstance, fluxOperator } from "./flux";
 import { gatewayApi } from "./gatewayApi";
@@ -34,6 +34,7 @@ export const charts = {
   mariaDbOperatorCrds,
   mariaDbOperator,
   powerDnsOperator,
+  providerExternalDns,
   externalDns,
   pdnsWebhook,
   externalSecrets,

@@ -135,6 +135,8 @@ export class HybridCluster extends pulumi.ComponentResource {
       `${name}-certificates`,
       {
         email: settings.certificates.email,
+        acme: settings.certificates.acme,
+        dnsProvider: settings.dns.provider,
         dnsZones: planZones(settings.dns).map((zone) => zone.name),
         placement,
         dependsOn: podNetwork,

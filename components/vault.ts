@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import type { Settings } from "../config/schema";
 import type { BackupSecretKey, VaultSecretKey } from "../config/secrets";
+import { rootsFor } from "../config/planning/hostnames";
 import { placementOf } from "../config/planning/placement";
 import { topologyOf } from "../config/planning/topology";
 import type { PersistentAuth } from "./persistentAuth";
@@ -30,7 +31,9 @@ const loginSecret = "vault-login";
 export interface VaultArgs extends Dependencies {
   /** A validated stack file. */
   readonly settings: Pick<Settings, "vault" | "nodes"> &
-    Partial<Pick<Settings, "helmValues" | "cluster">>;
+    Partial<
+      Pick<Settings, "helmValues" | "cluster" | "certificates" | "gateway" | "apps" | "features">
+    >;
   readonly auth: Pick<PersistentAuth, "unsealKeys" | "sealingCertificate" | "sealingPrivateKey">;
   /** Secrets that the configured seal, storage and OIDC login require. */
   readonly secrets: Readonly<Partial<Record<VaultSecretKey, pulumi.Output<string>>>>;
@@ -115,7 +118,11 @@ export class Vault extends pulumi.ComponentResource {
         flavor,
         placement,
         serverCount,
-        steps: configurationSteps(flavor, { storage, oidc }),
+        steps: configurationSteps(
+          flavor,
+          { storage, oidc },
+          oidc && rootsFor(oidc.issuer, settings),
+        ),
         isUnsealedManually: !hasAutoUnseal,
         needsIdentityProvider: flavor.name === "vault" && oidc !== undefined,
         stepSecret: vaultOidcClientSecret && {

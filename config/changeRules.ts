@@ -22,6 +22,7 @@ export interface ChangeRule {
 
 const inPlace = { kind: "in place" } as const;
 const nodeByNode = { kind: "node by node" } as const;
+const recordsStay = { ...inPlace, note: "The records in a former zone stay." } as const;
 const upgrade = { kind: "upgrade" } as const;
 
 const refused = (reason: string, steps: string) =>
@@ -225,6 +226,12 @@ const rules = {
 
   "certificates.email": inPlace,
   "certificates.environment": { ...inPlace, note: "Issues all certificates again." },
+  "certificates.acme.directory": {
+    ...inPlace,
+    note: "Adding or removing `acme` issues all certificates again. Another URL applies at their renewal.",
+  },
+  "certificates.acme.caFile": nodeByNode,
+  "certificates.acme.ca": nodeByNode,
   "gateway.hostnames": inPlace,
   "gateway.address": { ...inPlace, note: "Change your DNS records, router or proxy too." },
   "gateway.proxy.hops": inPlace,
@@ -233,6 +240,15 @@ const rules = {
   talosPatches: { ...nodeByNode, note: "Some fields reboot the node, without a drain." },
   helmValues: { ...inPlace, note: "The chart decides which pods restart." },
 
+  "dns.provider.name": recordsStay,
+  "dns.provider.zones": recordsStay,
+  "dns.provider.zoneIds": inPlace,
+  "dns.provider.server": inPlace,
+  "dns.provider.port": inPlace,
+  "dns.provider.keyName": inPlace,
+  "dns.provider.algorithm": inPlace,
+  "dns.target": inPlace,
+  dnsToken: { ...inPlace, note: "Restarts ExternalDNS." },
   "dns.zones[].name": {
     ...inPlace,
     note: "Another name is another zone.",

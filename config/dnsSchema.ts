@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { defaultVersions } from "../catalog/images";
 import { bucket } from "./bucketSchema";
-import { dnsLabel, dnsName, imageRelease, imageVersion } from "./formats";
+import { dnsLabel, dnsName, imageRelease, imageVersion, ipv4 } from "./formats";
+import { hostNames, spelt } from "./spellings";
 
 /** Record types in the stack file. `kubectl` can create records of other types. */
 export const recordTypes = ["A", "AAAA", "CAA", "CNAME", "MX", "NS", "SRV", "TXT"] as const;
@@ -100,8 +101,60 @@ const galera = z.strictObject({
 
 const backup = bucket({ prefix: "galera", cron: "17 3 * * *" });
 
-/** Authoritative DNS servers with their database. Not installed without zones. */
+const addressOrName = spelt(
+  z
+    .string()
+    .refine(
+      (text) => ipv4.safeParse(text).success || dnsName.safeParse(text).success,
+      "an IPv4 address or a DNS name",
+    ),
+  hostNames,
+);
+
+const providerZones = z
+  .array(dnsName)
+  .min(1)
+  .describe("Zones at the provider, such as `example.org`. They must exist.");
+
+const provider = z.discriminatedUnion("name", [
+  z.strictObject({
+    name: z.literal("cloudflare"),
+    zones: providerZones,
+    zoneIds: z
+      .array(z.string().regex(/^[0-9a-f]{32}$/, "a zone id of 32 hexadecimal digits"))
+      .default([])
+      .describe("Ids of these zones. Required if the token is limited to them."),
+  }),
+  z.strictObject({
+    name: z.literal("rfc2136"),
+    zones: providerZones,
+    server: addressOrName.describe("Primary name server of the zones."),
+    port: z.int().min(1).max(65_535).default(53).describe("Its TCP port."),
+    keyName: spelt(
+      z.string().regex(/^[a-z0-9_][a-z0-9_-]*(\.[a-z0-9_-]+)*$/, "a key name such as 'hybrid'"),
+      hostNames,
+    ).describe("Name of the TSIG key, which may update and transfer the zones."),
+    algorithm: z
+      .enum(["hmac-sha256", "hmac-sha512"])
+      .default("hmac-sha256")
+      .describe("Algorithm of the TSIG key."),
+  }),
+]);
+
+export type DnsProvider = z.infer<typeof provider>;
+
+/** Zones at a provider, and authoritative DNS servers with their database, which only `zones` installs. */
 export const dnsSchema = z.strictObject({
+  provider: provider
+    .optional()
+    .describe(
+      "Cloudflare, or a name server with dynamic updates (docs/dns.md). Needs the secret `dnsToken`. Default: none.",
+    ),
+  target: addressOrName
+    .optional()
+    .describe(
+      "Address or name to which the records of routes point, such as that of a reverse proxy or of the home router. Default: the addresses of the Gateway.",
+    ),
   zones: z
     .array(zone)
     .default([])
@@ -129,7 +182,7 @@ export const dnsSchema = z.strictObject({
       ownerId: dnsLabel
         .default("hybrid")
         .describe(
-          "Owner id of the records that ExternalDNS creates. Cannot change later: ExternalDNS never changes records of another owner.",
+          "Owner id of the records that ExternalDNS creates in `zones`. Cannot change later: ExternalDNS never changes records of another owner.",
         ),
       intervalSeconds: z
         .int()

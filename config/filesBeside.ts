@@ -1,6 +1,6 @@
 import path from "node:path";
 import { z } from "zod";
-import { textFix } from "./fix";
+import { removalFix, textFix } from "./fix";
 import { isValid, parseZoneName } from "./planning/zones/names";
 import { parseZoneFile } from "./planning/zones/zoneFile";
 import { formatValue, type Problem } from "./problem";
@@ -10,12 +10,13 @@ import { isRecord, textOrEmpty, valueAt } from "./values";
 import { formatCount } from "./yamlLimits";
 import { withZoneFileLines, type ZoneSource } from "./zoneFileProblems";
 
-/* `{file: …}` in the `files` of an application, and the `file` of a zone. The engine passes only their names. */
+/* `{file: …}` in the `files` of an application, the `file` of a zone, and `caFile`. The engine passes only their names. */
 
 type Entries = Readonly<Record<string, unknown>>;
 
 /** The limit of one text in `files`. */
 const maximumTextBytes = 900_000;
+const maximumRootBytes = 65_536;
 const maximumZoneBytes = 4 * 1_048_576;
 /** Each name and type is a resource. */
 const maximumZoneRecords = 10_000;
@@ -51,7 +52,7 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
       texts.set(path.normalize(name), text);
       return text;
     }
-    problems.push({ ...text, path: z.core.toDotPath([...at, "file"]) });
+    problems.push({ ...text, path: z.core.toDotPath(at) });
     return undefined;
   };
 
@@ -62,7 +63,7 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
       if (name === "" || Object.keys(content ?? {}).length > 1) return [target, content] as const;
       return [
         target,
-        read(["apps", index, "files", target], name, maximumTextBytes) ?? "",
+        read(["apps", index, "files", target, "file"], name, maximumTextBytes) ?? "",
       ] as const;
     });
     return { ...app, files: Object.fromEntries(files) };
@@ -73,7 +74,7 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
     if (!isRecord(zone) || file === "") return zone;
     const { file: _file, records, ...rest } = zone;
     const own = records ?? [];
-    const text = read(["dns", "zones", index], file, maximumZoneBytes);
+    const text = read(["dns", "zones", index, "file"], file, maximumZoneBytes);
     const name = parseZoneName(textOrEmpty(zone["name"]));
     if (text === undefined || !isValid(name) || !Array.isArray(own)) return zone;
     const parsed = parseZoneFile(text, name.value);
@@ -90,8 +91,23 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
     return { ...rest, records: [...(own as readonly unknown[]), ...added] };
   };
 
+  const withRoots = (acme: Entries): Entries => {
+    const name = textOrEmpty(acme["caFile"]);
+    if (name === "") return acme;
+    if (acme["ca"] === undefined) {
+      const ca = read(["certificates", "acme", "caFile"], name, maximumRootBytes);
+      return ca === undefined ? acme : { ...acme, ca };
+    }
+    const at = "certificates.acme.ca";
+    problems.push({ path: at, message: "expected ca or caFile, got both", ...removalFix(at) });
+    return acme;
+  };
+
   const sections = { ...written };
-  const { apps, dns } = written;
+  const { apps, certificates, dns } = written;
+  if (isRecord(certificates) && isRecord(certificates["acme"])) {
+    sections["certificates"] = { ...certificates, acme: withRoots(certificates["acme"]) };
+  }
   if (Array.isArray(apps)) sections["apps"] = apps.map(withTexts);
   if (isRecord(dns) && Array.isArray(dns["zones"])) {
     sections["dns"] = { ...dns, zones: dns["zones"].map(withRecords) };

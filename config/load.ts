@@ -4,6 +4,7 @@ import { withAbsentKey } from "./absentKeys";
 import { appsOf } from "./checks/apps";
 import { appStorageBudget } from "./checks/appStorageBudget";
 import type { PartialSettings } from "./checks/check";
+import { dnsTokenProblems } from "./checks/dnsProvider";
 import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedVersions } from "./deployedVersions";
@@ -40,6 +41,8 @@ import { validParts } from "./validParts";
 export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
   /** Set if `cluster.etcd.snapshots`, `dns.backup` or `vault.snapshots` is. */
   readonly backup?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>>;
+  /** Set if `dns.provider` is. */
+  readonly dnsToken?: pulumi.Output<string>;
   /** Values of `{config: <key>}` in `apps`, by key. */
   readonly apps: Readonly<Record<string, pulumi.Output<string>>>;
   /** The secrets that the section `vault` needs. */
@@ -149,6 +152,7 @@ export function loadConfig(
       .filter(({ key }) => !isSet(key))
       .map(missingSecret),
     ...(settings === undefined ? [] : unusedSecrets(enabled, isSet)),
+    ...dnsTokenProblems(valid, config.get("dnsToken")),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];
   const problems = joinProblems(
@@ -177,6 +181,7 @@ export function loadConfig(
             backupSecretKey: config.requireSecret("backupSecretKey"),
           },
         }),
+        ...(settings.dns.provider && { dnsToken: config.requireSecret("dnsToken") }),
         apps: Object.fromEntries(storedKeys.map((key) => [key, appsConfig.requireSecret(key)])),
         vault: Object.fromEntries(required.vault.map((key) => [key, config.requireSecret(key)])),
         features: Object.fromEntries(

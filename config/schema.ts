@@ -3,6 +3,7 @@ import { charts } from "../catalog";
 import { defaultVersions } from "../catalog/images";
 import { appSchema } from "./appSchema";
 import { bucket } from "./bucketSchema";
+import { certificatesSchema } from "./certificatesSchema";
 import { dnsSchema } from "./dnsSchema";
 import type { PlannedFeature } from "./features/plan";
 import {
@@ -273,16 +274,6 @@ const homeSite = z.strictObject({
     ),
 });
 
-const certificates = z.strictObject({
-  email: z.email("an e-mail address").describe("Contact address at the certificate authority."),
-  environment: z
-    .enum(["staging", "production"])
-    .default("staging")
-    .describe(
-      "`staging` issues untrusted certificates without rate limits, `production` trusted ones.",
-    ),
-});
-
 const gateway = z.strictObject({
   hostnames: z
     .array(hostname)
@@ -349,7 +340,7 @@ export const settingsSchema = z.strictObject({
     .prefault({} as never)
     .describe("The Hetzner location and image; the home LAN and its Proxmox hosts."),
   nodes: z.array(nodeSchema).min(1).describe("The nodes of the cluster."),
-  certificates: certificates.describe("The certificate authority of the shared Gateway."),
+  certificates: certificatesSchema.describe("The certificate authority of the shared Gateway."),
   gateway: gateway.prefault({}).describe("Host names with TLS, and how clients reach the Gateway."),
   registryMirrors: registryMirrors
     .default({})
@@ -364,7 +355,7 @@ export const settingsSchema = z.strictObject({
   helmValues: helmValuesSchema(Object.values(charts).map(({ name }) => name)),
   dns: dnsSchema
     .prefault({})
-    .describe("Zones, name servers, and their database. Off without a zone."),
+    .describe("Zones at a DNS provider, or in the cluster. Off without either."),
   vault: vaultSchema.prefault({}).describe("Flavor, storage, seal, logins and snapshots of Vault."),
   inference: inferenceSchema
     .prefault({})

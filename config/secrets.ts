@@ -93,8 +93,23 @@ const forVault = [
   },
 ] as const;
 
+const forDns = [
+  {
+    key: "dnsToken",
+    description:
+      "For `dns.provider`. API token of Cloudflare, or the secret of the TSIG key in base64.",
+    // Valid for both providers.
+    dummy: "dummyTokenOfAnOfflinePreview",
+  },
+] as const;
+
 /** All secrets of the core. */
-export const coreSecrets: readonly SecretSpec[] = [...everyStack, ...forBackups, ...forVault];
+export const coreSecrets: readonly SecretSpec[] = [
+  ...everyStack,
+  ...forBackups,
+  ...forVault,
+  ...forDns,
+];
 
 /** The fix of a missing secret. */
 export const setSecretFix = ({ key, file }: SecretSpec): Fix =>
@@ -152,7 +167,7 @@ const unsealSecrets: Readonly<
 interface SecretConsumers {
   readonly nodes?: TopologySettings["nodes"];
   readonly cluster?: { readonly etcd?: { readonly snapshots?: unknown } | undefined } | undefined;
-  readonly dns?: { readonly backup?: unknown } | undefined;
+  readonly dns?: { readonly backup?: unknown; readonly provider?: unknown } | undefined;
   readonly appBackups?: unknown;
   readonly features?: Settings["features"] | undefined;
   readonly vault?:
@@ -206,5 +221,6 @@ export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpe
     ...everyStack.filter(isNeeded),
     ...(backup ? forBackups : []),
     ...forVault.filter(({ key }) => vault.includes(key)),
+    ...(settings.dns?.provider === undefined ? [] : forDns),
   ];
 }

@@ -66,7 +66,13 @@ async function runPreview(
       env: { ...env, PULUMI_DEBUG_COMMANDS: "true" },
     });
     const report = existsSync(log)
-      ? previewReport(stack, readFileSync(log, "utf8"), objectAt(policy), settings?.features)
+      ? previewReport(
+          stack,
+          readFileSync(log, "utf8"),
+          objectAt(policy),
+          settings?.features,
+          settings,
+        )
       : "";
     // Without any event, the engine has explained why it did not start.
     process.stdout.write(`${report || output.trim()}\n`);

@@ -1,7 +1,9 @@
 import type { PlannedFeature } from "../../config/features/plan";
 import { type Json, type JsonObject, objectAt, templateText, textAt } from "../../config/json";
+import type { Settings } from "../../config/schema";
 import { splitOffer } from "../../policies/engine/stackFileLine";
 import { fixesIn, offeredSection } from "./fixes";
+import { recordLines } from "./records";
 import { table } from "../shared/table";
 
 /** Titles of components, by the last part of their type. */
@@ -12,6 +14,7 @@ const titles: Readonly<Record<string, string>> = {
   ClusterStorage: "Storage",
   CertManager: "Certificates",
   GaleraDns: "DNS",
+  ProviderDns: "DNS",
   Vault: "Vault",
   EtcdSnapshots: "etcd snapshots",
   GpuInference: "Language models",
@@ -199,12 +202,14 @@ const costPolicy = "monthly-cost-is-shown";
  * @param log event log of the engine
  * @param policySection the section `hybrid:policy` of the stack file
  * @param features the enabled ones, whose plans can add lines
+ * @param settings for the DNS records that the owner creates
  */
 export function previewReport(
   stack: string,
   log: string,
   policySection: JsonObject = {},
   features: readonly PlannedFeature[] = [],
+  settings?: Settings,
 ): string {
   const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera } =
     readPreview(log);
@@ -249,6 +254,10 @@ export function previewReport(
       ),
     ),
     ...features.flatMap(({ title, plan }) => section(title, plan.summary?.map(indented) ?? [])),
+    ...section(
+      "DNS records to create",
+      settings ? recordLines(settings, outputs).map(indented) : [],
+    ),
     ...section("Cost", cost?.map(indented) ?? []),
     ...section(
       "Failure impact",

@@ -23,7 +23,8 @@ import { planZones } from "../../config/planning/zones/plan";
 import { vpsFirewallRules } from "../../components/firewallRules";
 import { certManagerValues } from "../../components/platform/certManagerValues";
 import { ciliumValues } from "../../components/platform/ciliumValues";
-import { clusterIssuerSpec } from "../../components/platform/clusterIssuer";
+import { providerDnsValues } from "../../components/dns/provider";
+import { issuerSpecOf } from "../../components/platform/clusterIssuer";
 import { gatewaySpec } from "../../components/platform/gateway";
 import { gatewayAddressObjects } from "../../components/platform/gatewayAddress";
 import { defaultStorageClass } from "../../components/platform/defaultStorageClass";
@@ -67,7 +68,7 @@ const valuesOf =
 /** Chart values and custom resources of the platform by file name. */
 function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<string, object>> {
   const placement = placementOf(settings);
-  const { certificates, gateway, inference, nodes, sites } = settings;
+  const { dns, gateway, inference, nodes, sites } = settings;
   const defaultClass = defaultStorageClass(nodes);
   const values = valuesOf(settings);
   return {
@@ -90,16 +91,18 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
       ),
     }),
     "local-path": values(charts.localPath, localPathValues(localPathNodes(nodes), placement)),
-    "cert-manager": values(charts.certManager, certManagerValues(placement)),
+    "cert-manager": values(charts.certManager, certManagerValues(placement, dns.provider)),
+    ...(dns.provider !== undefined && {
+      "external-dns-provider": values(
+        charts.providerExternalDns,
+        providerDnsValues(settings, dns.provider, digestPlaceholder),
+      ),
+    }),
     "external-secrets": values(charts.externalSecrets, externalSecretsValues(placement)),
     "sealed-secrets": values(charts.sealedSecrets, sealedSecretsValues(placement)),
     reloader: values(charts.reloader, reloaderValues(placement)),
     vault: values(flavors[settings.vault.flavor].chart, vaultValues(settings)),
-    "cluster-issuer": clusterIssuerSpec({
-      ...certificates,
-      dnsZones: zoneNames(settings),
-      placement,
-    }),
+    "cluster-issuer": issuerSpecOf(settings),
     gateway: gatewaySpec(listenerHostnames(settings), gateway),
     ...(gateway.address !== undefined && gatewayAddressObjects(gateway.address)),
     "metadata-policy": metadataDeny,

@@ -5,22 +5,26 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { certManagerValues } from "./certManagerValues";
 import { installChart } from "./charts";
-import { clusterIssuerSpec } from "./clusterIssuer";
+import { type ClusterIssuerArgs, clusterIssuerSpec } from "./clusterIssuer";
 import { clusterIssuerName, environments } from "./gateway";
 
 export interface CertManagerArgs extends Dependencies {
-  /** Contact address of the account at Let's Encrypt. */
+  /** Contact address of the ACME account. */
   readonly email: string;
+  /** The owner's authority. Default: Let's Encrypt. */
+  readonly acme?: ClusterIssuerArgs["acme"];
+  /** Its zones use DNS-01 challenges too. `ProviderDns` creates its Secret. */
+  readonly dnsProvider?: ClusterIssuerArgs["dnsProvider"];
   /** DNS zones of the cluster, which use DNS-01 challenges. */
   readonly dnsZones: readonly string[];
   /** Default: that of a hybrid cluster. */
   readonly placement?: ClusterPlacement;
 }
 
-/** cert-manager with one ClusterIssuer for each environment of Let's Encrypt. */
+/** cert-manager with one ClusterIssuer for each environment of Let's Encrypt, or for the owner's authority. */
 export class CertManager extends pulumi.ComponentResource {
   public constructor(name: string, args: CertManagerArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { email, dnsZones, placement = hybridPlacement } = args;
+    const { email, acme, dnsZones, dnsProvider, placement = hybridPlacement } = args;
     const dependsOn = dependenciesOf(args);
     super("hybrid:cluster:CertManager", name, { email, dnsZones }, opts);
 
@@ -30,18 +34,24 @@ export class CertManager extends pulumi.ComponentResource {
       // It contains the account keys for Let's Encrypt.
       { parent: this, protect: true },
     );
-    const release = installChart(name, charts.certManager, certManagerValues(placement), {
-      parent: this,
-      dependsOn: [...dependsOn, namespace],
-    });
-    for (const environment of environments) {
+    const release = installChart(
+      name,
+      charts.certManager,
+      certManagerValues(placement, dnsProvider),
+      {
+        parent: this,
+        dependsOn: [...dependsOn, namespace],
+      },
+    );
+    for (const authority of acme === undefined ? environments : (["private"] as const)) {
+      const environment = authority === "private" ? "production" : authority;
       new k8s.apiextensions.CustomResource(
-        `${name}-${environment}`,
+        `${name}-${authority}`,
         {
           apiVersion: "cert-manager.io/v1",
           kind: "ClusterIssuer",
-          metadata: { name: clusterIssuerName(environment) },
-          spec: clusterIssuerSpec({ email, environment, dnsZones, placement }),
+          metadata: { name: clusterIssuerName(authority) },
+          spec: clusterIssuerSpec({ email, environment, acme, dnsZones, dnsProvider, placement }),
         },
         // The release installs the CRD and its webhook.
         { parent: this, dependsOn: [release] },

@@ -1,5 +1,6 @@
 import { charts } from "../../catalog";
 import type { ChartValues } from "../../catalog/values";
+import type { DnsProvider } from "../../config/dnsSchema";
 import { onSite } from "../../config/siteLabel";
 import {
   type ClusterPlacement,
@@ -29,7 +30,10 @@ const preferDifferentNodes = (component: "controller" | "webhook"): readonly Cha
  * Values of the cert-manager chart. All its pods run at the core site: `global.nodeSelector` applies to all
  * components.
  */
-export function certManagerValues(placement: ClusterPlacement = hybridPlacement) {
+export function certManagerValues(
+  placement: ClusterPlacement = hybridPlacement,
+  dnsProvider?: DnsProvider,
+) {
   return withReplicas(charts.certManager, placement, {
     // A deletion of the CRDs would delete all Certificate objects.
     crds: { enabled: true, keep: true },
@@ -43,6 +47,10 @@ export function certManagerValues(placement: ClusterPlacement = hybridPlacement)
       apiVersion: "controller.config.cert-manager.io/v1alpha1",
       kind: "ControllerConfiguration",
       gatewayAPI: { enabled: true },
+      // A resolver finds the zone of a challenge and its name servers. That of a LAN may override a public zone.
+      ...(dnsProvider?.name === "cloudflare" && {
+        acmeDNS01Config: { recursiveNameservers: ["1.1.1.1:53", "1.0.0.1:53"] },
+      }),
     },
     topologySpreadConstraints: preferDifferentNodes("controller"),
     podDisruptionBudget: oneAtATime,

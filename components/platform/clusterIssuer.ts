@@ -1,7 +1,16 @@
 import type { Settings } from "../../config/schema";
 import { type DnsSolver, dnsSolver } from "../dns/dns01";
 import { onSite } from "../../config/siteLabel";
-import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
+import {
+  type ClusterPlacement,
+  hybridPlacement,
+  placementOf,
+} from "../../config/planning/placement";
+import { type ProviderSolver, providerSolver } from "../dns/provider";
+import { privateRoots } from "../../config/certificates/roots";
+import { authorityOf } from "../../config/clusterIssuer";
+import type { DnsProvider } from "../../config/dnsSchema";
+import { planZones } from "../../config/planning/zones/plan";
 import { type Environment, gatewayName, gatewayNamespace } from "./gateway";
 
 interface GatewaySolver {
@@ -24,16 +33,19 @@ interface GatewaySolver {
 export interface ClusterIssuerSpec {
   readonly acme: {
     readonly server: string;
+    /** Roots of the server in PEM, in base64. */
+    readonly caBundle?: string;
     readonly email: string;
     readonly privateKeySecretRef: { readonly name: string };
-    readonly solvers: readonly [...DnsSolver[], GatewaySolver];
+    readonly solvers: readonly [...(DnsSolver | ProviderSolver)[], GatewaySolver];
   };
 }
 
-export type ClusterIssuerArgs = Pick<Settings["certificates"], "email"> & {
+export type ClusterIssuerArgs = Pick<Settings["certificates"], "email" | "acme"> & {
   readonly environment: Environment;
-  /** Names in these zones use DNS-01 challenges, all others HTTP-01. */
+  /** Names in these zones and in those of the provider use DNS-01 challenges, all others HTTP-01. */
   readonly dnsZones: readonly string[];
+  readonly dnsProvider?: DnsProvider | undefined;
   readonly placement?: ClusterPlacement;
 };
 
@@ -43,22 +55,27 @@ const acmeServers: Readonly<Record<Environment, string>> = {
 };
 
 /**
- * The issuer for one environment of Let's Encrypt. Each environment has its own accounts, so each
- * issuer has its own account key. All other settings are the same.
+ * The issuer for `acme`, or else for one environment of Let's Encrypt. Each authority has its own accounts,
+ * so each issuer has its own account key. All other settings are the same.
  */
 export function clusterIssuerSpec({
   email,
   environment,
+  acme,
   dnsZones,
+  dnsProvider,
   placement = hybridPlacement,
 }: ClusterIssuerArgs): ClusterIssuerSpec {
+  const roots = privateRoots({ acme });
   return {
     acme: {
-      server: acmeServers[environment],
+      server: acme?.directory ?? acmeServers[environment],
+      ...(roots !== undefined && { caBundle: Buffer.from(roots).toString("base64") }),
       email,
-      privateKeySecretRef: { name: `acme-account-${environment}` },
+      privateKeySecretRef: { name: `acme-account-${authorityOf({ environment, acme })}` },
       solvers: [
         ...(dnsZones.length > 0 ? [dnsSolver(dnsZones)] : []),
+        ...(dnsProvider === undefined ? [] : [providerSolver(dnsProvider)]),
         {
           http01: {
             gatewayHTTPRoute: {
@@ -81,3 +98,12 @@ export function clusterIssuerSpec({
     },
   };
 }
+
+/** The issuer of a stack's certificates. */
+export const issuerSpecOf = (settings: Settings): ClusterIssuerSpec =>
+  clusterIssuerSpec({
+    ...settings.certificates,
+    dnsZones: planZones(settings.dns).map(({ name }) => name),
+    dnsProvider: settings.dns.provider,
+    placement: placementOf(settings),
+  });

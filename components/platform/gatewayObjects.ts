@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import type { Authority } from "../../config/clusterIssuer";
 import { annotationPrefix } from "../dns/chartValues";
 import {
   clusterIssuerName,
-  type Environment,
   gatewayName,
   gatewayNamespace,
   gatewaySpec,
@@ -13,7 +13,7 @@ import {
 interface GatewayObjectsArgs {
   /** Host names of the listeners. */
   readonly hostnames: Promise<readonly string[]>;
-  readonly environment: Environment;
+  readonly environment: Authority;
   readonly gateway?: ProxySettings | undefined;
   /** Targets of the records that ExternalDNS creates; empty without ExternalDNS. */
   readonly dnsTargets: readonly pulumi.Input<string>[];

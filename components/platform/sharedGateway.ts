@@ -1,5 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
+import { authorityOf } from "../../config/clusterIssuer";
+import { managedZones } from "../../config/planning/zones/managedZones";
 import { listenerHostnames } from "../../config/planning/apps";
 import type { Settings, Site } from "../../config/schema";
 import { type TopologyNode, topologyOf } from "../../config/planning/topology";
@@ -42,13 +44,14 @@ export function sharedGateway(
     declarations.listeners = listenerHostnames(settings, declarations.hostnames);
     return declarations.listeners;
   });
+  const targets = settings.dns.target === undefined ? publicAddresses : [settings.dns.target];
   createGatewayObjects(
     name,
     {
       hostnames: listeners,
-      environment: settings.certificates.environment,
+      environment: authorityOf(settings.certificates),
       gateway: settings.gateway,
-      dnsTargets: settings.dns.zones.length > 0 ? publicAddresses : [],
+      dnsTargets: managedZones(settings.dns).length > 0 ? targets : [],
       // The dependencies prevent failed challenges: cert-manager retries them after up to 30 minutes.
       dependsOn: [...network.podNetwork, ...dependenciesOf(dependencies)],
     },

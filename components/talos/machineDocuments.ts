@@ -12,6 +12,7 @@ import {
 } from "./network";
 import { type RegistryMirrorConfig, registryMirrors } from "./registries";
 import { type TimeSyncConfig, timeDocuments } from "./time";
+import { trustedRoots, type TrustedRootsConfig } from "./trustedRoots";
 import { localPathVolumes, type UserVolumeConfig, type VolumeConfig } from "./volumes";
 
 export type TalosDocument =
@@ -24,7 +25,8 @@ export type TalosDocument =
   | TimeSyncConfig
   | VolumeConfig
   | UserVolumeConfig
-  | RegistryMirrorConfig;
+  | RegistryMirrorConfig
+  | TrustedRootsConfig;
 
 /** The patches of the generated machine configuration for one node. They contain no secrets. */
 export function machineDocuments(
@@ -41,6 +43,7 @@ export function machineDocuments(
     ...timeDocuments(settings, node),
     ...localPathVolumes(node.localPathGiB),
     ...registryMirrors(nodeMirrors(settings)),
+    ...trustedRoots(settings),
   ];
 }
 

@@ -128,7 +128,11 @@ function oidcRole(
 }
 
 /** Configures the OIDC login of the stack file, and deletes roles that it no longer contains. */
-function oidcSteps(flavor: Flavor, oidc: VaultSettings["oidc"]): readonly ConfigurationStep[] {
+function oidcSteps(
+  flavor: Flavor,
+  oidc: VaultSettings["oidc"],
+  roots: string | undefined,
+): readonly ConfigurationStep[] {
   if (oidc === undefined) return [remove(oidcMethod)];
   const { issuer, clientId, groups } = oidc;
   const roles = vaultRoles.flatMap((name) => {
@@ -141,6 +145,7 @@ function oidcSteps(flavor: Flavor, oidc: VaultSettings["oidc"]): readonly Config
       path: "auth/oidc/config",
       body: {
         oidc_discovery_url: issuer,
+        ...(roots !== undefined && { oidc_discovery_ca_pem: roots }),
         oidc_client_id: clientId,
         default_role: roles.at(-1)?.[0],
         // The identity provider may get its secrets from Vault and start later. Only OpenBao can skip the
@@ -172,6 +177,8 @@ const autopilot: ConfigurationStep = {
 export function configurationSteps(
   flavor: Flavor,
   { storage, oidc }: Pick<VaultSettings, "storage" | "oidc">,
+  /** Roots of the identity provider's certificate, if they are not public. */
+  oidcRoots?: string,
 ): readonly ConfigurationStep[] {
   const rootSteps: readonly ConfigurationStep[] = [
     // First, so that the audit log contains all other steps.
@@ -193,6 +200,6 @@ export function configurationSteps(
     ...otherAccounts.map(kubernetesRole),
     enable("mounts", servicesMount, { type: "kv", options: { version: "2" } }),
     ...(storage.backend === "raft" ? [autopilot] : []),
-    ...oidcSteps(flavor, oidc),
+    ...oidcSteps(flavor, oidc, oidcRoots),
   ];
 }

@@ -1,5 +1,6 @@
 import { editFix } from "../fix";
 import { featureHostnames } from "../planning/apps";
+import { managedZones } from "../planning/zones/managedZones";
 import { isWithin } from "../planning/zones/names";
 import { parseZones } from "../planning/zones/parseZones";
 import { type Problem, formatValue } from "../problem";
@@ -46,9 +47,14 @@ export const appHostnames: Check = (settings) => {
     }
     users.set(hostname, user);
     const domain = privateDomains.find((one) => isWithin(hostname, one));
-    if (domain === undefined) return [];
+    if (domain === undefined || settings.certificates?.acme !== undefined) return [];
     const message = `expected a name in a public domain, got ${formatValue(hostname)}; Let's Encrypt issues no certificates below .${domain}`;
-    return [problem(message, `choose a name below ${zones[0]?.name ?? "a domain that you own"}`)];
+    return [
+      problem(
+        message,
+        `choose a name below ${managedZones(settings.dns ?? {})[0] ?? "a domain that you own"}`,
+      ),
+    ];
   };
   return [
     ...featureHostnames(settings).flatMap(({ key, hostname }) =>

@@ -1,7 +1,23 @@
 import { featureHostnames, listenerHostnames } from "../planning/apps";
+import { isAddress } from "../planning/hostnames";
+import { topologyOf } from "../planning/topology";
 import { zoneProblems } from "../planning/zones/plan";
 import { appsOf } from "./apps";
-import { type Check, vpsNodesOf } from "./check";
+import type { Check, PartialSettings } from "./check";
+
+/** The addresses to which the records of routes point; undefined for one that the stack file does not name. */
+function targetsOf(settings: PartialSettings): readonly (string | undefined)[] {
+  const { entry } = topologyOf(settings);
+  const target = settings.dns?.target ?? entry.address;
+  if (target !== undefined) return [isAddress(target) ? target : undefined];
+  return entry.nodes.map((node) =>
+    node.site === "home"
+      ? node.address
+      : node.site === "vps"
+        ? node.primaryIpv4?.address
+        : undefined,
+  );
+}
 
 /** Rejects invalid records, and records that conflict with each other or with those of the program. */
 export const dnsRecords: Check = (settings) => {
@@ -16,6 +32,7 @@ export const dnsRecords: Check = (settings) => {
     routes,
     proxied: inference?.hostname === undefined ? [] : [inference.hostname],
     certificates: listenerHostnames({ gateway: { hostnames }, dns, apps, features }),
-    addresses: vpsNodesOf(settings).map(({ node }) => node.primaryIpv4?.address),
+    hasOwnAuthority: settings.certificates?.acme !== undefined,
+    addresses: targetsOf(settings),
   });
 };

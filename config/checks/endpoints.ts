@@ -24,7 +24,7 @@ function mirrorsOf({ registryMirrors = {} }: PartialSettings): (UrlAt & { upstre
 }
 
 /** Rejects credentials in a URL. The message omits the URL because it may contain a password. */
-function credentialProblems({ path, url }: UrlAt): Problem[] {
+export function credentialProblems({ path, url }: UrlAt): Problem[] {
   const { username, password, search, hash } = new URL(url);
   if (username + password + search + hash === "") return [];
   const message = "expected a URL without user, password, query and fragment";

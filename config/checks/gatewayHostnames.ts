@@ -1,6 +1,8 @@
 import { editFix, removalFix } from "../fix";
 import { featureHostnames, listenersFor } from "../planning/apps";
-import { parseZones, zoneOf } from "../planning/zones/parseZones";
+import { managedZones } from "../planning/zones/managedZones";
+import { isWithin } from "../planning/zones/names";
+import { parseZones } from "../planning/zones/parseZones";
 import { formatValue, type Problem } from "../problem";
 import { appsOf } from "./appEntries";
 import type { Check } from "./check";
@@ -16,6 +18,7 @@ export const gatewayHostnames: Check = (settings) => {
   const { gateway, network, dns } = settings;
   const hostnames = gateway?.hostnames ?? [];
   const { zones } = parseZones(dns ?? {});
+  const managed = managedZones(dns ?? {});
   const nameServers = zones.flatMap(({ glue }) => glue.map(({ host }) => host));
   const problems = hostnames.flatMap((name, index): Problem[] => {
     if (name === undefined) return [];
@@ -24,7 +27,7 @@ export const gatewayHostnames: Check = (settings) => {
       const message = `expected a name that is not in hybrid:dns.nameServers, got ${formatValue(name)}; it has the address of only one VPS`;
       return [{ path, message, ...removalFix(path), isWarning: true }];
     }
-    if (!name.startsWith("*.") || zoneOf(name.slice(2), zones) !== undefined) return [];
+    if (!name.startsWith("*.") || managed.some((zone) => isWithin(name, zone))) return [];
     const message = `expected a host name without a wildcard, got ${formatValue(name)}; wildcard certificates need a zone in hybrid:dns`;
     return [{ path, message, ...removalFix(path) }];
   });

@@ -94,7 +94,9 @@ function checkChart(chart: InstalledChart, values: unknown): readonly Problem[] 
 
 /** Checks the values that the catalogue describes. Helm checks the others, if the chart has a schema. */
 export const helmValues: Check = ({ helmValues: values = {} }) =>
-  Object.values(charts).flatMap((chart) => checkChart(chart, values[chart.name]));
+  [...new Map(Object.values(charts).map((chart) => [chart.name, chart]))].flatMap(([name, chart]) =>
+    checkChart(chart, values[name]),
+  );
 
 /** As `helmValues`, for the charts of features. Values of a chart that is not installed get a warning. */
 export function featureHelmValues(

@@ -10,11 +10,13 @@ import { appPorts } from "./appPorts";
 import { apps } from "./apps";
 import { appServices } from "./appServices";
 import { appSites } from "./appSites";
+import { certificateAuthority } from "./certificateAuthority";
 import type { Check } from "./check";
 import { clusterNetworks } from "./clusterNetworks";
 import { apiEndpointNode, controlPlanes, hostMajority, workloadNodes } from "./controlPlanes";
 import { dnsDatabase } from "./dnsDatabase";
 import { dnsNameServers } from "./dnsNameServers";
+import { dnsProvider } from "./dnsProvider";
 import { dnsRecords } from "./dnsRecords";
 import { endpoints } from "./endpoints";
 import { extensions } from "./extensions";
@@ -75,6 +77,8 @@ const inOrder: readonly Check[] = [
   homeAppMemory,
   gatewayEntry,
   gatewayHostnames,
+  certificateAuthority,
+  dnsProvider,
   dnsNameServers,
   dnsRecords,
   dnsDatabase,

@@ -8,7 +8,7 @@ import type { ClusterPlacement } from "./placement";
 import { registryParts } from "./readyMade";
 import { isUntainted, type TopologySettings } from "./topology";
 import type { DnsSettings } from "./zones/parseZones";
-import { planZones } from "./zones/plan";
+import { managedZones } from "./zones/managedZones";
 
 const defaults = {
   env: {},
@@ -147,14 +147,14 @@ type GatewaySettings = Pick<Settings, "gateway"> & { readonly dns: DnsSettings }
 
 /**
  * Host names of the Gateway's listeners: those of the stack file, and what the routes need. Host names
- * directly below a zone of the cluster share a wildcard certificate; any other one gets its own.
+ * directly below a zone of `dns` share a wildcard certificate; any other one gets its own.
  */
 export function listenersFor(
   { gateway, dns }: GatewaySettings,
   routed: readonly string[],
 ): readonly string[] {
   const hostnames = [...gateway.hostnames];
-  const zones = planZones(dns).map(({ name }) => name);
+  const zones = managedZones(dns);
   for (const hostname of routed) {
     const parent = hostname.slice(hostname.indexOf(".") + 1);
     if (hostnames.includes(hostname) || hostnames.includes(`*.${parent}`)) continue;

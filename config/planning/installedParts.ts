@@ -96,6 +96,13 @@ const nameServerPart = ({ dns }: InstallationSettings): InstalledPart => ({
   ],
 });
 
+const dnsProviderPart: InstalledPart = {
+  section: "dns",
+  namespaces: [],
+  releases: releasesOf(charts.providerExternalDns),
+  pods: [],
+};
+
 const vaultPart = ({ vault }: InstallationSettings): InstalledPart => {
   const chart = charts[vault?.flavor ?? "openbao"];
   // The stack file sizes the server, not its entry.
@@ -129,6 +136,7 @@ export function installedParts(settings: InstallationSettings): readonly Install
     ...(dns?.zones?.length === 0 || dns === undefined
       ? []
       : [dnsPart(settings), nameServerPart(settings)]),
+    ...(dns?.provider === undefined ? [] : [dnsProviderPart]),
     vaultPart(settings),
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...features.map(({ key, plan: { namespaces = [], releases = [], pods = [] } }) => ({

@@ -2,21 +2,29 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
+import { rootsFor } from "../../config/planning/hostnames";
 import { deployKeyOf } from "./deployKey";
 import { credentials } from "./plan";
 import { isSsh, knownHosts, repositoryUrl } from "./repository";
 import type { Gitops } from "./schema";
 
 /** Creates the credentials of the repository, if it needs some. */
-const component: FeatureComponent<Gitops> = ({ name, own, secrets, opts }) => {
+const component: FeatureComponent<Gitops> = ({ name, own, settings, secrets, opts }) => {
   const secret = (stringData: Record<string, pulumi.Input<string>>): k8s.core.v1.Secret =>
     new k8s.core.v1.Secret(`${name}-credentials`, { metadata: credentials, stringData }, opts);
   const { username, hostKey = "" } = own;
   const token = secrets["gitopsToken"];
-  if (username !== undefined && token !== undefined)
-    return { dependencies: [secret({ username, password: token.apply((text) => text.trim()) })] };
   const url = repositoryUrl(own.url);
-  if (url === undefined || !isSsh(url)) return {};
+  if (url === undefined) return {};
+  if (!isSsh(url)) {
+    const roots = rootsFor(url.href, settings);
+    const data = {
+      ...(username !== undefined &&
+        token !== undefined && { username, password: token.apply((text) => text.trim()) }),
+      ...(roots !== undefined && { "ca.crt": roots }),
+    };
+    return Object.keys(data).length === 0 ? {} : { dependencies: [secret(data)] };
+  }
 
   const seed = new random.RandomBytes(`${name}-deploy-key`, { length: 32 }, opts);
   const key = pulumi.secret(seed.base64).apply(deployKeyOf);

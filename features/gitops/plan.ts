@@ -1,7 +1,8 @@
 import { posix } from "node:path";
-import { clusterIssuerName } from "../../config/clusterIssuer";
+import { authorityOf, clusterIssuerName } from "../../config/clusterIssuer";
 import { keepAnnotation, type Plan, type PlannedObject } from "../../config/features/plan";
-import { isValid, parseZoneName } from "../../config/planning/zones/names";
+import { rootsFor } from "../../config/planning/hostnames";
+import { managedZones } from "../../config/planning/zones/managedZones";
 import type { CoreSettings } from "../../config/schema";
 import { sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
 import { onSite } from "../../config/siteLabel";
@@ -56,20 +57,16 @@ function sharedVolumes(count: number, { sharedStorage }: CoreSettings): readonly
   }));
 }
 
-function firstZone({ dns }: CoreSettings): string | undefined {
-  const zone = parseZoneName(dns.zones[0]?.name ?? "");
-  return isValid(zone) ? zone.value : undefined;
-}
-
 export function planGitops(own: Gitops, core: CoreSettings): Plan {
   const placement = placementOf(core);
-  const { branch, site = placement.bulkSite, username, domain = firstZone(core) } = own;
+  const { branch, site = placement.bulkSite, username, domain = managedZones(core.dns)[0] } = own;
   const url = repositoryUrl(own.url);
   if (url === undefined) throw new RangeError("hybrid:gitops.url: expected a checked URL");
   const path = `./${posix.relative("/", posix.join("/", own.path))}`;
-  const issuer = clusterIssuerName(core.certificates.environment);
+  const issuer = clusterIssuerName(authorityOf(core.certificates));
   const metadata = { name, namespace, annotations: skipAwait };
-  const hasCredentials = isSsh(url) || username !== undefined;
+  const hasCredentials =
+    isSsh(url) || username !== undefined || rootsFor(url.href, core) !== undefined;
   return {
     namespaces: [namespace],
     // Flux never runs without the guard, not even while it is switched on or off.

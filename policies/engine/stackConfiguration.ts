@@ -63,6 +63,9 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
     .filter(isPositiveInteger);
   if (localSizes.length > 0)
     set("claims-per-site-are-bounded", { nodeGib: Math.min(...localSizes) });
+  const directory = valueAt(section("certificates"), "acme", "directory");
+  if (typeof directory === "string")
+    set("certificates-come-from-one-authority", { directories: [directory.trim()] });
   const policy = policySchema.safeParse(section("policy") ?? {}).data;
   if (policy === undefined) return settings;
   for (const [rule, values] of Object.entries(policy.rules)) {

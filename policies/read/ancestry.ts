@@ -33,6 +33,7 @@ const programComponents: readonly string[] = [
   "hybrid:cluster:ClusterStorage",
   "hybrid:cluster:EtcdSnapshots",
   "hybrid:dns:GaleraDns",
+  "hybrid:dns:ProviderDns",
   "hybrid:inference:GpuInference",
   "hybrid:secrets:Vault",
 ];

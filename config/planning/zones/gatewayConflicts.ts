@@ -14,6 +14,8 @@ export interface GatewayNames {
   readonly proxied?: readonly string[];
   /** Names in the certificates of the listeners. Default: `hostnames`. */
   readonly certificates?: readonly string[];
+  /** Whether the owner's authority issues them, whose CAA identity is unknown. Default: false. */
+  readonly hasOwnAuthority?: boolean;
 }
 
 type Context = ParsedZones & Required<GatewayNames>;
@@ -125,9 +127,12 @@ export function gatewayConflicts(parsed: ParsedZones, gateway: GatewayNames): re
     routes: hostnames,
     proxied: [],
     certificates: hostnames,
+    hasOwnAuthority: false,
     ...gateway,
   };
-  const caa = context.certificates.flatMap((name) => caaConflicts(name, parsed.zones));
+  const caa = context.hasOwnAuthority
+    ? []
+    : context.certificates.flatMap((name) => caaConflicts(name, parsed.zones));
   return [
     ...parsed.zones.flatMap((zone) =>
       zone.records.flatMap((record) => [

@@ -2,6 +2,7 @@ import { createPrivateKey } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { Plan } from "../../../config/features/plan";
 import { isKept } from "../../../config/features/planObjects";
+import { privateRoot } from "../../../tests/support/privateRoot";
 import { record } from "../../../tests/support/record";
 import { settings } from "../../../tests/support/settings";
 import { checkGitops } from "../check";
@@ -194,13 +195,13 @@ describe("the plan", () => {
 });
 
 describe("the credentials", () => {
-  async function created(input: object) {
+  async function created(input: object, core = settings()) {
     let outputs: pulumi.Inputs | undefined;
     const resources = await record(
       (opts) => {
         const parent = new pulumi.ComponentResource("test:index:Parent", "x", {}, opts);
         const secrets = { gitopsToken: pulumi.secret("t0ken\n") };
-        const context = { name: "x", own: section(input), settings: settings(), secrets };
+        const context = { name: "x", own: section(input), settings: core, secrets };
         ({ outputs } = component({ ...context, opts: { parent, dependsOn: [] } }));
       },
       { outputs: ({ type }) => (type.startsWith("random:") ? { base64: seed } : {}) },
@@ -220,6 +221,15 @@ describe("the credentials", () => {
   it("are a secret user and token for HTTPS", async () => {
     const { data } = await created({ username: "me" });
     expect(data).toEqual(asSecret({ username: "me", password: "t0ken" }));
+  });
+
+  it("have the private root only for a host name of the cluster", async () => {
+    const ca = await privateRoot();
+    const core = settings({ certificates: { acme: { directory: "https://ca.example.org/", ca } } });
+    const own = { url: "https://www.example.org/me/cluster.git" };
+    expect((await created(own, core)).data).toEqual(asSecret({ "ca.crt": ca }));
+    expect(objectOf(planOf(own, core), "GitRepository")).toHaveProperty("spec.secretRef");
+    expect(await created({}, core)).toEqual({});
   });
 
   it("are a secret key for SSH, whose public half is an output in clear", async () => {

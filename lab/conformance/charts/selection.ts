@@ -30,7 +30,7 @@ export function select(text: string, features: Features): Selection {
   const groups = new Map<string, readonly InstalledChart[]>([
     ["plugins", []],
     ["charts", all],
-    ...all.map((chart) => [chart.name, [chart]] as const),
+    ...all.map(({ name }) => [name, all.filter((chart) => chart.name === name)] as const),
     ...Object.entries(features).map(([key, one]) => [key.toLowerCase(), one.charts] as const),
   ]);
   const selected = new Set(

@@ -1,3 +1,4 @@
+import { rootCertificates } from "node:tls";
 import { parse } from "yaml";
 import { readyMadeApps } from "../../../catalog/apps";
 import type { Features } from "../../../config/features/feature";
@@ -9,12 +10,18 @@ const bucket = { bucket: "backups", endpoint: "https://s3.example.org" };
 const recipients = ["age1dt2xh0uzrlrkp338a60xttpgx89cr4ydf9qanf3c9qsmvg0p65lsxk0tj5"];
 const issuer = "https://id.example.org";
 
+/** Any root will do. */
+const [ca = ""] = rootCertificates;
+
 const app = { image: "ghcr.io/me/app:1.0.0", user: 1_000, port: 8080 };
 
 /** The optional parts of the core. */
 const everything: JsonObject = {
   "hybrid:cluster": { etcd: { snapshots: { ...bucket, recipients } } },
-  "hybrid:dns": { backup: bucket },
+  "hybrid:dns": {
+    backup: bucket,
+    provider: { name: "cloudflare", zones: ["example.net"], zoneIds: ["a".repeat(32)] },
+  },
   "hybrid:vault": { snapshots: bucket },
   "hybrid:appBackups": bucket,
   "hybrid:apps": [
@@ -38,6 +45,10 @@ const alternatives: JsonObject = {
     unseal: { by: "transit", address: "https://keys.example.org", keyName: "hybrid" },
     oidc: { issuer, clientId: "vault", groups: { admin: ["owners"] } },
   },
+  "hybrid:dns": {
+    provider: { name: "rfc2136", zones: ["example.net"], server: "192.0.2.53", keyName: "hybrid" },
+  },
+  "hybrid:certificates": { acme: { directory: "https://ca.example.org/acme/acme/directory", ca } },
   "hybrid:inference": { gpuStack: "gpu-operator" },
 };
 

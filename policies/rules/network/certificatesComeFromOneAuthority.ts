@@ -21,10 +21,11 @@ export const certificatesComeFromOneAuthority = programRule(
     description: "All published names have certificates of one ACME authority.",
     severity: "high",
     enforcementLevel: "advisory",
-    remediationSteps: "set `environment` of `hybrid:certificates`, and use its issuer everywhere.",
+    remediationSteps:
+      "set `environment` or `acme` of `hybrid:certificates`, and use its issuer everywhere.",
     thresholds: {
       directories: nameList(
-        "ACME directories that issuers may use.",
+        "ACME directories that issuers may use. `certificates.acme` replaces them by its own.",
         "https://acme-v02.api.letsencrypt.org/directory",
         "https://acme-staging-v02.api.letsencrypt.org/directory",
       ),

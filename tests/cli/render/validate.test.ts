@@ -1,3 +1,4 @@
+import { rootCertificates } from "node:tls";
 import { mtuChain } from "../../../config/planning/mtuChain";
 import { serializeDocument } from "../../../components/talos/document";
 import { endpointDocument } from "../../../components/talos/cluster";
@@ -9,6 +10,7 @@ import { Talosctl } from "../../support/talosctl";
 type Document = Record<string, unknown>;
 
 const stack = settings({
+  certificates: { acme: { directory: "https://ca.example.org/", ca: rootCertificates[0] } },
   registryMirrors: { "docker.io": ["https://registry.example.org/v2/docker"] },
 });
 const mtu = mtuChain([1_500]);

@@ -1,0 +1,22 @@
+import { isIPv4 } from "node:net";
+import { type Json, objectsAt, textAt } from "../../config/json";
+import { manualRecords } from "../../config/planning/hostnames";
+import type { Settings } from "../../config/schema";
+
+/**
+ * The DNS records that the owner creates, as lines of a zone file.
+ *
+ * @param outputs of the stack, with the addresses of the servers that exist
+ */
+export function recordLines(settings: Settings, outputs: Json): readonly string[] {
+  const addresses = objectsAt(outputs, "nodes")
+    .map((node) => [textAt(node, "name"), textAt(node, "address")] as const)
+    .filter(([, address]) => isIPv4(address));
+  const records = manualRecords(settings, new Map(addresses));
+  const width = Math.max(...records.map(({ name }) => name.length + 1));
+  return records.flatMap(({ name, type, values }) =>
+    values.map(
+      (value) => `${`${name}.`.padEnd(width)}  ${type}  ${value}${type === "CNAME" ? "." : ""}`,
+    ),
+  );
+}
