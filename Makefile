@@ -80,7 +80,7 @@ help: ## list the commands
 TEST_LAB_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(MESH_TOOLS) $(ACME_TOOLS) $(STATE_TOOLS) $(RESTIC)
 
 .PHONY: setup
-setup: $(TEST_LAB_TOOLS) $(VAULT_TOOLS) ## install packages and build every tool (minutes, once)
+setup: $(TEST_LAB_TOOLS) $(VAULT_TOOLS) $(BIN)/external-dns ## install packages and build every tool (minutes, once)
 
 .PHONY: tools
 tools: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(BIN)/helm ## install what production needs: Pulumi CLI, talosctl, kubectl and helm
@@ -140,6 +140,7 @@ DRILL_galera :=
 DRILL_dns :=
 DRILL_records :=
 DRILL_acme := $(ACME_TOOLS)
+DRILL_rfc2136 := $(ACME_TOOLS) $(BIN)/external-dns $(CHART) $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_etcd := $(addprefix $(BIN)/,talos-config etcd etcdctl etcdutl kube-apiserver)
 DRILL_proxy := $(LAB_PACKAGES)
 DRILL_vault := $(VAULT_TOOLS) $(LAB_TOOLS) $(BIN)/kubectl
@@ -379,6 +380,10 @@ $(BIN)/pebble: tools/pebble/go.mod tools/pebble/go.sum | go
 $(BIN)/acme-order: tools/pebble/go.mod tools/pebble/go.sum $(wildcard tools/pebble/order/*.go) | go
 	@$(STEP) acme-order "building the ACME client" "$(AGAIN)" \
 		$(call go_build,tools/pebble,-ldflags "-s -w" ./order)
+
+$(BIN)/external-dns: $(wildcard tools/external-dns/*) | go
+	@$(STEP) external-dns "building ExternalDNS (minutes, once)" "$(AGAIN)" \
+		$(call go_build,tools/external-dns,-ldflags "-s -w" sigs.k8s.io/external-dns)
 
 $(BIN)/gofakes3: tools/object-store/go.mod tools/object-store/go.sum | go
 	@$(STEP) gofakes3 "building the S3 server of the state drill" "$(AGAIN)" \

@@ -31,7 +31,8 @@ if [[ $group == lab ]]; then
   need openssl openssl
   need pdns-server pdns_server pdnsutil
   need pdns-backend-mysql /usr/share/pdns-backend-mysql/schema/schema.mysql.sql
-  need bind9-dnsutils dig delv
+  need pdns-backend-sqlite3 /usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql
+  need bind9-dnsutils dig delv nsupdate
   need nginx nginx
   need caddy caddy
   need libnginx-mod-http-js /usr/lib/nginx/modules/ngx_http_js_module.so

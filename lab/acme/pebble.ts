@@ -1,12 +1,13 @@
 import { webcrypto } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
+import { text } from "node:stream/consumers";
 import { ecdsa } from "../../config/certificates/signer";
 import * as x509 from "../../config/certificates/x509";
 import { readyTimeoutSeconds } from "../daemons/timeouts";
 import { programOf } from "../daemons/prerequisites";
-import { Daemon } from "../daemons/segment";
-import { type NameServer, ports } from "../dns/stage";
+import { Daemon, type Host } from "../daemons/segment";
+import { ports } from "../dns/stage";
 import { until } from "../daemons/command";
 
 const dayMilliseconds = 24 * 3_600_000;
@@ -33,13 +34,29 @@ async function serverCertificate(address: string) {
   };
 }
 
-/**
- * Starts Pebble, the test server of Let's Encrypt. It queries only the given name server.
- *
- * @returns the arguments of its client
- */
-export async function startPebble({ server, address }: NameServer): Promise<readonly string[]> {
-  const directory = `${server.directory}/pebble`;
+/** The body of a response of Pebble; undefined if the request fails. */
+const download = (url: string, ca: string): Promise<string | undefined> =>
+  new Promise((resolve) => {
+    get(url, { ca, agent: false }, (response) => {
+      resolve(text(response));
+    }).on("error", () => {
+      resolve(undefined);
+    });
+  });
+
+export interface Pebble {
+  /** URL of the ACME directory. */
+  readonly url: string;
+  /** File with the root of its HTTPS server. */
+  readonly trustFile: string;
+  /** Root of the certificates that it issues, in PEM. */
+  readonly issuingRoot: string;
+}
+
+/** Starts Pebble, the test server of Let's Encrypt. It queries only the name server on its host. */
+export async function startPebble(host: Host, parentDirectory: string): Promise<Pebble> {
+  const { address } = host;
+  const directory = `${parentDirectory}/pebble`;
   mkdirSync(directory);
   const { certificate, key } = await serverCertificate(address);
   const [trustFile, keyFile, file] = ["cert.pem", "key.pem", "pebble.json"].map(
@@ -49,6 +66,7 @@ export async function startPebble({ server, address }: NameServer): Promise<read
   writeFileSync(keyFile, key, { mode: 0o600 });
   const pebble = {
     listenAddress: `${address}:14000`,
+    managementListenAddress: `${address}:15000`,
     certificate: trustFile,
     privateKey: keyFile,
     httpPort: 80,
@@ -61,18 +79,14 @@ export async function startPebble({ server, address }: NameServer): Promise<read
   // Without a delay before a validation, and without reuse of earlier validations.
   const environment = ["PEBBLE_VA_NOSLEEP=1", "PEBBLE_AUTHZREUSE=0"];
   const command = [programOf("pebble"), "-strict", dnsServer, "-config", file];
-  Daemon.start(server.host, ["env", ...environment, ...command], `${directory}/pebble.log`);
+  Daemon.start(host, ["env", ...environment, ...command], `${directory}/pebble.log`);
   const url = `https://${address}:14000/dir`;
-  const isUp = (): Promise<boolean> =>
-    new Promise((resolve) => {
-      get(url, { ca: certificate, agent: false }, (response) => {
-        response.resume();
-        resolve(true);
-      }).on("error", () => {
-        resolve(false);
-      });
-    });
+  let issuingRoot = "";
+  const isUp = async (): Promise<boolean> => {
+    issuingRoot = (await download(`https://${address}:15000/roots/0`, certificate)) ?? "";
+    return issuingRoot !== "" && (await download(url, certificate)) !== undefined;
+  };
   if ((await until(isUp, readyTimeoutSeconds)) === undefined)
     throw new Error("Pebble does not start");
-  return [`-directory=${url}`, `-trust=${trustFile}`];
+  return { url, trustFile, issuingRoot };
 }

@@ -10,6 +10,7 @@ const services = {
   dns: "real PowerDNS on Galera: answers while the database fails, DNSSEC, load, migration",
   records: "API calls of ExternalDNS and powerdns-operator at once: deadlocks, outages, owners",
   acme: "certificates by DNS-01 from a real ACME server: wildcards, refusals, waits",
+  rfc2136: "real ExternalDNS and PowerDNS: records, foreign records, wrong keys, a private root",
   etcd: "three real etcd members and an API server: total loss, restore, corrupted snapshots, kills",
   proxy: "real nginx and Caddy as rendered: keys, rotation, limits, streams, path encodings",
   vault:

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { root } from "../../../config/root";
 import { needs as acmeNeeds } from "../../acme/drills";
+import { needs as rfc2136Needs } from "../../rfc2136/drills";
 import { programNames } from "../../controlPlane/programs";
 import { drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
@@ -38,6 +39,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["acme", acmeNeeds.programs],
   ["etcd", etcdNeeds.programs],
   ["mesh", meshNeeds.programs],
+  ["rfc2136", rfc2136Needs.programs],
   ["state", stateNeeds.programs],
   ["vault", vaultNeeds.programs],
   ["volumes", volumeNeeds.programs],
