@@ -1,3 +1,4 @@
+import type { Site } from "../../config/schema";
 import type { CheckContext } from "./checkContext";
 
 /** Result of a check. `unknown` means that the check could not run, so it is not a success. */
@@ -18,6 +19,8 @@ export interface Finding {
 export interface Check {
   /** Name for `--only`. */
   readonly name: string;
+  /** The site whose vendor it checks. It is omitted in a stack without nodes there. */
+  readonly site?: Site;
   readonly run: (context: CheckContext) => Promise<readonly Finding[]>;
 }
 

@@ -4,7 +4,7 @@ import { loadSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { runMain } from "../shared/command";
 import type { Check } from "./check";
-import { checksFor } from "./checks";
+import { checksFor, checks as coreChecks } from "./checks";
 import { createContext } from "./createContext";
 import { formatJson, formatText, maskSecrets } from "./report";
 import { exitCode, runChecks } from "./runChecks";
@@ -20,6 +20,12 @@ function selectChecks(checks: readonly Check[], only: readonly string[]): readon
   const names = checks.map(({ name }) => name);
   const unknownName = only.find((name) => !names.includes(name));
   if (unknownName !== undefined) {
+    const site = coreChecks.find(({ name }) => name === unknownName)?.site;
+    if (site !== undefined) {
+      throw new Error(
+        `--only: the stack has no node at the site ${site}, got '${unknownName}'. Fix: use one of ${names.join(", ")}`,
+      );
+    }
     const suggestion = nearest(unknownName, names);
     const fix = suggestion === undefined ? "" : `; did you mean '${suggestion}'?`;
     throw new Error(

@@ -1,6 +1,7 @@
 import { type RunResult } from "../../config/processes";
 import { runPulumi } from "../../config/pulumiCommand";
 import { root } from "../../config/root";
+import { secretCommands } from "../../config/secrets";
 import { jsonOf, RecoveryError, type RunEngine } from "./engine";
 import { type Unlocked, unlock } from "./lock";
 import { adoptOrphans } from "./orphans";
@@ -19,17 +20,25 @@ interface RecoverableStack {
 const pulumi = (args: readonly string[], stack?: string): Promise<RunResult> =>
   runPulumi(args, { stack, cwd: root, interrupts: "program" });
 
+/** A stack without a VPS has no token, and needs one only for the owner's resources at Hetzner. */
+async function hetznerOf(stack: string): Promise<FindNumber> {
+  const key = "hybrid:hcloudToken";
+  const token = await pulumi(["config", "get", key], stack);
+  if (token.code === 0) return hetznerApi(token.stdout.trim(), process.env["HCLOUD_ENDPOINT"]);
+  if (!/configuration key .* not found/.test(token.output))
+    throw new RecoveryError(token.output.trim());
+  const fix = `${secretCommands.hcloudToken} --stack ${stack}`;
+  return () => Promise.reject(new Error(`${key}: is not set. Fix: ${fix}`));
+}
+
 /** A stack of the backend to which the CLI is logged in. */
 async function loggedInStack(stack: string): Promise<RecoverableStack> {
   const engine: RunEngine = (args) => pulumi(args, stack);
   const { url } = jsonOf((await pulumi(["whoami", "--json"])).output) as { readonly url: string };
-  const token = await pulumi(["config", "get", "hybrid:hcloudToken"], stack);
-  if (token.code !== 0) throw new RecoveryError(token.output.trim());
-  const endpoint = process.env["HCLOUD_ENDPOINT"];
   return {
     engine,
     unlock: () => unlock(engine, url),
-    findNumber: hetznerApi(token.stdout.trim(), endpoint),
+    findNumber: await hetznerOf(stack),
     nextCommand: `pulumi up --stack ${stack} --policy-pack policies`,
   };
 }

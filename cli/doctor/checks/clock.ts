@@ -1,4 +1,5 @@
 import { messageOf } from "../../../config/messageOf";
+import { hasSite } from "../../../config/planning/topology";
 import { backupJobs } from "../backupJobs";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 import type { CheckContext } from "../checkContext";
@@ -26,8 +27,8 @@ async function checkClock(address: string): Promise<Finding> {
 
 const addresses = ({ endpoints, settings }: CheckContext): ReadonlySet<string> =>
   new Set([
-    `${endpoints.hetzner}/servers`,
-    settings.sites.home.proxmox.endpoint,
+    ...(hasSite(settings, "vps") ? [`${endpoints.hetzner}/servers`] : []),
+    ...(hasSite(settings, "home") ? [settings.sites.home.proxmox.endpoint] : []),
     ...backupJobs(settings).map((job) => job.settings.endpoint),
   ]);
 

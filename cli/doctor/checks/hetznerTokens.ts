@@ -7,6 +7,7 @@ const keys = ["hcloudToken", "hcloudCsiToken"] as const;
 /** Checks that both Hetzner tokens have read and write permissions. */
 export const hetznerTokens: Check = {
   name: "hetzner",
+  site: "vps",
   run: (context) =>
     Promise.all(
       keys.map(async (key) => {

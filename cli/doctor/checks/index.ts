@@ -1,4 +1,5 @@
 import { featureFile } from "../../../config/features/featureFile";
+import { hasSite } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import type { Check } from "../check";
 import { appBackups } from "./appBackups";
@@ -37,13 +38,13 @@ export const checks: readonly Check[] = [
 ];
 
 /**
- * The checks of the core, then those in `doctor.ts` of each enabled feature.
+ * The checks of the core for the sites with nodes, then those in `doctor.ts` of each enabled feature.
  *
  * @param sources the folder that contains `features`
  */
-export const checksFor = ({ features = [] }: Settings, sources?: string): readonly Check[] => [
-  ...checks,
-  ...features.flatMap(
+export const checksFor = (settings: Settings, sources?: string): readonly Check[] => [
+  ...checks.filter(({ site }) => site === undefined || hasSite(settings, site)),
+  ...(settings.features ?? []).flatMap(
     ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
   ),
 ];

@@ -5,6 +5,7 @@ import { type Check, ok, problem } from "../check";
 /** Checks that the price table of the cost estimate is up to date. */
 export const prices: Check = {
   name: "prices",
+  site: "vps",
   run: ({ now }) => {
     const days = priceAgeDays(hetznerPrices, now.toISOString());
     const seen = `of ${hetznerPrices.asOf}, ${days} days old, maximum ${maximumPriceAgeDays}`;

@@ -60,6 +60,7 @@ async function checkPrivileges(context: CheckContext): Promise<Finding> {
 /** Checks that the API certificate of Proxmox VE is trusted, and the token has all privileges. */
 export const proxmoxToken: Check = {
   name: "proxmox",
+  site: "home",
   run: async (context) => {
     try {
       return [await checkPrivileges(context)];

@@ -1,5 +1,6 @@
 import { objectAt, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { topologyOf } from "../../../config/planning/topology";
 import { Connection } from "../../../components/kubernetes/connection";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 import { type CheckContext, UnavailableError } from "../checkContext";
@@ -62,10 +63,11 @@ export const volumes: Check = {
   name: "volumes",
   run: async (context) => {
     const used = await persistentVolumes(context);
-    const findings = await Promise.all([
-      checkVendor(context, "hetzner", used),
-      checkVendor(context, "proxmox", used),
-    ]);
+    const findings = await Promise.all(
+      topologyOf(context.settings).sites.map((site) =>
+        checkVendor(context, site === "vps" ? "hetzner" : "proxmox", used),
+      ),
+    );
     return findings.flat();
   },
 };
