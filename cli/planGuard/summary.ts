@@ -56,13 +56,17 @@ function costLines(plan: Plan, { before, after, staleness, missing }: PlanCost):
 function outageLines(clusters: readonly ClusterOutages[]): readonly string[] {
   return clusters.flatMap(({ name, voters, outages }) =>
     outages.map(({ voter, cause, isGated, ends, isAtEnd }) => {
+      const gated =
+        voters === 1
+          ? "the Kubernetes API is down until it is ready again"
+          : "one at a time, and a gate waits until it is ready";
       const wait = isGated
-        ? "one at a time, and a gate waits until it is ready"
+        ? gated
         : ends === undefined
           ? "nothing waits until it is ready"
           : "dependent steps wait until it is ready";
       const order = isAtEnd ? "at the end of the plan" : wait;
-      return `- ${code(voter)} of ${code(name)} (${voters} voters): ${cause}; ${order}`;
+      return `- ${code(voter)} of ${code(name)} (${voters} voter${voters === 1 ? "" : "s"}): ${cause}; ${order}`;
     }),
   );
 }

@@ -118,7 +118,8 @@ function controlPlaneViolations(
 
   const voters = members.filter(({ controlPlane }) => controlPlane.isVoter);
   const unavailable = largestOverlap(
-    voters.flatMap(({ outages }) => outages),
+    // The only member has no quorum to keep. Its gate waits until it is ready again.
+    voters.flatMap(({ outages }) => outages).filter(({ isGated }) => voters.length > 1 || !isGated),
     (later, span) => order.isAfter(later, span),
   );
   const [available, required] = [voters.length - unavailable.length, quorumOf(voters.length)];

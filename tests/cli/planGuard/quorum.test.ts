@@ -95,13 +95,18 @@ const plans = fc
 
 const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
+/** The only control plane may restart behind its gate. */
+const losesQuorum = (changes: readonly Change[]): boolean =>
+  minimumVoters(changes) < quorumOf(changes.length) &&
+  !(changes.length === 1 && changes.every(({ kind, isGated }) => kind === "restart" && isGated));
+
 describe("the rule quorum", () => {
   it("applies if any order of the steps loses the quorum", () => {
     let losing = 0;
     let safe = 0;
     fc.assert(
       fc.property(plans, fc.nat(20), (changes, rotation) => {
-        const isLost = minimumVoters(changes) < quorumOf(changes.length);
+        const isLost = losesQuorum(changes);
         const isRefused = violatedRules(changes, rotation).includes("quorum");
         if (isLost) {
           losing += 1;
@@ -128,7 +133,7 @@ describe("the rule quorum", () => {
     );
     fc.assert(
       fc.property(chain, (changes) => {
-        const isLost = minimumVoters(changes) < quorumOf(changes.length);
+        const isLost = losesQuorum(changes);
         expect(violatedRules(changes).includes("quorum")).toBe(isLost);
       }),
       { numRuns: 400 },
@@ -170,7 +175,11 @@ describe("the rule quorum", () => {
         changes: [replacement(), gatedRestart(), same],
         isLost: true,
       },
-      { plan: "the restart of a single control plane", changes: [gatedRestart()], isLost: true },
+      {
+        plan: "a gated restart of one of two control planes",
+        changes: [gatedRestart(), same],
+        isLost: true,
+      },
       {
         plan: "two replacements of five control planes",
         changes: [replacement(), replacement(), same, same, same],
@@ -202,4 +211,14 @@ describe("the rule quorum", () => {
     expect(rulesOf(nodes({}))).not.toContain("quorum");
     expect(rulesOf(nodes({ labels: [machineUrn("cp-0")] }))).toContain("quorum");
   });
+});
+
+it.each<[Change["kind"], boolean, boolean]>([
+  ["restart", true, false],
+  ["restart", false, true],
+  ["replace", true, true],
+  ["delete", true, true],
+])("the only control plane: %s, gated: %s, refused: %s", (kind, isGated, isRefused) => {
+  const found = violatedRules([{ kind, isGated, waitsFor: [] }]);
+  expect([found.includes("quorum"), found.length > 0]).toEqual([isRefused, isRefused]);
 });
