@@ -1,4 +1,5 @@
 import { type ClusterStatus, clusterStatus } from "../../components/gate/clusterStatus";
+import { topologyOf } from "../../config/planning/topology";
 import { healthProblems } from "../maintenance/health";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { isResponding } from "./liveness";
@@ -19,19 +20,22 @@ export interface Plan {
   readonly newAddress?: string | undefined;
   /** Whether it can be drained, and can leave etcd by itself. */
   readonly responds: boolean;
+  /** Whether clients reach the cluster through no other node. */
+  readonly isOnlyEntry?: boolean;
   readonly volumes: readonly LocalVolume[];
   readonly etcd: ClusterStatus;
   readonly otherProblems: readonly string[];
 }
 
 export const volumesOn = async (
-  { api }: Stack,
+  { api, settings }: Stack,
   nodeName: string,
 ): Promise<readonly LocalVolume[]> =>
   localVolumes(
     nodeName,
     await api.list("/api/v1/persistentvolumes"),
     await api.list("/api/v1/pods"),
+    topologyOf(settings).quorum.length > 1,
   );
 
 /** The address of the new server or VM. */
@@ -52,7 +56,18 @@ export async function readPlan(
     clusterStatus(controlPlanes, clients),
     healthProblems(stack, node.name),
   ]);
-  return { node, newAddress: addressAfter(stack, node), responds, volumes, etcd, otherProblems };
+  const isOnlyEntry = topologyOf(stack.settings).entry.nodes.every(
+    ({ name }) => name === node.name,
+  );
+  return {
+    node,
+    newAddress: addressAfter(stack, node),
+    responds,
+    isOnlyEntry,
+    volumes,
+    etcd,
+    otherProblems,
+  };
 }
 
 function etcdProblems({ node, etcd }: Plan): readonly string[] {
@@ -64,6 +79,18 @@ function etcdProblems({ node, etcd }: Plan): readonly string[] {
     ready ? [] : `${name} is not ready (${detail})`,
   );
 }
+
+/** A new control plane copies the etcd data from another one. */
+export const shapeRefusals = (
+  controlPlanes: readonly DeployedNode[],
+  { name, role }: DeployedNode,
+): readonly string[] =>
+  role === "controlplane" && controlPlanes.length === 1
+    ? [
+        `etcd: ${name} is the only control plane, and all Kubernetes objects would be deleted with it. ` +
+          "Fix: add two control planes first, or restore a snapshot on a new node (docs/runbooks/one-node.md#replace-the-node)",
+      ]
+    : [];
 
 /** Why the node must not be replaced now, each with its fix. */
 export function refusals(plan: Plan, consent: Consent, command: string): readonly string[] {
@@ -103,7 +130,13 @@ export function refusals(plan: Plan, consent: Consent, command: string): readonl
 }
 
 /** The steps for the operator to confirm. */
-export function describePlan({ node, newAddress = node.address, responds, volumes }: Plan): string {
+export function describePlan({
+  node,
+  newAddress = node.address,
+  responds,
+  isOnlyEntry,
+  volumes,
+}: Plan): string {
   const onControlPlane = (step: string): readonly string[] =>
     node.role === "controlplane" ? [step] : [];
   const steps = [
@@ -122,5 +155,8 @@ export function describePlan({ node, newAddress = node.address, responds, volume
   return [
     `${node.name} ${responds ? "responds" : "is lost"}. Plan:`,
     ...steps.map((step, index) => `  ${index + 1}. ${step}`),
+    ...(isOnlyEntry === true
+      ? ["It is the only entry: no client reaches the cluster until the new node is ready."]
+      : []),
   ].join("\n");
 }

@@ -8,7 +8,15 @@ import type { DeployedNode, Stack } from "../maintenance/stack";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
 import { identityOf, pulumiOptions } from "./machine";
-import { addressAfter, type Consent, describePlan, type Plan, readPlan, refusals } from "./plan";
+import {
+  addressAfter,
+  type Consent,
+  describePlan,
+  type Plan,
+  readPlan,
+  refusals,
+  shapeRefusals,
+} from "./plan";
 import { createRecord, deleteRecord, recordedIdentity } from "./record";
 import { awaitNewNode, retire } from "./steps";
 import { schematicRefusals, versionRefusals } from "./versions";
@@ -81,6 +89,9 @@ async function confirmedPlan(
 export async function replaceNode(stack: Stack, request: ReplaceRequest): Promise<void> {
   await requireTalosctl(stack);
   const node = nodeNamed(stack, request.nodeName);
+  // Before the first request: if this node is lost, there is no API.
+  const reasons = shapeRefusals(stack.controlPlanes, node);
+  if (reasons.length > 0) throw refused(node, reasons);
   const identity = identityOf(stack, node);
   const recorded = await recordedIdentity(stack, node.name);
   if (recorded !== undefined) {

@@ -33,11 +33,16 @@ const isOnDisk = (volume: Json, nodeName: string): boolean => {
   return hosts.length > 0 && hosts.every((host) => host === nodeName);
 };
 
-/** The volumes that are lost with a node. Those of Proxmox and Hetzner are not. */
+/**
+ * The volumes that are lost with a node. Those of Proxmox and Hetzner are not.
+ *
+ * @param hasReplicas false if Vault has one server
+ */
 export function localVolumes(
   nodeName: string,
   volumes: readonly Json[],
   pods: readonly Json[],
+  hasReplicas = true,
 ): readonly LocalVolume[] {
   const others = pods.filter(
     (pod) => isReplica(pod) && isActive(pod) && isReady(pod) && nodeNameOf(pod) !== nodeName,
@@ -47,9 +52,10 @@ export function localVolumes(
     .map((volume) => {
       const field = (key: string): string => textAt(volume, "spec", "claimRef", key);
       const claim = { namespace: field("namespace"), name: field("name"), uid: field("uid") };
-      const replicas = replicaName.test(`${claim.namespace}/${claim.name}`)
-        ? others.filter((pod) => namespaceOf(pod) === claim.namespace).length
-        : undefined;
+      const replicas =
+        hasReplicas && replicaName.test(`${claim.namespace}/${claim.name}`)
+          ? others.filter((pod) => namespaceOf(pod) === claim.namespace).length
+          : undefined;
       return { name: nameOf(volume), claim, replicas };
     });
 }

@@ -82,7 +82,9 @@ export function forecastDrain(
     );
   }
 
-  for (const budget of budgets.filter((one) => evicted.some((pod) => covers(one, pod)))) {
+  // The only node is not drained, so no budget applies.
+  const applying = others.length === 0 ? [] : budgets;
+  for (const budget of applying.filter((one) => evicted.some((pod) => covers(one, pod)))) {
     const needed = Math.max(1, waiting.filter((pod) => covers(budget, pod)).length);
     const allowed = numberAt(budget, "status", "disruptionsAllowed");
     if (allowed >= needed) continue;

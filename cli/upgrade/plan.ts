@@ -1,6 +1,7 @@
 import { versionKeys } from "../../config/deployedVersions";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { messageOf } from "../../config/messageOf";
+import { hasSite } from "../../config/planning/topology";
 import { readStackFile } from "../../config/stackFile";
 import { parseStackFile } from "../../config/stackText";
 import { valueAt } from "../../config/values";
@@ -72,7 +73,7 @@ export async function showPreview(stack: Stack, steps: readonly Step[]): Promise
     );
   } catch (error) {
     const talosVersion = steps.find(({ part }) => part === "talos")?.to;
-    if (talosVersion === undefined) throw error;
+    if (talosVersion === undefined || !hasSite(stack.settings, "vps")) throw error;
     const settings = { ...stack.settings, cluster: { ...stack.settings.cluster, talosVersion } };
     const hint = `If Hetzner has no snapshot with the new version and extensions, create it:\n  ${snapshotCommand(settings)}`;
     throw new Error(`${messageOf(error)}. ${hint}`, { cause: error });

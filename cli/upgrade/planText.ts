@@ -1,3 +1,4 @@
+import { topologyOf } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
 import { table } from "../shared/table";
 import type { DrainForecast } from "./drainForecast";
@@ -31,6 +32,53 @@ function downtimeRows(
   });
 }
 
+/** The downtime that clients see while the nodes of the entry reboot. */
+function entryRows(settings: Settings, reboots: readonly Step[]): readonly string[][] {
+  const { site, nodes, address } = topologyOf(settings).entry;
+  const step = reboots.find(({ node }) => nodes.some(({ name }) => name === node));
+  if (step === undefined) return [];
+  if (nodes.length === 1) {
+    return [
+      [
+        "all traffic from clients",
+        `about ${minutesOf(settings, step)} min: ${step.node} is the only entry`,
+      ],
+    ];
+  }
+  if (address !== undefined)
+    return [[`address ${address}`, "up to 20 s each time another node takes it over"]];
+  return [
+    [
+      `address of each ${site === "vps" ? "VPS" : "node"}`,
+      "while it reboots: clients must try another one",
+    ],
+  ];
+}
+
+function downtimesOf(
+  settings: Settings,
+  steps: readonly Step[],
+  drains: readonly DrainForecast[],
+): readonly string[][] {
+  const reboots = steps.filter(({ part }) => part === "talos");
+  const [reboot] = reboots;
+  if (settings.nodes.length === 1 && reboot !== undefined) {
+    return [
+      [
+        "everything",
+        `about ${minutesOf(settings, reboot)} min: the only node reboots, and is not drained`,
+      ],
+    ];
+  }
+  const [only, second] = settings.nodes.filter(({ role }) => role === "controlplane");
+  const stopsApi = second === undefined && steps.some(({ node }) => node === only?.name);
+  return [
+    ...(stopsApi ? [["Kubernetes API", "while the only control plane restarts"]] : []),
+    ...entryRows(settings, reboots),
+    ...downtimeRows(settings, steps, drains),
+  ];
+}
+
 /** Order, time and downtimes of an upgrade. */
 export function planText(
   settings: Settings,
@@ -50,18 +98,7 @@ export function planText(
     ]),
     ["the stack", "pulumi up", "", `${minutes.update} min`],
   ];
-  const [only, second] = settings.nodes.filter(({ role }) => role === "controlplane");
-  const stopsApi = second === undefined && steps.some(({ node }) => node === only?.name);
-  const rebootsVps = settings.nodes.some(
-    ({ name, site }) => site === "vps" && drains.some(({ node }) => node === name),
-  );
-  const downtimes = [
-    ...(stopsApi ? [["Kubernetes API", "while the only control plane restarts"]] : []),
-    ...(rebootsVps
-      ? [["address of each VPS", "while it reboots: clients must try another one"]]
-      : []),
-    ...downtimeRows(settings, steps, drains),
-  ];
+  const downtimes = downtimesOf(settings, steps, drains);
   return [
     `Plan, about ${total} min:`,
     table(rows.map((row, index) => [`${index + 1}.`, ...row])),

@@ -68,7 +68,8 @@ async function awaitBoot(
 /** Talos 1.13 checks neither etcd nor pods before a reboot, so this is the only protection. */
 async function prepareReboot(stack: Stack, { name }: DeployedNode): Promise<void> {
   await awaitHealthy(stack, name);
-  await drain(stack, name);
+  // The pods of the only node have no other place. They run until Talos stops them for the reboot.
+  if (stack.nodes.length > 1) await drain(stack, name);
   await passGate(stack, name, "before-change");
 }
 

@@ -1,4 +1,11 @@
-import { type Consent, type Plan, refusals } from "../../../cli/replaceNode/plan";
+import type { DeployedNode } from "../../../cli/maintenance/stack";
+import {
+  type Consent,
+  describePlan,
+  type Plan,
+  refusals,
+  shapeRefusals,
+} from "../../../cli/replaceNode/plan";
 import { describeVolume, localVolumes } from "../../../cli/replaceNode/volumes";
 
 const volume = (namespace: string, name: string, node: string, key = "kubernetes.io/hostname") => ({
@@ -79,4 +86,25 @@ it.each<[string, readonly string[], object, Partial<Consent>]>([
 ])("with %s, the refusals are %j", (_, expected, plan, consent) => {
   const found = refusals({ ...healthy, ...plan } as unknown as Plan, consent as Consent, "make");
   expect(found.map((line) => line.split(":")[0])).toEqual(expected);
+});
+
+it("refuses the only control plane, but not its worker", () => {
+  const [a, b, worker] = [healthy.node, { ...healthy.node, name: "b" }, gpuNode] as [
+    DeployedNode,
+    DeployedNode,
+    DeployedNode,
+  ];
+  expect(shapeRefusals([a], a)).toEqual([expect.stringContaining("a is the only control plane")]);
+  expect(shapeRefusals([a], worker)).toEqual([]);
+  expect(shapeRefusals([a, b], a)).toEqual([]);
+});
+
+it("expects no replica of the only Vault server", () => {
+  const found = localVolumes("a", [volume("vault", "data-openbao-0", "a")], [], false);
+  expect(found.map(describeVolume)).toEqual(["vault/data-openbao-0 (not replicated)"]);
+});
+
+it.each([true, false])("announces the downtime of the only entry: %s", (isOnlyEntry) => {
+  const text = describePlan({ ...healthy, isOnlyEntry } as unknown as Plan);
+  expect(text.includes("no client reaches the cluster")).toBe(isOnlyEntry);
 });

@@ -1,7 +1,7 @@
 import { forecastDrain, type Placement } from "../../../cli/upgrade/drainForecast";
 import { planText } from "../../../cli/upgrade/planText";
 import type { Json, JsonObject } from "../../../config/json";
-import { settings } from "../../support/settings";
+import { homeNode, settings, vpsNode } from "../../support/settings";
 
 const node = (name: string, spec: Json = {}): Json => ({
   metadata: { name, labels: { name } },
@@ -104,4 +104,42 @@ it.each<[string, Partial<Placement>, string]>([
   ],
 ])("refuses a drain with %s", (_, placement, message) => {
   expect(forecast(placement).refusals).toEqual([expect.stringContaining(message)]);
+});
+
+it("applies no disruption budget to the only node", () => {
+  expect(forecast({ budgets: [budget(0)] }).refusals).toHaveLength(1);
+  expect(forecast({ budgets: [budget(0)], nodes: [node("a")] }).refusals).toEqual([]);
+});
+
+const atHome = (...names: readonly string[]) =>
+  names.map((name) => homeNode({ name, role: "controlplane", workloads: true }));
+
+it.each([
+  [
+    "one node",
+    { nodes: atHome("a") },
+    "everything  about 7 min: the only node reboots, and is not drained",
+  ],
+  [
+    "one VPS as the entry",
+    { nodes: [vpsNode({ name: "a", role: "worker" }), ...atHome("b", "c", "d")] },
+    "all traffic from clients  about 6 min: a is the only entry",
+  ],
+  [
+    "home",
+    { nodes: atHome("a", "b", "c") },
+    "address of each node  while it reboots: clients must try another one",
+  ],
+  [
+    "home with an address",
+    { nodes: atHome("a", "b", "c"), gateway: { hostnames: [], address: "10.2.1.50" } },
+    "address 10.2.1.50  up to 20 s each time another node takes it over",
+  ],
+])("names the downtime of %s", (_, shape, downtime) => {
+  const step = { part: "talos", node: "a", from: "v1.13.8", to: "v1.13.9", held: {} } as const;
+  expect(
+    planText({ ...settings(), ...shape }, [step], [])
+      .split("Downtime:")[1]
+      ?.trim(),
+  ).toBe(downtime);
 });

@@ -31,6 +31,7 @@ async function actionsOn({
   bootId = "",
   changes = "version",
   hasOldStatus = false,
+  nodes = settings().nodes,
 }): Promise<string> {
   const actions: string[] = [];
   const note = (action: string): Promise<void> => Promise.resolve(void actions.push(action));
@@ -59,7 +60,7 @@ async function actionsOn({
       conditions: [{ type: "Ready", status: "True" }],
     },
   });
-  const stack = { settings: settings(), api: { ask }, log: jest.fn() } as unknown as Stack;
+  const stack = { settings: settings(), nodes, api: { ask }, log: jest.fn() } as unknown as Stack;
   const journal = { progress: { bootId }, update: () => note("record") } as unknown as Journal;
   const node = { ...vpsNode(), address: "" };
   const change = isSchematic ? { from: to, to, schematic: { from, to } } : { from, to };
@@ -80,6 +81,12 @@ it.each([
 ])("upgrades a node that %s", async (_, state, actions) => {
   expect(await actionsOn(state)).toBe(actions);
   expect(await actionsOn({ ...state, changes: "schematic" })).toBe(actions);
+});
+
+it("does not drain the only node", async () => {
+  expect(await actionsOn({ nodes: [vpsNode()] })).toBe(
+    "gate record upgrade gate reboot gate uncordon",
+  );
 });
 
 it("upgrades a node that runs Talos 1.12", async () => {
