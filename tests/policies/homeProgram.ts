@@ -27,8 +27,8 @@ const another = (text: string, index: number): string =>
     .replaceAll("2101", `${2_101 + index}`);
 
 /**
- * The production program without Hetzner, with three control planes at home. The program itself rejects
- * such a stack file, but the pack can check it.
+ * The production program without Hetzner, with three control planes at home. It stands for an owner's program
+ * without `hybrid:nodes`, which needs the preset.
  */
 export function homeProgram(production: Program): Program {
   const isFirst = ({ name }: Program[number]): boolean => name === "talos-pve-cp-0";

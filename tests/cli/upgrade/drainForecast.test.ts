@@ -118,7 +118,7 @@ it.each([
   [
     "one node",
     { nodes: atHome("a") },
-    "everything  about 7 min: the only node reboots, and is not drained",
+    "everything  about 8 min: the only node reboots, and is not drained",
   ],
   [
     "one VPS as the entry",
