@@ -18,7 +18,9 @@ beforeAll(async () => {
     skewSeconds: 0,
   }));
 });
-afterAll(() => stub.close());
+afterAll(() => {
+  stub.close();
+});
 
 const ofVendors = ["hetzner", "proxmox", "clock", "prices", "volumes"];
 
