@@ -45,6 +45,8 @@ import type { Settings } from "../../config/schema";
 import { hasOtherLocations } from "../../config/nodeLabels";
 import { placementOf } from "../../config/planning/placement";
 import { hasSite } from "../../config/planning/topology";
+import { controllerTolerations } from "../../components/platform/placement";
+import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
 import { featureFiles } from "./featureFiles";
 import { nodeConfiguration } from "./nodeConfiguration";
 
@@ -77,6 +79,7 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
       "hcloud-csi": values(
         charts.hcloudCsi,
         hcloudCsiValues({
+          nodes,
           location: sites.vps.location,
           hasOtherLocations: hasOtherLocations(settings),
           tokenHash: digestPlaceholder,
@@ -85,10 +88,15 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
       ),
     }),
     ...(hasSite(settings, "home") && {
-      "proxmox-csi": values(
-        charts.proxmoxCsi,
-        proxmoxCsiValues(sites.home.proxmox, digestPlaceholder, defaultClass),
-      ),
+      "proxmox-csi": values(charts.proxmoxCsi, {
+        ...proxmoxCsiValues(
+          sites.home.proxmox,
+          digestPlaceholder,
+          defaultClass,
+          proxmoxHosts(settings),
+        ),
+        ...controllerTolerations(nodes, "home"),
+      }),
     }),
     "local-path": values(charts.localPath, localPathValues(localPathNodes(nodes), placement)),
     "cert-manager": values(charts.certManager, certManagerValues(placement, dns.provider)),

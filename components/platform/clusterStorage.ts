@@ -7,6 +7,7 @@ import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
 import type { Settings } from "../../config/schema";
 import { placementOf } from "../../config/planning/placement";
 import { hasSite } from "../../config/planning/topology";
+import { controllerTolerations } from "./placement";
 import { awaitRollout } from "./chartRollout";
 import { installChart } from "./charts";
 import { defaultStorageClass } from "./defaultStorageClass";
@@ -90,6 +91,7 @@ export class ClusterStorage extends pulumi.ComponentResource {
         "hcloud",
         charts.hcloudCsi,
         hcloudCsiValues({
+          nodes: settings.nodes,
           location,
           hasOtherLocations: hasOtherLocations(settings),
           tokenHash,
@@ -115,7 +117,15 @@ export class ClusterStorage extends pulumi.ComponentResource {
       const release = install(
         "proxmox",
         chart,
-        proxmoxCsiValues(proxmox, openDigest(account.config), defaultClass, proxmoxHosts(settings)),
+        {
+          ...proxmoxCsiValues(
+            proxmox,
+            openDigest(account.config),
+            defaultClass,
+            proxmoxHosts(settings),
+          ),
+          ...controllerTolerations(settings.nodes, "home"),
+        },
         [proxmoxConfig, ...account.grants, ...needs],
         rejectDatastoreChange(name),
       );

@@ -1,6 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
+import type { TopologyNode } from "../../config/planning/topology";
+import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
 
 /** StorageClass of Hetzner volumes. */
@@ -16,6 +18,8 @@ export interface HcloudCsiSettings {
   readonly tokenHash: pulumi.Input<string>;
   /** Name of the default StorageClass. */
   readonly defaultClass: string;
+  /** Default: a VPS runs workloads. */
+  readonly nodes?: readonly TopologyNode[];
 }
 
 /**
@@ -27,6 +31,7 @@ export function hcloudCsiValues({
   hasOtherLocations = false,
   tokenHash,
   defaultClass,
+  nodes,
 }: HcloudCsiSettings) {
   return {
     // Schedules pods with Hetzner volumes only on nodes with the driver. It cannot be enabled later.
@@ -37,6 +42,7 @@ export function hcloudCsiValues({
       hcloudToken: { existingSecret: hcloudSecret },
       podAnnotations: { [configHashKey]: tokenHash },
       nodeSelector: onSite("vps"),
+      ...(nodes && controllerTolerations(nodes, "vps")),
       priorityClassName: "system-cluster-critical",
     },
     node: {

@@ -1,6 +1,7 @@
 import { siteLabelKey } from "../../config/siteLabel";
 import type { ClusterPlacement } from "../../config/planning/placement";
 import type { Site } from "../../config/schema";
+import { isUntainted, type TopologyNode } from "../../config/planning/topology";
 
 interface Expression {
   readonly key: string;
@@ -156,3 +157,11 @@ export const controlPlaneToleration = {
   operator: "Exists",
   effect: "NoSchedule",
 } as const;
+
+/** The controller of a CSI driver must run at its site, also if all nodes there have a taint. */
+export const controllerTolerations = (nodes: readonly TopologyNode[], site: Site) =>
+  nodes.some((node) => node.site === site && isUntainted(node))
+    ? {}
+    : {
+        tolerations: [controlPlaneToleration, { ...controlPlaneToleration, key: "nvidia.com/gpu" }],
+      };
