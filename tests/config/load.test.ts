@@ -171,8 +171,6 @@ describe("loadConfig", () => {
     setConfig({}, {});
     expect(loadError().problems.map(({ path }) => path)).toEqual([
       "cluster",
-      "network",
-      "sites",
       "nodes",
       "certificates",
       "hcloudToken",
