@@ -6,7 +6,7 @@ import { programOf } from "../daemons/prerequisites";
 type Values = ReturnType<typeof providerDnsValues>;
 
 /** The arguments that the chart derives from the values. */
-export function argumentsOf(values: Values): readonly string[] {
+function argumentsOf(values: Values): readonly string[] {
   const flags: Readonly<Record<string, boolean | string | readonly string[]>> = {
     interval: values.interval,
     events: values.triggerLoopOnEvent,

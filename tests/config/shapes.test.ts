@@ -193,7 +193,12 @@ describe("validate", () => {
     ],
     ["a node's address for the Gateway", "home", { gateway: { address: "10.0.3.16" } }, /unused/],
     ["a Gateway outside the LAN", "home", { gateway: { address: "10.0.4.1" } }, /in the home LAN/],
-    ["plain HTTP to a VPS", "vps", { gateway: { proxy: { tls: false } } }, /unencrypted/],
+    [
+      "plain HTTP to a VPS",
+      "vps",
+      { gateway: { proxy: { tls: false } }, dns: { target: "192.0.2.80" } },
+      /unencrypted/,
+    ],
     ["an application at a site without nodes", "home", { apps: [app("vps")] }, /^apps\[0\].site/],
     ["the same at home", "vps", { apps: [app("home")] }, /^apps\[0\].site: expected "vps"/],
     [
