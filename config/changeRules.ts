@@ -64,6 +64,8 @@ const otherVolumeDatastore = refused(
 );
 const otherVaultStorage = refused("Vault would start without its data", otherCluster);
 
+const newEndpoint = "the run connects to the Kubernetes API before new control planes have joined";
+
 const newServersOnly = { ...inPlace, note: "Applies to new servers." };
 const detachesIso = { ...nodeByNode, note: "The removal of an ISO resets its server." };
 const atVmStart = {
@@ -114,8 +116,23 @@ const rules = {
     ...upgrade,
     note: "`pulumi up` applies a patch release node by node.",
   },
-  "cluster.core": { ...inPlace, note: "Moves the operators and the API endpoint." },
-  "cluster.apiThrough": inPlace,
+  "cluster.core": {
+    ...inPlace,
+    note: "The program refuses another core site for a running cluster.",
+    refusal: {
+      when: "a core site without a running control plane",
+      reason: newEndpoint,
+      steps: "keep a running control plane on the core site, and replace the others first",
+    },
+  },
+  "cluster.apiThrough": {
+    ...inPlace,
+    refusal: {
+      when: "a control plane that the same run adds, also as the default",
+      reason: newEndpoint,
+      steps: "add the control plane in one run, and make it the endpoint in the next",
+    },
+  },
   "cluster.allowDownPeerBypass": nodeByNode,
   "cluster.discoveryEndpoint": {
     ...nodeByNode,
@@ -183,11 +200,20 @@ const rules = {
     },
   },
   "nodes[].role": refused("a running node neither joins nor leaves etcd", otherNode),
-  "nodes[].workloads": { ...nodeByNode, note: "`false` does not evict running pods." },
+  "nodes[].workloads": {
+    ...nodeByNode,
+    note: "`false` does not evict running pods. It also ends the node's role as a `quorumMember`.",
+  },
   "nodes[].localPathGiB": refused("Talos partitions the disk only once", replaceNode),
   "nodes[].quorumMember": {
     ...nodeByNode,
     note: "Pods of Galera and Vault stay pending until you delete their volumes on the old node (docs/runbooks/replace-nodes.md#remove-a-node).",
+    refusal: {
+      when: "a change that keeps no majority of these nodes, such as from three to one",
+      reason: "Vault would lose its quorum or its data",
+      steps:
+        "change one of three nodes in each run (docs/runbooks/replace-nodes.md#remove-a-node); Vault cannot go back to one node",
+    },
   },
   "nodes[].serverType": {
     ...nodeByNode,

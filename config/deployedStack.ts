@@ -13,6 +13,7 @@ import {
 } from "./planning/fixedSettings";
 import { namespaceHandovers } from "./planning/namespaceHandovers";
 import { protectedRemovals, removals } from "./planning/removals";
+import { shapeProblems, shapeWarnings } from "./planning/shapeChanges";
 import type { Problem } from "./problem";
 import { replacedNode } from "./replaceRun";
 import type { Settings } from "./schema";
@@ -49,11 +50,13 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
   const removed = removals(settings, stack);
   refuse([
     ...fixedSettingProblems(settings, stack),
+    ...shapeProblems(settings, stack),
     ...namespaceHandovers(settings, await deployedResources()),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
   ]);
   const warnings = [
     ...fixedSettingWarnings(settings, stack),
+    ...shapeWarnings(settings, stack),
     ...switchedOffNotes(settings, await deployedResources()),
   ];
   for (const warning of warnings) await pulumi.log.warn(warning);

@@ -5,11 +5,14 @@ import { textAt } from "../../config/json";
 import { volumeProblems } from "../../config/planning/appChanges";
 import type { DeployedNode } from "../../config/planning/deployedNodes";
 import type { FixedSettings } from "../../config/planning/fixedSettings";
+import { listedDeployedNodes } from "../../config/planning/shapeChanges";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
+import { deployedResources } from "../../config/stackState";
 import type { HeldVersions } from "../../config/upgradeRun";
 import { deployedApps } from "../apps/deployedApps";
 import { versionChange } from "../talos/versions";
+import { rejectLeavingMembers } from "./leavingMembers";
 
 /** The error for versions that only `make upgrade` may apply to the deployed nodes of the stack file. */
 export function pendingUpgrade(
@@ -51,9 +54,11 @@ async function checkChanges(settings: Settings, isUpgrade: boolean): Promise<Fix
       `${paths.join(", ")}: refused, so this run changes no resource (docs/apps.md#move-or-shrink-volumes)`,
     );
   }
+  const [stack, deployed] = [pulumi.getStack(), await deployedStack()];
+  const resources = await deployedResources();
+  await rejectLeavingMembers(settings, listedDeployedNodes(deployed), resources, stack);
   if (isUpgrade) return fixedSettings;
-  const stack = pulumi.getStack();
-  const error = pendingUpgrade(settings, (await deployedStack()).nodes, stack);
+  const error = pendingUpgrade(settings, deployed.nodes, stack);
   if (error !== undefined) throw new pulumi.RunError(error);
   return fixedSettings;
 }

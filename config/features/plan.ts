@@ -97,6 +97,8 @@ export interface Plan {
   /** Created in this order after the releases, and deleted before them. */
   readonly objects?: readonly PlannedObject[];
   readonly fixedSettings?: readonly PlannedFixedSetting[];
+  /** Its key `site` is not set, so its volumes are at `bulkSite`. A run that changes that site asks for the key. */
+  readonly followsBulkSite?: boolean;
   /** The stack output that is named like the section, together with the outputs of `component.ts`. */
   readonly outputs?: JsonObject;
   /** A sentence for the run that switches the feature off: what stays besides its namespaces and kept objects. */

@@ -251,7 +251,9 @@ export function fixedSettingWarnings(
   const { fixedSettings, urns } = deployed;
   if (!urns.some((urn) => vaultServers.test(urn))) return [];
   const wanted = fixedSettingsOf(settings);
-  const changed = ["vault.unseal.by", "nodes.quorumMember"]
+  // A single Vault pod keeps its node, and the others join it.
+  const isSingle = !String(fixedSettings["nodes.quorumMember"]).includes(",");
+  const changed = ["vault.unseal.by", ...(isSingle ? [] : ["nodes.quorumMember"])]
     .filter((key) => (fixedSettings[key] ?? wanted[key]) !== wanted[key])
     .map(
       (key) =>

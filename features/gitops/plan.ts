@@ -69,6 +69,7 @@ export function planGitops(own: Gitops, core: CoreSettings): Plan {
     isSsh(url) || username !== undefined || rootsFor(url.href, core) !== undefined;
   return {
     namespaces: [namespace],
+    followsBulkSite: own.site === undefined,
     // Flux never runs without the guard, not even while it is switched on or off.
     prerequisites: [
       ...guard,

@@ -18,6 +18,7 @@ import {
   replacementProblems,
 } from "../../../config/planning/fixedSettings";
 import { protectedRemovals, removals } from "../../../config/planning/removals";
+import { shapeProblems, shapeWarnings } from "../../../config/planning/shapeChanges";
 import { changesOf, parsePath, type Problem } from "../../../config/problem";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
@@ -43,12 +44,16 @@ function edited(settings: Settings, edits: Edits): Settings {
 const proxmox = "sites.home.proxmox";
 const [worker, gpuNode] = ["talos-pve-worker-0", "talos-pve-gpu-0"];
 const smallerDisk = { "nodes[0].serverType": "ccx13", "nodes[0].orderedOn": undefined };
+const newVps = { name: "new", site: "vps", role: "controlplane", serverType: "cpx31" };
 
 /** A refused change for each rule. `before` changes what the state says. */
 const examples: Readonly<
   Record<Exclude<RefusedKey, `apps${string}`>, { edits: Edits; before?: Edits }>
 > = {
   "cluster.name": { edits: { "cluster.name": "other" } },
+  "cluster.core": { edits: { "nodes[0]": newVps, "nodes[1]": { ...newVps, name: "other" } } },
+  "cluster.apiThrough": { edits: { "nodes[5]": newVps, "cluster.apiThrough": newVps.name } },
+  "nodes[].quorumMember": { edits: { "nodes[1].workloads": false } },
   "network.podCidr": { edits: { "network.podCidr": "10.200.0.0/16" } },
   "network.serviceCidr": { edits: { "network.serviceCidr": "10.112.0.0/12" } },
   "sites.vps.location": { edits: { "sites.vps.location": "ash" } },
@@ -116,6 +121,7 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
 
   const problemsOf = (settings: Settings, stack: DeployedStack = deployed): readonly Problem[] => [
     ...fixedSettingProblems(settings, stack),
+    ...shapeProblems(settings, stack),
     ...protectedRemovals(removals(settings, stack), protectedUrns),
   ];
   const refused = (edits: Edits, stack?: DeployedStack): readonly string[] =>
@@ -156,6 +162,7 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     expect(deployed.nodes).toHaveLength(running.nodes.length);
     expect(problemsOf(running)).toEqual([]);
     expect(fixedSettingWarnings(running, deployed)).toEqual([]);
+    expect(shapeWarnings(running, deployed)).toEqual([]);
     expect(pendingUpgrade(running, deployed.nodes, "prod")).toBeUndefined();
   });
 
@@ -264,6 +271,47 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
       node.name === "extra" ? { ...node, generatedConfiguration } : node,
     );
     expect(pendingUpgrade(running, nodes, "prod")).toBeUndefined();
+  });
+
+  it.each([
+    ["talos-vps-cp-0", []],
+    ["elsewhere", ["nodes"]],
+    ["talos-vps-cp-0, talos-vps-cp-1, elsewhere", []],
+    ["talos-vps-cp-0, elsewhere, far", ["nodes"]],
+  ])("needs a majority of the Vault pods on %s to stay", (members, paths) => {
+    const fixedSettings = { ...deployed.fixedSettings, "nodes.quorumMember": members };
+    expect(refused({}, { ...deployed, fixedSettings })).toEqual(paths);
+  });
+
+  it("refuses the removal of home", () => {
+    const nodes = running.nodes.filter(({ site }) => site === "vps");
+    expect(shapeProblems({ ...running, nodes }, deployed)).toMatchObject([
+      { message: expect.stringContaining("cannot lose the site home") as string },
+    ]);
+  });
+
+  it("accepts the VPS that a refresh has found lost", () => {
+    const nodes = deployed.nodes.filter(({ site }) => site === "home");
+    expect(shapeProblems(running, { ...deployed, nodes })).toEqual([]);
+  });
+
+  it("keeps a feature at its site when the first home worker changes the default", () => {
+    const nodes = deployed.nodes.filter(({ name }) => name !== worker);
+    const stack = {
+      ...deployed,
+      nodes,
+      listedNodes: nodes.map(({ name }) => name),
+      urns: [...deployed.urns, "urn:pulumi:prod::hybrid::hybrid:feature:gitops::gitops"],
+    };
+    const changes = (followsBulkSite: boolean, state = stack) => {
+      const features = [{ key: "gitops", title: "", own: {}, plan: { followsBulkSite } }];
+      return shapeProblems({ ...running, features }, state).flatMap(({ fix }) => changesOf(fix));
+    };
+    expect(changes(true)).toMatchObject([{ path: "gitops.site", value: "vps" }]);
+    expect(changes(false)).toEqual([]);
+    // The worker is not new, but lost.
+    expect(changes(true, { ...stack, listedNodes: deployed.listedNodes })).toEqual([]);
+    expect(shapeWarnings(running, stack)).toEqual([expect.stringContaining("move to site home")]);
   });
 
   it("refuses a new name for a VM, whose id is still in use", () => {
