@@ -33,10 +33,11 @@ const subjectsOf = (requests: readonly Request[]): readonly Subject[] =>
     };
   });
 
-/** The mandatory violations of a recorded program. The pack runs as its own process, without the engine. */
+/** The violations of a recorded program. The pack runs as its own process, without the engine. */
 export async function packViolations(
   sections: Sections,
   requests: readonly Request[],
+  { withAdvice = false } = {},
 ): Promise<readonly string[]> {
   const subjects = subjectsOf(requests);
   const { client, stop } = await startPack(engineConfig(sections));
@@ -45,7 +46,7 @@ export async function packViolations(
     for (const subject of subjects) found.push(...(await analyze(client, subject)));
     found.push(...(await analyzeStack(client, subjects)));
     return found
-      .filter(({ level }) => level === EnforcementLevel.MANDATORY)
+      .filter(({ level }) => withAdvice || level === EnforcementLevel.MANDATORY)
       .map(({ rule, message }) => `${rule}: ${message}`);
   } finally {
     await stop();

@@ -33,9 +33,13 @@ function randomBytes({ type, inputs }: pulumi.runtime.MockResourceArgs): object 
 }
 
 /** Runs the whole program with a list of features against mocks. Each secret has a dummy value. */
-export async function recordStack(sections: Sections, features: Features): Promise<RecordedRun> {
+export async function recordStack(
+  sections: Sections,
+  features: Features,
+  coreKeys: readonly string[] = allSecretKeys,
+): Promise<RecordedRun> {
   const specs = [
-    ...allSecretKeys.map((key) => ({ key, dummy: undefined })),
+    ...coreKeys.map((key) => ({ key, dummy: undefined })),
     ...Object.entries(features).flatMap(([key, { secrets = [] }]) =>
       key in sections ? secrets : [],
     ),

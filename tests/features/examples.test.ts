@@ -1,0 +1,29 @@
+import { neededCoreSecrets } from "../../config/secrets";
+import { validate } from "../../config/validate";
+import { features } from "../../features";
+import { exampleInput, exampleNames, exampleText } from "../support/examples";
+import { recordStack } from "../support/featureExamples";
+import { packViolations } from "./packViolations";
+
+it.each(["one-vm", "one-vps"])("the example %s has at most 25 lines", (name) => {
+  expect(exampleText(name).trimEnd().split("\n").length).toBeLessThanOrEqual(25);
+});
+
+it.each(exampleNames)(
+  "the example %s passes the checks and the pack without a finding, with only the secrets of its sites",
+  async (name) => {
+    const sections = exampleInput(name);
+    const { settings, problems, warnings } = validate(sections, features);
+    expect([...problems, ...warnings]).toEqual([]);
+    const keys = neededCoreSecrets(settings ?? {}).map(({ key }) => key);
+    const { requests } = await recordStack(sections, features, keys);
+    const hasVendor = (vendor: string): boolean =>
+      requests.some(({ type }) => type.includes(vendor));
+    expect([hasVendor("hcloud"), hasVendor("proxmoxve")]).toEqual([
+      keys.includes("hcloudToken"),
+      keys.includes("proxmoxApiToken"),
+    ]);
+    const findings = await packViolations(sections, requests, { withAdvice: true });
+    expect(findings.filter((one) => !one.startsWith("monthly-cost-is-shown"))).toEqual([]);
+  },
+);
