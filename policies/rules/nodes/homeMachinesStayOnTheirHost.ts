@@ -28,11 +28,12 @@ export const homeMachinesStayOnTheirHost = programRule(
     collectUnknowns([
       ...inputs
         .filter(({ type }) => /^proxmoxve:.*:Haresource/i.test(type))
-        .map(({ type, name, urn, props }) => () => {
+        .map((resource) => () => {
+          const { type, name, urn, props } = resource;
           const id = toText(props["resourceId"]);
           const moved = machines.find((vm) => id === `vm:${toText(vm.props["vmId"])}`);
           if (moved === undefined) return;
-          const isOwn = urn.endsWith(`$${resourceType.talosNode}$${type}::${moved.name}`);
+          const isOwn = isNodeMachine(resource) && name === moved.name;
           if (isOwn && elementReaders(moved.props["hostpcis"]).length === 0) return;
           const actual = `moves VM '${moved.name}' between hosts`;
           report({ subject: `'${name}' (${type})`, actual, expected: "no node", urn });

@@ -31,7 +31,7 @@ export const nodeNamesAndAddressesAreUnique = stackRule(
           report({
             subject,
             actual: `${key} '${value}' is that of ${owner} too`,
-            expected: `a ${key} no other node has`,
+            expected: "one that no other node has",
             urn: node.urn,
           });
         }),

@@ -4,7 +4,7 @@ import { cluster, compliantCluster, node } from "../subjects";
 
 const message = (name: string, key: string, value: string, owner: string): string =>
   `node '${name}': ${key} '${value}' is that of node '${owner}' too, ` +
-  `expected a ${key} no other node has. ` +
+  "expected one that no other node has. " +
   `Fix: ${nodeNamesAndAddressesAreUnique.remediationSteps ?? ""}`;
 
 describe("node-names-and-addresses-are-unique", () => {
