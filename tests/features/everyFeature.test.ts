@@ -10,6 +10,7 @@ import { root } from "../../config/root";
 import { type Settings, settingsSchema } from "../../config/schema";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
+import { exampleInput, exampleNames } from "../support/examples";
 import { exampleSections, recordStack, type Sections } from "../support/featureExamples";
 import { everything } from "../support/programGraph";
 import type { RecordedRun, Request } from "../support/recordProgram";
@@ -31,7 +32,7 @@ const smallest = settingsInput({
 /** The clusters in which each example must work. */
 const shapes: Readonly<Record<string, Sections>> = {
   "all services of the core": settingsInput(everything),
-  "the fewest nodes and services": smallest,
+  ...Object.fromEntries(exampleNames.map((name) => [`the example ${name}`, exampleInput(name)])),
 };
 
 function validSettings(sections: Sections, list: Features): Settings {

@@ -1,5 +1,5 @@
 import { EnforcementLevel } from "@pulumi/pulumi/proto/analyzer_pb";
-import { analyze, analyzeStack } from "../policies/packCalls";
+import { analyze, analyzeStack, applyInitialSettings } from "../policies/packCalls";
 import { startPack } from "../policies/packProcess";
 import { engineConfig, type Sections } from "../support/featureExamples";
 import type { Request } from "../support/recordProgram";
@@ -42,6 +42,7 @@ export async function packViolations(
   const subjects = subjectsOf(requests);
   const { client, stop } = await startPack(engineConfig(sections));
   try {
+    await applyInitialSettings(client);
     const found = [];
     for (const subject of subjects) found.push(...(await analyze(client, subject)));
     found.push(...(await analyzeStack(client, subjects)));

@@ -2,6 +2,7 @@ import type { ServiceError } from "@grpc/grpc-js";
 import {
   AnalyzeRequest,
   type AnalyzeResponse,
+  type AnalyzerInfo,
   AnalyzerPropertyDependencies,
   AnalyzerResource,
   AnalyzerResourceOptions,
@@ -11,7 +12,7 @@ import {
   PolicyConfig,
 } from "@pulumi/pulumi/proto/analyzer_pb";
 import type { AnalyzerClient } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
-import type { Empty } from "google-protobuf/google/protobuf/empty_pb";
+import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 import { type Subject, urnOf } from "../support/violationsOf";
 
@@ -100,5 +101,19 @@ export async function configure(
     config.setProperties(struct(properties));
     request.getPolicyconfigMap().set(rule, config);
   }
+  await answer<Empty>((callback) => client.configure(request, callback));
+}
+
+/** Sends the settings that the pack derives from the stack file back to it, as the engine does. */
+export async function applyInitialSettings(client: AnalyzerClient): Promise<void> {
+  const info = await answer<AnalyzerInfo>((callback) =>
+    client.getAnalyzerInfo(new Empty(), callback),
+  );
+  const request = new ConfigureAnalyzerRequest();
+  info.getInitialconfigMap().forEach((config, rule) => {
+    request
+      .getPolicyconfigMap()
+      .set(rule, config.setProperties(config.getProperties() ?? new Struct()));
+  });
   await answer<Empty>((callback) => client.configure(request, callback));
 }

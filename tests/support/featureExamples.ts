@@ -32,6 +32,13 @@ function randomBytes({ type, inputs }: pulumi.runtime.MockResourceArgs): object 
   return { base64: secret(bytes.toString("base64")), hex: secret(bytes.toString("hex")) };
 }
 
+/** Gives each primary IP its own address, as Hetzner does. */
+function primaryIps(): (args: pulumi.runtime.MockResourceArgs) => object {
+  let count = 0;
+  return ({ type }) =>
+    type.endsWith(":PrimaryIp") ? { ipAddress: `203.0.113.${50 + count++}` } : {};
+}
+
 /** Runs the whole program with a list of features against mocks. Each secret has a dummy value. */
 export async function recordStack(
   sections: Sections,
@@ -49,12 +56,13 @@ export async function recordStack(
   );
   const generated = generatedNames.map((name) => [name, { text: name, core: name }] as const);
   const { call, outputs } = await providerMocks(Object.fromEntries(generated));
+  const primaryIp = primaryIps();
   return recordProgram(
     { ...engineConfig(sections), ...secrets },
     Object.keys(secrets),
     {
       ...(call && { call }),
-      outputs: (args) => ({ ...outputs?.(args), ...randomBytes(args) }),
+      outputs: (args) => ({ ...outputs?.(args), ...randomBytes(args), ...primaryIp(args) }),
     },
     features,
   );
