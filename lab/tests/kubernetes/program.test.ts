@@ -1,12 +1,23 @@
 import { Application } from "../../../cli/appBackups/application";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
 import { objectAt, objectsAt, textAt } from "../../../config/json";
+import { features } from "../../../features";
 import type { Item } from "../../../simulation/plugins/inventory";
 import type { Properties } from "../../../simulation/plugins/values";
+import { exampleSections, recordStack } from "../../../tests/support/featureExamples";
 import { everything, recordGraph } from "../../../tests/support/programGraph";
 import type { Request } from "../../../tests/support/recordProgram";
-import { merged } from "../../../tests/support/settings";
-import { type ApiObject, isReady, isTrue, referenceTo } from "../../kubernetes/apiObject";
+import { merged, settingsInput } from "../../../tests/support/settings";
+import {
+  annotationOf,
+  type ApiObject,
+  isReady,
+  isTrue,
+  referenceTo,
+} from "../../kubernetes/apiObject";
+import { chartModel } from "../../kubernetes/models";
+import { renderModel } from "../../kubernetes/models/render";
+import { isRolledOut } from "../../kubernetes/readiness";
 import { until } from "../supervisor/testLab";
 import { describeWithKubectl, LiveCluster } from "./liveCluster";
 
@@ -32,12 +43,33 @@ async function deploy(resources: readonly Request[]): Promise<void> {
   providerConfig =
     resources.find(({ type }) => type === "pulumi:providers:kubernetes")?.properties ?? {};
   for (const { type, name, custom, properties, dependsOn } of resources) {
-    if (!custom || !type.startsWith("kubernetes:")) continue;
+    if (!custom || !type.startsWith("kubernetes:") || state.has(`${type}::${name}`)) continue;
     const before = Promise.all(dependsOn.flatMap((id) => state.get(id) ?? []));
     const creation = before.then(() => provider().create({ type, name }, properties));
     state.set(`${type}::${name}`, creation);
   }
   await Promise.all(state.values());
+}
+
+/** Deletes resources in reverse order, as the engine does when the program no longer has them. */
+async function remove(resources: readonly Request[]): Promise<void> {
+  for (const { type, name, options } of resources.toReversed()) {
+    const item = await state.get(`${type}::${name}`);
+    state.delete(`${type}::${name}`);
+    if (item !== undefined && options?.retainOnDelete !== true)
+      await provider().delete({ ...item, name }, item);
+  }
+}
+
+/** The CRDs that Helm would delete with a release, and with them all their objects. The lab's Helm keeps them. */
+function definitionsAtRisk({ type, properties }: Request): readonly string[] {
+  const model = type.endsWith(":Release") ? chartModel(textAt(properties, "chart")) : undefined;
+  if (model === undefined) return [];
+  const [name, namespace] = [textAt(properties, "name"), textAt(properties, "namespace")];
+  return renderModel(model, { name, namespace, values: objectAt(properties, "values") })
+    .filter(({ kind }) => kind === "CustomResourceDefinition")
+    .filter((definition) => annotationOf(definition, "helm.sh/resource-policy") !== "keep")
+    .map(({ metadata }) => metadata.name);
 }
 
 async function deployed(kind: string, id: string): Promise<Item & { readonly name: string }> {
@@ -121,6 +153,29 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
     });
     expect(vps).toContain(node);
   });
+
+  for (const [key, feature] of Object.entries(features)) {
+    it(`run the example of the feature ${key}, also after it was switched off`, async () => {
+      const core = settingsInput({ ...everything, apps, appBackups });
+      const sections = { ...core, ...exampleSections(features, feature) };
+      const { requests } = await recordStack(sections, features);
+      const resources = requests.filter(({ kind }) => kind === "inputs");
+      const added = resources.filter(({ type, name }) => !state.has(`${type}::${name}`));
+      expect(added.flatMap(definitionsAtRisk)).toEqual([]);
+      await deploy(resources);
+      await remove(added);
+      await deploy(resources);
+      for (const { properties } of added.filter(({ type }) => type.endsWith(":Release"))) {
+        const namespace = textAt(properties, "namespace");
+        // Also for a release that Pulumi does not wait for.
+        await until(`the Deployments in ${namespace}`, async () => {
+          const deployments = await cluster.client.list("apps/v1", "Deployment", { namespace });
+          return deployments.every(isRolledOut) || undefined;
+        });
+      }
+      await remove(added);
+    });
+  }
 
   it.each(["dns/pdns-talos-vps-cp-0", "wiki/wiki"])(
     "fail the update of %s to a broken image, and pass its repair",
