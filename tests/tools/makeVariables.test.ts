@@ -136,11 +136,12 @@ describe("a switch", () => {
 describe("a value", () => {
   const text =
     'bob\'s "a",  b; touch ran; `touch ran` $(shell touch ran) $(touch ran) $HOME $$ #%*\\ é:x=y)\nz\\';
-  const names = "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME ROUNDS SEED".split(" ");
+  const names = "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME CHARTS ROUNDS SEED".split(" ");
   const all = Object.fromEntries(names.map((name) => [name, `${name} ${text}`]));
   const read: Readonly<Record<string, readonly string[]>> = {
     preview: ["STACK"],
     "plan-guard": ["PLAN"],
+    conformance: ["NAME", "CHARTS"],
     drill: ["NAME"],
     bench: ["NAME"],
     recover: ["STACK"],
@@ -158,9 +159,9 @@ describe("a value", () => {
   };
 
   it.each(targets)("reaches the program of make %s unchanged, and is never run", (target) => {
-    const expected = (read[target] ?? []).map(
-      (name) => `${target === "replace-node" ? `${name}=` : ""}${name} ${text}`,
-    );
+    const prefixOf = (name: string): string =>
+      ({ "replace-node": `${name}=`, conformance: `--${name.toLowerCase()}=` })[target] ?? "";
+    const expected = (read[target] ?? []).map((name) => `${prefixOf(name)}${name} ${text}`);
     const results = [make(target, all), ...(target in read ? [make(target, {}, all)] : [])];
     for (const { status, stderr, words } of results) {
       expect([status, stderr, existsSync(at("ran"))]).toEqual([0, "", false]);
