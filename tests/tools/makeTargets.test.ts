@@ -16,6 +16,8 @@ it.each(targets)("make %s has a rule for each prerequisite", (target) => {
   const { status, stderr } = spawnSync("make", ["-n", target, "PLAN=plan.json", "APP=blog"], {
     cwd: root,
     encoding: "utf8",
+    // Bash reads its startup files if its input is a socket.
+    stdio: ["ignore", "ignore", "pipe"],
   });
   expect([status, stderr]).toEqual([0, ""]);
 });
