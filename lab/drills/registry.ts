@@ -3,6 +3,7 @@ import { replaceSwitches } from "../replaceNode/drill";
 import { upgrade } from "../upgrade/drill";
 import { upgradeExtensions } from "../upgrade/extensions";
 import { upgradeFaults } from "../upgrade/faults";
+import { upgradeOneNode } from "../upgrade/oneNode";
 import type { Drill } from "./drill";
 import { featureDrills } from "./features";
 import { again } from "./scenarios/again";
@@ -38,6 +39,7 @@ export const drills: readonly Drill[] = [
   upgrade,
   upgradeExtensions,
   upgradeFaults,
+  upgradeOneNode,
   renew,
   charts,
   rotateSecrets,

@@ -24,6 +24,7 @@ export const sequences = {
   upgrade: ["upgrade", "upgrade-extensions", "replace-switches", "upgrade-faults"],
   // Each of these deploys a stack file of its own.
   updates: ["updates"],
+  upgradeOneNode: ["upgrade-one-node"],
   release: ["release"],
   changeRules: ["change-rules"],
 } as const;

@@ -1,0 +1,47 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { parseDocument } from "yaml";
+import { defaultVersions } from "../../catalog/images";
+import { textAt } from "../../config/json";
+import { root } from "../../config/root";
+import type { Drill, DrillContext } from "../drills/drill";
+import { checkEnd, runCommand, runUpgrade } from "./command";
+
+const oldTalos = "v1.13.0";
+
+function exampleWith(talosVersion: string): string {
+  const file = parseDocument(readFileSync(path.join(root, "examples/Pulumi.one-vm.yaml"), "utf8"));
+  file.setIn(["config", "hybrid:cluster", "talosVersion"], talosVersion);
+  return file.toString();
+}
+
+async function run(context: DrillContext): Promise<void> {
+  const { stage } = context;
+  const { lab } = stage;
+  const cluster = await context.step("every pod is ready", () =>
+    stage.cluster(lab.adopt(exampleWith(oldTalos))),
+  );
+  const [name = ""] = cluster.named(() => true);
+
+  await context.step("the node cannot be replaced", async () => {
+    const options = ["STACK=lab", `NODE=${name}`];
+    const refused = await runCommand(stage, "cli/replaceNode/main.ts", { options });
+    checkEnd(context, refused, "is the only control plane");
+  });
+
+  await context.step("the upgrade announces the downtime, and reboots the node", async () => {
+    lab.configure(lab.adopt(exampleWith(defaultVersions.talos)));
+    const finished = await runUpgrade(stage, { options: [] });
+    checkEnd(context, finished, "the only node reboots", true);
+    context.check("the node is drained", finished.output.includes("draining"), false);
+    const node = await cluster.client().get({ apiVersion: "v1", kind: "Node", name });
+    const image = textAt(node, "status", "nodeInfo", "osImage");
+    context.check("its Talos", image, `Talos (${defaultVersions.talos})`);
+  });
+}
+
+export const upgradeOneNode: Drill = {
+  name: "upgrade-one-node",
+  description: "a cluster of one node gets a new Talos without a drain, and refuses its replacement",
+  run,
+};
