@@ -11,6 +11,7 @@ import { withDeployedVersions } from "./deployedVersions";
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./features/enabled";
 import type { Features } from "./features/feature";
 import { stackSchemaOf } from "./features/stackSchema";
+import { unlistedDnsProvider } from "./features/unlisted";
 import { withFilesBeside } from "./filesBeside";
 import { secretFix } from "./fix";
 import { messageOf } from "./messageOf";
@@ -152,6 +153,7 @@ export function loadConfig(
       .filter(({ key }) => !isSet(key))
       .map(missingSecret),
     ...(settings === undefined ? [] : unusedSecrets(enabled, isSet)),
+    ...(features === undefined && valid.dns?.provider !== undefined ? [unlistedDnsProvider] : []),
     ...dnsTokenProblems(valid, config.get("dnsToken")),
     ...appKeys.filter((key) => !appsConfig.get(key)?.trim()).map(missingAppSecret),
   ];

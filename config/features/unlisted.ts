@@ -35,3 +35,12 @@ export function unlistedFeature(
     ...textFix(linesToAdd),
   };
 }
+
+/** A program without the list is older than `dns.provider`, and would create no records. */
+export const unlistedDnsProvider: Problem = {
+  path: "dns.provider",
+  message: "expected a program that creates ProviderDns, got the index.ts of an earlier release",
+  ...textFix(
+    "take the lines with 'features' and 'providerDns' from the index.ts of this release, or remove hybrid:dns.provider",
+  ),
+};

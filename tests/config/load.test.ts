@@ -43,6 +43,13 @@ function loadError(): ConfigError {
 }
 
 describe("loadConfig", () => {
+  it("refuses dns.provider only in a program of an earlier release", () => {
+    const provider = { name: "cloudflare", zones: ["example.net"] };
+    setConfig(settingsInput({ dns: { provider } }), { ...secrets, dnsToken: "dns-hunter2" });
+    expect(loadError().message).toContain("expected a program that creates ProviderDns");
+    expect(loadConfig(undefined, {}).settings.dns.provider).toMatchObject(provider);
+  });
+
   test("returns settings and encrypted secrets", async () => {
     setConfig(settingsInput());
     const loaded = loadConfig();
