@@ -33,7 +33,7 @@ async function run(context: DrillContext): Promise<void> {
     lab.configure(lab.adopt(exampleWith(defaultVersions.talos)));
     const finished = await runUpgrade(stage, { options: [] });
     checkEnd(context, finished, "the only node reboots", true);
-    context.check("the node is drained", finished.output.includes("draining"), false);
+    context.check("prints a drain", finished.output.includes("draining"), false);
     const node = await cluster.client().get({ apiVersion: "v1", kind: "Node", name });
     const image = textAt(node, "status", "nodeInfo", "osImage");
     context.check("its Talos", image, `Talos (${defaultVersions.talos})`);
@@ -42,6 +42,7 @@ async function run(context: DrillContext): Promise<void> {
 
 export const upgradeOneNode: Drill = {
   name: "upgrade-one-node",
-  description: "a cluster of one node gets a new Talos without a drain, and refuses its replacement",
+  description:
+    "a cluster of one node gets a new Talos without a drain, and refuses its replacement",
   run,
 };
