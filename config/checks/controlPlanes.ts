@@ -58,11 +58,8 @@ function majorityProblems(settings: PartialSettings): readonly Problem[] {
     core === "vps" ? ["on VPS", "the home site is down"] : ["at home", "the VPS are unreachable"];
   const message = `expected at least ${majority} of ${members.length} control planes ${where}, got ${found}; etcd must keep its quorum while ${outage}`;
   const move = `add a control plane on site ${core}, in place of one on site ${other}`;
-  const fix =
-    members.length - inCore.length >= majority
-      ? changesFix([{ path: "cluster.core", value: other }], move)
-      : editFix(move);
-  return [problem(message, fix)];
+  const canBeCore = members.length - inCore.length >= majority;
+  return [problem(message, editFix(canBeCore ? `${move}, or set 'cluster.core: ${other}'` : move))];
 }
 
 /** Checks that etcd has an odd number of members, most of them at the core site. */

@@ -138,8 +138,9 @@ describe("HybridCluster", () => {
       "talos-vps-cp-0": gated,
       "talos-vps-cp-1": gated,
       "talos-pve-cp-0": gated,
-      "talos-pve-worker-0": [],
-      "talos-pve-gpu-0": [],
+      // Only the check of the VM's host.
+      "talos-pve-worker-0": ["beforeUpdate"],
+      "talos-pve-gpu-0": ["beforeUpdate"],
     });
   });
 

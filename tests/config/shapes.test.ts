@@ -174,7 +174,7 @@ describe("validate", () => {
       "a core site without the majority",
       "entry",
       { cluster: { core: "vps" } },
-      /at least 2 of 3 control planes on VPS, got none.*cluster.core'? home$/,
+      /at least 2 of 3 control planes on VPS, got none.*'cluster.core: home'$/,
     ],
     ["a zone on one node", "one-vps", { dns: zone("vps-0") }, /Galera.*one node.*dns.provider/],
     ["a zone at home", "home", { dns: zone("home-0", "home-1") }, /needs a VPS.*add a VPS/],

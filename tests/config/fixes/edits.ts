@@ -64,7 +64,10 @@ const openEdits: Edits = [
   ],
   [/by a wildcard/, (file, _, path) => file.set(file.here(path), '["*.example.org"]')],
   [/^add a control plane/, (file) => file.append(file.here("nodes"), ...moreVps(1))],
-  [/^add control planes/, (file) => file.append(file.here("nodes"), ...moreVps(2))],
+  [
+    /^set 'role: controlplane'/,
+    (file) => [0, 1, 2].map((index) => file.set([...nodes, index, "role"], "controlplane")),
+  ],
   [/^add another home worker/, (file) => file.append(file.here("nodes"), homeNode())],
   [
     /^choose a larger serverType/,
