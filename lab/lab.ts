@@ -80,7 +80,7 @@ const isDeployment = (command = ""): boolean =>
   ["up", "preview", "refresh", "destroy", "import"].includes(command);
 
 /** Whether a preview changes neither a resource nor an output. */
-const isUnchanged = (output: string): boolean =>
+export const isUnchanged = (output: string): boolean =>
   /^Resources:\n +\d+ unchanged$/m.test(output) && !/^Outputs:$/m.test(output);
 
 /** The secrets in the result of `dummyStackFile`. The operator's commands refuse a secret in clear. */

@@ -1,5 +1,6 @@
 import { nearest } from "../../config/nearest";
 import { replaceSwitches } from "../replaceNode/drill";
+import { shapeDrills, shapes } from "../shapes/drill";
 import { upgrade } from "../upgrade/drill";
 import { upgradeExtensions } from "../upgrade/extensions";
 import { upgradeFaults } from "../upgrade/faults";
@@ -30,6 +31,8 @@ export const drills: readonly Drill[] = [
   release,
   changeRules,
   ...losses,
+  shapes,
+  ...shapeDrills,
   ...replacements,
   replaceSwitches,
   interrupted,

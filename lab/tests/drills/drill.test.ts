@@ -5,6 +5,7 @@ import { featureDrills } from "../../drills/features";
 import { drillNamed, drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
 import { Stage } from "../../drills/stage";
+import { shapeDrills } from "../../shapes/drill";
 import { labProcesses } from "../../supervisor/labProcesses";
 import { describeWithControlPlane } from "../supervisor/testLab";
 import { labDirectory } from "./describeDrills";
@@ -102,14 +103,15 @@ describe("the list of drills", () => {
     expect(new Set(drillNames).size).toBe(drillNames.length);
   });
 
-  it("has no cluster drill that the tests leave out, except the long forms of grow and interrupted", () => {
+  it("has no cluster drill that the tests leave out, except the long forms of others", () => {
     const tested = [
       ...Object.values(sequences).flat().map(drillNamed),
+      ...shapeDrills,
       ...featureDrills,
       ...serviceDrills,
     ];
     const untested = drills.filter((drill) => !tested.includes(drill));
-    expect(untested.map(({ name }) => name)).toEqual(["scale", "interrupted-soak"]);
+    expect(untested.map(({ name }) => name)).toEqual(["shapes", "scale", "interrupted-soak"]);
   });
 
   it("finds a drill by its name, by an alias, and suggests a similar name", () => {

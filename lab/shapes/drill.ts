@@ -1,0 +1,122 @@
+import { desiredOf } from "../../simulation/desired";
+import { machineVendors } from "../../simulation/machineVendors";
+import { networkSettings } from "../../simulation/network/network";
+import { Outages } from "../../simulation/outages";
+import { runHaManager } from "../../simulation/proxmox/haManager";
+import { changeSetting, setting } from "../../simulation/settings";
+import { exampleNames, exampleText } from "../../tests/support/examples";
+import type { Cluster } from "../drills/cluster";
+import { type Drill, type DrillContext, problemsOf, runDrill } from "../drills/drill";
+import { Stage } from "../drills/stage";
+import { isUnchanged } from "../lab";
+import { type ClusterView, clusterView } from "../summary/clusterView";
+import { supervisorStatus } from "../supervisor/control";
+import { type Loss, lossesOf } from "./losses";
+import { entryOf, observe, probe } from "./observation";
+
+/** Waits until Kubernetes has noticed which nodes are gone. Undefined if the control plane has stopped. */
+async function noticed(context: DrillContext, cluster: Cluster): Promise<ClusterView | undefined> {
+  const { world, directory } = context.stage.lab;
+  let view: ClusterView | undefined;
+  await context.eventually("Kubernetes has noticed it", true, async () => {
+    const desired = desiredOf(world, machineVendors(world));
+    if (desired.cluster?.etcdHasQuorum !== true) {
+      view = undefined;
+      return supervisorStatus(directory)?.phase === "noQuorum";
+    }
+    view = await clusterView(cluster.client());
+    const alive = desired.nodes.filter(({ isAlive }) => isAlive).map(({ name }) => name);
+    return (
+      view.nodes.every(({ name, isReady }) => isReady === alive.includes(name)) &&
+      view.workloads.every(({ readyOn }) => readyOn.every((node) => alive.includes(node)))
+    );
+  });
+  return view;
+}
+
+async function takeAway(context: DrillContext, loss: Loss, printed = "no line"): Promise<void> {
+  const { world } = context.stage.lab;
+  const cluster = await context.stage.cluster();
+  const [before, entry] = [await clusterView(cluster.client()), await entryOf(cluster.client())];
+  const outages = new Outages(world);
+  const controlPlanes = before.nodes.filter(({ role }) => role === "control plane");
+  const isApiOnVps = controlPlanes.some(({ site }) => site === "vps");
+  if (isApiOnVps && loss.outages.some(({ kind }) => kind === "linkDown")) {
+    // The administrator connects from outside, with the same public address.
+    const address = setting(world, networkSettings.homeAddress, "");
+    changeSetting(world, networkSettings.operatorAddress, address);
+  }
+  for (const outage of loss.outages) outages.begin(outage);
+  const now = await noticed(context, cluster);
+  const seen = await observe({ world, cluster, entry, before, now });
+  // Beside an API on VPS, the preview leaves out their pods.
+  const shown = seen.filter((part) => !(isApiOnVps && part.startsWith("VPS pods")));
+  context.check(`the lab shows "${printed}"`, shown.join("; "), printed);
+
+  const sites = context.stage.lab.adopted?.sites;
+  if (loss.outages.some(({ kind }) => kind === "hostDown") && sites?.home.proxmox.ha === true) {
+    runHaManager(world);
+    await context.stage.cluster();
+    context.check(
+      "HA has restarted the VMs",
+      await cluster.writableOn(),
+      cluster.named(({ role }) => role === "controlplane"),
+    );
+  }
+  changeSetting(world, networkSettings.operatorAddress, null);
+  outages.endAll();
+  runHaManager(world);
+  await context.stage.cluster();
+}
+
+async function runShape(context: DrillContext, example: string): Promise<void> {
+  const { stage } = context;
+  const { lab } = stage;
+  const cluster = await context.step("deployment with the policy pack", () =>
+    stage.cluster(lab.adopt(exampleText(example))),
+  );
+  const survival = await context.step("second preview", async () => {
+    const { code, output } = await lab.pulumi(["preview", ...lab.forOperators.policies]);
+    context.check("it shows no change", (code === 0 && isUnchanged(output)) || output, true);
+    return (await lab.outputs())["survival"] as Readonly<Record<string, string>>;
+  });
+  await cluster.client().apply(probe, { manager: "drill" });
+  const losses = lossesOf(cluster.named().map((node) => cluster.machine(node)));
+  context.check(
+    "the failure impact has a line for each loss",
+    Object.keys(survival).sort(),
+    [...new Set(losses.map(({ line }) => line))].sort(),
+  );
+  for (const loss of losses) {
+    await context.step(`without ${loss.title}`, () => takeAway(context, loss, survival[loss.line]));
+  }
+}
+
+/** A drill for each stack file in `examples/`. */
+export const shapeDrills: readonly Drill[] = exampleNames.map((name) => ({
+  name: `shape-${name}`,
+  description: `the example '${name}' loses each node, host and site, with the impact that its preview prints`,
+  run: (context) => runShape(context, name),
+}));
+
+export const shapes: Drill = {
+  name: "shapes",
+  description: "every drill shape-…, each on a lab of its own",
+  run: async (context) => {
+    const { options } = context.stage;
+    for (const drill of shapeDrills) {
+      const stage = await Stage.open({
+        ...options,
+        directory: `${options.directory}-${drill.name}`,
+      });
+      try {
+        const result = await runDrill(drill, stage, (text) => {
+          context.measure(drill.name, text.trim());
+        });
+        context.check(drill.name, problemsOf(result), []);
+      } finally {
+        await stage.close();
+      }
+    }
+  },
+};
