@@ -192,7 +192,7 @@ describe("applications in the stack file", () => {
     ({ fits, ...size }) => {
       const worker = { site: "home", role: "worker", memoryMiB: 8_192 } as const;
       const problems = homeAppMemory({
-        nodes: [worker, worker],
+        nodes: [{ site: "vps", role: "controlplane" }, worker, worker],
         apps: [{ ...blog, ...size, site: "home" }],
       });
       expect(problems.map(({ path }) => path)).toEqual(fits ? [] : ["apps[0].memoryMiB"]);
