@@ -207,12 +207,12 @@ const rules = {
   "nodes[].localPathGiB": refused("Talos partitions the disk only once", replaceNode),
   "nodes[].quorumMember": {
     ...nodeByNode,
-    note: "Pods of Galera and Vault stay pending until you delete their volumes on the old node (docs/runbooks/replace-nodes.md#remove-a-node).",
+    note: "Pods of Galera and Vault stay pending until you delete their volumes on the old node (docs/runbooks/grow.md#move-a-pod-of-vault-and-galera).",
     refusal: {
       when: "a change that keeps no majority of these nodes, such as from three to one",
       reason: "Vault would lose its quorum or its data",
       steps:
-        "change one of three nodes in each run (docs/runbooks/replace-nodes.md#remove-a-node); Vault cannot go back to one node",
+        "grow from one node to three, and then change one node in each run (docs/runbooks/grow.md#move-a-pod-of-vault-and-galera); Vault cannot go back to one node",
     },
   },
   "nodes[].serverType": {

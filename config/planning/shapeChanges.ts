@@ -43,14 +43,11 @@ function deployedTopology(deployed: DeployedStack): Topology<TopologyNode> | und
 function unsupportedChange(settings: Settings, deployed: DeployedStack): string | undefined {
   const [before, after] = [deployedTopology(deployed), topologyOf(settings)];
   if (before === undefined) return undefined;
-  const added = after.sites.find((site) => !before.sites.includes(site));
-  const removed = before.sites.find((site) => !after.sites.includes(site));
-  if (added !== undefined) return `gain the site ${added}`;
-  if (removed !== undefined) return `lose the site ${removed}`;
   if (before.core !== after.core) return `move its core to site ${after.core}`;
-  return before.api.length === 1 && after.api.length > 1
-    ? "grow from one control plane"
-    : undefined;
+  if (before.entry.site !== after.entry.site) return "gain its first VPS, or lose its last one";
+  if (before.sites.includes("home") && !after.sites.includes("home")) return "lose the site home";
+  const isGrowing = before.api.length === 1 && after.api.length > 1;
+  return isGrowing && after.core === "home" ? "grow from one control plane at home" : undefined;
 }
 
 /** The Kubernetes provider connects once, before the new control planes have joined. */
@@ -128,22 +125,10 @@ export function shapeProblems(settings: Settings, deployed: DeployedStack): read
   return [newApiEndpoint, lostQuorum, movedFeatures].flatMap((find) => find(settings, deployed));
 }
 
-/** Changes of the topology that need a step outside the cluster. */
+/** Changes of the topology that affect new volumes. */
 export function shapeWarnings(settings: Settings, deployed: DeployedStack): readonly string[] {
-  const before = deployedTopology(deployed);
-  if (before === undefined) return [];
-  const { entry, bulkSite } = topologyOf(settings);
-  const clients = entry.address ?? entry.nodes.map(({ name }) => name).join(", ");
+  if (formerBulkSite(settings, deployed) === undefined) return [];
   return [
-    ...(before.entry.site === entry.site
-      ? []
-      : [
-          `hybrid:nodes: the entry moves to ${clients}, and its old addresses stop serving. After this run, change the DNS records, port forwardings and proxies that lead to them.`,
-        ]),
-    ...(before.bulkSite === bulkSite
-      ? []
-      : [
-          `hybrid:nodes: the default StorageClass and the default site of ready-made applications move to site ${bulkSite}. Existing volumes stay where they are.`,
-        ]),
+    `hybrid:nodes: the default StorageClass and the default site of ready-made applications move to site ${topologyOf(settings).bulkSite}. Existing volumes stay where they are.`,
   ];
 }

@@ -11,6 +11,7 @@ import { again } from "./scenarios/again";
 import { changeRules } from "./scenarios/changeRules";
 import { charts } from "./scenarios/charts";
 import { faults } from "./scenarios/faults";
+import { grow } from "./scenarios/growth";
 import { identity } from "./scenarios/identity";
 import { interrupted, interruptedSoak } from "./scenarios/interrupted";
 import { leave } from "./scenarios/leave";
@@ -19,7 +20,7 @@ import { release } from "./scenarios/release";
 import { renew } from "./scenarios/renew";
 import { replacements } from "./scenarios/replacements";
 import { rotateSecrets } from "./scenarios/rotations";
-import { grow, scale } from "./scenarios/scale";
+import { moreWorkers, scale } from "./scenarios/scale";
 import { secrets } from "./scenarios/secrets";
 import { updates } from "./scenarios/updates";
 import { serviceDrills } from "./services";
@@ -48,6 +49,7 @@ export const drills: readonly Drill[] = [
   rotateSecrets,
   leave,
   grow,
+  moreWorkers,
   scale,
   interruptedSoak,
   ...featureDrills,

@@ -47,8 +47,8 @@ async function growTo(context: DrillContext, nodeCount: number): Promise<void> {
   context.check("a second 'pulumi up' changes nothing", again.code === 0 ? "" : again.output, "");
 }
 
-export const grow: Drill = {
-  name: "grow",
+export const moreWorkers: Drill = {
+  name: "more-workers",
   description: "twelve more workers over both sites: every node and pod is ready",
   run: (context) => growTo(context, 17),
 };

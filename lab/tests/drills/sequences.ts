@@ -14,8 +14,9 @@ export const sequences = {
     "replace-control-planes",
     "replace-lost-vps",
   ],
-  // `grow` is the last, because its nodes stay.
-  faults: ["faults", "identity", "grow"],
+  // `more-workers` is the last, because its nodes stay.
+  faults: ["faults", "identity", "more-workers"],
+  growth: ["grow"],
   interrupted: ["interrupted"],
   charts: ["charts"],
   // `leave` is the last, because it destroys the cluster.

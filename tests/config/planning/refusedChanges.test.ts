@@ -290,6 +290,11 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     ]);
   });
 
+  it("refuses another core site", () => {
+    const [problem] = shapeProblems(edited(running, { "cluster.core": "home" }), deployed);
+    expect(problem?.message).toContain("cannot move its core to site home");
+  });
+
   it("accepts the VPS that a refresh has found lost", () => {
     const nodes = deployed.nodes.filter(({ site }) => site === "home");
     expect(shapeProblems(running, { ...deployed, nodes })).toEqual([]);
@@ -297,7 +302,7 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
 
   it("keeps a feature at its site when the first home worker changes the default", () => {
     const nodes = deployed.nodes.filter(({ name }) => name !== worker);
-    const stack = {
+    const stack: Required<DeployedStack> = {
       ...deployed,
       nodes,
       listedNodes: nodes.map(({ name }) => name),
