@@ -1,4 +1,4 @@
-import { type RefusedKey, refusalOf } from "../changeRules";
+import { type Refusal, type RefusedKey, refusalOf } from "../changeRules";
 import { fixOf } from "../fix";
 import { type Problem, remedyOf } from "../problem";
 
@@ -14,12 +14,14 @@ interface Finding extends Pick<Problem, "fix" | "remedy"> {
   readonly found: string;
   /** For the commands of the steps. */
   readonly node?: string;
+  /** Replaces the reason and the steps of the key. */
+  readonly refusal?: Refusal;
 }
 
 /** Adds the reason and the steps of the key's rule to a finding. */
 export function refusedChange(key: RefusedKey, finding: Finding): RefusedChange {
   const { path, found, node = "<node>" } = finding;
-  const { reason, steps } = refusalOf(key);
+  const { reason, steps } = finding.refusal ?? refusalOf(key);
   const text = steps.replaceAll("<node>", node).replaceAll("`", "'");
   return {
     key,

@@ -1,11 +1,12 @@
-import type { RefusedKey } from "../changeRules";
+import type { Refusal, RefusedKey } from "../changeRules";
 import { editFix, settingFix } from "../fix";
 import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { belowNode } from "./deployedNodes";
-import type { DeployedStack } from "./fixedSettings";
+import { type DeployedStack, fixedResources } from "./fixedSettings";
 import { type RefusedChange, refusedChange } from "./refusedChange";
+import { hasSite } from "./topology";
 import { planZones } from "./zones/plan";
 
 /** Resources of the state that the stack file no longer declares. */
@@ -14,6 +15,7 @@ export interface Removal extends Pick<Problem, "fix" | "remedy"> {
   readonly path: string;
   readonly found: string;
   readonly urns: readonly string[];
+  readonly refusal?: Refusal;
 }
 
 const nameOf = (urn: string): string => urn.slice(urn.lastIndexOf("::") + 2);
@@ -38,6 +40,28 @@ function removedNodes(
       ...editFix(`restore the entry of ${name}`),
       urns: urns.filter((urn) => nodeOf(urn) === name),
     }));
+}
+
+/** The last nodes at home take the CSI driver with them. They are one removal, with one list of steps. */
+function removedNodesAndHome(settings: Settings, deployed: DeployedStack): readonly Removal[] {
+  const nodes = removedNodes(settings, deployed);
+  if (hasSite(settings, "home")) return nodes;
+  const vms = nodes.filter(({ urns }) => urns.some((urn) => urn.includes(resourceType.homeVm)));
+  const driver = deployed.urns.filter((urn) => fixedResources.proxmoxCsi.test(urn));
+  return [
+    ...nodes.filter((node) => !vms.includes(node)),
+    {
+      key: "nodes[].name",
+      path: "nodes",
+      found: "the running cluster has the site home, got no node with 'site: home'",
+      ...editFix("restore the nodes at home"),
+      refusal: {
+        reason: "no pod could use the volumes at home again",
+        steps: "follow docs/runbooks/shrink.md#continue-without-home, also if home is unreachable",
+      },
+      urns: [...vms.flatMap(({ urns }) => urns), ...driver],
+    },
+  ];
 }
 
 function removedZones({ cluster, dns }: Settings, { urns }: DeployedStack): readonly Removal[] {
@@ -77,7 +101,7 @@ function removedInference({ inference }: Settings, { urns }: DeployedStack): rea
 
 /** The nodes, zones and services that a run would delete. */
 export const removals = (settings: Settings, deployed: DeployedStack): readonly Removal[] =>
-  [removedNodes, removedZones, removedInference]
+  [removedNodesAndHome, removedZones, removedInference]
     .flatMap((find) => find(settings, deployed))
     .filter((removal) => removal.urns.length > 0);
 

@@ -45,7 +45,6 @@ function unsupportedChange(settings: Settings, deployed: DeployedStack): string 
   if (before === undefined) return undefined;
   if (before.core !== after.core) return `move its core to site ${after.core}`;
   if (before.entry.site !== after.entry.site) return "gain its first VPS, or lose its last one";
-  if (before.sites.includes("home") && !after.sites.includes("home")) return "lose the site home";
   const isGrowing = before.api.length === 1 && after.api.length > 1;
   return isGrowing && after.core === "home" ? "grow from one control plane at home" : undefined;
 }

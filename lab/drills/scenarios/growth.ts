@@ -1,4 +1,7 @@
-import type { JsonObject } from "../../../config/json";
+import { type JsonObject, textAt } from "../../../config/json";
+import { networkSettings } from "../../../simulation/network/network";
+import { Outages } from "../../../simulation/outages";
+import { changeSetting } from "../../../simulation/settings";
 import type { Drill, DrillContext } from "../drill";
 import { app, type Config, example, nodesOf, Owner } from "./growthOwner";
 
@@ -60,6 +63,57 @@ export const grow: Drill = {
       owner.edit(withApps(example("one-vps"), app("notes", "vps")));
       await owner.isRefused("one node again", "Vault cannot go back to one node");
       owner.edit(hybrid());
+    });
+    await owner.finish();
+  },
+};
+
+export const shrink: Drill = {
+  name: "shrink",
+  description: "home is lost for good: the cluster continues on three VPS, and never calls Proxmox",
+  run: async (context) => {
+    const owner = await Owner.of(context, hybrid());
+    const checkData = await remember(context, owner);
+    const oldVolume = await owner.volumeOf("wiki", "data");
+    const values = { OTHER_ADDRESS: owner.cluster.addressOf("vps-0"), APP: "wiki" };
+    const { world } = context.stage.lab;
+    // The examples allow only this address.
+    changeSetting(world, networkSettings.operatorAddress, "203.0.113.7");
+    new Outages(world).begin({ kind: "siteCutOff", site: "home" });
+    owner.edit(withApps(example("vps"), app("notes", "vps"), app("wiki", "vps")));
+    await context.step("the run names the runbook", async () => {
+      await owner.run("shrink#forget");
+      await owner.unprotect(await owner.isRefused("no home", "shrink.md#continue-without-home"));
+    });
+    await context.step("home is taken out of the cluster", async () => {
+      await owner.vacate("home-1", { responds: false });
+      await owner.run("shrink#delete-nodes", { NODES: "home-0 home-1" });
+      await owner.run("shrink#delete-claims", values);
+      const refusal = await owner.isRefused("an etcd member", "home-0 is an etcd member");
+      const [, MEMBER = "none"] = /remove-member (\w+)/.exec(refusal) ?? [];
+      const members = await owner.run("shrink#members", values);
+      context.check("the refusal names its ID", RegExp(`${MEMBER} +home-0`).test(members), true);
+      await owner.run("shrink#remove-member", { ...values, MEMBER });
+    });
+    await context.step("a third VPS takes its place", async () => {
+      await owner.update();
+      await owner.run("shrink#pending-galera");
+      await checkVault(context, owner, "vps-0 vps-1 vps-2");
+      await checkData();
+      context.check(
+        "the VM at home is untouched",
+        owner.cluster.machine("home-0").isPoweredOn,
+        true,
+      );
+      const volumes = await owner.cluster.client().list("v1", "PersistentVolume");
+      const phaseOf = (name: string): string =>
+        textAt(
+          volumes.find(({ metadata }) => metadata.name === name),
+          "status",
+          "phase",
+        );
+      context.check("the volume at home is kept", phaseOf(oldVolume), "Released");
+      context.check("its successor", phaseOf(await owner.volumeOf("wiki", "data")), "Bound");
     });
     await owner.finish();
   },

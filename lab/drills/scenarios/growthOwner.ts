@@ -91,9 +91,25 @@ export class Owner {
     return output;
   }
 
-  /** Runs `pulumi up` with the policy pack, and checks the cluster. */
-  public async update(): Promise<void> {
+  /** Runs the command at the end of a refusal. */
+  public async unprotect(refusal: string): Promise<void> {
+    const urns = [...refusal.matchAll(/'(urn:\S+)'/g)].map(([, urn = ""]) => urn);
+    const { lab } = this.context.stage;
+    const { code, output } = await lab.pulumi(["state", "unprotect", "--yes", ...urns]);
+    if (code !== 0) throw new Error(output);
+  }
+
+  /** Steps 1 and 2 of "Remove a node". */
+  public async vacate(NODE: string, { responds = true } = {}): Promise<void> {
+    for (const step of [...(responds ? ["drain"] : []), "list-volumes", "give-up-volumes"]) {
+      await this.run(`replace-control-planes#${step}`, { NODE });
+    }
+  }
+
+  /** Runs `pulumi up` with the policy pack, deletes the removed nodes, and checks the cluster. */
+  public async update(removed: readonly string[] = []): Promise<void> {
     await this.run("grow#update");
+    if (removed.length > 0) await this.run("shrink#delete-nodes", { NODES: removed.join(" ") });
     await this.check();
   }
 

@@ -16,7 +16,8 @@ export const sequences = {
   ],
   // `more-workers` is the last, because its nodes stay.
   faults: ["faults", "identity", "more-workers"],
-  growth: ["grow"],
+  // `shrink` starts with the cluster that `grow` leaves.
+  growth: ["grow", "shrink"],
   interrupted: ["interrupted"],
   charts: ["charts"],
   // `leave` is the last, because it destroys the cluster.

@@ -283,11 +283,15 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     expect(refused({}, { ...deployed, fixedSettings })).toEqual(paths);
   });
 
-  it("refuses the removal of home", () => {
+  it("refuses the removal of home once, for its VMs and its CSI driver", () => {
     const nodes = running.nodes.filter(({ site }) => site === "vps");
-    expect(shapeProblems({ ...running, nodes }, deployed)).toMatchObject([
-      { message: expect.stringContaining("cannot lose the site home") as string },
-    ]);
+    const [problem, ...others] = protectedRemovals(
+      removals({ ...running, nodes }, deployed),
+      protectedUrns,
+    );
+    expect(others).toEqual([]);
+    expect(problem?.message).toContain("shrink.md#continue-without-home");
+    for (const name of [...vms, "storage-proxmox"]) expect(problem?.message).toContain(`${name}'`);
   });
 
   it("refuses another core site", () => {
