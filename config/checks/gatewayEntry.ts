@@ -10,7 +10,7 @@ export const gatewayEntry: Check = (settings) => {
   const problems: Problem[] = [];
   if (address !== undefined) {
     const path = "gateway.address";
-    const message = `expected none in a cluster with a VPS, got ${formatValue(address)}; the Gateway listens on the VPS, and applications with 'access: home' serve the home network`;
+    const message = `expected none in a cluster with a VPS, got ${formatValue(address)}; the Gateway listens on the VPS`;
     problems.push({ path, message, ...removalFix(path) });
   }
   if (proxy?.tls === false) {

@@ -189,7 +189,7 @@ describe("validate", () => {
       "an address of the Gateway beside a VPS",
       "home",
       { network, sites: { vps: { location: "fsn1" } }, nodes: { "vps-0": vps } },
-      /^gateway.address: expected none in a cluster with a VPS/,
+      /^gateway.address: expected none in a cluster with a VPS(?!.*access)/,
     ],
     ["a node's address for the Gateway", "home", { gateway: { address: "10.0.3.16" } }, /unused/],
     ["a Gateway outside the LAN", "home", { gateway: { address: "10.0.4.1" } }, /in the home LAN/],
