@@ -83,12 +83,12 @@ function etcdProblems({ node, etcd }: Plan): readonly string[] {
 /** A new control plane copies the etcd data from another one. */
 export const shapeRefusals = (
   controlPlanes: readonly DeployedNode[],
-  { name, role }: DeployedNode,
+  { name, role, site }: DeployedNode,
 ): readonly string[] =>
   role === "controlplane" && controlPlanes.length === 1
     ? [
         `etcd: ${name} is the only control plane, and all Kubernetes objects would be deleted with it. ` +
-          "Fix: add two control planes first, or restore a snapshot on a new node (docs/runbooks/one-node.md#replace-the-node)",
+          `Fix: ${site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/one-node.md#replace-the-node)`,
       ]
     : [];
 

@@ -99,6 +99,14 @@ it("refuses the only control plane, but not its worker", () => {
   expect(shapeRefusals([a, b], a)).toEqual([]);
 });
 
+it.each([
+  ["vps", "Fix: add two control planes"],
+  ["home", "Fix: restore a snapshot"],
+])("gives the only control plane on site %s a fix that the site supports", (site, fix) => {
+  const node = { ...healthy.node, site } as DeployedNode;
+  expect(shapeRefusals([node], node)).toEqual([expect.stringContaining(fix)]);
+});
+
 it("expects no replica of the only Vault server", () => {
   const found = localVolumes("a", [volume("vault", "data-openbao-0", "a")], [], false);
   expect(found.map(describeVolume)).toEqual(["vault/data-openbao-0 (not replicated)"]);
