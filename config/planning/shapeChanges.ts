@@ -79,7 +79,7 @@ function lostQuorum(settings: Settings, deployed: DeployedStack): readonly Refus
   const before = String(members).split(", ");
   const after = topologyOf(settings).quorum.map(({ name }) => name);
   const kept = before.filter((name) => after.includes(name));
-  if (2 * kept.length > before.length) return [];
+  if (kept.length >= majorityOf(before)) return [];
   const fix =
     before.length === 1
       ? `restore ${before.join()} as one of these nodes: it needs 'quorumMember: true', and must run workloads`
