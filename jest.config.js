@@ -1,5 +1,5 @@
 /** Packages that have only ES modules. Jest must transform them. */
-const modules = "age-encryption|@noble|@scure";
+const modules = "age-encryption|commander|@noble|@scure";
 
 /** Jest's sandbox looks up global names slowly. Modules get these as arguments. */
 const frequentGlobals =

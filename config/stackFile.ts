@@ -1,8 +1,9 @@
 import { isUtf8 } from "node:buffer";
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Features } from "./features/feature";
 import { messageOf } from "./messageOf";
+import { stackNames } from "./stackNames";
 import { type ParsedStackFile, parseStackFile } from "./stackText";
 import { sizeError } from "./yamlLimits";
 import { decodeText, encodingErrors } from "./yamlText";
@@ -10,11 +11,7 @@ import { decodeText, encodingErrors } from "./yamlText";
 /** A stack file that is missing or cannot be parsed. */
 export class StackFileError extends Error {}
 
-/** Names of all stacks that have a stack file. */
-export const stackNames = (root: string): string[] =>
-  readdirSync(root)
-    .flatMap((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? [])
-    .sort();
+export { stackNames };
 
 /**
  * Reads and parses the stack file at a path.

@@ -1,36 +1,6 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import path from "node:path";
-import { checkWithEngine } from "../../config/engineParser";
-import { readStackFile } from "../../config/stackFile";
-import { loadSettings } from "../../config/stackSettings";
-import { hasSite } from "../../config/planning/topology";
-import { features } from "../../features";
 import { runMain } from "../shared/command";
-import { validateMachineConfigs } from "./machineConfigs";
-import { type RenderedFile, renderedFiles, snapshotCommand } from "./renderedFiles";
+import { run } from "./run";
 
-/*
- * `make render STACK=prod` writes the machine config of each node, the chart values, the firewall rules and
- * the other rendered documents to `dist/render`, without secrets.
- */
+/* Alias of `hybrid render`: `node start.js cli/render/main.ts [stack]`. */
 
-function write(directory: string, { name, text }: RenderedFile): void {
-  const file = path.join(directory, name);
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, text);
-  console.log(`${file} (${Buffer.byteLength(text)} bytes)`);
-}
-
-runMain(async () => {
-  const stack = process.argv[2] ?? "prod";
-  checkWithEngine(stack, readStackFile(".", stack));
-  const settings = loadSettings(".", stack, features);
-  const note = await validateMachineConfigs(settings, stack);
-  if (note !== undefined) console.log(note);
-  const directory = path.join("dist/render", stack);
-  rmSync(directory, { recursive: true, force: true });
-  for (const file of renderedFiles(settings)) write(directory, file);
-  if (hasSite(settings, "vps"))
-    console.log(`\nTo create the snapshot for new VPS:\n  ${snapshotCommand(settings)}`);
-  return 0;
-});
+runMain(() => run({ stack: process.argv[2] ?? "prod" }));

@@ -7,7 +7,10 @@ import { interruptSignals } from "../../config/processes";
  * when `work` has ended. The exit code is the result of `work`, 1 after an error, or 128 plus the number
  * of the signal. The error message is printed without a stack trace.
  */
-export function command(work: (interruption: AbortSignal) => Promise<number>): void {
+export function command(
+  work: (interruption: AbortSignal) => Promise<number>,
+  errorCode?: (error: unknown) => number,
+): void {
   const interruption = new AbortController();
   let signalCode: number | undefined;
   for (const name of interruptSignals) {
@@ -25,7 +28,7 @@ export function command(work: (interruption: AbortSignal) => Promise<number>): v
       process.stderr.write(`${messageOf(error)}\n`);
       return signalCode;
     }
-  });
+  }, errorCode);
 }
 
 /**

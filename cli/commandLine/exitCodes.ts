@@ -1,0 +1,28 @@
+/** The exit codes of every command of `hybrid`. */
+export const exitCodes = {
+  success: 0,
+  failure: 1,
+  invalidInput: 2,
+  incomplete: 3,
+  interrupted: 130,
+} as const;
+
+export const exitCodeMeanings: Readonly<Record<keyof typeof exitCodes, string>> = {
+  success: "success",
+  failure: "the command failed, or a check, a policy or the plan guard found a problem",
+  invalidInput: "invalid arguments, stack file or plan",
+  incomplete: "no error, but a check could not run, or a restored state differs from the program",
+  interrupted: "interrupted by Ctrl-C; after another signal, 128 plus its number",
+};
+
+/** An argument or an option that the command cannot use. */
+export class UsageError extends Error {}
+
+/** The modules of the other classes are too slow to load for every command, so their names identify them. */
+const inputErrors = ["ConfigError", "PlanError", "StackFileError"];
+
+export const exitCodeOf = (error: unknown): number =>
+  error instanceof UsageError ||
+  (error instanceof Error && inputErrors.includes(error.constructor.name))
+    ? exitCodes.invalidInput
+    : exitCodes.failure;
