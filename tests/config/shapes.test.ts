@@ -165,6 +165,18 @@ describe("validate", () => {
       /quorumMember on 1 of 2 VPS/,
     ],
     [
+      "a volume at the other site, with a fix that moves no pod",
+      "entry",
+      { nodes: { "vps-0": volume } },
+      /on 3 of 4 nodes.*nodes\[1\].quorumMember.*nodes\[2\].quorumMember.*nodes\[3\].quorumMember/s,
+    ],
+    [
+      "three VMs with two volumes",
+      "home",
+      { nodes: { "home-2": { localPathGiB: 0 } } },
+      /at least 3 home nodes without a GPU, got 2 of 3; Vault stores its data there/,
+    ],
+    [
       "a fourth selected node",
       "entry",
       { nodes: { ...entryWithGalera, "vps-0": { ...volume, ...marked }, "home-2": marked } },
