@@ -48,6 +48,3 @@ export function largestOverlap(outages: readonly Outage[], isAfter: IsAfter): re
     }, group);
   return extend([], outages);
 }
-
-/** The number of members that must be available. */
-export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;

@@ -1,6 +1,7 @@
+import { majorityOf } from "../../config/planning/topology";
 import { type ControlPlane, controlPlanes, outagesOf } from "./controlPlanes";
 import { fixedInputChanges } from "./fixedInputs";
-import { largestOverlap, type Outage, quorumOf } from "./outages";
+import { largestOverlap, type Outage } from "./outages";
 import { isReplacedOrDeleted, isRetained, type Plan } from "./plan";
 import { priceLoss } from "./prices";
 import { isVolume, protectedLoss, volumeLoss } from "./protectedTypes";
@@ -122,7 +123,7 @@ function controlPlaneViolations(
     voters.flatMap(({ outages }) => outages).filter(({ isGated }) => voters.length > 1 || !isGated),
     (later, span) => order.isAfter(later, span),
   );
-  const [available, required] = [voters.length - unavailable.length, quorumOf(voters.length)];
+  const [available, required] = [voters.length - unavailable.length, majorityOf(voters)];
   const losesQuorum = unavailable.length > 0 && available < required;
   const causes = unavailable.map(({ voter, cause }) => `${voter} (${cause})`).join(", ");
   const quorum = voters

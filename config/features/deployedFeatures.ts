@@ -9,7 +9,7 @@ import { isKept, objectsOf, qualifiedName } from "./planObjects";
 export const featureType = (key: string): string => `hybrid:feature:${key}`;
 
 /** The key of the feature whose component has this URN; undefined for other resources. */
-const featureKeyOf = (urn: string): string | undefined =>
+export const featureKeyOf = (urn: string): string | undefined =>
   /[:$]hybrid:feature:([^:$]+)::/.exec(urn)?.[1];
 
 type FixedSettings = Readonly<Record<string, string | number>>;

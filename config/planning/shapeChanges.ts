@@ -1,3 +1,4 @@
+import { featureKeyOf } from "../features/deployedFeatures";
 import { editFix, settingFix } from "../fix";
 import { valueAt } from "../json";
 import type { Problem } from "../problem";
@@ -104,7 +105,9 @@ function movedFeatures(settings: Settings, deployed: DeployedStack): readonly Pr
   const site = formerBulkSite(settings, deployed);
   if (site === undefined || !hasSite(settings, site)) return [];
   return (settings.features ?? [])
-    .filter(({ key, plan }) => plan.followsBulkSite && has(deployed, RegExp(`:feature:${key}::`)))
+    .filter(
+      ({ key, plan }) => plan.followsBulkSite && deployed.urns.map(featureKeyOf).includes(key),
+    )
     .map(({ key }) => ({
       path: `${key}.site`,
       message: `expected a value, got none; the default changes from "${site}" to "${topologyOf(settings).bulkSite}", and volumes stay at their site`,

@@ -94,8 +94,8 @@ export const hasSite = ({ nodes = [] }: Pick<TopologySettings, "nodes">, site: S
   nodes.some((node) => node?.site === site);
 
 /** The members that a Raft or Galera cluster of this size needs. */
-export const majorityOf = (members: readonly unknown[]): number =>
-  Math.floor(members.length / 2) + 1;
+export const majorityOf = (members: number | readonly unknown[]): number =>
+  Math.floor((typeof members === "number" ? members : members.length) / 2) + 1;
 
 /** Some members of `quorum`, and the nodes from which they are selected. */
 export interface QuorumGroup<Node> {

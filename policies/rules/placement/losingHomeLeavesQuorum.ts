@@ -1,3 +1,4 @@
+import { majorityOf } from "../../../config/planning/topology";
 import { clusters, controlPlanesBySite } from "../../read/clusterNodes";
 import { stackRule } from "../../engine/rule";
 import { atSite, coreSetting } from "../../engine/siteSetting";
@@ -27,7 +28,7 @@ export const losingHomeLeavesQuorum = stackRule(
       clusters(resources).map((cluster) => () => {
         const { vps, home, all } = controlPlanesBySite(cluster);
         const members = coreSite === "vps" ? vps : home;
-        const needed = Math.floor(all / 2) + 1 + spareVpsMembers;
+        const needed = majorityOf(all) + spareVpsMembers;
         if (members < needed) {
           report({
             subject: cluster.name,

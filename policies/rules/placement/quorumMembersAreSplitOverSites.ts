@@ -1,3 +1,4 @@
+import { majorityOf } from "../../../config/planning/topology";
 import { eachMemberGroup, eligibleBySite } from "../../read/members";
 import { programRule } from "../../engine/rule";
 import { atSite, coreSetting, otherSite } from "../../engine/siteSetting";
@@ -44,7 +45,7 @@ export const quorumMembersAreSplitOverSites = programRule(
         return;
       }
       const members = group.replicas();
-      const majority = Math.floor(members / 2) + 1;
+      const majority = majorityOf(members);
       const minority = members - majority;
       const [atCore, elsewhere] = coreSite === "vps" ? [vps, home] : [home, vps];
       if (atCore >= majority && elsewhere <= minority) return;
