@@ -1,0 +1,70 @@
+/* Reads what `pulumi up`, `preview`, `refresh` and `destroy` print without a terminal. */
+
+/** Such as ` +  hcloud:index:Server vps-0 creating (0s)`. A preview prints `create`. */
+const stepLine =
+  /^ [-+~=<> ]{2} (?<type>[\w-]+:\S+) (?<name>.+?) \**(?<verb>creat|updat|delet|replac|import|refresh|read)(?<ending>ing|ed|e|)\b(?<failure>[\w ]* failed)?/;
+
+/** Components and the stack last as long as their children. */
+const isGroup = (type: string): boolean => /^(hybrid:|pulumi:pulumi:Stack$)/.test(type);
+
+/** Follows the steps of a run. */
+export class EngineSteps {
+  #rest = "";
+  #doneCount = 0;
+  /** Kind and name of the resources in progress, the oldest first. */
+  readonly #pending = new Map<string, string>();
+
+  public read(text: string): void {
+    const lines = (this.#rest + text).split("\n");
+    this.#rest = lines.pop() ?? "";
+    for (const line of lines) {
+      const { type, name = "", ending, failure } = stepLine.exec(line)?.groups ?? {};
+      if (type === undefined || isGroup(type)) continue;
+      const key = `${type} ${name}`;
+      if (ending === "ing" && failure === undefined) {
+        this.#pending.set(key, `${type.replace(/.*:/, "")} ${name}`);
+      } else if (this.#pending.delete(key)) this.#doneCount += 1;
+    }
+  }
+
+  /** Such as `12 done, waiting for Server vps-0 and 2 more`. */
+  public get status(): string {
+    const [oldest, ...others] = this.#pending.values();
+    const more = others.length > 0 ? ` and ${others.length} more` : "";
+    return [
+      this.#doneCount > 0 && `${this.#doneCount} done`,
+      oldest && `waiting for ${oldest}${more}`,
+    ]
+      .filter(Boolean)
+      .join(", ");
+  }
+}
+
+/** The indented lines below a heading such as `Diagnostics:`, with the heading. */
+const section = (output: string, heading: string): string =>
+  new RegExp(`^${heading}:\\n(?:(?: .*)?\\n)*`, "m").exec(`${output}\n`)?.[0].trimEnd() ?? "";
+
+/** The warnings, errors and policy violations of the last run in the output. Empty if it has none. */
+export function findingsOf(output: string): string {
+  const lastRun = output.slice(Math.max(0, output.search(/^Updating \(/m)));
+  const policies = section(lastRun, "Policies");
+  const hasViolations = /\[(mandatory|advisory)\]/.test(policies);
+  return [section(lastRun, "Diagnostics"), hasViolations && policies].filter(Boolean).join("\n\n");
+}
+
+/** Why a run failed: its findings and the engine's own error, or else the end of its output. */
+export function causeOf(output: string): string {
+  const ownError = /^error: [^]*/m.exec(output)?.[0].trimEnd();
+  const cause = [findingsOf(output), ownError].filter(Boolean).join("\n\n");
+  return cause || output.trimEnd().split("\n").slice(-15).join("\n");
+}
+
+/** Such as `3 created, 140 unchanged`, from the last summary in the output. */
+export const changesOf = (output: string): string =>
+  [
+    ...section(output.slice(output.lastIndexOf("\nResources:\n")), "Resources").matchAll(
+      /\d+ (?!changes|policies)[a-z]+( [a-z]+)*/g,
+    ),
+  ]
+    .map(([count]) => count)
+    .join(", ");
