@@ -2,6 +2,7 @@ import { homeSiteOf } from "../absentKeys";
 import { changeRules, isAppliedByReplacement, type RefusedKey } from "../changeRules";
 import { fixedFeatureProblems, fixedFeatureSettings } from "../features/deployedFeatures";
 import { removalFix, settingFix } from "../fix";
+import { valueAt } from "../json";
 import { locationOf } from "../nodeLabels";
 import { hetznerPrices } from "../prices/hetzner";
 import { serverPrice } from "../prices/lookup";
@@ -9,7 +10,7 @@ import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { minorDistance } from "../versions";
-import type { DeployedNode } from "./deployedNodes";
+import { type DeployedNode, patchValue } from "./deployedNodes";
 import { homeChanges, nodeChanges } from "./nodeChanges";
 import { type RefusedChange, refusedChange } from "./refusedChange";
 import { topologyOf } from "./topology";
@@ -243,6 +244,20 @@ function sealWarnings(
     .map(([key, value]) => `hybrid:vault.unseal.${key}: changes to ${formatValue(value)}. ${note}`);
 }
 
+/** A warning, not a refusal: the state does not show whether the owner has changed the nodes. */
+function discoveryWarnings(
+  { cluster }: Settings,
+  { nodes = [] }: DeployedStack,
+): readonly string[] {
+  const path = ["registries", "service", "endpoint"];
+  const isChanged = nodes.some(
+    (node) =>
+      valueAt(patchValue(node, "cluster", "discovery"), ...path) !== cluster.discoveryEndpoint,
+  );
+  const key = "cluster.discoveryEndpoint";
+  return isChanged && nodes.length > 1 ? [`hybrid:${key}: changes. ${noteOf(key)}`] : [];
+}
+
 /** Changes that need the steps of a runbook. */
 export function fixedSettingWarnings(
   settings: Settings,
@@ -259,5 +274,9 @@ export function fixedSettingWarnings(
       (key) =>
         `hybrid:${key}: changes from ${formatValue(fixedSettings[key])} to ${formatValue(wanted[key])}. ${noteOf(key.replace("nodes.", "nodes[]."))}`,
     );
-  return [...changed, ...sealWarnings(settings, deployed)];
+  return [
+    ...changed,
+    ...sealWarnings(settings, deployed),
+    ...discoveryWarnings(settings, deployed),
+  ];
 }

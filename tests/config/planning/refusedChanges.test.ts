@@ -158,6 +158,13 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     expect(vmWarnings(nodes, found, context)).toEqual([]);
   });
 
+  it("warns of another discovery service", () => {
+    const changed = edited(running, { "cluster.discoveryEndpoint": "https://own.example.org/" });
+    expect(fixedSettingWarnings(changed, deployed)).toEqual([
+      expect.stringMatching(/^hybrid:cluster.discoveryEndpoint: changes.*with talosctl first/),
+    ]);
+  });
+
   it("accepts its stack file without a warning", () => {
     expect(deployed.nodes).toHaveLength(running.nodes.length);
     expect(problemsOf(running)).toEqual([]);
