@@ -1,6 +1,6 @@
-import { createDecipheriv, pbkdf2Sync } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { PassphraseCipher } from "../../config/passphraseCipher";
 import { readStackFile } from "../../config/stackFile";
 import { decodeText, parseYaml } from "../../config/yamlText";
 
@@ -15,26 +15,10 @@ export const identityFile = (directory: string): string =>
   path.join(directory, keysFolder, "age-identity.txt");
 
 const variable = "PULUMI_CONFIG_PASSPHRASE";
-const tagLength = 16;
 
-/**
- * Whether a passphrase belongs to a stack.
- *
- * @param encryptionSalt `v1:<salt>:v1:<nonce>:<a text in AES-GCM>`, as Pulumi writes it into the stack file
- */
-export function isPassphraseOf(encryptionSalt: string, passphrase: string): boolean {
-  const part = (index: number): Buffer =>
-    Buffer.from(encryptionSalt.split(":")[index] ?? "", "base64");
-  const key = pbkdf2Sync(passphrase, part(1), 1_000_000, 32, "sha256");
-  try {
-    const decipher = createDecipheriv("aes-256-gcm", key, part(3), { authTagLength: tagLength });
-    decipher.setAuthTag(part(4).subarray(-tagLength)).update(part(4).subarray(0, -tagLength));
-    decipher.final();
-    return true;
-  } catch {
-    return false;
-  }
-}
+/** Whether a passphrase belongs to the `encryptionsalt` of a stack file. */
+export const isPassphraseOf = (encryptionSalt: string, passphrase: string): boolean =>
+  new PassphraseCipher(passphrase, encryptionSalt).isCorrect;
 
 async function ask(stack: string, salt: string, signal: AbortSignal): Promise<string> {
   const { password } = await import("@clack/prompts");
