@@ -34,6 +34,8 @@ export interface Datastore {
 export interface ProxmoxHost {
   readonly name: string;
   readonly memoryMiB: number;
+  /** Only the HTTP API reports it. */
+  readonly cores?: number;
   readonly bridges: readonly string[];
   readonly pciDevices: readonly PciDevice[];
   readonly datastores: readonly Datastore[];

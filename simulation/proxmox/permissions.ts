@@ -38,7 +38,7 @@ export const ownerPrivileges: readonly string[] = [
 export const ownerPrivilegesWithHa: readonly string[] = [...ownerPrivileges, "Sys.Console"];
 
 /** The caller's privileges at a path, including inherited ones. */
-function privilegesAt(cluster: ProxmoxCluster, path: string): readonly string[] {
+export function privilegesAt(cluster: ProxmoxCluster, path: string): readonly string[] {
   const [user = ""] = cluster.caller.account.split("!", 1);
   if (cluster.objects("user").get(user) === undefined) {
     return setting(cluster.store, ownerPrivilegesSetting, ownerPrivileges);

@@ -1,0 +1,90 @@
+import { hetznerLocation } from "../../config/nodeSchema";
+import { hetznerPrices } from "../../config/prices/hetzner";
+import { serverPrice } from "../../config/prices/lookup";
+import { regionOf } from "../../config/prices/regions";
+import { type ServerType, serverTypes } from "../../config/serverTypes";
+import { HetznerCloud } from "../hetzner/cloud";
+import { setting } from "../settings";
+import type { Store } from "../store";
+import type { Reply, Request } from "./request";
+
+/** Permissions by token. */
+export type HetznerTokens = Readonly<Record<string, "read" | "read and write">>;
+
+/** Setting with the offers that are sold out, such as `["cx33 in fsn1"]`. */
+export const soldOutSetting = "hetzner.soldOut";
+
+/** Monthly price for each core of a type that the price table lacks. */
+const eurosPerCore = 15;
+
+const failure = (status: number, code: string): Reply => ({
+  status,
+  body: { error: { code, message: code, details: null } },
+});
+
+/** Talos images of the program do not run on it. */
+const armType: ServerType = { cores: 4, memoryGiB: 8, diskGiB: 80, soldIn: ["eu"] };
+
+function listedTypes(store: Store): readonly object[] {
+  const soldOut = setting<readonly string[]>(store, soldOutSetting, []);
+  return Object.entries<ServerType>({ cax21: armType, ...serverTypes }).map(([name, type]) => {
+    const locations = hetznerLocation.options.filter((location) =>
+      type.soldIn.some((region) => region === regionOf(location)),
+    );
+    const euros = (location: string): number =>
+      serverPrice(hetznerPrices, { serverType: name, location })?.euros ??
+      type.cores * eurosPerCore;
+    return {
+      name,
+      cores: type.cores,
+      memory: type.memoryGiB,
+      disk: type.diskGiB,
+      architecture: type === armType ? "arm" : "x86",
+      prices: locations.map((location) => ({
+        location,
+        price_monthly: { net: euros(location).toFixed(10) },
+      })),
+      locations: locations.map((location) => ({
+        name: location,
+        available: !soldOut.includes(`${name} in ${location}`),
+        deprecation: null,
+      })),
+    };
+  });
+}
+
+/** Hetzner returns at most 50 entries; a smaller limit makes clients follow `next_page`. */
+const pageSize = 10;
+
+function page(url: URL, key: string, all: readonly object[]): Reply {
+  const number = Number(url.searchParams.get("page") ?? 1);
+  const next = number * pageSize < all.length ? number + 1 : null;
+  const entries = all.slice((number - 1) * pageSize, number * pageSize);
+  return { status: 200, body: { [key]: entries, meta: { pagination: { next_page: next } } } };
+}
+
+/** Answers the reading requests of `hybrid init` and `hybrid doctor`. Like Hetzner, it checks the token first. */
+export function hetznerReply(
+  store: Store,
+  tokens: HetznerTokens,
+  { method, url, authorization }: Request,
+): Reply {
+  const rights = tokens[authorization.replace(/^Bearer /, "")];
+  if (rights === undefined) return failure(401, "unauthorized");
+  if (method !== "GET" && rights === "read") return failure(403, "token_readonly");
+  const cloud = new HetznerCloud(store);
+  switch (`${method} ${url.pathname}`) {
+    case "GET /v1/servers":
+      return page(url, "servers", cloud.all("server"));
+    case "GET /v1/volumes": {
+      const volumes = cloud.all("volume").map((volume) => ({ ...volume, size: volume.sizeGb }));
+      return page(url, "volumes", volumes);
+    }
+    case "GET /v1/server_types":
+      return page(url, "server_types", listedTypes(store));
+    case "GET /v1/pricing":
+      return { status: 200, body: { pricing: { currency: "EUR" } } };
+    default:
+      return failure(404, "not_found");
+  }
+}

@@ -1,0 +1,81 @@
+import { webcrypto } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type RequestListener, type Server } from "node:http";
+import { createServer as createTlsServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import { ecdsa } from "../../config/certificates/signer";
+import * as x509 from "../../config/certificates/x509";
+import type { Store } from "../store";
+import { hetznerReply, type HetznerTokens } from "./hetzner";
+import { proxmoxReply } from "./proxmox";
+import type { Reply, Request } from "./request";
+
+export interface VendorAccounts {
+  readonly hetznerTokens: HetznerTokens;
+  /** They have the privileges of the setting `ownerPrivilegesSetting`. */
+  readonly proxmoxTokens: readonly string[];
+  /** What `publicAddressUrl` returns. Default: it fails. */
+  readonly publicAddress?: string;
+}
+
+export interface ServedVendors {
+  /** The value of HCLOUD_ENDPOINT. */
+  readonly hetzner: string;
+  /** With a self-signed certificate, like a new installation. */
+  readonly proxmox: string;
+  /** The value of HYBRID_PUBLIC_ADDRESS_URL. */
+  readonly publicAddressUrl: string;
+  /** All requests so far. */
+  readonly requests: readonly Request[];
+  readonly close: () => void;
+}
+
+async function selfSigned(): Promise<{ readonly cert: string; readonly key: string }> {
+  const keys = await webcrypto.subtle.generateKey(ecdsa, true, ["sign", "verify"]);
+  const request = { name: "CN=pve", keys, signingAlgorithm: ecdsa };
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned(request, webcrypto);
+  const key = await webcrypto.subtle.exportKey("pkcs8", keys.privateKey);
+  return { cert: certificate.toString("pem"), key: x509.PemConverter.encode(key, "PRIVATE KEY") };
+}
+
+async function listen(server: Server): Promise<string> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands read them. */
+export async function serveVendors(store: Store, accounts: VendorAccounts): Promise<ServedVendors> {
+  const requests: Request[] = [];
+  const listener =
+    (replyTo: (request: Request) => Reply): RequestListener =>
+    ({ method = "", url = "/", headers: { authorization = "" } }, response) => {
+      const request = { method, url: new URL(url, "http://127.0.0.1"), authorization };
+      requests.push(request);
+      const { status, phrase, body } = replyTo(request);
+      response
+        .writeHead(status, phrase)
+        .end(typeof body === "string" ? body : JSON.stringify(body));
+    };
+  const { publicAddress } = accounts;
+  const hetzner = createServer(
+    listener((request) =>
+      request.url.pathname === "/ip" && publicAddress !== undefined
+        ? { status: 200, body: `${publicAddress}\n` }
+        : hetznerReply(store, accounts.hetznerTokens, request),
+    ),
+  );
+  const proxmox = createTlsServer(
+    await selfSigned(),
+    listener((request) => proxmoxReply(store, accounts.proxmoxTokens, request)),
+  );
+  const plain = `http://${await listen(hetzner)}`;
+  return {
+    hetzner: `${plain}/v1`,
+    proxmox: `https://${await listen(proxmox)}/`,
+    publicAddressUrl: `${plain}/ip`,
+    requests,
+    close: () => {
+      for (const server of [hetzner, proxmox]) server.close().closeAllConnections();
+    },
+  };
+}
