@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { gatewayApiVersion } from "../catalog/gatewayApi";
 import { type Json, textAt } from "./json";
-import { root } from "./root";
+import { projectDirectory } from "./root";
 
 /** A relative path, so that previews do not depend on the directory of the checkout. */
 const directory = "./.tools/charts/gateway-api-crds";
@@ -14,7 +14,7 @@ const directory = "./.tools/charts/gateway-api-crds";
  *
  * @throws RunError if the chart is missing or has another version than the catalogue
  */
-export function gatewayApiChart(checkout: string = root): string {
+export function gatewayApiChart(checkout: string = projectDirectory()): string {
   const file = path.join(checkout, directory, "Chart.yaml");
   const chart = existsSync(file) ? (parse(readFileSync(file, "utf8")) as Json) : null;
   const version = textAt(chart, "version") || "none";

@@ -5,7 +5,7 @@ import type { Features } from "./features/feature";
 import { withFilesBeside } from "./filesBeside";
 import { textFix } from "./fix";
 import type { Problem } from "./problem";
-import { root as projectRoot } from "./root";
+import { projectDirectory } from "./root";
 import type { Settings } from "./schema";
 import { readStackFile } from "./stackFile";
 import { parseStackFile } from "./stackText";
@@ -30,7 +30,7 @@ export function parseSettings(
   text: string,
   stack?: string,
   warn: (message: string) => void = () => undefined,
-  directory: string = projectRoot,
+  directory: string = projectDirectory(),
   features?: Features,
 ): Settings {
   const file = parseStackFile(text, features);

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import path from "node:path";
 import { parse } from "yaml";
 import { runPulumi } from "../config/pulumiCommand";
-import { root as projectDirectory } from "../config/root";
+import { projectDirectory } from "../config/root";
 import type { Settings } from "../config/schema";
 import { readStackFile } from "../config/stackFile";
 import { features } from "../features";
@@ -35,7 +35,7 @@ import { startSupervisor, stopSupervisor } from "./supervisor/control";
 export { LabError, type LabNetworks };
 
 /** The lab of `make lab`. */
-export const labDirectory = path.join(projectDirectory, ".lab", "lab");
+export const labDirectory = path.join(projectDirectory(), ".lab", "lab");
 
 /** The networks in `Pulumi.lab.yaml`. */
 export const defaultNetworks: LabNetworks = { publicPrefix: "127.20.0", homePrefix: "127.20.1" };

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { command } from "../cli/shared/command";
 import { run } from "../config/processes";
-import { program, root } from "../config/root";
+import { program, projectDirectory } from "../config/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "./lab";
 import { withHetznerApi } from "./runbooks/hetznerApi";
 import { readSource, readSourceRecord, writeSourceRecord } from "./stackFile/source";
@@ -14,7 +14,7 @@ export function labCommand(target: string, file: string): void {
   command(async (interruption) => {
     if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: make lab");
     return exclusively(labDirectory, `make ${target} STACK=lab`, async () => {
-      const place = { root, directory: labDirectory, networks: defaultNetworks };
+      const place = { root: projectDirectory(), directory: labDirectory, networks: defaultNetworks };
       const { file: source } = readSourceRecord(labDirectory);
       const { stackFile, settings, record } = readSource({ ...place, file: source });
       const lab = new Lab({ ...place, stackFile });

@@ -1,5 +1,5 @@
 import { command } from "../cli/shared/command";
-import { root } from "../config/root";
+import { projectDirectory } from "../config/root";
 import { bringUp } from "./bringUp";
 import { labDirectory } from "./lab";
 
@@ -10,5 +10,5 @@ const say = (text: string): void => {
 };
 
 command((interruption) =>
-  bringUp({ root, directory: labDirectory, file: process.argv[2], say, interruption }),
+  bringUp({ root: projectDirectory(), directory: labDirectory, file: process.argv[2], say, interruption }),
 );

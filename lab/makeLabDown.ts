@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { command } from "../cli/shared/command";
 import { messageOf } from "../config/messageOf";
-import { root } from "../config/root";
+import { projectDirectory } from "../config/root";
 import { Stage } from "./drills/stage";
 import { labDirectory } from "./lab";
 import { takeDown } from "./takeDown";
@@ -15,6 +15,7 @@ const say = (text: string): void => {
 
 /** Removes the labs of killed drills. A drill that runs keeps its lab. */
 async function removeDrills(): Promise<void> {
+  const root = projectDirectory();
   const drills = path.join(root, ".lab", "drills");
   for (const name of existsSync(drills) ? readdirSync(drills) : []) {
     try {

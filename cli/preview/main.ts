@@ -1,4 +1,4 @@
-import { root } from "../../config/root";
+import { projectDirectory } from "../../config/root";
 import { StackFileError, stackNames } from "../../config/stackFile";
 import { runMain } from "../shared/command";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
@@ -10,6 +10,7 @@ import { livePreview, preview } from "./previewStack";
  */
 
 async function main([stack, ...options]: readonly string[]): Promise<number> {
+  const root = projectDirectory();
   if (stack === undefined || stack.startsWith("-")) {
     throw new StackFileError(
       `stack: missing. Fix: make preview STACK=<name>, with one of ${stackNames(root).join(", ")}`,

@@ -1,6 +1,6 @@
 import { type RunResult } from "../../config/processes";
 import { runPulumi } from "../../config/pulumiCommand";
-import { root } from "../../config/root";
+import { projectDirectory } from "../../config/root";
 import { secretCommands } from "../../config/secrets";
 import { jsonOf, RecoveryError, type RunEngine } from "./engine";
 import { type Unlocked, unlock } from "./lock";
@@ -18,7 +18,7 @@ interface RecoverableStack {
 }
 
 const pulumi = (args: readonly string[], stack?: string): Promise<RunResult> =>
-  runPulumi(args, { stack, cwd: root, interrupts: "program" });
+  runPulumi(args, { stack, cwd: projectDirectory(), interrupts: "program" });
 
 /** A stack without a VPS has no token, and needs one only for the owner's resources at Hetzner. */
 async function hetznerOf(stack: string): Promise<FindNumber> {

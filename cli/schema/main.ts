@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/root";
+import { packageDirectory } from "../../config/root";
 import { features } from "../../features";
 import { rulePage, withRuleTable } from "./ruleTable";
 import { generatedFiles } from "./schemaFiles";
@@ -9,6 +9,6 @@ import { generatedFiles } from "./schemaFiles";
 
 const files = { ...generatedFiles(), [rulePage]: withRuleTable(features) };
 for (const [name, text] of Object.entries(files)) {
-  writeFileSync(path.join(root, name), text);
+  writeFileSync(path.join(packageDirectory, name), text);
   process.stdout.write(`${name}\n`);
 }

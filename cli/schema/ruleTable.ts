@@ -3,7 +3,7 @@ import path from "node:path";
 import type { Policies } from "@pulumi/policy";
 import type { Features } from "../../config/features/feature";
 import { featureFile } from "../../config/features/featureFile";
-import { root } from "../../config/root";
+import { packageDirectory } from "../../config/root";
 import { rules } from "../../policies/rules";
 
 export const rulePage = "policies/README.md";
@@ -36,7 +36,7 @@ function table(header: Row, rows: readonly Row[]): string {
  *
  * @param directory the folder that contains `policies` and `features`
  */
-export function withRuleTable(features: Features, directory = root): string {
+export function withRuleTable(features: Features, directory = packageDirectory): string {
   const page = readFileSync(path.join(directory, rulePage), "utf8").replaceAll("\r\n", "\n");
   const [before, after] = page.split(marker);
   if (before === undefined || after === undefined) {

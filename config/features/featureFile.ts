@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
-import { root } from "../root";
+import { codeDirectory } from "../root";
 
 /** The optional files of a feature. Each belongs to one layer, and no other layer loads it. */
 export type FeatureFileName = "component" | "rules" | "doctor" | "command" | "lab" | "drill";
@@ -12,7 +12,7 @@ export type FeatureFileName = "component" | "rules" | "doctor" | "command" | "la
  * @param directory the folder that contains `features`
  * @returns its default export; undefined if the feature has no such file
  */
-export function featureFile(key: string, name: FeatureFileName, directory = root): unknown {
+export function featureFile(key: string, name: FeatureFileName, directory = codeDirectory): unknown {
   const file = path.join(directory, "features", key, name + path.extname(__filename));
   if (!existsSync(file)) return undefined;
   const loaded = createRequire(__filename)(file) as { readonly default?: unknown };

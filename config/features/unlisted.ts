@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { textFix } from "../fix";
 import type { Problem } from "../problem";
-import { root } from "../root";
+import { codeDirectory } from "../root";
 
 /** The names of the folders in `features/`, which are the keys of their sections. */
 function featureFolders(directory: string): readonly string[] {
@@ -23,7 +23,7 @@ const linesToAdd = [
 /** The problem of a feature's section or secret in a program that has not passed the list of features. */
 export function unlistedFeature(
   key: string,
-  directory: string = path.join(root, "features"),
+  directory: string = path.join(codeDirectory, "features"),
 ): Problem | undefined {
   const folder = featureFolders(directory).find(
     (name) => key.startsWith(name) && /^([A-Z]|$)/.test(key.slice(name.length)),

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { command } from "../../cli/shared/command";
 import { recover } from "../../cli/recover/recoverStack";
 import { simulatedHetzner } from "../../cli/recover/vendors";
-import { root } from "../../config/root";
+import { projectDirectory } from "../../config/root";
 import { Lab, LabError, labDirectory } from "../lab";
 import { exclusively } from "../supervisor/supervisorSocket";
 import { endEngines, unlockLab } from "./recoverLab";
@@ -16,7 +16,7 @@ const say = (line: string): void => {
 command(async () => {
   if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: make lab");
   return exclusively(labDirectory, "make recover STACK=lab", async () => {
-    const lab = new Lab({ root, directory: labDirectory });
+    const lab = new Lab({ root: projectDirectory(), directory: labDirectory });
     await lab.start();
     await endEngines(labDirectory, say);
     return recover(

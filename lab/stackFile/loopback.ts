@@ -5,7 +5,7 @@ import { decryptSettings, encryptedPaths, isPassedOn } from "../../config/encryp
 import { withFilesBeside } from "../../config/filesBeside";
 import { mergeJson, type JsonObject } from "../../config/json";
 import { formatValue } from "../../config/problem";
-import { root } from "../../config/root";
+import { projectDirectory } from "../../config/root";
 import type { Settings } from "../../config/schema";
 import { fullKey } from "../../config/stackKeys";
 import { parseSettings } from "../../config/stackSettings";
@@ -83,6 +83,7 @@ function originalSettings(text: string, file: string, warn: LoopbackOptions["war
     );
   }
   const stack = /^Pulumi\.([^/]+)\.yaml$/.exec(file)?.[1];
+  const root = projectDirectory();
   return parseSettings(decryptSettings(root, "lab", text, features), stack, warn, root, features);
 }
 
@@ -137,7 +138,7 @@ export function onLoopback(
     config: Object.fromEntries(entries.map(([key, value]) => [fullKey(key), value])),
   });
   const copy = parseStackFile(stackFile, features);
-  const { settings, problems } = validate(withFilesBeside(root, copy.sections).sections, features);
+  const { settings, problems } = validate(withFilesBeside(projectDirectory(), copy.sections).sections, features);
   if (settings === undefined) {
     const lines = problems.map(({ path, message }) => `\n  hybrid:${path}: ${message}`);
     throw new LabError(

@@ -4,7 +4,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { parse, stringify } from "yaml";
 import { run } from "../../config/processes";
-import { program, root } from "../../config/root";
+import { program, projectDirectory } from "../../config/root";
 import type { DrillContext } from "../drills/drill";
 import type { Stage } from "../drills/stage";
 import { pulumiScript } from "../drills/terminal";
@@ -15,7 +15,7 @@ export function inLab(lab: Lab): { readonly cwd: string; readonly env: NodeJS.Pr
   const { env } = lab.forOperators;
   const bin = path.join(lab.directory, "bin");
   mkdirSync(bin, { recursive: true });
-  writeFileSync(path.join(bin, "pulumi"), `#!/bin/sh -eu\n${pulumiScript(lab, root)}\n`, {
+  writeFileSync(path.join(bin, "pulumi"), `#!/bin/sh -eu\n${pulumiScript(lab, projectDirectory())}\n`, {
     mode: 0o700,
   });
   return { cwd: lab.directory, env: { ...env, PATH: `${bin}:${env["PATH"] ?? ""}` } };

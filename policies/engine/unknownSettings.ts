@@ -1,7 +1,7 @@
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
 import type { Features } from "../../config/features/feature";
 import { nearest } from "../../config/nearest";
-import { root } from "../../config/root";
+import { projectDirectory } from "../../config/root";
 import { readStackFile, StackFileError } from "../../config/stackFile";
 import { type ParsedStackFile, parseStackFile } from "../../config/stackText";
 import { elementReaders, valueAt, valueAtPath } from "../../config/values";
@@ -114,7 +114,7 @@ function fixFor({ keys, suggestion }: UnknownName, stack: string, file?: ParsedS
  *
  * @param directory of the stack files
  */
-export function takeUnknownNames(directory = root): readonly { what: string; fix: string }[] {
+export function takeUnknownNames(directory = projectDirectory()): readonly { what: string; fix: string }[] {
   const { stack } = ofStackFile;
   const names = [...ofStackFile.names, ...unknownSettings.values()];
   unknownSettings.clear();

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/root";
+import { packageDirectory, projectDirectory } from "../../config/root";
 
-/** Folders without an owner's own resources. */
+/** Folders of a clone without an owner's own resources. */
 const otherFolders: readonly string[] = [
   "catalog",
   "cli",
@@ -23,7 +23,7 @@ function sourceFiles(directory: string): readonly string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry): readonly string[] => {
     const file = path.join(directory, entry.name);
     if (entry.isDirectory()) {
-      const isOther = directory === root && otherFolders.includes(entry.name);
+      const isOther = directory === packageDirectory && otherFolders.includes(entry.name);
       return isOther || /^\.|^node_modules$/.test(entry.name) ? [] : sourceFiles(file);
     }
     return /\.[cm]?[jt]s$|^Pulumi\..+\.ya?ml$/.test(entry.name) ? [file] : [];
@@ -43,6 +43,7 @@ function containsLiteral(text: string, value: string): boolean {
  * so only the sources show whether it was encrypted in the stack file.
  */
 export function fileWithLiteral(value: string): string | undefined {
+  const root = projectDirectory();
   sources ??= sourceFiles(root).map((file) => ({ file, text: readFileSync(file, "utf8") }));
   const decoded = Buffer.from(value, "base64").toString("utf8");
   const isBase64 = Buffer.from(decoded, "utf8").toString("base64") === value;

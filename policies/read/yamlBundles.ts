@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { parseAllDocuments } from "yaml";
-import { root } from "../../config/root";
+import { projectDirectory } from "../../config/root";
 import { elementReaders, isRecord, toText } from "../../config/values";
 import { unchecked } from "../engine/unknown";
 
@@ -20,7 +20,7 @@ const objectsIn = (text: string): readonly (() => unknown)[] =>
 /** Objects of a YAML file of the project. URLs and patterns are not read. */
 function objectsOfFile(file: string, owner: string): readonly (() => unknown)[] {
   try {
-    return objectsIn(readFileSync(path.resolve(root, file), "utf8"));
+    return objectsIn(readFileSync(path.resolve(projectDirectory(), file), "utf8"));
   } catch {
     return [
       () => {

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import { program, root } from "../../config/root";
+import { program } from "../../config/root";
 import { providers } from "./providers";
 
 /** The SDK package of each provider, which contains the plugin version. */
@@ -38,8 +38,9 @@ const shellQuoted = (word: string): string => `'${word.replaceAll("'", String.ra
 
 /** The plugins need Node 22, which the project installs for itself. */
 function nodeProgram(): string {
-  const own = path.join(root, "node_modules", ".bin", "node");
-  return existsSync(own) ? realpathSync(own) : process.execPath;
+  const places = require.resolve.paths("node") ?? [];
+  const own = places.map((place) => path.join(place, "node", "bin", "node")).find(existsSync);
+  return own === undefined ? process.execPath : realpathSync(own);
 }
 
 /**

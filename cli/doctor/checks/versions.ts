@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
-import { root } from "../../../config/root";
+import { packageDirectory, projectDirectory } from "../../../config/root";
 import { isOlder, minorDistance, versionIn } from "../../../config/versions";
 import { shellWord } from "../../shared/shell";
 import { type Check, type Finding, ok, problem } from "../check";
@@ -27,13 +27,13 @@ interface Tool {
 }
 
 function pulumiVersion(): string {
-  const text = readFileSync(path.join(root, "package.json"), "utf8");
+  const text = readFileSync(path.join(packageDirectory, "package.json"), "utf8");
   const { dependencies } = JSON.parse(text) as { dependencies: Record<string, string> };
   return dependencies["@pulumi/pulumi"] ?? "";
 }
 
 const pathCommand = (directory: string): string =>
-  `export PATH=${shellWord(path.join(root, directory))}:"$PATH"`;
+  `export PATH=${shellWord(path.join(projectDirectory(), directory))}:"$PATH"`;
 
 function requiredTools({ settings }: CheckContext): readonly Tool[] {
   const { kubernetesVersion } = settings.cluster;

@@ -16,7 +16,7 @@ jest.mock("../../../config/root", () => {
   afterAll(() => {
     rmSync(root, { recursive: true });
   });
-  return { root };
+  return { packageDirectory: root, projectDirectory: () => root };
 });
 
 const secret = (fields: Readonly<Record<string, unknown>>) =>
