@@ -172,7 +172,7 @@ export default defineConfig({
     { files: ["**/*.js"], rules: { "typescript/unbound-method": "off" } },
     ...layerRules,
     ...featureRules,
-    forbidImports("./index.ts", [
+    forbidImports("./{index,api}.ts", [
       {
         regex: "^\\./(cli|simulation|lab|tests)(/|$)",
         message: "The program may not import cli, simulation, lab or tests.",

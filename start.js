@@ -1,18 +1,25 @@
 "use strict";
 /*
- * Runs TypeScript sources without a build. `main` in package.json names this file, so Pulumi loads index.ts.
- * `node start.js <file> [argument…]` runs another file.
+ * Runs TypeScript sources without a build. Pulumi loads this file, and gets the outputs of the project's index.ts.
+ * `node start.js <file> [argument…]` runs a file of hybrid.
  */
+const { existsSync } = require("node:fs");
 const path = require("node:path");
-require("./tools/typescript.js");
+const { isPackage, moduleOf } = require("./tools/typescript.js");
 
 if (require.main === module) {
   const [file = "index.ts", ...rest] = process.argv.slice(2);
-  const program = path.resolve(__dirname, file);
+  const program = moduleOf(path.resolve(__dirname, file));
   process.argv = [process.argv[0], program, ...rest];
   require(program);
 } else {
+  // The engine starts a program in the directory of its project.
+  const index = path.resolve(isPackage || existsSync("index.ts") ? "." : __dirname, "index.ts");
+  if (!existsSync(index)) {
+    process.stderr.write(`${index}: does not exist. Fix: hybrid init\n`);
+    process.exit(1);
+  }
   // Pulumi warns of each undefined output, such as that of a service which the stack does not have.
-  const outputs = Object.entries(require("./index.ts"));
+  const outputs = Object.entries(require(index));
   module.exports = Object.fromEntries(outputs.filter(([, value]) => value !== undefined));
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { runPulumiSync } from "./pulumiCommand";
-import { root } from "./root";
+import { projectDirectory } from "./root";
 import { StackFileError } from "./stackFile";
 
 /**
@@ -19,7 +19,9 @@ export function checkWithEngine(stack: string, text: string): void {
     const { stderr } = runPulumiSync(["stack", "ls"], {
       cwd: directory,
       env: {
-        PATH: [path.join(root, ".tools", "bin"), process.env["PATH"]].join(path.delimiter),
+        PATH: [path.join(projectDirectory(), ".tools", "bin"), process.env["PATH"]].join(
+          path.delimiter,
+        ),
         HOME: directory,
         PULUMI_HOME: directory,
         PULUMI_BACKEND_URL: `file://${directory}`,

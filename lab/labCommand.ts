@@ -14,7 +14,11 @@ export function labCommand(target: string, file: string): void {
   command(async (interruption) => {
     if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: make lab");
     return exclusively(labDirectory, `make ${target} STACK=lab`, async () => {
-      const place = { root: projectDirectory(), directory: labDirectory, networks: defaultNetworks };
+      const place = {
+        root: projectDirectory(),
+        directory: labDirectory,
+        networks: defaultNetworks,
+      };
       const { file: source } = readSourceRecord(labDirectory);
       const { stackFile, settings, record } = readSource({ ...place, file: source });
       const lab = new Lab({ ...place, stackFile });

@@ -10,5 +10,11 @@ const say = (text: string): void => {
 };
 
 command((interruption) =>
-  bringUp({ root: projectDirectory(), directory: labDirectory, file: process.argv[2], say, interruption }),
+  bringUp({
+    root: projectDirectory(),
+    directory: labDirectory,
+    file: process.argv[2],
+    say,
+    interruption,
+  }),
 );

@@ -1,4 +1,4 @@
 "use strict";
-// Starts the policy pack from its TypeScript source.
-require("../tools/typescript.js");
-require("./index.ts");
+// Starts the policy pack.
+const { moduleOf } = require("../tools/typescript.js");
+require(moduleOf(`${__dirname}/index.ts`));

@@ -1,15 +1,17 @@
 "use strict";
 /*
  * Registers a loader for TypeScript, so that the program always runs from its current sources. Transpiled files
- * are cached by content in node_modules/.cache. The loader does not check types: `make preview` does.
+ * are cached by content in node_modules/.cache. The loader does not check types: `hybrid preview` does.
+ * The package needs it for the owner's code only. Entry points load this file; `import "hybrid"` does not.
  */
 const { createHash } = require("node:crypto");
-const { mkdirSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
+const { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
 const Module = require("node:module");
 const path = require("node:path");
+const { cache } = require("./compileCache.js");
 
 const root = path.dirname(__dirname);
-const cache = path.join(root, "node_modules", ".cache", "hybrid");
+const isPackage = !existsSync(path.join(root, "index.ts"));
 
 /** Exits with a message, without a stack trace. */
 function stop(message) {
@@ -20,10 +22,11 @@ function stop(message) {
 const manifest = (directory) =>
   JSON.parse(readFileSync(path.join(directory, "package.json"), "utf8"));
 
-/** Checks the installed packages. A wrong version would cause a misleading error later. */
+/** Checks the installed packages of a clone. A wrong version would cause a misleading error later. */
 function checkPackages() {
   const { packages } = JSON.parse(readFileSync(path.join(root, "package-lock.json"), "utf8"));
-  for (const name of Object.keys(packages[""].dependencies)) {
+  const { dependencies, peerDependencies } = packages[""];
+  for (const name of Object.keys({ ...dependencies, ...peerDependencies })) {
     const expected = packages[`node_modules/${name}`];
     if (expected.link === true) continue;
     let found = "none";
@@ -65,7 +68,11 @@ function transpile(source, filename) {
   return code.replace(namespaceObject, "$1");
 }
 
+/** Everything besides the source that the transpiled code depends on. */
+let transpiler;
+
 function compiled(file) {
+  transpiler ??= require("@swc/core/package.json").version + readFileSync(__filename);
   const source = readFileSync(file, "utf8");
   const name = createHash("sha256").update(transpiler).update(source).digest("hex");
   const kept = path.join(cache, `${name}.js`);
@@ -80,7 +87,7 @@ function compiled(file) {
   } catch (error) {
     const [explanation] = String(error.message).split("\n\nCaused by");
     stop(
-      `${path.relative(root, file)}: not valid TypeScript. Fix: correct this error:\n${explanation}`,
+      `${path.relative(isPackage ? "." : root, file)}: not valid TypeScript. Fix: correct this error:\n${explanation}`,
     );
   }
   try {
@@ -94,10 +101,36 @@ function compiled(file) {
   return code;
 }
 
-require("./compileCache.js");
+/** The file to load for a source file of hybrid. The package has its compiled form in lib/. */
+function moduleOf(file) {
+  const name = path.relative(root, file);
+  if (!isPackage || name.startsWith("..") || !name.endsWith(".ts")) return file;
+  return path.join(root, "lib", name.replace(/\.ts$/, ".js"));
+}
+
+/** In a clone, the name `hybrid` means its sources, as in tsconfig.json. The owner's code then also runs with the package. */
+function resolveOwnName() {
+  const entries = {
+    hybrid: "api.ts",
+    "hybrid/policies": "policies/start.js",
+    "hybrid/talos": "sdks/talos/index.ts",
+  };
+  const resolve = Module._resolveFilename;
+  Module._resolveFilename = function (name, ...rest) {
+    if (!/^hybrid($|\/)/.test(name)) return resolve.call(this, name, ...rest);
+    return resolve.call(
+      this,
+      path.join(root, entries[name] ?? name.slice("hybrid/".length)),
+      ...rest,
+    );
+  };
+}
+
 require("./quickStart.js");
-checkPackages();
-/** Everything besides the source that the transpiled code depends on. */
-const transpiler =
-  manifest(path.join(root, "node_modules", "@swc", "core")).version + readFileSync(__filename);
+if (!isPackage) {
+  checkPackages();
+  resolveOwnName();
+}
 Module._extensions[".ts"] = (module, file) => module._compile(compiled(file), file);
+
+module.exports = { isPackage, moduleOf, transpile };

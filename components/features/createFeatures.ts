@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { featureFile } from "../../config/features/featureFile";
 import type { Settings } from "../../config/schema";
@@ -7,8 +9,8 @@ import { FeatureResources } from "./featureResources";
 export interface FeaturesArgs {
   readonly settings: Settings;
   readonly secrets: { readonly features?: FeatureContext["secrets"] };
-  /** The folder that contains `features`. */
-  readonly directory: string;
+  /** The folder that contains `features`. If it has none, as in a project that installs the package, hybrid's own. */
+  readonly directory?: string;
 }
 
 export interface EnabledFeatures {
@@ -25,10 +27,11 @@ export function createFeatures(
     readonly dependsOn: readonly pulumi.Resource[];
   },
 ): EnabledFeatures {
+  const sources = directory && existsSync(path.join(directory, "features")) ? directory : undefined;
   const created = new Map<string, FeatureResources>();
   for (const feature of settings.features ?? []) {
     const { key, needs = [] } = feature;
-    const component = featureFile(key, "component", directory) as FeatureComponent | undefined;
+    const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
     const needed = needs.flatMap((other) => created.get(other) ?? []);
     created.set(
       key,

@@ -6,7 +6,7 @@ import type { InstalledChart } from "../../catalog";
 import { type Json, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import { run } from "../../config/processes";
-import { root } from "../../config/root";
+import { projectDirectory } from "../../config/root";
 import type { Connection } from "../kubernetes/connection";
 
 const downloadSeconds = 120;
@@ -14,7 +14,9 @@ const downloadSeconds = 120;
 async function download(entry: InstalledChart, directory: string): Promise<void> {
   const { name, chart, repository, version } = entry;
   const source = [chart, "--version", version, ...(repository ? ["--repo", repository] : [])];
-  const PATH = [process.env["PATH"], path.join(root, ".tools", "bin")].join(path.delimiter);
+  const PATH = [process.env["PATH"], path.join(projectDirectory(), ".tools", "bin")].join(
+    path.delimiter,
+  );
   const failure = (reason: string): Error =>
     new Error(
       `${name} ${version}: cannot download its CRDs: ${reason}, then run 'pulumi up' again`,

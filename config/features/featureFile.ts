@@ -12,7 +12,11 @@ export type FeatureFileName = "component" | "rules" | "doctor" | "command" | "la
  * @param directory the folder that contains `features`
  * @returns its default export; undefined if the feature has no such file
  */
-export function featureFile(key: string, name: FeatureFileName, directory = codeDirectory): unknown {
+export function featureFile(
+  key: string,
+  name: FeatureFileName,
+  directory = codeDirectory,
+): unknown {
   const file = path.join(directory, "features", key, name + path.extname(__filename));
   if (!existsSync(file)) return undefined;
   const loaded = createRequire(__filename)(file) as { readonly default?: unknown };

@@ -12,13 +12,9 @@ function featureFolders(directory: string): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** With the list alone, the program would accept a section and install nothing. */
-const linesToAdd = [
-  "in index.ts, pass features as the second argument of loadConfig, and add two imports at the top and one line at the end",
-  'import { createFeatures } from "./components/features/createFeatures";',
-  'import { features } from "./features";',
-  "Object.assign(module.exports, createFeatures({ settings, secrets, directory: __dirname }, { ...inCluster, dependsOn: [...hybrid.platform, vault] }).outputs);",
-].join("\n      ");
+const takeProgram = textFix(
+  "move your own resources to custom/index.ts, and take the index.ts of this release, which calls hybridStack() (docs/releases.md)",
+);
 
 /** The problem of a feature's section or secret in a program that has not passed the list of features. */
 export function unlistedFeature(
@@ -32,7 +28,7 @@ export function unlistedFeature(
   return {
     path: key,
     message: `belongs to the feature ${folder}, but the program does not load features`,
-    ...textFix(linesToAdd),
+    ...takeProgram,
   };
 }
 
@@ -40,7 +36,5 @@ export function unlistedFeature(
 export const unlistedDnsProvider: Problem = {
   path: "dns.provider",
   message: "expected a program that creates ProviderDns, got the index.ts of an earlier release",
-  ...textFix(
-    "take the lines with 'features' and 'providerDns' from the index.ts of this release, or remove hybrid:dns.provider",
-  ),
+  ...takeProgram,
 };

@@ -138,7 +138,10 @@ export function onLoopback(
     config: Object.fromEntries(entries.map(([key, value]) => [fullKey(key), value])),
   });
   const copy = parseStackFile(stackFile, features);
-  const { settings, problems } = validate(withFilesBeside(projectDirectory(), copy.sections).sections, features);
+  const { settings, problems } = validate(
+    withFilesBeside(projectDirectory(), copy.sections).sections,
+    features,
+  );
   if (settings === undefined) {
     const lines = problems.map(({ path, message }) => `\n  hybrid:${path}: ${message}`);
     throw new LabError(

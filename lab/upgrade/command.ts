@@ -15,9 +15,13 @@ export function inLab(lab: Lab): { readonly cwd: string; readonly env: NodeJS.Pr
   const { env } = lab.forOperators;
   const bin = path.join(lab.directory, "bin");
   mkdirSync(bin, { recursive: true });
-  writeFileSync(path.join(bin, "pulumi"), `#!/bin/sh -eu\n${pulumiScript(lab, projectDirectory())}\n`, {
-    mode: 0o700,
-  });
+  writeFileSync(
+    path.join(bin, "pulumi"),
+    `#!/bin/sh -eu\n${pulumiScript(lab, projectDirectory())}\n`,
+    {
+      mode: 0o700,
+    },
+  );
   return { cwd: lab.directory, env: { ...env, PATH: `${bin}:${env["PATH"] ?? ""}` } };
 }
 

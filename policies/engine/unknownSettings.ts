@@ -114,7 +114,9 @@ function fixFor({ keys, suggestion }: UnknownName, stack: string, file?: ParsedS
  *
  * @param directory of the stack files
  */
-export function takeUnknownNames(directory = projectDirectory()): readonly { what: string; fix: string }[] {
+export function takeUnknownNames(
+  directory = projectDirectory(),
+): readonly { what: string; fix: string }[] {
   const { stack } = ofStackFile;
   const names = [...ofStackFile.names, ...unknownSettings.values()];
   unknownSettings.clear();

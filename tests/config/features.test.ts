@@ -209,7 +209,7 @@ describe("the secrets of a feature", () => {
 
   it("are one problem with their section in a program without the list", () => {
     expect(() => load("gitops: {}", ["gitopsToken"])).toThrow(
-      /1 problem:\n +hybrid:gitops: belongs to the feature gitops[^]*createFeatures/,
+      /1 problem:\n +hybrid:gitops: belongs to the feature gitops[^]*hybridStack/,
     );
   });
 
@@ -252,7 +252,7 @@ describe("the secrets of a feature", () => {
 });
 
 describe("without the list of features", () => {
-  it("each section and secret of a feature gets the lines that index.ts needs", () => {
+  it("each section and secret of a feature asks for the current index.ts", () => {
     const keys = Object.entries(features).flatMap(([key, { secrets = [] }]) => [
       key,
       ...secrets.map((secret) => secret.key),
@@ -262,7 +262,7 @@ describe("without the list of features", () => {
       ...Object.fromEntries(keys.map((key) => [key, {}])),
     });
     expect(
-      problems.filter(({ fix }) => fix.includes("createFeatures")).map(({ path }) => path),
+      problems.filter(({ fix }) => fix.includes("hybridStack()")).map(({ path }) => path),
     ).toEqual(keys);
   });
 

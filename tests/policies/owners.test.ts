@@ -320,7 +320,7 @@ describe("a danger that an owner adds", () => {
       rule: "host-access-is-allowlisted",
     },
     {
-      // index.ts contains this text.
+      // components/custom.ts contains this text.
       of: "a Secret with a literal of the source in a component of the owner",
       add: [
         {

@@ -45,6 +45,7 @@ interface ProgramDirectory {
 
 /** What an owner's program can import or read. */
 export const programLinks: readonly string[] = [
+  "api.ts",
   "catalog",
   "components",
   "features",
@@ -68,7 +69,7 @@ function fixtureDirectory(fixture: string): ProgramDirectory {
       "package.json": JSON.stringify({ name: "fixture", main: "index.js", dependencies }),
       "index.js": sources.join(""),
     },
-    links: ["node_modules"],
+    links: ["node_modules", ".tools"],
   };
 }
 

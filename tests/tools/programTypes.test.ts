@@ -38,7 +38,7 @@ beforeEach(() => {
   for (const name of [".", "catalog", "components", "config", "features", "policies", "sdks"]) {
     write(`${name}/index.ts`, "");
   }
-  for (const name of ["package-lock.json", "tsconfig.json"]) write(name, "{}");
+  for (const name of ["api.ts", "package-lock.json", "tsconfig.json"]) write(name, "{}");
   for (const name of ["programTypes.sh", "step.sh", "tsconfig.program.json"]) {
     cpSync(path.join(root, "tools", name), path.join(checkout, "tools", name));
   }

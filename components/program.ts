@@ -1,0 +1,157 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { Features } from "../config/features/feature";
+import { gatewayApiChart } from "../config/gatewayApiChart";
+import { loadConfig } from "../config/load";
+import { failureImpactSummary } from "../config/planning/failureImpact";
+import { hasSite } from "../config/planning/topology";
+import { projectDirectory } from "../config/root";
+import { App } from "./app";
+import { guardApps, reportVolumeProblems } from "./apps/guard";
+import { registryCredentials } from "./apps/registry";
+import { type CustomContext, runCustom } from "./custom";
+import { EtcdSnapshots } from "./etcdSnapshots";
+import { createFeatures } from "./features/createFeatures";
+import { GaleraDns } from "./galeraDns";
+import { guardChanges } from "./gate/changeGuard";
+import { GpuInference } from "./gpuInference";
+import { HybridCluster } from "./hybridCluster";
+import { PersistentAuth } from "./persistentAuth";
+import { withHelmValues } from "./platform/charts";
+import { sharedGateway } from "./platform/sharedGateway";
+import { ProviderDns } from "./providerDns";
+import { Vault } from "./vault";
+import { vendorProviders } from "./vendorProviders";
+
+/** The outputs of the stack, by name. */
+export type StackOutputs = Readonly<Record<string, unknown>>;
+
+/** Creates everything that the stack file describes, and the resources of `custom/index.ts`. */
+export function createProgram(features: Features): StackOutputs {
+  const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems, features);
+  const { cluster } = settings;
+  // Before the first resource, which waits for it.
+  const fixedSettings = guardChanges(settings, upgrade);
+  pulumi.runtime.registerStackTransformation(withHelmValues(settings.helmValues));
+
+  const providers = vendorProviders(settings, secrets);
+
+  // Not a child of the cluster: a recreated cluster needs the same keys.
+  const auth = new PersistentAuth(`${cluster.name}-auth`, {
+    talosVersion: cluster.talosVersion,
+    sealingCertificate: secrets.sealingCertificate,
+    sealingPrivateKey: secrets.sealingPrivateKey,
+    unsealKeyCount: settings.vault.unseal.keyNumber,
+  });
+
+  const hybrid = new HybridCluster(
+    cluster.name,
+    {
+      settings,
+      auth,
+      hcloudCsiToken: hasSite(settings, "vps") ? secrets.hcloudCsiToken : undefined,
+      gatewayApiChart: gatewayApiChart(),
+      hasGateway: false,
+      upgrade,
+    },
+    { providers: Object.values(providers) },
+  );
+  const { network, platform } = hybrid;
+  const inCluster = { provider: hybrid.kubernetes };
+  const backupKeys = secrets.backup;
+
+  const dns =
+    settings.dns.zones.length === 0
+      ? undefined
+      : new GaleraDns(
+          `${cluster.name}-dns`,
+          { settings, backupKeys, credentials: auth, nodes: hybrid.nodes, dependsOn: platform },
+          inCluster,
+        );
+  const providerDns =
+    secrets.dnsToken &&
+    new ProviderDns(
+      `${cluster.name}-dns-provider`,
+      { settings, token: secrets.dnsToken, dependsOn: platform },
+      inCluster,
+    );
+  sharedGateway(`${cluster.name}-network`, {
+    settings,
+    network,
+    nodes: hybrid.nodes,
+    dependsOn: [dns, providerDns].filter((one) => one !== undefined),
+  });
+
+  const vault = new Vault(
+    `${cluster.name}-vault`,
+    { settings, backupKeys, auth, secrets: secrets.vault, dependsOn: platform },
+    inCluster,
+  );
+  const etcd = new EtcdSnapshots(
+    `${cluster.name}-etcd`,
+    { settings, backupKeys, dependsOn: platform },
+    inCluster,
+  );
+  const { hostname } = settings.inference;
+  const inference =
+    hostname === undefined
+      ? undefined
+      : new GpuInference(
+          `${cluster.name}-inference`,
+          { settings, hostname, dependsOn: [...platform, ...vault.ready] },
+          inCluster,
+        );
+
+  const enabled = createFeatures(
+    { settings, secrets },
+    { ...inCluster, dependsOn: [...platform, vault] },
+  );
+
+  const registry = registryCredentials(`${cluster.name}-registry`, settings);
+  const appArgs = {
+    settings,
+    configSecrets: { ...secrets.apps, ...registry?.configSecrets },
+    backupSecrets: secrets.backup && { ...secrets.backup, password: auth.appBackupPassword },
+  };
+  const appOptions = {
+    ...inCluster,
+    dependsOn: [...platform, ...vault.ready, ...enabled.components],
+  };
+  const createApp: CustomContext["createApp"] = (app, opts) =>
+    new App(
+      `${cluster.name}-app-${app.name ?? app.use ?? ""}`,
+      { ...appArgs, app },
+      pulumi.mergeOptions(appOptions, opts),
+    );
+  const apps = settings.apps.map((app) => [app.name, createApp(app)] as const);
+
+  const custom = runCustom(projectDirectory(), {
+    settings,
+    cluster: hybrid,
+    inCluster: appOptions,
+    providers,
+    createApp,
+  });
+  guardApps(settings, custom);
+
+  const { nodes, endpoints, kubeconfig, talosconfig, mtu } = hybrid;
+  const outputs: StackOutputs = {
+    fixedSettings,
+    nodes,
+    endpoints,
+    kubeconfig,
+    talosconfig,
+    mtu,
+    survival: failureImpactSummary(settings),
+    nameServers: dns?.nameServers,
+    dsCommands: dns?.dsCommands,
+    backups: { dns: dns?.backups, secrets: vault.backups, etcd: etcd.backups },
+    inferenceUrl: inference?.url,
+    registryPassword: registry?.password,
+    appUrls: Object.fromEntries(apps.map(([name, { urls }]) => [name, urls])),
+    // Each enabled feature can have a stack output, which is named like its section.
+    ...enabled.outputs,
+    custom,
+  };
+  // Pulumi warns of each undefined output, such as that of a service which the stack does not have.
+  return Object.fromEntries(Object.entries(outputs).filter(([, value]) => value !== undefined));
+}
