@@ -11,22 +11,8 @@ include tools/variables.mk
 stack = $(if $(filter undefined,$(origin STACK)),prod,$(call required,STACK,STACK=<name>))
 IS_LAB := $(call is_one_of,lab,$(value STACK))
 
-# The version of each tool is pinned in its go.mod.
-PULUMI_VERSION := $(shell sed -n 's|.*github.com/pulumi/pulumi/pkg/v3 v\([0-9.]*\).*|\1|p' tools/pulumi/go.mod)
-TALOS_VERSION := $(shell sed -n 's|.*github.com/siderolabs/talos v\([0-9.]*\).*|\1|p' tools/talosctl/go.mod)
-KUBERNETES_VERSION := $(shell sed -n 's|.*k8s.io/kubernetes v\([0-9.]*\).*|\1|p' tools/kubernetes/go.mod)
-ETCD_VERSION := $(shell sed -n 's|.*go.etcd.io/etcd/server/v3 v\([0-9.]*\).*|\1|p' tools/etcd/go.mod)
-HELM_VERSION := $(shell sed -n 's|.*helm.sh/helm/v3 v\([0-9.]*\).*|\1|p' tools/helm/go.mod)
-VAULT_VERSION := $(shell sed -n 's|.*github.com/hashicorp/vault v\([0-9.]*\).*|\1|p' tools/vault/go.mod)
-GATEWAY_API_VERSION := $(shell sed -n 's|.*sigs.k8s.io/gateway-api v\([0-9.]*\).*|\1|p' tools/gateway-api/go.mod)
-
-# Use the user's own tools if their versions are compatible.
-INSTALLED_PULUMI := $(shell tools/installed.sh pulumi $(PULUMI_VERSION))
-INSTALLED_TALOSCTL := $(shell tools/installed.sh talosctl $(TALOS_VERSION))
-OFFICIAL_HOST := $(shell PATH=$(call argument,PATH) command -v pulumi-language-nodejs | grep -v '^$(CURDIR)/')
-
 BIN := .tools/bin
-PULUMI := $(if $(INSTALLED_PULUMI),,$(addprefix $(BIN)/,pulumi pulumi-language-nodejs pulumi-resource-pulumi-nodejs))
+PULUMI := $(BIN)/pulumi
 TALOSCTL := $(BIN)/talosctl
 # The lab's control plane, and the tool that generates its machine configs.
 LAB_TOOLS := $(addprefix $(BIN)/,kube-apiserver talos-config etcd kube-controller-manager kube-scheduler)
@@ -49,26 +35,12 @@ endif
 # The user's PATH, without the tools of this project.
 OWN_PATH := $(call argument,PATH)
 export PATH := $(CURDIR)/$(BIN):$(CURDIR)/node_modules/.bin:$(value PATH)
-# The last tag leaves out the gRPC transport of Google Cloud Storage. Pulumi uses HTTP.
-export GO_TAGS := osusergo,grpcnotrace,disable_grpc_modules
-# Without VCS information, a clone and an archive build the same binary.
-# Without inlining and debug information, the tools compile much faster. The standard library keeps inlining:
-# most of the run time is spent there.
-export GOFLAGS := -buildvcs=false '-gcflags=all=-l -dwarf=false' -gcflags=std=-dwarf=false
 
 STEP := tools/step.sh
-# $(RELEASE) <tool> <version> $@ -- <build command, used if the release cannot be downloaded>
-RELEASE := tools/release.sh
 AGAIN = make $(or $(MAKECMDGOALS),$@)
 
 # $(call go_build,<module directory>,<arguments>)
 go_build = tools/goBuild.sh $(1) "$(CURDIR)/$@" $(2)
-KUBERNETES_VERSIONS := k8s.io/component-base/version
-SET_KUBERNETES_VERSION := -X $(KUBERNETES_VERSIONS).gitVersion=v$(KUBERNETES_VERSION) \
-	-X $(KUBERNETES_VERSIONS).gitMajor=$(word 1,$(subst ., ,$(KUBERNETES_VERSION))) \
-	-X $(KUBERNETES_VERSIONS).gitMinor=$(word 2,$(subst ., ,$(KUBERNETES_VERSION))) \
-	-X $(KUBERNETES_VERSIONS).gitTreeState=clean
-SET_PULUMI_VERSION := -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v$(PULUMI_VERSION)
 
 .PHONY: help
 help: ## list the commands
@@ -298,74 +270,24 @@ $(GUARD): Makefile
 	@mkdir -p $(@D)
 	@printf 'require("../../../%s");\n' tools/typescript.js cli/planGuard/main.ts >$@
 
-$(BIN)/pulumi: tools/pulumi/go.mod tools/pulumi/go.sum tools/pulumi/trim.sh | requirements
-	@$(RELEASE) pulumi $(PULUMI_VERSION) $@ -- \
-		$(STEP) pulumi "building the Pulumi CLI $(PULUMI_VERSION) (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/pulumi,-ldflags "-s -w $(SET_PULUMI_VERSION)" github.com/pulumi/pulumi/pkg/v3/cmd/pulumi)
+# cli/tools/recipes.ts has the releases and builds of these tools. Each is installed again after a change of its module.
+INSTALL := node start.js cli/tools/makeRule.ts
+module = $(filter-out %_test.go,$(wildcard $(addprefix tools/$(1)/,*.* */*.go)))
+$(foreach name,pulumi talosctl talos-config helm vault,$(eval $(BIN)/$(name): $(call module,$(name))))
+KUBERNETES_TOOLS := $(addprefix $(BIN)/,kubectl kube-apiserver kube-controller-manager kube-scheduler)
+ETCD_TOOLS := $(addprefix $(BIN)/,etcd etcdctl etcdutl)
+$(KUBERNETES_TOOLS): $(call module,kubernetes)
+$(ETCD_TOOLS): $(call module,etcd)
 
-# The engine expects the language host in its own directory. Ours is built if the official one is unavailable.
-$(BIN)/pulumi-language-nodejs: $(BIN)/pulumi $(wildcard tools/pulumi/language-host/*.go)
-ifneq ($(OFFICIAL_HOST),)
-	@ln -sfn '$(OFFICIAL_HOST)' $@
-else
-	@$(RELEASE) pulumi-language-nodejs $(PULUMI_VERSION) $@ -- \
-		$(STEP) language-host "building the language host" "$(AGAIN)" \
-		$(call go_build,tools/pulumi,-ldflags "-s -w $(SET_PULUMI_VERSION)" ./language-host)
-endif
+$(addprefix $(BIN)/,pulumi talosctl talos-config helm vault) $(KUBERNETES_TOOLS) $(ETCD_TOOLS): | $(PACKAGES)
+	@$(INSTALL) $(@F)
 
-# The engine expects the plugin of dynamic providers there too.
-$(BIN)/pulumi-resource-pulumi-nodejs: tools/pulumi/dynamicProvider.sh
-	@mkdir -p $(@D) && cp $< $@.new && mv $@.new $@
+$(BIN)/pulumi-language-nodejs $(BIN)/pulumi-resource-pulumi-nodejs: | $(PULUMI) ;
 
-# Drills and tests expect talosctl in $(BIN), so a user's own talosctl is linked there.
-ifeq ($(INSTALLED_TALOSCTL),)
-$(BIN)/talosctl: tools/talosctl/go.mod tools/talosctl/go.sum | requirements
-	@$(RELEASE) talosctl $(TALOS_VERSION) $@ -- \
-		$(STEP) talosctl "building talosctl $(TALOS_VERSION) (about two minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/talosctl,-ldflags "-s -w" github.com/siderolabs/talos/cmd/talosctl)
+$(CHART): $(call module,gateway-api) | $(PACKAGES)
+	@$(INSTALL) gateway-api
 
-# The commands of talosctl that the lab uses. They build in a quarter of the time.
-$(BIN)/talos-config: tools/talos-config/go.mod tools/talos-config/go.sum tools/talos-config/main.go | requirements
-	@$(RELEASE) talosctl $(TALOS_VERSION) $@ -- \
-		$(STEP) talos-config "building the Talos configuration tool (half a minute, once)" "$(AGAIN)" \
-		$(call go_build,tools/talos-config,-ldflags "-s -w" .)
-
-else
-$(BIN)/talosctl $(BIN)/talos-config:
-	@mkdir -p $(BIN) && ln -sf '$(INSTALLED_TALOSCTL)' $@
-endif
-
-$(BIN)/vault: tools/vault/go.mod tools/vault/go.sum | requirements
-	@$(RELEASE) vault $(VAULT_VERSION) $@ -- \
-		$(STEP) vault "building Vault $(VAULT_VERSION) (one to six minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/vault,-ldflags "-s -w" github.com/hashicorp/vault)
-
-$(BIN)/etcd: tools/etcd/go.mod tools/etcd/go.sum | requirements
-	@$(RELEASE) etcd $(ETCD_VERSION) $@ -- \
-		$(STEP) etcd "building etcd (half a minute, once)" "$(AGAIN)" \
-		$(call go_build,tools/etcd,-ldflags "-s -w" go.etcd.io/etcd/server/v3)
-
-$(BIN)/etcdctl $(BIN)/etcdutl: $(BIN)/etcd%: tools/etcd/go.mod tools/etcd/go.sum | requirements
-	@$(RELEASE) etcd$* $(ETCD_VERSION) $@ -- \
-		$(STEP) etcd$* "building etcd$* (seconds, once)" "$(AGAIN)" \
-		$(call go_build,tools/etcd,-ldflags "-s -w" go.etcd.io/etcd/etcd$*/v3)
-
-$(BIN)/kube-%: tools/kubernetes/go.mod tools/kubernetes/go.sum tools/kubernetes/trim.sh | requirements
-	@$(RELEASE) kube-$* $(KUBERNETES_VERSION) $@ -- \
-		$(STEP) kube-$* "building kube-$* $(KUBERNETES_VERSION) (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/kubernetes,-ldflags "-s -w $(SET_KUBERNETES_VERSION)" k8s.io/kubernetes/cmd/kube-$*)
-
-$(BIN)/kubectl: tools/kubernetes/go.mod tools/kubernetes/go.sum tools/kubernetes/trim.sh | requirements
-	@$(RELEASE) kubectl $(KUBERNETES_VERSION) $@ -- \
-		$(STEP) kubectl "building kubectl $(KUBERNETES_VERSION) (a minute, once)" "$(AGAIN)" \
-		$(call go_build,tools/kubernetes,-ldflags "-s -w $(SET_KUBERNETES_VERSION)" k8s.io/kubernetes/cmd/kubectl)
-
-$(BIN)/helm: tools/helm/go.mod tools/helm/go.sum | requirements
-	@$(RELEASE) helm $(HELM_VERSION) $@ -- \
-		$(STEP) helm "building Helm $(HELM_VERSION) (a minute, once)" "$(AGAIN)" \
-		$(call go_build,tools/helm,-ldflags "-s -w -X helm.sh/helm/v3/internal/version.version=v$(HELM_VERSION)" \
-		helm.sh/helm/v3/cmd/helm)
-
+# Only drills need the other tools.
 $(BIN)/wireguard-go: tools/wireguard/go.mod tools/wireguard/go.sum | go
 	@$(STEP) wireguard-go "building wireguard-go" "$(AGAIN)" \
 		$(call go_build,tools/wireguard,-ldflags "-s -w" golang.zx2c4.com/wireguard)
@@ -392,12 +314,3 @@ $(BIN)/gofakes3: tools/object-store/go.mod tools/object-store/go.sum | go
 
 $(RESTIC):
 	@tools/restic.sh $@
-
-$(CHART): tools/gateway-api/go.mod tools/gateway-api/go.sum tools/gateway-api/chart.js tools/gateway-api/manifests.sha256 | $(PACKAGES)
-	@$(RELEASE) gateway-api $(GATEWAY_API_VERSION) .tools/gateway-api -- \
-		$(STEP) gateway-api "fetching the Gateway API $(GATEWAY_API_VERSION)" "$(AGAIN)" bash -c 'cd tools/gateway-api && \
-		go mod download sigs.k8s.io/gateway-api && rm -rf "$(CURDIR)/.tools/gateway-api" && \
-		cp -r "$$(go list -m -f "{{.Dir}}" sigs.k8s.io/gateway-api)" "$(CURDIR)/.tools/gateway-api" && \
-		chmod -R u+w "$(CURDIR)/.tools/gateway-api"'
-	@node tools/gateway-api/chart.js .tools/gateway-api $(GATEWAY_API_VERSION) $(@D)
-	@rm -rf .tools/gateway-api

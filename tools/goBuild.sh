@@ -6,7 +6,8 @@
 set -eu
 module=$(CDPATH= cd "$1" && pwd) target=$2
 shift 2
-export CGO_ENABLED=0 GOGC=400
+source "$(dirname "$0")/goFlags.sh"
+export GOGC=400
 cd "$module"
 exec 9<.
 
@@ -36,6 +37,8 @@ if [[ -e trim.sh ]]; then
   trap 'chmod -R u+w "$work"; rm -rf "$work"' EXIT
   trap 'exit 130' INT TERM HUP
   cp -R . "$work"
+  # The module may be read-only.
+  chmod -R u+w "$work"
   cd "$work"
   source ./trim.sh
 fi

@@ -6,6 +6,7 @@
 set -u
 group=$1
 shift
+source tools/goFlags.sh
 log=.tools/log
 mkdir -p "$log"
 rm -f "$log"/{failed-checks,go-test.json,jest.json,summary-"$group"}
@@ -14,7 +15,7 @@ rm -f "$log"/{failed-checks,go-test.json,jest.json,summary-"$group"}
 go_module() {
   local directory=$1
   shift
-  (cd "tools/$directory" && CGO_ENABLED=0 go "$1" -trimpath -tags "$GO_TAGS" "${@:2}" ./...)
+  (cd "tools/$directory" && go "$1" -trimpath -tags "$GO_TAGS" "${@:2}" ./...)
 }
 export -f go_module
 vet() {

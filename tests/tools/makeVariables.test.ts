@@ -31,7 +31,6 @@ beforeAll(() => {
   for (const name of [...recorders, "node_modules/.bin/node", "node_modules/.bin/jest"]) {
     script(name, String.raw`printf '%s\0' "$(basename "$0")" "$@" >>words; env >environment`);
   }
-  script("tools/installed.sh", "");
   script("node_modules/.bin/rm", "");
   for (const name of ["Makefile", "tools/variables.mk", "tools/splitWords.sh"]) {
     cpSync(path.join(root, name), at(name));

@@ -1,0 +1,75 @@
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
+import path from "node:path";
+import { entriesOf } from "./cache";
+import { copyChart, hasChart } from "./chart";
+import type { Installation } from "./installation";
+import { compatibleProgram } from "./ownPrograms";
+import { isChart, programsOf, type Tool } from "./recipes";
+
+const isPlainFile = (file: string): boolean =>
+  lstatSync(file, { throwIfNoEntry: false })?.isFile() === true;
+
+const targetOf = (file: string): string | undefined =>
+  existsSync(file) && !isPlainFile(file) ? readlinkSync(file) : undefined;
+
+/** Replaces a file atomically: the program may be running. */
+function link(target: string, file: string): void {
+  if (targetOf(file) === target) return;
+  const temporary = `${file}.${crypto.randomUUID()}.new`;
+  mkdirSync(path.dirname(file), { recursive: true });
+  symlinkSync(target, temporary);
+  renameSync(temporary, file);
+}
+
+/**
+ * Makes a tool available in the project's `.tools`, unless the user's own is compatible. Its programs are links
+ * into the cache, so the target of a link tells its version.
+ *
+ * @param replaces also plain files in `.tools/bin` and the chart, which otherwise stay as they are
+ */
+export async function install(
+  tool: Tool,
+  installation: Installation,
+  { replaces = false } = {},
+): Promise<void> {
+  const { directory, env, interruption } = installation;
+  interruption.throwIfAborted();
+  const programs = programsOf(tool);
+  const inBin = (program: string): string => path.join(directory, "bin", program);
+  const isPresent = isChart(tool)
+    ? hasChart(tool, directory)
+    : programs.map(inBin).every(isPlainFile);
+  if (isPresent && !replaces) return;
+
+  const entries = entriesOf(tool, env);
+  const cached = [entries.released, entries.built].find((entry) => entry && existsSync(entry));
+  // The release of talosctl also serves as talos-config.
+  const inEntry = (entry: string, program: string): string =>
+    path.join(
+      entry,
+      entry === entries.released && !tool.release.members ? tool.release.name : program,
+    );
+  const isLinked = (program: string): boolean =>
+    cached !== undefined && targetOf(inBin(program)) === inEntry(cached, program);
+  if (!isChart(tool) && programs.every(isLinked)) return;
+
+  const own = tool.own && (await compatibleProgram(tool.own, installation));
+  if (own !== undefined) {
+    if (tool.own?.isLinked === true) link(own, inBin(tool.name));
+    // An older version would hide the user's program.
+    else for (const program of programs) rmSync(inBin(program), { force: true });
+    return;
+  }
+
+  const entry = cached ?? (await (await import("./obtain")).obtain(tool, entries, installation));
+  if (isChart(tool)) copyChart(tool, entry, directory);
+  for (const program of programs) link(inEntry(entry, program), inBin(program));
+}

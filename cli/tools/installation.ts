@@ -1,0 +1,10 @@
+import type { Progress } from "../shared/progress";
+
+/** What every step of an installation needs. */
+export interface Installation {
+  /** The project's `.tools`. */
+  readonly directory: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly interruption: AbortSignal;
+  readonly progress: Progress;
+}

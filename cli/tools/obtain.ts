@@ -1,0 +1,104 @@
+import { appendFileSync, chmodSync, copyFileSync, existsSync, mkdirSync } from "node:fs";
+import { readFileSync, rmSync, statSync } from "node:fs";
+import path from "node:path";
+import { buildFromSource, installCondaPackage } from "./build";
+import { createEntry, type Entries } from "./cache";
+import { DownloadError, urlOf, withoutPasswords } from "./download";
+import type { Installation } from "./installation";
+import { findProgram } from "./ownPrograms";
+import { type Tool, toolSource } from "./recipes";
+import { fetchRelease } from "./release";
+
+const hourMilliseconds = 3_600_000;
+
+/** Hosts that did not respond. A machine that can build skips them for one hour, or until `make clean`. */
+function unreachableHosts(file: string): readonly string[] {
+  if (!existsSync(file)) return [];
+  if (Date.now() - statSync(file).mtimeMs < hourMilliseconds) {
+    return readFileSync(file, "utf8").split("\n");
+  }
+  rmSync(file, { force: true });
+  return [];
+}
+
+/** The ways to a tool whose release is not available. */
+function fixFor({ name, source }: Tool, isNetwork: boolean): string {
+  const other = source
+    ? `install Go 1.26 or newer, which builds ${name}`
+    : `install ${name} on PATH`;
+  return isNetwork ? `check the network and https_proxy, set RELEASE_MIRROR, or ${other}` : other;
+}
+
+/**
+ * Adds a tool to the cache: its official release, or else a build from source.
+ *
+ * @returns the new entry
+ */
+export async function obtain(
+  tool: Tool,
+  { released, built }: Entries,
+  installation: Installation,
+): Promise<string> {
+  const { directory, env, interruption, progress } = installation;
+  const { name, version, source } = tool;
+  const title = `${name} ${version}`;
+  const create = async (
+    entry: string,
+    phase: string,
+    fill: (directories: readonly [string, string]) => Promise<void>,
+  ): Promise<string> => {
+    await progress.phase(phase, () =>
+      createEntry(entry, async (content, scratch) => {
+        await fill([content, scratch]);
+        for (const [program, file] of Object.entries(tool.scripts ?? {})) {
+          copyFileSync(toolSource(file), path.join(content, program));
+          chmodSync(path.join(content, program), 0o755);
+        }
+      }),
+    );
+    return entry;
+  };
+
+  const canBuild = source !== undefined && findProgram("go", installation) !== undefined;
+  const hasPackage = tool.hasCondaPackage === true && !!findProgram("micromamba", installation);
+  const record = path.join(directory, "log", "unreachable");
+  const [, , host = ""] = withoutPasswords(urlOf(tool.release.location, env)).split("/");
+  const unreachable = unreachableHosts(record);
+  let failure = `${title}: no release is downloaded, got RELEASES=off. Fix: unset it, or ${fixFor(tool, false)}`;
+
+  if (released !== undefined) {
+    if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) {
+      failure =
+        `${title}: releases are downloaded only for Linux on x86-64 and Arm64, ` +
+        `got ${process.platform} on ${process.arch}. Fix: ${fixFor(tool, false)}`;
+    } else if (!canBuild || !unreachable.includes(host)) {
+      try {
+        return await create(released, `downloading ${title}`, (directories) =>
+          fetchRelease(tool, directories, installation),
+        );
+      } catch (error) {
+        if (!(error instanceof DownloadError)) throw error;
+        failure = `${error.message}. Fix: ${fixFor(tool, true)}`;
+        if (canBuild) progress.say(`${error.message}: building from source instead`);
+        if (error.status !== 404) {
+          mkdirSync(path.dirname(record), { recursive: true });
+          appendFileSync(record, `${host}\n`);
+        }
+      }
+    }
+    if (hasPackage) {
+      try {
+        return await create(released, `installing ${title} from conda-forge`, (directories) =>
+          installCondaPackage(tool, directories, installation),
+        );
+      } catch {
+        interruption.throwIfAborted();
+        progress.say(`${title}: conda-forge has no package for this machine`);
+      }
+    }
+  }
+  if (!canBuild || built === undefined) throw new Error(failure);
+  return create(built, `building ${title} from source`, (directories) =>
+    buildFromSource(tool, source, directories, installation),
+  );
+}

@@ -1,0 +1,269 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { images } from "../../catalog/images";
+import { imageUploaderVersion } from "../../catalog/tools";
+import { packageDirectory } from "../../config/root";
+import { isOlder, minorOf, tagOf } from "../../config/versions";
+
+/** The official release of a tool for Linux. */
+export interface Release {
+  /** Its name in the cache. Several tools may come from one release. */
+  readonly name: string;
+  /** `<host>/<path>` of its files. */
+  readonly location: string;
+  readonly file: string;
+  /** The file with its SHA-256. Without one, the recipe checks the content. */
+  readonly sums?: string;
+  /** The paths of the programs in an archive. Otherwise, the file is the program. */
+  readonly members?: readonly string[];
+}
+
+export interface GoProgram {
+  readonly name: string;
+  readonly goPackage: string;
+  /** Variables for the linker, as `<name>=<value>`. */
+  readonly variables?: readonly string[];
+}
+
+/** A program of the user that replaces ours. */
+export interface OwnProgram {
+  readonly name: string;
+  readonly versionArguments: readonly string[];
+  readonly isCompatible: (version: string) => boolean;
+  /** A program that must be in the same directory. */
+  readonly companion?: string;
+  /** The lab looks for it in `.tools/bin`, and not on PATH. */
+  readonly isLinked?: boolean;
+}
+
+export interface Recipe {
+  readonly version: string;
+  readonly release: Release;
+  /** The Go module below `tools/`, for a machine that cannot download the release. */
+  readonly source?: { readonly directory: string; readonly programs: readonly GoProgram[] };
+  /** Scripts below `tools/` that are installed with the tool, by their names as programs. */
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly own?: OwnProgram;
+  /** Its build takes so long that the package of conda-forge comes first. */
+  readonly hasCondaPackage?: boolean;
+}
+
+/** The path of a file below `tools/`. */
+export const toolSource = (...names: readonly string[]): string =>
+  path.join(packageDirectory, "tools", ...names);
+
+function pinned(directory: string, goModule: string): string {
+  const file = toolSource(directory, "go.mod");
+  const version = readFileSync(file, "utf8")
+    .split(`${goModule} v`)[1]
+    ?.match(/^[\d.]+/)?.[0];
+  if (version === undefined) throw new Error(`${file}: no version of ${goModule}`);
+  return version;
+}
+
+const isArm = process.arch === "arm64";
+const arch = isArm ? "arm64" : "amd64";
+
+const onGitHub = (repository: string, version: string): string =>
+  `github.com/${repository}/releases/download/v${version}`;
+
+function pulumi(): Recipe {
+  const version = pinned("pulumi", "github.com/pulumi/pulumi/pkg/v3");
+  const variables = [`github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${version}`];
+  const host = "pulumi-language-nodejs";
+  return {
+    version,
+    release: {
+      name: "pulumi",
+      location: onGitHub("pulumi/pulumi", version),
+      file: `pulumi-v${version}-linux-${isArm ? "arm64" : "x64"}.tar.gz`,
+      sums: `pulumi-${version}-checksums.txt`,
+      members: ["pulumi/pulumi", `pulumi/${host}`],
+    },
+    source: {
+      directory: "pulumi",
+      programs: [
+        { name: "pulumi", goPackage: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi", variables },
+        { name: host, goPackage: "./language-host", variables },
+      ],
+    },
+    // The engine expects the language host and the plugin of dynamic providers in its own directory.
+    scripts: { "pulumi-resource-pulumi-nodejs": "pulumi/dynamicProvider.sh" },
+    own: {
+      name: "pulumi",
+      versionArguments: ["version"],
+      // Newer versions support older SDKs.
+      isCompatible: (found) => !isOlder(found, version),
+      companion: host,
+    },
+  };
+}
+
+function talos(name: string, goPackage: string): Recipe {
+  const version = pinned("talosctl", "github.com/siderolabs/talos");
+  return {
+    version,
+    release: {
+      name: "talosctl",
+      location: onGitHub("siderolabs/talos", version),
+      file: `talosctl-linux-${arch}`,
+      sums: "sha256sum.txt",
+    },
+    source: { directory: name, programs: [{ name, goPackage }] },
+    own: {
+      name: "talosctl",
+      versionArguments: ["version", "--client"],
+      // A machine config is valid for one minor version. Older patch releases lack options of an upgrade.
+      isCompatible: (found) => minorOf(found) === minorOf(version) && !isOlder(found, version),
+      isLinked: true,
+    },
+  };
+}
+
+function kubernetes(name: string): Recipe {
+  const version = pinned("kubernetes", "k8s.io/kubernetes");
+  const [major, minor] = version.split(".");
+  const variables = [
+    `gitVersion=v${version}`,
+    `gitMajor=${major}`,
+    `gitMinor=${minor}`,
+    "gitTreeState=clean",
+  ].map((variable) => `k8s.io/component-base/version.${variable}`);
+  const location = `dl.k8s.io/v${version}/bin/linux/${arch}`;
+  return {
+    version,
+    release: { name, location, file: name, sums: `${name}.sha256` },
+    source: {
+      directory: "kubernetes",
+      programs: [{ name, goPackage: `k8s.io/kubernetes/cmd/${name}`, variables }],
+    },
+  };
+}
+
+function etcd(name: string, goPackage: string): Recipe {
+  const version = pinned("etcd", "go.etcd.io/etcd/server/v3");
+  const folder = `etcd-v${version}-linux-${arch}`;
+  return {
+    version,
+    release: {
+      name: "etcd",
+      location: onGitHub("etcd-io/etcd", version),
+      file: `${folder}.tar.gz`,
+      sums: "SHA256SUMS",
+      members: ["etcd", "etcdctl", "etcdutl"].map((program) => `${folder}/${program}`),
+    },
+    source: { directory: "etcd", programs: [{ name, goPackage }] },
+  };
+}
+
+function helm(name: string): Recipe {
+  const version = pinned(name, "helm.sh/helm/v3");
+  const file = `helm-v${version}-linux-${arch}.tar.gz`;
+  const members = [`linux-${arch}/helm`];
+  const variables = [`helm.sh/helm/v3/internal/version.version=v${version}`];
+  return {
+    version,
+    release: { name, location: "get.helm.sh", file, sums: `${file}.sha256sum`, members },
+    source: {
+      directory: name,
+      programs: [{ name, goPackage: "helm.sh/helm/v3/cmd/helm", variables }],
+    },
+  };
+}
+
+function vault(name: string): Recipe {
+  const goPackage = "github.com/hashicorp/vault";
+  const version = pinned(name, goPackage);
+  return {
+    version,
+    release: {
+      name,
+      location: `releases.hashicorp.com/vault/${version}`,
+      file: `vault_${version}_linux_${arch}.zip`,
+      sums: `vault_${version}_SHA256SUMS`,
+      members: [name],
+    },
+    source: { directory: name, programs: [{ name, goPackage }] },
+    hasCondaPackage: true,
+  };
+}
+
+/** The version that also uploads the cluster's backups. */
+function rclone(name: string): Recipe {
+  const version = tagOf(images.rclone);
+  const folder = `rclone-v${version}-linux-${arch}`;
+  return {
+    version,
+    release: {
+      name,
+      location: `downloads.rclone.org/v${version}`,
+      file: `${folder}.zip`,
+      sums: "SHA256SUMS",
+      members: [`${folder}/rclone`],
+    },
+    own: { name, versionArguments: ["version"], isCompatible: (found) => !isOlder(found, "1.60") },
+  };
+}
+
+function imageUploader(name: string): Recipe {
+  const version = imageUploaderVersion.slice(1);
+  return {
+    version,
+    release: {
+      name,
+      location: onGitHub(`apricote/${name}`, version),
+      file: `${name}_Linux_${isArm ? "arm64" : "x86_64"}.tar.gz`,
+      sums: `${name}_${version}_checksums.txt`,
+      members: [name],
+    },
+    own: { name, versionArguments: ["--version"], isCompatible: (found) => !isOlder(found, "1.0") },
+  };
+}
+
+/** Not a program: the CRDs in its sources become a chart. */
+function gatewayApi(name: string): Recipe {
+  const version = pinned(name, "sigs.k8s.io/gateway-api");
+  const location = "github.com/kubernetes-sigs/gateway-api/archive/refs/tags";
+  return {
+    version,
+    release: { name, location, file: `v${version}.tar.gz` },
+    source: { directory: name, programs: [] },
+  };
+}
+
+const recipes = {
+  pulumi,
+  "gateway-api": gatewayApi,
+  talosctl: (name) => talos(name, "github.com/siderolabs/talos/cmd/talosctl"),
+  // The commands of talosctl that the lab uses. They build in a quarter of the time.
+  "talos-config": (name) => talos(name, "."),
+  kubectl: kubernetes,
+  "kube-apiserver": kubernetes,
+  "kube-controller-manager": kubernetes,
+  "kube-scheduler": kubernetes,
+  etcd: (name) => etcd(name, "go.etcd.io/etcd/server/v3"),
+  etcdctl: (name) => etcd(name, "go.etcd.io/etcd/etcdctl/v3"),
+  etcdutl: (name) => etcd(name, "go.etcd.io/etcd/etcdutl/v3"),
+  helm,
+  vault,
+  rclone,
+  "hcloud-upload-image": imageUploader,
+} satisfies Readonly<Record<string, (name: string) => Recipe>>;
+
+export type ToolName = keyof typeof recipes;
+
+export const toolNames = Object.keys(recipes) as readonly ToolName[];
+
+export interface Tool extends Recipe {
+  readonly name: ToolName;
+}
+
+export const toolOf = (name: ToolName): Tool => ({ name, ...recipes[name](name) });
+
+export const isChart = ({ name }: Tool): boolean => name === "gateway-api";
+
+/** The names of a tool's programs in `.tools/bin`, its own first. */
+export const programsOf = ({ name, source, scripts = {} }: Tool): readonly string[] => [
+  ...(source?.programs.map((program) => program.name) ?? [name]),
+  ...Object.keys(scripts),
+];

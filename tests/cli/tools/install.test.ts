@@ -1,0 +1,489 @@
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { realpathSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { createServer, request, type Server } from "node:http";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { zipSync } from "fflate";
+import { Progress } from "../../../cli/shared/progress";
+import { install } from "../../../cli/tools/install";
+import { programsOf, type ToolName, toolOf } from "../../../cli/tools/recipes";
+import { root } from "../../../config/root";
+import { fillToolCache } from "../../support/toolCache";
+
+const isArm = process.arch === "arm64";
+const arch = isArm ? "arm64" : "amd64";
+const program = Buffer.from("#!/bin/sh\necho released\n");
+const sha256 = (data: Buffer): string => createHash("sha256").update(data).digest("hex");
+const temporary = mkdtempSync(path.join(tmpdir(), "hybrid tools-"));
+const newDirectory = (): string => mkdtempSync(path.join(temporary, "d-"));
+
+interface Served {
+  readonly body?: Buffer;
+  readonly status?: number;
+  readonly location?: string;
+  /** What happens after the first bytes. */
+  readonly after?: "cut" | (() => void);
+}
+
+/** Files of the release hosts by `<host>/<path>`. */
+let served: Record<string, Served>;
+let asked: string[];
+let mirror: string;
+let printed: string;
+/** The project's `.tools`, the cache, and the only directory on PATH. */
+let [directory, cache, bin] = ["", "", ""];
+
+const hosts = createServer((incoming, response) => {
+  const name = (incoming.url ?? "").slice(1);
+  asked.push(name);
+  const { body = Buffer.alloc(0), status = 200, location, after } = served[name] ?? { status: 404 };
+  response.writeHead(status, { "content-length": body.length, ...(location && { location }) });
+  if (after === undefined) response.end(body);
+  else response.write(body.subarray(0, 5), after === "cut" ? () => response.destroy() : after);
+});
+
+async function listening(server: Server): Promise<string> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return `http://127.0.0.1:${(server.address() as { port: number }).port}`;
+}
+
+beforeAll(async () => {
+  mirror = await listening(hosts);
+});
+beforeEach(() => {
+  [served, asked, printed] = [{}, [], ""];
+  [directory, cache, bin] = [newDirectory(), newDirectory(), newDirectory()];
+});
+afterAll(() => {
+  hosts.close().closeAllConnections();
+  rmSync(temporary, { recursive: true, force: true });
+});
+
+function ensure(
+  name: ToolName,
+  variables: NodeJS.ProcessEnv = {},
+  { interruption = new AbortController().signal, replaces = false } = {},
+): Promise<void> {
+  const env = { PATH: bin, HYBRID_CACHE: cache, RELEASE_MIRROR: mirror, ...variables };
+  const progress = new Progress({ screen: { write: (text) => (printed += text) } });
+  return install(toolOf(name), { directory, env, interruption, progress }, { replaces });
+}
+
+const inProject = (name: string): string => path.join(directory, "bin", name);
+const outputOf = (name: string): string =>
+  execFileSync(inProject(name), { encoding: "utf8" }).trim();
+const cachedFiles = (): readonly string[] =>
+  readdirSync(cache, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() || entry.name.startsWith("."))
+    .map(({ name }) => name);
+
+function script(name: string, text: string, folder = bin): void {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(path.join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+}
+
+/** A PATH with a Go whose programs print the arguments of their build. */
+function withGo(
+  build = `printf '#!/bin/sh\\necho "built %s"\\n' "$GOFLAGS $1 $2 $3 $4 $8" >"$6"; chmod +x "$6"`,
+) {
+  script("go", `[ "$1" != build ] || { ${build}; }`);
+  return { PATH: `${bin}:/usr/bin:/bin` };
+}
+
+function tarball(files: Readonly<Record<string, Buffer>>): Buffer {
+  const folder = newDirectory();
+  for (const [member, content] of Object.entries(files)) {
+    mkdirSync(path.join(folder, path.dirname(member)), { recursive: true });
+    writeFileSync(path.join(folder, member), content);
+  }
+  return execFileSync("tar", ["-cz", "-C", folder, ...readdirSync(folder)]);
+}
+
+/** Serves a release as its project publishes it. `$v` is the pinned version. */
+function publish(
+  name: ToolName,
+  url: string,
+  sums: string,
+  members: readonly string[] = [],
+): string {
+  const at = (text: string): string => text.replaceAll("$v", toolOf(name).version);
+  const files = Object.fromEntries(members.map((member) => [at(member), program]));
+  const zipped = (): Buffer => Buffer.from(zipSync(files));
+  const body = members.length === 0 ? program : url.endsWith(".zip") ? zipped() : tarball(files);
+  const list = sums.endsWith(".sha256")
+    ? sha256(body)
+    : `-----BEGIN PGP SIGNED MESSAGE-----\n\n${"0".repeat(64)}  other\n${sha256(body)}  ${at(path.basename(url))}\n`;
+  served[at(url)] = { body };
+  served[at(path.join(path.dirname(url), sums))] = { body: Buffer.from(list) };
+  return at(url);
+}
+
+const publishKubectl = (): string =>
+  publish("kubectl", `dl.k8s.io/v$v/bin/linux/${arch}/kubectl`, "kubectl.sha256");
+const helm = `helm-v$v-linux-${arch}.tar.gz`;
+const publishHelm = (member = `linux-${arch}/helm`): string =>
+  publish("helm", `get.helm.sh/${helm}`, `${helm}.sha256sum`, [member]);
+
+describe("an official release", () => {
+  const github = (repository: string, file: string): string =>
+    `github.com/${repository}/releases/download/v$v/${file}`;
+
+  it.each<[ToolName, string, string, readonly string[]]>([
+    [
+      "kube-scheduler",
+      `dl.k8s.io/v$v/bin/linux/${arch}/kube-scheduler`,
+      "kube-scheduler.sha256",
+      [],
+    ],
+    ["talos-config", github("siderolabs/talos", `talosctl-linux-${arch}`), "sha256sum.txt", []],
+    ["helm", `get.helm.sh/${helm}`, `${helm}.sha256sum`, [`linux-${arch}/helm`]],
+    [
+      "pulumi",
+      github("pulumi/pulumi", `pulumi-v$v-linux-${isArm ? arch : "x64"}.tar.gz`),
+      "pulumi-$v-checksums.txt",
+      ["pulumi/pulumi", "pulumi/pulumi-language-nodejs", "pulumi/pulumi-language-go"],
+    ],
+    [
+      "etcdctl",
+      github("etcd-io/etcd", `etcd-v$v-linux-${arch}.tar.gz`),
+      "SHA256SUMS",
+      ["etcd", "etcdctl", "etcdutl"].map((name) => `etcd-v$v-linux-${arch}/${name}`),
+    ],
+    [
+      "vault",
+      `releases.hashicorp.com/vault/$v/vault_$v_linux_${arch}.zip`,
+      "vault_$v_SHA256SUMS",
+      ["vault"],
+    ],
+    [
+      "rclone",
+      `downloads.rclone.org/v$v/rclone-v$v-linux-${arch}.zip`,
+      "SHA256SUMS",
+      [`rclone-v$v-linux-${arch}/rclone`],
+    ],
+    [
+      "hcloud-upload-image",
+      github(
+        "apricote/hcloud-upload-image",
+        `hcloud-upload-image_Linux_${isArm ? arch : "x86_64"}.tar.gz`,
+      ),
+      "hcloud-upload-image_$v_checksums.txt",
+      ["hcloud-upload-image", "README.md"],
+    ],
+  ])("of %s is installed without any program on PATH", async (name, url, sums, members) => {
+    publish(name, url, sums, members);
+    await ensure(name);
+    expect(outputOf(name)).toBe("released");
+    expect(printed).toBe(`downloading ${name} ${toolOf(name).version} …\n`);
+    // The engine looks for its language host and plugin beside its own file.
+    const folders = programsOf(toolOf(name)).map((one) =>
+      path.dirname(realpathSync(inProject(one))),
+    );
+    expect(new Set(folders).size).toBe(1);
+    expect(cachedFiles().join()).not.toMatch(/language-go|README|\.new/);
+  });
+
+  it("is downloaded once for all projects, and again after the cache is deleted", async () => {
+    publishKubectl();
+    await ensure("kubectl");
+    [directory, asked, printed] = [newDirectory(), [], ""];
+    await ensure("kubectl");
+    expect([outputOf("kubectl"), asked, printed]).toEqual(["released", [], ""]);
+    rmSync(cache, { recursive: true });
+    await ensure("kubectl");
+    expect(outputOf("kubectl")).toBe("released");
+  });
+
+  it("is in XDG_CACHE_HOME by default", async () => {
+    publishKubectl();
+    await ensure("kubectl", { HYBRID_CACHE: "", XDG_CACHE_HOME: cache });
+    const folder = path.join(
+      realpathSync(cache),
+      "hybrid/tools/kubectl",
+      toolOf("kubectl").version,
+    );
+    expect(realpathSync(inProject("kubectl"))).toContain(folder);
+  });
+
+  it("replaces the link to another version, but a plain file only for make", async () => {
+    publishKubectl();
+    script("kubectl", "echo plain", path.join(directory, "bin"));
+    await ensure("kubectl");
+    expect([outputOf("kubectl"), asked]).toEqual(["plain", []]);
+    await ensure("kubectl", {}, { replaces: true });
+    expect(outputOf("kubectl")).toBe("released");
+    script("older", "echo older");
+    rmSync(inProject("kubectl"));
+    symlinkSync(path.join(bin, "older"), inProject("kubectl"));
+    await ensure("kubectl");
+    expect(outputOf("kubectl")).toBe("released");
+  });
+
+  it("is installed by two runs at once", async () => {
+    publishKubectl();
+    await Promise.all([ensure("kubectl"), ensure("kubectl")]);
+    expect([outputOf("kubectl"), cachedFiles(), asked.length]).toEqual([
+      "released",
+      ["kubectl"],
+      4,
+    ]);
+  });
+
+  it("leaves nothing after an interruption", async () => {
+    const interruption = new AbortController();
+    served[publishKubectl()] = {
+      body: program,
+      after: interruption.abort.bind(interruption, "stop"),
+    };
+    await expect(ensure("kubectl", withGo(), { interruption: interruption.signal })).rejects.toBe(
+      "stop",
+    );
+    expect([cachedFiles(), readdirSync(directory)]).toEqual([[], []]);
+  });
+
+  it("removes what a run that was killed a day ago has left", async () => {
+    const [old, recent] = ["old", "recent"].map((name) =>
+      path.join(cache, `tools/kubectl/.new-${name}`),
+    ) as [string, string];
+    for (const one of [old, recent]) mkdirSync(one, { recursive: true });
+    utimesSync(old, 0, 0);
+    publishKubectl();
+    await ensure("kubectl");
+    expect([existsSync(old), existsSync(recent)]).toEqual([false, true]);
+  });
+
+  it("is neither installed nor built if its checksum differs", async () => {
+    served[publishKubectl()] = { body: Buffer.from("something else") };
+    await expect(ensure("kubectl", withGo())).rejects.toThrow(
+      /kubectl: its SHA-256 is not the published one, got [0-9a-f]{64}, expected .*RELEASES=off/,
+    );
+    expect([cachedFiles(), readdirSync(directory)]).toEqual([[], []]);
+  });
+
+  it("is rejected if the archive lacks the program", async () => {
+    publishHelm("other/helm");
+    await expect(ensure("helm")).rejects.toThrow(/tar\.gz: cannot be unpacked, got .*helm/);
+    expect(cachedFiles()).toEqual([]);
+  });
+
+  it("follows a redirect", async () => {
+    served[publishKubectl()] = { status: 302, location: "/assets/1" };
+    served["assets/1"] = { body: program };
+    await ensure("kubectl");
+    expect(outputOf("kubectl")).toBe("released");
+  });
+
+  it.each(["http_proxy", "ALL_PROXY"])(
+    "is downloaded through %s, except for no_proxy",
+    async (variable) => {
+      const url = publishKubectl();
+      const through: string[] = [];
+      const proxy = createServer((incoming, response) => {
+        through.push(incoming.url ?? "");
+        request(incoming.url ?? "", (answer) => {
+          answer.pipe(response.writeHead(answer.statusCode ?? 500, answer.headers));
+        }).end();
+      });
+      try {
+        const env = { [variable]: (await listening(proxy)).replace("http://", "") };
+        await ensure("kubectl", { ...env, NO_PROXY: "127.0.0.1", HYBRID_CACHE: newDirectory() });
+        expect(through).toEqual([]);
+        await ensure("kubectl", env);
+        expect(through).toContain(`${mirror}/${url}`);
+      } finally {
+        proxy.close().closeAllConnections();
+      }
+    },
+  );
+
+  it("of the Gateway API is rejected unless its manifests are the pinned ones", async () => {
+    const body = tarball({ "gateway-api/config/crd/standard/gateways.yaml": program });
+    const { version } = toolOf("gateway-api");
+    served[`github.com/kubernetes-sigs/gateway-api/archive/refs/tags/v${version}.tar.gz`] = {
+      body,
+    };
+    await expect(ensure("gateway-api")).rejects.toThrow(
+      `the SHA-256 of its manifests is not the pinned one, got ${sha256(program)}`,
+    );
+    expect([cachedFiles(), readdirSync(directory)]).toEqual([[], []]);
+  });
+
+  it("of the Gateway API becomes the project's own copy of the chart", async () => {
+    const chart = "charts/gateway-api-crds";
+    const templates = path.join(root, ".tools", chart, "templates");
+    const textOf = (name: string): string => readFileSync(path.join(templates, name), "utf8");
+    const sources = readdirSync(templates).map((name): [string, Buffer] => [
+      `gateway-api/config/crd/standard/${name}`,
+      Buffer.from(
+        textOf(name)
+          .replaceAll('{{ "{{" }}', "{{")
+          .replace("\n    helm.sh/resource-policy: keep", ""),
+      ),
+    ]);
+    const body = tarball({ ...Object.fromEntries(sources), "gateway-api/LICENSE": program });
+    const { version } = toolOf("gateway-api");
+    served[`github.com/kubernetes-sigs/gateway-api/archive/refs/tags/v${version}.tar.gz`] = {
+      body,
+    };
+    script("Chart.yaml", '"version": "0.1.0"', path.join(directory, chart));
+    await ensure("gateway-api");
+    rmSync(cache, { recursive: true });
+    for (const name of readdirSync(templates)) {
+      expect(readFileSync(path.join(directory, chart, "templates", name), "utf8")).toBe(
+        textOf(name),
+      );
+    }
+    expect(readdirSync(path.join(directory, "charts"))).toEqual(["gateway-api-crds"]);
+  });
+});
+
+describe("without the release", () => {
+  it.each<[string, Served]>([
+    ["the release lacks the file", { status: 404 }],
+    ["the host returns an error", { status: 503 }],
+    ["the transfer ends early", { body: program, after: "cut" }],
+  ])("a tool is built if %s", async (_, file) => {
+    served[publishHelm()] = file;
+    await ensure("helm", withGo());
+    expect(printed).toMatch(/tar\.gz: .*: building from source instead\nbuilding helm /);
+    expect(outputOf("helm")).toMatch(/^built /);
+  });
+
+  it("a host that sends nothing is reported once, and not asked for the next tool", async () => {
+    served[publishHelm()] = { body: program, after: () => undefined };
+    await ensure("helm", withGo());
+    expect(printed).toContain("no data for 10 s");
+    [asked, printed] = [[], ""];
+    await ensure("etcd", withGo());
+    expect([asked, printed]).toEqual([[], expect.stringMatching(/^building etcd .*\n$/)]);
+  });
+
+  it("a machine without Go gets the fix without the mirror's password, and tries again", async () => {
+    const RELEASE_MIRROR = mirror.replace("//", "//bob:secret@");
+    const url = publishHelm();
+    served[url] = { status: 503 };
+    await expect(ensure("helm", { RELEASE_MIRROR })).rejects.toThrow(
+      `${mirror}/${url}: HTTP status 503. Fix: check the network and https_proxy, set RELEASE_MIRROR, or install Go`,
+    );
+    publishHelm();
+    await ensure("helm");
+    expect(outputOf("helm")).toBe("released");
+  });
+
+  it("a tool without a Go module names its own fix", async () => {
+    script("rclone", "echo rclone v1.53.3");
+    await expect(ensure("rclone", withGo())).rejects.toThrow(
+      /404\. Fix: .*install rclone on PATH$/,
+    );
+  });
+
+  it("RELEASES=off builds with the shared flags and the pinned version, also if the release is cached", async () => {
+    publishHelm();
+    await ensure("helm");
+    asked = [];
+    await ensure("helm", { ...withGo(), RELEASES: "off" });
+    expect(outputOf("helm")).toMatch(
+      /^built -buildvcs=false .* build -trimpath -tags osusergo,\S+ -s -w -X helm\S+version=v3\.\d+\.\d+$/,
+    );
+    expect(asked).toEqual([]);
+  });
+
+  it("a failed build shows its error and its log, and leaves nothing", async () => {
+    const env = { ...withGo("echo no compiler; exit 3"), RELEASES: "off" };
+    const log = path.join(directory, "log/helm.log");
+    await expect(ensure("helm", env)).rejects.toThrow(
+      /^no compiler\nhelm .* exit code 3\. Its log is .*helm\.log/,
+    );
+    expect([readFileSync(log, "utf8"), cachedFiles()]).toEqual(["no compiler\n", []]);
+  });
+
+  it("an interrupted build ends its compiler, and leaves nothing", async () => {
+    const interruption = new AbortController();
+    const env = {
+      ...withGo('touch "$6" "$TMPDIR/object"; echo $$; exec sleep 600'),
+      RELEASES: "off",
+    };
+    const write = (text: string): void => {
+      if (/^\d+\n$/.test(text)) interruption.abort(Number(text));
+    };
+    const progress = new Progress({ isVerbose: true, screen: { write } });
+    const pid: unknown = await install(toolOf("helm"), {
+      directory,
+      env: { ...env, HYBRID_CACHE: cache },
+      interruption: interruption.signal,
+      progress,
+    }).catch((reason: unknown) => reason);
+    expect([typeof pid, cachedFiles()]).toEqual(["number", []]);
+  });
+
+  it.each([
+    [
+      "comes from conda-forge alone",
+      "exit 0",
+      "on",
+      /^--override-channels --channel conda-forge vault=[\d.]+$/,
+    ],
+    ["is built if its package fails", "exit 1", "on", /^built /],
+    ["is built with RELEASES=off", "exit 0", "off", /^built /],
+  ])("Vault %s", async (_, end, RELEASES, output) => {
+    const vault = '"$4/bin/vault"';
+    script(
+      "micromamba",
+      `mkdir -p "$4/bin"; printf '#!/bin/sh\\necho %s' "$5 $6 $7 $8" >${vault}; chmod +x ${vault}; ${end}`,
+    );
+    await ensure("vault", { ...withGo(), RELEASES });
+    expect([outputOf("vault"), cachedFiles()]).toEqual([expect.stringMatching(output), ["vault"]]);
+  });
+});
+
+describe("the user's own program", () => {
+  const [major = 0, minor = 0, patch = 0] = toolOf("talosctl").version.split(".").map(Number);
+
+  it.each([
+    [`${minor - 1}.${patch + 2}`, false],
+    [`${minor}.${patch - 1}`, false],
+    [`${minor}.${patch}`, true],
+    [`${minor}.${patch + 10}`, true],
+    [`${minor + 1}.0`, false],
+  ])("talosctl 1.%s is linked for the lab: %s", async (version, isUsed) => {
+    publish(
+      "talosctl",
+      `github.com/siderolabs/talos/releases/download/v$v/talosctl-linux-${arch}`,
+      "sha256sum.txt",
+    );
+    script(
+      "talosctl",
+      `printf 'Client:\\n\\tTag: v${major}.${version}\\n\\tGo version: go1.26.6\\n'`,
+    );
+    mkdirSync(path.join(directory, "bin"));
+    symlinkSync(path.join(bin, "talosctl"), inProject("talos-config"));
+    await ensure("talos-config");
+    expect(outputOf("talos-config")).toMatch(isUsed ? /^Client:/ : /^released$/);
+  });
+
+  it("pulumi is used if it is new enough and has its language host", async () => {
+    script("pulumi", "echo v3.999.0");
+    await expect(ensure("pulumi")).rejects.toThrow("HTTP status 404");
+    script("pulumi-language-nodejs", "");
+    script("pulumi", "echo v3.100.0", path.join(directory, "bin"));
+    await ensure("pulumi");
+    expect(readdirSync(path.join(directory, "bin"))).toEqual([]);
+    script("pulumi", "echo v3.100.0");
+    await expect(ensure("pulumi")).rejects.toThrow("HTTP status 404");
+  });
+});
+
+it("installs the tools of this checkout from a cache that a test has filled", async () => {
+  fillToolCache(cache);
+  for (const name of ["gateway-api", "talos-config"] as const) await ensure(name);
+  expect(realpathSync(inProject("talos-config"))).toBe(
+    realpathSync(path.join(root, ".tools/bin/talos-config")),
+  );
+  expect([existsSync(path.join(directory, "charts/gateway-api-crds/Chart.yaml")), asked]).toEqual([
+    true,
+    [],
+  ]);
+});
