@@ -5,6 +5,7 @@ import type { CheckContext } from "./checkContext";
 import { pulumiJson } from "./pulumi";
 import { runProgram } from "./runProgram";
 import { withStackFileCopy } from "./stackFileCopy";
+import { hetznerEndpoint } from "./vendors/hetzner";
 
 const configSchema = z.record(
   z.string(),
@@ -43,9 +44,6 @@ export function createContext(directory: string, stack: string, settings: Settin
       const outputs = await pulumiJson(engine, "stack", "output", ...options);
       return z.record(z.string(), z.unknown()).parse(outputs);
     }),
-    endpoints: {
-      // The official tools of Hetzner use the same variable.
-      hetzner: process.env["HCLOUD_ENDPOINT"] ?? "https://api.hetzner.cloud/v1",
-    },
+    endpoints: { hetzner: hetznerEndpoint() },
   };
 }

@@ -18,6 +18,9 @@ interface RequestOptions {
   readonly body?: string;
   /** Accept any certificate. */
   readonly insecure?: boolean;
+  /** Connect with this version of IP only. */
+  readonly family?: 4;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface HttpResponse {
@@ -41,14 +44,18 @@ export const curlCommand = (address: string | URL): string =>
  */
 export function sendRequest(
   address: string | URL,
-  { method = "GET", authorization, body, insecure = false }: RequestOptions = {},
+  { method = "GET", authorization, body, insecure = false, family, signal }: RequestOptions = {},
 ): Promise<HttpResponse> {
   const url = new URL(address);
   const options = {
     method,
     rejectUnauthorized: !insecure,
     agent: false as const,
-    signal: AbortSignal.timeout(timeoutMilliseconds),
+    family,
+    signal: AbortSignal.any([
+      AbortSignal.timeout(timeoutMilliseconds),
+      ...(signal ? [signal] : []),
+    ]),
     headers: {
       ...(authorization !== undefined && { authorization }),
       ...(body !== undefined && {

@@ -34,7 +34,7 @@ export const requiredPrivileges = [
 ] as const;
 
 /** Proxmox requires this for every change of HA. */
-const haPrivilege = "Sys.Console";
+export const haPrivilege = "Sys.Console";
 
 const key = "proxmoxApiToken";
 

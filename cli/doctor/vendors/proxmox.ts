@@ -15,15 +15,31 @@ const certificateFix = (stack: string): string =>
   "or install a publicly trusted certificate in Proxmox VE, and use its host name in " +
   "hybrid:sites.home.proxmox.endpoint";
 
+/** What a request needs of a `CheckContext`. */
+export interface ProxmoxAccess {
+  readonly stack: string;
+  readonly settings: {
+    readonly sites: {
+      readonly home: {
+        readonly proxmox: { readonly endpoint: string; readonly insecure: boolean };
+      };
+    };
+  };
+  readonly signal?: AbortSignal;
+}
+
 async function get(
-  { settings, stack }: CheckContext,
+  { settings, stack, signal }: ProxmoxAccess,
   path: string,
   token: string,
 ): Promise<[URL, HttpResponse]> {
   const { endpoint, insecure } = settings.sites.home.proxmox;
   const url = new URL(`api2/json/${path}`, endpoint);
   try {
-    return [url, await sendRequest(url, { authorization: `PVEAPIToken=${token}`, insecure })];
+    return [
+      url,
+      await sendRequest(url, { authorization: `PVEAPIToken=${token}`, insecure, signal }),
+    ];
   } catch (error) {
     if (!(error instanceof UntrustedCertificateError)) throw error;
     throw new UntrustedCertificateError(error.message, certificateFix(stack));
@@ -41,7 +57,7 @@ const permissionsSchema = z.object({
  * @throws UnavailableError
  */
 export async function tokenPrivileges(
-  context: CheckContext,
+  context: ProxmoxAccess,
   token: string,
 ): Promise<readonly string[] | undefined> {
   const [url, response] = await get(context, "access/permissions?path=/", token);
@@ -56,7 +72,7 @@ export async function tokenPrivileges(
 
 /** @param [subject, command] what the request lists, and how to list it by hand. @throws UnavailableError */
 async function list<T>(
-  context: CheckContext,
+  context: ProxmoxAccess,
   token: string,
   path: string,
   schema: z.ZodType<T>,
@@ -82,46 +98,118 @@ export type Host = z.infer<typeof memberSchema>;
 
 /** The hosts of the Proxmox cluster; one without a cluster. @throws UnavailableError */
 export const clusterHosts = async (
-  context: CheckContext,
+  context: ProxmoxAccess,
   token: string,
 ): Promise<readonly Host[]> =>
   (await list(context, token, "cluster/status", z.array(memberSchema), ["its hosts"])).filter(
     ({ type }) => type === "node",
   );
 
-export async function hasQdevice(context: CheckContext, token: string): Promise<boolean> {
+export async function hasQdevice(context: ProxmoxAccess, token: string): Promise<boolean> {
   const schema = z.record(z.string(), z.unknown());
   const status = await list(context, token, "cluster/config/qdevice", schema, ["its QDevice"]);
   return status["State"] === "Connected";
 }
 
-const interfacesSchema = z.array(
-  z.object({ address: z.string().optional(), address6: z.string().optional() }),
-);
+const interfaceSchema = z.object({
+  iface: z.string().default(""),
+  type: z.string().default(""),
+  address: z.string().optional(),
+  address6: z.string().optional(),
+  /** The IPv4 address with its prefix length. */
+  cidr: z.string().optional(),
+  gateway: z.string().optional(),
+  bridge_vlan_aware: flag,
+});
+
+export type HostInterface = z.infer<typeof interfaceSchema>;
+
+/** The network configuration of a host. */
+export const hostInterfaces = (
+  context: ProxmoxAccess,
+  token: string,
+  host: string,
+): Promise<readonly HostInterface[]> =>
+  list(context, token, `nodes/${host}/network`, z.array(interfaceSchema), [
+    `the addresses of ${host}`,
+  ]);
 
 /** The addresses in the network configuration of a host. */
 export const hostAddresses = async (
-  context: CheckContext,
+  context: ProxmoxAccess,
   token: string,
   host: string,
 ): Promise<readonly string[]> =>
-  (
-    await list(context, token, `nodes/${host}/network`, interfacesSchema, [
-      `the addresses of ${host}`,
-    ])
-  ).flatMap(({ address, address6 }) => [address ?? [], address6 ?? []].flat());
+  (await hostInterfaces(context, token, host)).flatMap(({ address, address6 }) =>
+    [address ?? [], address6 ?? []].flat(),
+  );
+
+const textsSchema = z.record(z.string(), z.unknown());
+
+/** The values of an object whose keys match. */
+const textsAt = (object: Readonly<Record<string, unknown>>, keys: RegExp): readonly string[] =>
+  Object.keys(object)
+    .filter((key) => keys.test(key))
+    .toSorted()
+    .map((key) => String(object[key]));
+
+export const hostResolvers = async (
+  context: ProxmoxAccess,
+  token: string,
+  host: string,
+): Promise<readonly string[]> =>
+  textsAt(
+    await list(context, token, `nodes/${host}/dns`, textsSchema, [`the resolvers of ${host}`]),
+    /^dns\d$/,
+  );
+
+const resourceSchema = z.object({
+  /** `node` for a host; `qemu` or `lxc` for a guest. */
+  type: z.string(),
+  node: z.string().default(""),
+  status: z.string().default(""),
+  vmid: z.number().optional(),
+  maxcpu: z.number().optional(),
+  /** In bytes. */
+  maxmem: z.number().optional(),
+});
+
+export type ClusterResource = z.infer<typeof resourceSchema>;
+
+/** The hosts and guests with their sizes, among other objects. */
+export const clusterResources = (
+  context: ProxmoxAccess,
+  token: string,
+): Promise<readonly ClusterResource[]> =>
+  list(context, token, "cluster/resources", z.array(resourceSchema), ["its guests"]);
+
+/** The static IPv4 addresses of a container, or those that cloud-init gives a VM. */
+export async function guestAddresses(
+  context: ProxmoxAccess,
+  token: string,
+  { type, node, vmid = 0 }: ClusterResource,
+): Promise<readonly string[]> {
+  const path = `nodes/${node}/${type}/${vmid}/config`;
+  const config = await list(context, token, path, textsSchema, [`the settings of guest ${vmid}`]);
+  return textsAt(config, /^(ipconfig|net)\d+$/).flatMap(
+    (text) => /(?:^|,)ip=([\d.]+)\//.exec(text)?.[1] ?? [],
+  );
+}
 
 const datastoreSchema = z.object({
   storage: z.string(),
+  type: z.string().default(""),
   content: z.string().transform((types) => types.split(",").filter(Boolean)),
   active: flag,
   shared: flag,
+  /** Free bytes. */
+  avail: z.number().default(0),
 });
 
 export type Datastore = z.infer<typeof datastoreSchema>;
 
 export const datastoresOn = (
-  context: CheckContext,
+  context: ProxmoxAccess,
   token: string,
   host: string,
 ): Promise<readonly Datastore[]> =>
