@@ -1,0 +1,145 @@
+import { mkdirSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import path from "node:path";
+import { z } from "zod";
+import { formatValue } from "../../config/problem";
+import { runPulumi } from "../../config/pulumiCommand";
+import { parseYaml } from "../../config/yamlText";
+import { UsageError } from "../commandLine/exitCodes";
+import { shellWord } from "../shared/shell";
+import { InvalidAnswer } from "./answers";
+import type { Interview } from "./interview";
+
+/** Where Pulumi keeps the state. */
+export interface Backend {
+  readonly url: string;
+  /** Whether Pulumi uses it without `pulumi login`. */
+  readonly isCurrent: boolean;
+}
+
+const localUrl = "file://~";
+
+/** A URL without its password and its parameters. */
+const shown = (url: string): string => url.replace(/\/\/[^/]*@/, "//").replace(/\?.*/, "");
+
+/** Asking Pulumi would contact Pulumi Cloud if nobody is logged in. */
+function lastLogin(env: NodeJS.ProcessEnv): string | undefined {
+  const { PULUMI_CREDENTIALS_PATH = "", PULUMI_HOME = "" } = env;
+  const folder = PULUMI_CREDENTIALS_PATH || PULUMI_HOME || path.join(homedir(), ".pulumi");
+  try {
+    const credentials: unknown = JSON.parse(
+      readFileSync(path.join(folder, "credentials.json"), "utf8"),
+    );
+    return z.object({ current: z.string().min(1) }).parse(credentials).current;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The backend that no login can change. */
+function fixedBackend(
+  directory: string,
+  env: NodeJS.ProcessEnv,
+): readonly [string, string] | undefined {
+  if (env["PULUMI_BACKEND_URL"]) return [env["PULUMI_BACKEND_URL"], "PULUMI_BACKEND_URL"];
+  const { document } = parseYaml(readFileSync(path.join(directory, "Pulumi.yaml"), "utf8"));
+  const url = document.getIn(["backend", "url"]);
+  return typeof url === "string" ? [url, "backend.url in Pulumi.yaml"] : undefined;
+}
+
+function urlIn(answer: string): string {
+  if (answer.includes("@") && !answer.startsWith("file:")) {
+    throw new InvalidAnswer(
+      "expected a URL without a user and a password",
+      "run 'pulumi login' with it, then choose current",
+    );
+  }
+  if (/^(file:\/\/[/~]|(s3|gs|azblob|https):\/\/\w)/.test(answer)) return answer;
+  throw new InvalidAnswer(
+    `expected local, or a URL such as s3://bucket or file:///folder, got ${formatValue(answer)}`,
+  );
+}
+
+export async function askBackend(interview: Interview, directory: string): Promise<Backend> {
+  const { env, options } = interview.setting;
+  const [fixed, source] = fixedBackend(directory, env) ?? [];
+  if (fixed !== undefined) {
+    if ([undefined, "current", fixed].includes(options.backend as string))
+      return { url: fixed, isCurrent: true };
+    throw new UsageError(
+      `--backend: has no effect while ${source} is set. Fix: remove one of them`,
+    );
+  }
+  const current = lastLogin(env);
+  const choices = [
+    ...(current === undefined || (current === localUrl && options.backend !== "current")
+      ? []
+      : [{ value: "current", label: `In ${shown(current)}`, hint: "your current login" }]),
+    {
+      value: "local",
+      label: "On this machine, in ~/.pulumi",
+      hint: "needs no account; only this machine can deploy",
+    },
+  ];
+  const choice = await interview.choiceOrText(
+    "backend",
+    choices,
+    "In a bucket, or at another URL",
+    urlIn,
+  );
+  const url = choice === "local" ? localUrl : choice === "current" ? (current ?? "") : choice;
+  return { url, isCurrent: url === current };
+}
+
+/** Says what the choice means. */
+export const describeBackend = ({ url }: Backend): readonly string[] => [
+  url === localUrl
+    ? "The state is in ~/.pulumi, so only this machine can deploy."
+    : `The state is in ${shown(url)}.`,
+  "It will hold the keys of the cluster, so 'hybrid up' backs it up as backup.yaml says.",
+];
+
+/** The stacks of a project in one backend. */
+export class Stacks {
+  public constructor(
+    private readonly backend: Backend,
+    private readonly directory: string,
+    private readonly env: NodeJS.ProcessEnv,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  public async has(stack: string): Promise<boolean> {
+    const { url } = this.backend;
+    if (url.startsWith("file:///"))
+      mkdirSync(shown(url).slice("file://".length), { recursive: true });
+    const listed = await this.#pulumi(["stack", "ls", "--json"], { PULUMI_BACKEND_URL: url });
+    const stacks = z.array(z.object({ name: z.string() })).parse(JSON.parse(listed));
+    return stacks.some(({ name }) => path.posix.basename(name) === stack);
+  }
+
+  /** Creates the stack unless it exists, and selects it. Pulumi takes the salt of the stack file. */
+  public async create(stack: string, passphrase: string): Promise<void> {
+    if (!this.backend.isCurrent) await this.#pulumi(["login", this.backend.url]);
+    await this.#pulumi(["stack", "select", stack, "--create", "--secrets-provider", "passphrase"], {
+      PULUMI_CONFIG_PASSPHRASE: passphrase,
+    });
+  }
+
+  async #pulumi(args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<string> {
+    const { backend, directory: cwd, env, signal } = this;
+    const { code, stdout, stderr } = await runPulumi(args, {
+      cwd,
+      env: { ...env, ...variables },
+      signal,
+    });
+    signal.throwIfAborted();
+    if (code === 0) return stdout;
+    const cause = stderr
+      .trim()
+      .replace(/^error: /, "")
+      .replaceAll(backend.url, shown(backend.url));
+    throw new Error(
+      `${shown(backend.url)}: ${cause}\nFix: make 'pulumi login ${shellWord(shown(backend.url))}' work, or run 'hybrid init --backend local'`,
+    );
+  }
+}
