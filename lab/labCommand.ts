@@ -3,11 +3,11 @@ import { command } from "../cli/shared/command";
 import { run } from "../config/processes";
 import { program, projectDirectory } from "../config/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "./lab";
+import { inLab } from "./operatorShell";
 import { withHetznerApi } from "./runbooks/hetznerApi";
 import { readSource, readSourceRecord, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
 import { exclusively } from "./supervisor/supervisorSocket";
-import { inLab } from "./upgrade/command";
 
 /** Runs the file of an operator's make target on the lab of `make lab`, with this process's arguments. */
 export function labCommand(target: string, file: string): void {

@@ -3,7 +3,7 @@ import path from "node:path";
 import { command } from "../cli/shared/command";
 import { messageOf } from "../config/messageOf";
 import { projectDirectory } from "../config/root";
-import { Stage } from "./drills/stage";
+import { claimDrillDirectory } from "./drillLabs";
 import { labDirectory } from "./lab";
 import { takeDown } from "./takeDown";
 
@@ -15,12 +15,11 @@ const say = (text: string): void => {
 
 /** Removes the labs of killed drills. A drill that runs keeps its lab. */
 async function removeDrills(): Promise<void> {
-  const root = projectDirectory();
-  const drills = path.join(root, ".lab", "drills");
+  const drills = path.join(projectDirectory(), ".lab", "drills");
   for (const name of existsSync(drills) ? readdirSync(drills) : []) {
     try {
-      const stage = await Stage.open({ root, directory: path.join(drills, name) });
-      await stage.close();
+      const release = await claimDrillDirectory(path.join(drills, name));
+      release();
       say(`removed the lab of the drill ${name}\n`);
     } catch (error) {
       say(`${messageOf(error)}\n`);

@@ -1,15 +1,12 @@
-import { createHash } from "node:crypto";
-import { rmSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { readStackFile } from "../../config/stackFile";
 import { givenSecrets } from "../../tests/support/givenSecrets";
 import type { TimingProfile } from "../controlPlane/timing";
+import { claimDrillDirectory, digestOf } from "../drillLabs";
 import { Lab, LabError } from "../lab";
 import { clusterView, isSettled } from "../summary/clusterView";
-import { stopSupervisor } from "../supervisor/control";
-import { holdSocket } from "../supervisor/supervisorSocket";
 import { Cluster } from "./cluster";
 
 export interface StageOptions {
@@ -68,12 +65,8 @@ export class Stage {
    */
   public static async open(options: StageOptions): Promise<Stage> {
     const { root, directory, timingProfile = "fast" } = options;
-    const digest = createHash("sha256").update(path.resolve(directory)).digest();
-    const socket = `\0hybrid-drill-${digest.toString("hex").slice(0, 32)}`;
-    const lock = await holdSocket(socket, () => undefined);
-    if (lock === undefined) throw new LabError(`${directory}: another process runs this drill`);
-    await stopSupervisor(directory);
-    rmSync(directory, { recursive: true, force: true });
+    const release = await claimDrillDirectory(directory);
+    const digest = digestOf(directory);
     // Labs on one machine need different networks.
     const [second, third] = [128 + (digest.readUInt8(0) % 127), 2 * (digest.readUInt8(1) % 127)];
     const networks = {
@@ -84,7 +77,7 @@ export class Stage {
     const secrets = givenSecrets();
     const lab = new Lab({ root, directory, networks, timingProfile, stackFile, secrets });
     const signal = options.signal ?? new AbortController().signal;
-    return new Stage(options, lab, stackFile, signal, () => lock.close());
+    return new Stage(options, lab, stackFile, signal, release);
   }
 
   /**

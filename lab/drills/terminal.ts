@@ -1,33 +1,12 @@
 import { chmodSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { program } from "../../config/root";
-import type { Lab } from "../lab";
+import { pulumiScript } from "../operatorShell";
 import { stepOf } from "../runbooks/page";
 import { runCommands, type Variables } from "../runbooks/runCommands";
 import type { DrillContext } from "./drill";
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
-
-/** Runs the real `pulumi` on the lab's stack file, without prompts. */
-export function pulumiScript({ forOperators, directory }: Lab, root: string): string {
-  const { env, configFile, policies } = forOperators;
-  const [, , ...packSettings] = policies;
-  const file = `--config-file ${quoted(configFile)}`;
-  return [
-    `cd ${quoted(root)}`,
-    `PATH=${quoted(env["PATH"] ?? "")}`,
-    // This command has no option for another stack file.
-    `case "$*" in "stack change-secrets-provider"*) cd ${quoted(directory)} ;; esac`,
-    'case "$1" in',
-    `up) set -- "$@" --skip-preview ${file} ;;`,
-    `preview | refresh | destroy | import | config) set -- "$@" ${file} ;;`,
-    "esac",
-    'case "$*" in',
-    `*"--policy-pack policies"*) set -- "$@" ${packSettings.map(quoted).join(" ")} ;;`,
-    "esac",
-    'exec pulumi "$@"',
-  ].join("\n");
-}
 
 /**
  * Runs the commands of the runbooks in a directory of its own, with the real `kubectl`, `talosctl` and

@@ -1,29 +1,14 @@
 import type { ChildProcess } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { parse, stringify } from "yaml";
 import { run } from "../../config/processes";
-import { program, projectDirectory } from "../../config/root";
+import { program } from "../../config/root";
 import type { DrillContext } from "../drills/drill";
 import type { Stage } from "../drills/stage";
-import { pulumiScript } from "../drills/terminal";
-import type { Finished, Lab } from "../lab";
-
-/** Where an operator's command finds the stack file, the state and the `pulumi` of a lab. */
-export function inLab(lab: Lab): { readonly cwd: string; readonly env: NodeJS.ProcessEnv } {
-  const { env } = lab.forOperators;
-  const bin = path.join(lab.directory, "bin");
-  mkdirSync(bin, { recursive: true });
-  writeFileSync(
-    path.join(bin, "pulumi"),
-    `#!/bin/sh -eu\n${pulumiScript(lab, projectDirectory())}\n`,
-    {
-      mode: 0o700,
-    },
-  );
-  return { cwd: lab.directory, env: { ...env, PATH: `${bin}:${env["PATH"] ?? ""}` } };
-}
+import type { Finished } from "../lab";
+import { inLab } from "../operatorShell";
 
 interface CommandRun {
   readonly options?: readonly string[];

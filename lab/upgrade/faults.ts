@@ -10,7 +10,8 @@ import { readyTimeoutSeconds } from "../daemons/timeouts";
 import type { Cluster } from "../drills/cluster";
 import type { Drill, DrillContext } from "../drills/drill";
 import type { Finished } from "../lab";
-import { checkEnd, inLab, runUpgrade, withValues } from "./command";
+import { inLab } from "../operatorShell";
+import { checkEnd, runUpgrade, withValues } from "./command";
 import { machinesOf } from "./observer";
 
 const next = "v1.13.99";
