@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { documentedCustomFolder } from "../support/documentedCode";
 import { finished, programLinks, root } from "../support/engine";
-import { previewRecordedWith, recordedReleases, recordedText } from "../support/recordedState";
+import { previewRecordedWith, recordedText, releasesWith } from "../support/recordedState";
 
 /** Imports the named exports of files. */
 const importsOf = (exports: readonly (readonly [file: string, names: readonly string[]])[]) =>
@@ -13,11 +13,20 @@ const importsOf = (exports: readonly (readonly [file: string, names: readonly st
   });
 
 /** Lines of `<file>: <name> …`. */
-const releasedExports = recordedText("f4e3235", "exports.txt")
-  .trim()
-  .split("\n")
+const releasedExports = releasesWith("exports.txt")
+  .flatMap((release) => recordedText(release, "exports.txt").trim().split("\n"))
   .map((line) => line.split(/:? /))
   .map(([file = "", ...names]) => [file, names] as const);
+
+/** Uses each line of the report of the public API: `value <name>`, or `type <name> <property> …`. */
+const publicApi = readFileSync(path.join(root, "tests/compatibility/api.txt"), "utf8")
+  .split("\n")
+  .map((line) => line.split(" "))
+  .flatMap(([kind, name = "", ...properties]) => {
+    if (kind === "value") return [`typeof api.${name}`];
+    const picked = properties.map((property) => `Pick<api.${name}, "${property}">`);
+    return kind === "type" ? [`api.${name}`, ...picked] : [];
+  });
 
 /** The new places in the table of moved exports. */
 const movedExports = [
@@ -57,15 +66,17 @@ async function typeErrors(files: Readonly<Record<string, string>>): Promise<stri
   }
 }
 
-it("compiles the index.ts and the exports of earlier releases, and the examples of the manual", async () => {
+it("compiles the public API, the index.ts and the exports of earlier releases, and the examples of the manual", async () => {
   expect(releasedExports.length).toBeGreaterThan(200);
   expect(movedExports.length).toBeGreaterThan(50);
-  const programs = recordedReleases.map(
+  expect(publicApi.length).toBeGreaterThan(100);
+  const programs = releasesWith("index.ts.txt").map(
     (release) => [`index-${release}.ts`, recordedText(release, "index.ts.txt")] as const,
   );
   const files = {
     ...Object.fromEntries(programs),
     ...documentedCustomFolder(),
+    "publicApi.ts": `import * as api from "hybrid";\nexport type Used = [${publicApi.join(",\n")}];`,
     "releasedExports.ts": importsOf(releasedExports).join(""),
     "movedExports.ts": importsOf(movedExports).join(""),
   };

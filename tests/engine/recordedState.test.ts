@@ -44,9 +44,17 @@ const programs = {
     previewRecordedWith(release, { "index.ts": recordedText(release, "index.ts.txt") }),
 };
 
-const cases = recordedReleases.flatMap((release) =>
-  Object.entries(programs).map(([program, run]) => ({ release, program, run })),
-);
+const cases = [
+  ...recordedReleases.flatMap((release) =>
+    Object.entries(programs).map(([program, run]) => ({ release, program, run })),
+  ),
+  {
+    release: "f4e3235",
+    program: "the index.ts of 6d5375c9",
+    run: (release: string) =>
+      previewRecordedWith(release, { "index.ts": recordedText("6d5375c9", "index.ts.txt") }),
+  },
+];
 
 describe.each(cases)("a cluster that $release deployed, with $program", ({ release, run }) => {
   let preview: RecordedPreview;

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { isProperties, type Properties, type Value } from "../../simulation/plugins/values";
@@ -12,10 +12,12 @@ const directory = path.join(root, "tests", "compatibility");
 const stack = "prod";
 const passphrase = { PULUMI_CONFIG_PASSPHRASE: "recorded" };
 
+/** The commits of which a file is recorded. */
+export const releasesWith = (file: string): readonly string[] =>
+  readdirSync(directory).filter((name) => existsSync(path.join(directory, name, file)));
+
 /** The commits that have the recorded state of a whole cluster. */
-export const recordedReleases: readonly string[] = readdirSync(directory, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory() && !entry.name.endsWith("-apps"))
-  .map(({ name }) => name);
+export const recordedReleases: readonly string[] = releasesWith("outputs.json");
 
 export const recordedFile = (release: string, name: string): string =>
   path.join(directory, release, name);
