@@ -244,7 +244,7 @@ test-clusters: setup ## run the long drills of whole clusters, and the Vault dri
 
 .PHONY: clean
 clean: ## delete tools, build output and caches; keep the npm packages
-	rm -rf bin dist .tools .lab/preview node_modules/.cache
+	rm -rf bin dist lib .tools .lab/preview node_modules/.cache
 
 .PHONY: requirements go
 requirements:
@@ -254,7 +254,7 @@ go:
 
 # `npm ci` rejects a lock file that lacks the packages of other platforms, which some registries do not serve.
 # `npm install` also uses the versions and checksums of the lock file.
-NPM_INSTALL := npm install --no-save --ignore-scripts --no-audit --no-fund
+NPM_INSTALL := npm install --no-save --include=dev --ignore-scripts --no-audit --no-fund
 
 $(PACKAGES): package.json package-lock.json | requirements
 	@$(STEP) npm "installing packages" "$(AGAIN)" $(NPM_INSTALL)

@@ -29,6 +29,7 @@ const layer = (name, testMatch, extra = {}) => ({
     "<rootDir>/.lab/",
     "<rootDir>/.tools/",
     "<rootDir>/dist/",
+    "<rootDir>/lib/",
   ],
   ...extra,
 });

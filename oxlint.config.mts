@@ -138,7 +138,7 @@ const typeScriptRules = `
   require-await unified-signatures use-unknown-in-catch-callback-variable`;
 
 export default defineConfig({
-  ignorePatterns: ["bin/", "dist/", "node_modules/", "/.tools/", "/.lab/", "/custom/"],
+  ignorePatterns: ["bin/", "dist/", "/lib/", "node_modules/", "/.tools/", "/.lab/", "/custom/"],
   plugins: ["typescript", "import", "unicorn"],
   options: { typeAware: true },
   categories: { correctness: "error" },

@@ -49,7 +49,7 @@ export interface ChartContainer {
 }
 
 /** A boolean value of a chart with its default. */
-interface ChartSwitch {
+export interface ChartSwitch {
   readonly path: ValuePath;
   readonly default: boolean;
 }

@@ -52,7 +52,6 @@ const options = {
     // As in tsconfig.json. Otherwise a declared field would erase the output that Pulumi's constructor has set.
     transform: { useDefineForClassFields: false },
   },
-  module: { type: "commonjs" },
 };
 
 /**
@@ -62,9 +61,12 @@ const options = {
 const namespaceObject = /(function _interop_require_wildcard\([^]*? = \{)\s*__proto__: null\s*/;
 
 let swc;
-function transpile(source, filename) {
+
+/** @param isPublished names the exports in a form that an ES module can import */
+function transpile(source, filename, { isPublished = false } = {}) {
   swc ??= require("@swc/core");
-  const { code } = swc.transformSync(source, { ...options, filename });
+  const format = { type: "commonjs", exportInteropAnnotation: isPublished };
+  const { code } = swc.transformSync(source, { ...options, module: format, filename });
   return code.replace(namespaceObject, "$1");
 }
 

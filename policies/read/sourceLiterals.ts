@@ -11,6 +11,7 @@ const otherFolders: readonly string[] = [
   "docs",
   "features",
   "lab",
+  "lib",
   "node_modules",
   "policies",
   "sdks",

@@ -11,6 +11,7 @@ import {
 import { homedir } from "node:os";
 import path from "node:path";
 import { program } from "../../config/root";
+import { version as talosVersion } from "../../sdks/talos/plugin";
 import { providers } from "./providers";
 
 /** The SDK package of each provider, which contains the plugin version. */
@@ -19,7 +20,6 @@ const sdkPackages: Readonly<Record<string, string>> = {
   kubernetes: "@pulumi/kubernetes",
   proxmoxve: "@bpg/pulumi-proxmoxve",
   random: "@pulumi/random",
-  talos: "@pulumiverse/talos",
 };
 
 interface SdkManifest {
@@ -29,6 +29,8 @@ interface SdkManifest {
 
 /** The engine requires exactly this version. */
 function pluginVersion(provider: string): string {
+  // The package has this SDK compiled in.
+  if (provider === "talos") return talosVersion;
   const manifestPath = require.resolve(`${sdkPackages[provider] ?? provider}/package.json`);
   const manifest = JSON.parse(readFileSync(manifestPath, "utf8")) as SdkManifest;
   return manifest.pulumi?.version ?? manifest.version;

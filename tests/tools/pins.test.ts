@@ -8,7 +8,7 @@ const text = (file: string): string => readFileSync(path.join(root, file), "utf8
 const required = (tool: string, module: string): string | undefined =>
   new RegExp(`${module.replaceAll(".", "\\.")} v([0-9.]+)`).exec(text(`tools/${tool}/go.mod`))?.[1];
 const dependency = (file: string, name: string): string | undefined =>
-  (JSON.parse(text(file)) as { dependencies: Record<string, string> }).dependencies[name];
+  (JSON.parse(text(file)) as { devDependencies: Record<string, string> }).devDependencies[name];
 
 describe("a version that is pinned in two places is the same", () => {
   it("for the Pulumi CLI and the program's SDK", () => {

@@ -28,8 +28,8 @@ interface Tool {
 
 function pulumiVersion(): string {
   const text = readFileSync(path.join(packageDirectory, "package.json"), "utf8");
-  const { dependencies } = JSON.parse(text) as { dependencies: Record<string, string> };
-  return dependencies["@pulumi/pulumi"] ?? "";
+  const { devDependencies } = JSON.parse(text) as { devDependencies: Record<string, string> };
+  return devDependencies["@pulumi/pulumi"] ?? "";
 }
 
 const pathCommand = (directory: string): string =>

@@ -137,13 +137,15 @@ describe.each(readdirSync(directory).filter((file) => file.endsWith(".yml")))("%
   });
 
   it("installs the Pulumi version of package.json", () => {
-    const { dependencies } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as {
-      dependencies: Record<string, string>;
+    const { devDependencies } = JSON.parse(
+      readFileSync(path.join(root, "package.json"), "utf8"),
+    ) as {
+      devDependencies: Record<string, string>;
     };
     const installed = steps.match(/pulumi\/actions@|get\.pulumi\.com/g) ?? [];
     const versions = [...steps.matchAll(/(?:pulumi-version:|--version) (\S+)/g)];
     expect(versions.map(([, version]) => version)).toEqual(
-      installed.map(() => dependencies["@pulumi/pulumi"]),
+      installed.map(() => devDependencies["@pulumi/pulumi"]),
     );
   });
 });

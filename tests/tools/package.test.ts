@@ -1,0 +1,142 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { projectFiles } from "../../cli/init/projectFiles";
+import { packageDirectory, projectDirectory, root } from "../../config/root";
+import manifest from "../../package.json";
+
+/* The drill `package` installs and runs the package. */
+
+let directory: string;
+
+function write(name: string, text: string): void {
+  mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+  writeFileSync(path.join(directory, name), text, { mode: 0o755 });
+}
+
+beforeEach(() => {
+  directory = realpathSync(mkdtempSync(path.join(tmpdir(), "hybrid package ")));
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(directory, { recursive: true });
+});
+
+describe("the modules of the package", () => {
+  function compile(cwd: string): { readonly files: readonly string[]; readonly error: string } {
+    const script = '[...require("./tools/package/modules.js").compileModules().keys()].join(" ")';
+    const { stdout, stderr } = spawnSync(process.execPath, ["-p", script], {
+      cwd,
+      encoding: "utf8",
+    });
+    return { files: stdout.trim().split(" "), error: stderr };
+  }
+
+  it("include the command line, the pack, the plugins and the lab", () => {
+    const { files, error } = compile(root);
+    expect(error).toBe("");
+    const started = [
+      "cli/main",
+      "policies/index",
+      "simulation/plugins/main",
+      "lab/supervisor/main",
+    ];
+    expect(files).toEqual(expect.arrayContaining(started.map((name) => `lib/${name}.js`)));
+  });
+
+  it.each([
+    ['import "./lab/drills/stage";', "api.ts → lab/drills/stage.ts: the package has neither"],
+    ['import "fast-check";', "api.ts: imports fast-check, which the package does not install"],
+  ])("must not contain %s", (source, message) => {
+    for (const name of ["package.json", "tools"]) {
+      cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
+    }
+    symlinkSync(path.join(root, "node_modules"), path.join(directory, "node_modules"));
+    for (const name of ["catalog", "components", "config", "features", "sdks/talos"]) {
+      write(`${name}/index.ts`, "");
+    }
+    write("lab/drills/stage.ts", "");
+    write("api.ts", source);
+    expect(compile(directory).error).toContain(message);
+  });
+});
+
+describe("package.json", () => {
+  // Pulumi prefers this field to `main`. Node never reads it, because it finds `import` or `require` first.
+  it("gives Pulumi the program of a clone, not the API", () => {
+    expect(manifest.exports["."].default).toBe("./start.js");
+  });
+
+  it("has every recorded entry point", () => {
+    const report = readFileSync(path.join(root, "tests/compatibility/api.txt"), "utf8");
+    const entries = [...report.matchAll(/^entry (.+)$/gm)].map(([, entry]) => entry);
+    expect(entries).toContain("./policies");
+    expect(Object.keys(manifest.exports)).toEqual(expect.arrayContaining(entries));
+  });
+
+  it("cannot be published under the name, which belongs to another package", () => {
+    expect(manifest.private).toBe(true);
+  });
+});
+
+describe("the command of the package", () => {
+  const fakeNode = (name: string, version: string): string =>
+    `#!/bin/sh\n[ "$1" = --version ] && echo ${version} || echo "${name}|$2|$3|\${PATH%%:*}"\n`;
+
+  function hybrid(version: string): { readonly status: number | null; readonly output: string } {
+    write(
+      "node_modules/hybrid/tools/hybrid.sh",
+      readFileSync(path.join(root, manifest.bin.hybrid), "utf8"),
+    );
+    write("system/node", fakeNode("system", version));
+    const link = path.join(directory, "hybrid");
+    symlinkSync("node_modules/hybrid/tools/hybrid.sh", link);
+    const env = { PATH: `${directory}/system:/usr/bin:/bin` };
+    const { status, stdout, stderr } = spawnSync(link, ["two words"], { env, encoding: "utf8" });
+    return { status, output: `${stdout}${stderr}`.trim() };
+  }
+
+  it("prefers the Node of the project, also for the programs that it starts", () => {
+    write("node_modules/node/bin/node", fakeNode("own", "v24.0.0"));
+    expect(hybrid("v20.20.2").output).toBe(
+      `own|cli/main.ts|two words|${directory}/node_modules/node/bin`,
+    );
+  });
+
+  it.each(["v22.13.0", "v24.1.0", "v100.0.0"])("otherwise runs with Node %s", (version) => {
+    expect(hybrid(version).output).toContain("system|cli/main.ts|two words");
+  });
+
+  it.each(["v18.19.0", "v20.20.2", "v22.2.0", "v22.12.0"])("refuses Node %s", (version) => {
+    const { status, output } = hybrid(version);
+    expect(output).toContain(`node: expected version 22.13 or newer, got ${version}. Fix:`);
+    expect(status).toBe(1);
+  });
+});
+
+describe("the project", () => {
+  const from = (cwd: string): string => {
+    jest.spyOn(process, "cwd").mockReturnValue(path.join(directory, cwd));
+    return projectDirectory();
+  };
+
+  it("is found from its pack and from the lab's copy of Pulumi.yaml", () => {
+    for (const name of ["package.json", ".lab/lab/Pulumi.yaml", ...Object.keys(projectFiles)]) {
+      write(name, "");
+    }
+    expect([".", "policies", ".lab/lab"].map(from)).toEqual([directory, directory, directory]);
+  });
+
+  it("is the clone outside of any project", () => {
+    expect(from(".")).toBe(packageDirectory);
+  });
+
+  it("has the name of a clone, which is part of every URN", () => {
+    const name = (text = ""): string | undefined => /^name: (.+)$/m.exec(text)?.[1];
+    expect(name(projectFiles["Pulumi.yaml"])).toBe("hybrid");
+    expect(name(readFileSync(path.join(root, "Pulumi.yaml"), "utf8"))).toBe("hybrid");
+  });
+});

@@ -1,0 +1,63 @@
+"use strict";
+/*
+ * Writes lib/, the compiled code and the types of the package. npm runs it as `prepare`: before `npm pack`, and when it
+ * installs a Git URL. It must run with the owner's Node, which can be version 20.
+ */
+const { mkdirSync, rmSync, writeFileSync } = require("node:fs");
+const path = require("node:path");
+
+/** `npm install` in a clone runs `prepare` too, but a clone runs its sources. */
+function isInstallationOfClone({ npm_command: command, npm_config_local_prefix: prefix }) {
+  return ["install", "ci"].includes(command) && prefix === path.join(__dirname, "..", "..");
+}
+
+/** The type declarations of the public modules, by path in the package. `make check` checks the types. */
+function declarations({ publicModules, relativeName, root, talosSdk }) {
+  const ts = require("typescript");
+  const { compilerOptions } = require("../../tsconfig.json");
+  const sdk = path.join(talosSdk, "index.ts");
+  const { options } = ts.convertCompilerOptionsFromJson(
+    {
+      ...compilerOptions,
+      types: ["node"],
+      paths: { "@pulumiverse/talos": [path.join(root, sdk)] },
+      noEmit: false,
+      noCheck: true,
+      declaration: true,
+      emitDeclarationOnly: true,
+      rootDir: ".",
+      outDir: "lib",
+    },
+    root,
+  );
+  const files = new Map();
+  const sources = publicModules().map((file) => path.join(root, file));
+  const { diagnostics } = ts
+    .createProgram(sources, options)
+    .emit(undefined, (name, text, _mark, _onError, [source]) => {
+      const own = relativeName(sdk, path.relative(root, source.fileName));
+      files.set(path.relative(root, name), text.replaceAll('"@pulumiverse/talos"', `"${own}"`));
+    });
+  if (diagnostics.length > 0) {
+    throw new Error(ts.formatDiagnostics(diagnostics, ts.createCompilerHost(options)));
+  }
+  return files;
+}
+
+function build() {
+  const modules = require("./modules.js");
+  const files = [...modules.compileModules(), ...declarations(modules)];
+  rmSync(path.join(modules.root, "lib"), { recursive: true, force: true });
+  for (const [name, text] of files) {
+    const file = path.join(modules.root, name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
+}
+
+try {
+  if (!isInstallationOfClone(process.env)) build();
+} catch (error) {
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 1;
+}

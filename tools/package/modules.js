@@ -1,0 +1,109 @@
+"use strict";
+/* Finds and compiles the modules of the package: its public ones, and all that they load or start. */
+const { existsSync, readFileSync, readdirSync, statSync } = require("node:fs");
+const { isBuiltin } = require("node:module");
+const path = require("node:path");
+const { transpile } = require("../typescript.js");
+
+const root = path.join(__dirname, "..", "..");
+const manifest = require("../../package.json");
+
+const filesIn = (folder) =>
+  readdirSync(path.join(root, folder), { recursive: true })
+    .filter((name) => name.endsWith(".ts"))
+    .map((name) => path.join(folder, name));
+
+const talosSdk = "sdks/talos";
+
+/** The modules that an owner can import. They get type declarations. */
+const publicModules = () => [
+  "api.ts",
+  "features/index.ts",
+  ...["catalog", "components", "config", talosSdk].flatMap(filesIn),
+];
+
+/** No import names these. */
+const entryPoints = () => [
+  "cli/main.ts",
+  "lab/makeLab.ts",
+  "lab/makeLabDown.ts",
+  "policies/index.ts",
+  ...filesIn("features").filter((file) =>
+    /^features\/[^/]+\/(component|rules|doctor|command|lab)\.ts$/.test(file),
+  ),
+];
+
+const isTestCode = (file) => /(^|\/)(tests|drills?)(\/|\.ts$)/.test(file);
+
+/** Files that the package has at the same path as a clone. All others are in lib/. */
+const staysInPlace = (file) => file === "package.json" || file.startsWith("tools/");
+
+const packagePath = (file) =>
+  staysInPlace(file) ? file : path.join("lib", file.replace(/\.ts$/, ".js"));
+
+/** The file of the clone that a module name means. Undefined for a package, or a module of Node. */
+function resolve(name, from) {
+  const own = name.replace(/^@pulumiverse\/talos/, talosSdk);
+  if (own === name && !name.startsWith(".")) {
+    const [dependency] = /^(@[^/]+\/)?[^/]+/.exec(name);
+    if (
+      isBuiltin(name) ||
+      dependency in { ...manifest.dependencies, ...manifest.peerDependencies }
+    ) {
+      return undefined;
+    }
+    throw new Error(
+      `${from}: imports ${name}, which the package does not install. Fix: add it to 'dependencies' in package.json`,
+    );
+  }
+  const base = own === name ? path.join(path.dirname(from), name) : own;
+  const file = [`${base}.ts`, base, path.join(base, "index.ts")].find((one) =>
+    statSync(path.join(root, one), { throwIfNoEntry: false })?.isFile(),
+  );
+  if (file === undefined) throw new Error(`${from}: imports ${name}, which does not exist`);
+  return file;
+}
+
+/** The name under which the packaged form of `from` finds that of `file`. */
+function relativeName(file, from) {
+  const name = path.relative(path.dirname(packagePath(from)), packagePath(file));
+  return name.startsWith(".") ? name : `./${name}`;
+}
+
+const requireCall = /(?<![\w.])(require(?:\.resolve)?\()"([^"]+)"\)/g;
+
+/** A file that `program()` of config/root.ts starts as a process. */
+const startedFile = /"((?:cli|lab|simulation)\/[\w/]+\.ts)"/g;
+
+/**
+ * @returns the text of each file in lib/, by its path in the package
+ * @throws Error if a module needs a test, a drill, or a package that only a clone has
+ */
+function compileModules() {
+  const compiled = new Map();
+  const add = (file, importers) => {
+    if (staysInPlace(file) || compiled.has(packagePath(file))) return;
+    if (isTestCode(file)) {
+      throw new Error(
+        `${[...importers, file].join(" → ")}: the package has neither tests nor drills. Fix: move what both need to a file of its own`,
+      );
+    }
+    const source = readFileSync(path.join(root, file), "utf8");
+    const code = file.endsWith(".ts") ? transpile(source, file, { isPublished: true }) : source;
+    const needed = [...code.matchAll(startedFile)]
+      .map(([, started]) => started)
+      .filter((started) => existsSync(path.join(root, started)));
+    const text = code.replace(requireCall, (whole, call, name) => {
+      const other = resolve(name, file);
+      if (other === undefined) return whole;
+      needed.push(other);
+      return `${call}"${relativeName(other, file)}")`;
+    });
+    compiled.set(packagePath(file), text);
+    for (const other of needed) add(other, [...importers, file]);
+  };
+  for (const file of [...publicModules(), ...entryPoints()]) add(file, []);
+  return compiled;
+}
+
+module.exports = { compileModules, publicModules, relativeName, root, talosSdk };
