@@ -45,6 +45,7 @@ go_build = tools/goBuild.sh $(1) "$(CURDIR)/$@" $(2)
 .PHONY: help
 help: ## list the commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@echo '  Targets for a cluster are aliases of commands: ./hybrid --help, docs/commands.md.'
 	@echo '  STACK=<name> selects the stack; the default is prod.'
 	@echo '  OPTIONS=<options> are passed to pulumi preview: --diff, --json, --policy-pack-config <file> …'
 	@echo '  Switches such as YES=1 take 1, yes, true, 0, no or false. They count only on the command line.'
@@ -259,6 +260,7 @@ NPM_INSTALL := npm install --no-save --include=dev --ignore-scripts --no-audit -
 $(PACKAGES): package.json package-lock.json | requirements
 	@$(STEP) npm "installing packages" "$(AGAIN)" $(NPM_INSTALL)
 	@$(STEP) npm-node "installing Node 24 for the project" "$(AGAIN)" npm rebuild node --ignore-scripts=false
+	@ln -sfn ../../hybrid node_modules/.bin/hybrid
 	@touch $@
 
 $(LAB_PACKAGES): lab/package.json lab/package-lock.json | $(PACKAGES)

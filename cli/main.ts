@@ -3,7 +3,7 @@ import { commands } from "./commandLine/commands";
 import { exitCodeOf, exitCodes } from "./commandLine/exitCodes";
 import { invoke } from "./commandLine/invoke";
 import { parseCommandLine } from "./commandLine/parser";
-import { command, runMain } from "./shared/command";
+import { command } from "./shared/command";
 
 /* The command `hybrid`: docs/commands.md. */
 
@@ -15,5 +15,4 @@ const parsed = parseCommandLine(commands, process.argv.slice(2), {
 
 if (parsed === "help") process.exitCode = exitCodes.success;
 else if (parsed === "invalid") process.exitCode = exitCodes.invalidInput;
-else if (!parsed.definition.stopsAtOnce) command((signal) => invoke(parsed, signal), exitCodeOf);
-else runMain(() => invoke(parsed, new AbortController().signal), exitCodeOf);
+else command((interruption, stopAtOnce) => invoke(parsed, interruption, stopAtOnce), exitCodeOf);

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
-import { command } from "../shared/command";
 import { Connection, isNotFound } from "../../components/kubernetes/connection";
+import type { Invocation } from "../commandLine/definition";
 
 export const pollMilliseconds = 500;
 
@@ -11,6 +11,8 @@ export class Application {
     public readonly name: string,
     public readonly connection: Connection,
     public readonly interruption: AbortSignal,
+    /** Receives the progress of jobs. */
+    public readonly log: (line: string) => void = console.log,
   ) {}
 
   public path(group: "apps" | "batch" | "core", resource: string): string {
@@ -88,18 +90,23 @@ export function isOn(variable: string, value: string): boolean {
   throw new Error(`${variable}: expected 1 or 0, got '${value}'. Fix: ${variable}=1, or omit it`);
 }
 
+/** What the commands of an application receive. The first argument is its name. */
+export type AppInvocation<Options> = Pick<Invocation<Options>, "args" | "options" | "interruption">;
+
 /** Runs a command on an application in the cluster of the kubeconfig. */
-export function applicationCommand(name: string, work: (app: Application) => Promise<void>): void {
-  command(async (interruption) => {
-    const { KUBECONFIG = "" } = process.env;
-    const files = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
-    const connection = Connection.fromKubeconfigFiles(files);
-    process.stderr.write(`using the cluster of ${files}\n`);
-    try {
-      await work(new Application(name, connection, interruption));
-      return 0;
-    } finally {
-      connection.close();
-    }
-  });
+export async function withApplication(
+  { args: [name = ""], interruption }: AppInvocation<unknown>,
+  work: (app: Application) => Promise<void>,
+  log?: (line: string) => void,
+): Promise<number> {
+  const { KUBECONFIG = "" } = process.env;
+  const files = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
+  const connection = Connection.fromKubeconfigFiles(files);
+  process.stderr.write(`using the cluster of ${files}\n`);
+  try {
+    await work(new Application(name, connection, interruption, log));
+    return 0;
+  } finally {
+    connection.close();
+  }
 }

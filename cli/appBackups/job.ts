@@ -71,7 +71,7 @@ const obstacleOf = (pod: Json | undefined): string =>
 export async function runStep(app: Application, step: Step): Promise<readonly string[]> {
   const { connection, interruption } = app;
   interruption.throwIfAborted();
-  console.log(`${step.title} …`);
+  app.log(`${step.title} …`);
   const jobs = app.path("batch", "jobs");
   const job = await connection.ask({ method: "POST", path: jobs, body: jobOf(step) });
   const name = textAt(job, "metadata", "name");
@@ -93,7 +93,7 @@ export async function runStep(app: Application, step: Step): Promise<readonly st
         });
       const lines = log.split("\n").slice(0, -1);
       for (const line of [obstacleOf(pod), ...lines]) {
-        if (!printed.has(line) && !isResult(line)) console.log(`  ${line}`);
+        if (!printed.has(line) && !isResult(line)) app.log(`  ${line}`);
         printed.add(line);
       }
       if (hasSucceeded) return lines.filter(isResult);

@@ -1,5 +1,33 @@
+import {
+  appBackupCommand,
+  appBackupsCommand,
+  appGroup,
+  appRestoreCommand,
+} from "../appBackups/definition";
+import {
+  stateBackupCommand,
+  stateBackupsCommand,
+  stateGroup,
+  stateRestoreCommand,
+} from "../backup/definition";
+import { credentialsCommand } from "../credentials/definition";
+import { doctorCommand } from "../doctor/definition";
+import { featureCommand } from "../feature/definition";
 import { initCommand } from "../init/definition";
+import { labCommand, labDownCommand } from "../lab/definition";
+import { planGuardCommand } from "../planGuard/definition";
+import { previewCommand } from "../preview/definition";
+import { recoverCommand } from "../recover/definition";
 import { renderCommand } from "../render/definition";
+import { replaceNodeCommand } from "../replaceNode/definition";
+import {
+  secretGenerateCommand,
+  secretGroup,
+  secretListCommand,
+  secretSetCommand,
+} from "../secret/definition";
+import { toolsCommand } from "../tools/definition";
+import { upgradeCommand } from "../upgrade/definition";
 import type { CommandDefinition, GroupDefinition } from "./definition";
 
 /** Every command, in the order of the help. A group precedes its commands. */
@@ -8,5 +36,28 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   initCommand,
 
   // Operation.
+  previewCommand,
+  labCommand,
+  labDownCommand,
+  doctorCommand,
+  secretGroup,
+  secretListCommand,
+  secretSetCommand,
+  secretGenerateCommand,
+  credentialsCommand,
+  upgradeCommand,
+  replaceNodeCommand,
+  recoverCommand,
   renderCommand,
+  planGuardCommand,
+  stateGroup,
+  stateBackupCommand,
+  stateBackupsCommand,
+  stateRestoreCommand,
+  appGroup,
+  appBackupCommand,
+  appBackupsCommand,
+  appRestoreCommand,
+  featureCommand,
+  toolsCommand,
 ];

@@ -1,3 +1,5 @@
+import type { ToolName } from "../tools/ensureTools";
+
 /*
  * A command is a definition and a module. `hybrid --help` loads every definition, so a definition imports
  * nothing but this file and constants. `load` imports the module.
@@ -48,6 +50,13 @@ export interface Invocation<Values = object> {
 /** @returns one of `exitCodes`. The message of an error is printed, and `exitCodeOf` gives its code */
 export type Run<Values> = (invocation: Invocation<Values>) => Promise<number> | number;
 
+/** What is prepared before a command runs. */
+export interface Needs {
+  readonly tools: readonly ToolName[];
+  /** `stored`: only from the environment or `keys/`. `optional` also asks on a terminal. `required` fails without it. */
+  readonly passphrase?: "stored" | "optional" | "required";
+}
+
 export interface CommandDefinition<Own extends Options = Options, Values = never> {
   /** The words after `hybrid`: `up`, or `secret set`. */
   readonly name: string;
@@ -58,11 +67,14 @@ export interface CommandDefinition<Own extends Options = Options, Values = never
   readonly arguments?: readonly ArgumentDefinition[];
   /** By name in camel case: `deleteData` is `--delete-data`. */
   readonly options?: Own;
-  /** Adds `--stack` and resolves it. A command that creates a stack declares its own option. */
+  /** Adds `--stack` and resolves it, unless the option `all` is set. A command that creates a stack declares its own. */
   readonly stack?: true;
   /** With `false`, the command also runs outside a project, and keeps the working directory. */
   readonly project?: false;
-  /** Ctrl-C ends the process at once, because the command has nothing to clean up. */
+  readonly needs?: (options: Values) => Needs;
+  /** For `--stack lab`: the lab's file that runs in place of the module, and its arguments. */
+  readonly onLab?: (invocation: Invocation<Values>) => readonly [string, ...string[]];
+  /** Ctrl-C ends the module at once, because it has nothing to clean up. */
   readonly stopsAtOnce?: true;
   /** Whole command lines. A test parses them. */
   readonly examples: readonly [string, ...string[]];

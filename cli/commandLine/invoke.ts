@@ -1,11 +1,14 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { projectDirectory } from "../../config/root";
+import { startLabProgram } from "../lab/labProgram";
+import type { Invocation } from "./definition";
 import { UsageError } from "./exitCodes";
 import { optionsOf, type ParsedCommand } from "./parser";
-import { selectStack } from "./selectStack";
+import { labStack, selectStack } from "./selectStack";
 
 function enterProject(): string {
-  const directory = process.cwd();
+  const directory = projectDirectory();
   if (!existsSync(path.join(directory, "Pulumi.yaml"))) {
     throw new UsageError(
       `Pulumi.yaml: not found in ${process.cwd()} or above. Fix: change into your project, or create one with 'hybrid init'`,
@@ -15,11 +18,17 @@ function enterProject(): string {
   return directory;
 }
 
-/** Changes into the project, selects the stack, and runs the module of a command. @returns its exit code */
-export async function invoke(
-  { definition, args, options }: ParsedCommand,
-  interruption: AbortSignal,
-): Promise<number> {
+function stackOf({ definition, options }: ParsedCommand, directory: string): string {
+  if (!definition.stack) return "";
+  const given = options["stack"] as string | undefined;
+  if (options["all"] !== true) return selectStack(directory, given);
+  if (given === undefined) return "";
+  throw new UsageError(`--all: excludes --stack, got "${given}". Fix: give one of them`);
+}
+
+/** Changes into the project, and selects the stack. Paths still lead to the files that the user meant. */
+function invocationOf(parsed: ParsedCommand, interruption: AbortSignal): Invocation<never> {
+  const { definition, args, options } = parsed;
   const typedIn = process.cwd();
   const directory = definition.project === false ? typedIn : enterProject();
   const located = (file: string): string =>
@@ -29,13 +38,37 @@ export async function invoke(
     if (!isPath || value === undefined || typeof value === "boolean") return [name, value];
     return [name, typeof value === "string" ? located(value) : value.map(located)];
   });
-  const stack = definition.stack && selectStack(directory, options["stack"] as string | undefined);
-  const { run } = await definition.load();
-  return run({
+  return {
     directory,
-    stack: stack ?? "",
+    stack: stackOf(parsed, directory),
     args: args.map((word, index) => (definition.arguments?.[index]?.isPath ? located(word) : word)),
     options: Object.fromEntries(values) as never,
     interruption,
-  });
+  };
+}
+
+/**
+ * Prepares a command and runs it.
+ *
+ * @param stopAtOnce lets the next signal end the process
+ * @returns its exit code
+ */
+export async function invoke(
+  parsed: ParsedCommand,
+  interruption: AbortSignal,
+  stopAtOnce: () => void,
+): Promise<number> {
+  const { needs, onLab, stopsAtOnce, load } = parsed.definition;
+  const invocation = invocationOf(parsed, interruption);
+  const labProgram = invocation.stack === labStack ? onLab?.(invocation) : undefined;
+  const needed = needs?.(invocation.options);
+  if (needed !== undefined) {
+    const { prepare } = await import("./prepare");
+    // The lab has its own passphrase, and its simulated nodes run etcdctl.
+    await prepare(labProgram ? { tools: [...needed.tools, "etcdctl"] } : needed, invocation);
+  }
+  interruption.throwIfAborted();
+  if (labProgram !== undefined) return startLabProgram(...labProgram);
+  if (stopsAtOnce) stopAtOnce();
+  return (await load()).run(invocation);
 }

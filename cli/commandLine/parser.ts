@@ -1,5 +1,6 @@
 import { Command, type CommanderError, InvalidArgumentError, Option } from "commander";
 import type { CommandDefinition, GroupDefinition, OptionDefinition } from "./definition";
+import { stackOption } from "./options";
 
 /** A command line that the parser has accepted. */
 export interface ParsedCommand {
@@ -7,12 +8,6 @@ export interface ParsedCommand {
   readonly args: readonly string[];
   readonly options: Readonly<Record<string, boolean | string | readonly string[] | undefined>>;
 }
-
-const stackOption: OptionDefinition = {
-  value: "name",
-  short: "s",
-  description: "the stack; by default the selected or the only one",
-};
 
 /** The options of a command, with `--stack`. */
 export const optionsOf = (
@@ -84,9 +79,17 @@ export function parseCommandLine(
     .description("Runs one Talos Kubernetes cluster on Hetzner, on Proxmox, or on both.")
     .version(version, "--version", "print the version")
     .helpOption("-h, --help", "show the options and examples of a command")
+    .helpCommand("help [command]", "the same as --help")
     .enablePositionalOptions()
     .exitOverride()
-    .configureOutput({ writeOut: print, writeErr: printError })
+    .configureOutput({
+      writeOut: print,
+      writeErr: printError,
+      // A surplus argument may be a secret.
+      outputError: (text, write) => {
+        write(text.replace(/(?<=^error: too many arguments.* got \d+):[^]*/, ".\n"));
+      },
+    })
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .showHelpAfterError("Fix: 'hybrid --help' lists the commands")
     .addHelpText("after", examplesText(firstExamples("")));

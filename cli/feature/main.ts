@@ -1,19 +1,12 @@
-import { loadSettings } from "../../config/stackSettings";
-import { features } from "../../features";
 import { command } from "../shared/command";
-import { runFeatureCommand } from "./featureCommand";
+import { run } from "./run";
 
-/*
- * `node start.js cli/feature/main.ts <stack> <feature> [argument]…` in the directory of Pulumi.yaml: runs the
- * command of a feature.
- */
+/* Alias of `hybrid feature`. */
 
 command((interruption) => {
-  const [stack, key, ...args] = process.argv.slice(2);
-  if (stack === undefined || key === undefined) {
+  const [stack, ...args] = process.argv.slice(2);
+  if (stack === undefined || args.length === 0) {
     throw new Error("usage: node start.js cli/feature/main.ts <stack> <feature> [argument]…");
   }
-  const directory = process.cwd();
-  const settings = loadSettings(directory, stack, features);
-  return runFeatureCommand(key, { directory, stack, settings, args, interruption });
+  return run({ directory: process.cwd(), stack, args, interruption });
 });

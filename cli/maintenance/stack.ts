@@ -27,6 +27,8 @@ export interface StackRequest {
   readonly command: string;
   readonly signal: AbortSignal;
   readonly log: (line: string) => void;
+  /** Shows the log of the engine. */
+  readonly isVerbose?: boolean;
 }
 
 /** A deployed stack with administrator credentials. */

@@ -28,12 +28,14 @@ import { checkBeforePreview } from "./checks";
 import { previewReport } from "./report";
 import { shellWord } from "../shared/shell";
 
-interface PreviewRequest {
+export interface PreviewRequest {
   /** Directory of Pulumi.yaml. */
   readonly root: string;
   readonly stack: string;
   /** Options of `pulumi preview`. */
   readonly options: readonly string[];
+  /** Once it is aborted, the engine does not start. */
+  readonly interruption?: AbortSignal;
 }
 
 /** Options with an output of their own. */
@@ -45,11 +47,12 @@ const outputOptions = ["--diff", "--json", "-j", "--help", "-h", "--event-log"];
  * @returns the exit code of `pulumi preview`
  */
 async function runPreview(
-  { root, stack, options }: PreviewRequest,
+  { root, stack, options, interruption }: PreviewRequest,
   settings: Settings | undefined,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<number> {
+  interruption?.throwIfAborted();
   const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
   const engine = { stack, cwd: root, env, interrupts: "program" } as const;
   if (options.some((option) => outputOptions.includes(option))) {
@@ -112,7 +115,8 @@ export async function livePreview(request: PreviewRequest): Promise<number> {
  *
  * @returns the exit code of `pulumi preview`
  */
-export async function preview({ root, stack, options }: PreviewRequest): Promise<number> {
+export async function preview(request: PreviewRequest): Promise<number> {
+  const { root, stack } = request;
   const written = readStackFile(root, stack);
   // The preview itself gets a copy with dummies, in which all values are written anew.
   checkWithEngine(stack, written);
@@ -145,5 +149,5 @@ export async function preview({ root, stack, options }: PreviewRequest): Promise
   });
   const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
   writeFileSync(configFile, dummyStackFile(text, salt, features));
-  return runPreview({ root, stack, options }, settings, ["--config-file", configFile], env);
+  return runPreview(request, settings, ["--config-file", configFile], env);
 }

@@ -3,8 +3,9 @@ import { defineCommand } from "../commandLine/definition";
 export const renderCommand = defineCommand({
   name: "render",
   summary: "write the machine configs, firewall rules and chart values to dist/render",
-  details: "The files contain no secrets.",
+  details: "It is the fastest check of the stack file. The files contain no secrets.",
   stack: true,
+  needs: () => ({ tools: [], passphrase: "stored" }),
   stopsAtOnce: true,
   examples: ["hybrid render"],
   load: () => import("./run"),

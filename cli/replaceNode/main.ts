@@ -1,12 +1,8 @@
 import { command } from "../shared/command";
-import { withStack } from "../maintenance/stack";
-import { shellWord } from "../shared/shell";
-import { replaceNode } from "./replaceNode";
+import { run } from "./run";
+import { type Options, switches } from "./switches";
 
-/*
- * `make replace-node`, or `node start.js cli/replaceNode/main.ts STACK=<name> NODE=<name> [YES=1] …` with the
- * same variables: docs/runbooks/replace-nodes.md.
- */
+/* Alias of `hybrid replace-node`: `node start.js cli/replaceNode/main.ts STACK=<name> NODE=<name> [YES=1] …`. */
 
 const variables = process.argv.slice(2).filter((word) => !word.endsWith("="));
 const valueOf = (name: string): string | undefined =>
@@ -20,24 +16,11 @@ function isSet(name: string): boolean {
   throw new Error(`${name}: expected 1 or 0, got '${value}'. Fix: ${name}=1, or remove it`);
 }
 
-command(async (signal) => {
-  const [name, nodeName] = [valueOf("STACK") ?? "prod", valueOf("NODE")];
-  if (nodeName === undefined) {
-    throw new Error(
-      `NODE: missing. Fix: make replace-node STACK=${name} NODE=<name in hybrid:nodes>`,
-    );
+command((interruption) => {
+  const [stack, node] = [valueOf("STACK") ?? "prod", valueOf("NODE")];
+  if (node === undefined) {
+    throw new Error(`NODE: missing. Fix: hybrid replace-node <node> --stack ${stack}`);
   }
-  const request = {
-    nodeName,
-    isConfirmed: isSet("YES"),
-    isLost: isSet("LOST"),
-    deletesData: isSet("DELETE_DATA"),
-    resetsGpu: isSet("GPU"),
-  };
-  const again = ["make replace-node", ...variables.map(shellWord)].join(" ");
-  console.log(`checking the stack ${name} …`);
-  await withStack({ name, command: again, signal, log: console.log }, (stack) =>
-    replaceNode(stack, request),
-  );
-  return 0;
+  const options = Object.fromEntries(switches.map(({ name, variable }) => [name, isSet(variable)]));
+  return run({ stack, args: [node], options: options as Options, interruption });
 });

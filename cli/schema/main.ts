@@ -2,12 +2,13 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory } from "../../config/root";
 import { features } from "../../features";
+import { commandPage, commandReference } from "./commandReference";
 import { rulePage, withRuleTable } from "./ruleTable";
 import { generatedFiles } from "./schemaFiles";
 
-/* `make schema` writes the files that are generated from the schema and the rules. */
+/* `make schema` writes the files that are generated from the schema, the rules and the commands. */
 
-const files = { ...generatedFiles(), [rulePage]: withRuleTable(features) };
+const files = { ...generatedFiles(), [rulePage]: withRuleTable(features), [commandPage]: commandReference() };
 for (const [name, text] of Object.entries(files)) {
   writeFileSync(path.join(packageDirectory, name), text);
   process.stdout.write(`${name}\n`);

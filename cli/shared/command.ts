@@ -5,23 +5,25 @@ import { interruptSignals } from "../../config/processes";
 /**
  * Runs a command that must clean up after a signal. A signal aborts `interruption`, and the process ends
  * when `work` has ended. The exit code is the result of `work`, 1 after an error, or 128 plus the number
- * of the signal. The error message is printed without a stack trace.
+ * of the signal. The error message is printed without a stack trace. After `stopAtOnce`, a signal ends the process.
  */
 export function command(
-  work: (interruption: AbortSignal) => Promise<number>,
+  work: (interruption: AbortSignal, stopAtOnce: () => void) => Promise<number>,
   errorCode?: (error: unknown) => number,
 ): void {
   const interruption = new AbortController();
   let signalCode: number | undefined;
-  for (const name of interruptSignals) {
-    process.on(name, () => {
-      signalCode ??= 128 + constants.signals[name];
-      interruption.abort();
-    });
-  }
+  const interrupt = (name: NodeJS.Signals): void => {
+    signalCode ??= 128 + constants.signals[name];
+    interruption.abort();
+  };
+  for (const name of interruptSignals) process.on(name, interrupt);
+  const stopAtOnce = (): void => {
+    for (const name of interruptSignals) process.off(name, interrupt);
+  };
   runMain(async () => {
     try {
-      const code = await work(interruption.signal);
+      const code = await work(interruption.signal, stopAtOnce);
       return signalCode ?? code;
     } catch (error) {
       if (signalCode === undefined) throw error;

@@ -1,0 +1,44 @@
+import { defineCommand, type GroupDefinition } from "../commandLine/definition";
+import { jsonOption } from "../commandLine/options";
+
+const app = [{ name: "<app>", description: "its name in hybrid:apps" }];
+const details = "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.";
+
+export const appGroup: GroupDefinition = {
+  name: "app",
+  summary: "back up and restore the volumes of an application",
+};
+
+export const appBackupCommand = defineCommand({
+  name: "app backup",
+  summary: "back up the volumes of an application now",
+  details,
+  arguments: app,
+  options: { repair: { description: "repair a damaged repository first" } },
+  examples: ["hybrid app backup wiki"],
+  load: async () => ({ run: (await import("./run")).runBackup }),
+});
+
+export const appBackupsCommand = defineCommand({
+  name: "app backups",
+  summary: "list the backups of an application",
+  details,
+  arguments: app,
+  options: { json: jsonOption },
+  examples: ["hybrid app backups wiki"],
+  load: async () => ({ run: (await import("./run")).runList }),
+});
+
+export const appRestoreCommand = defineCommand({
+  name: "app restore",
+  summary: "restore the volumes of an application, which is stopped meanwhile",
+  details: `${details} It saves the current files first, and asks before it replaces one.`,
+  arguments: app,
+  options: {
+    at: { value: "backup", description: "the id or the day of a backup; by default the newest" },
+    volume: { value: "path", description: "restore only this volume" },
+    replace: { description: "replace files that differ from the backup without a question" },
+  },
+  examples: ["hybrid app restore wiki", "hybrid app restore wiki --at 2026-11-21 --volume /data"],
+  load: () => import("./restoreVolumes"),
+});

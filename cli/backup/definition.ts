@@ -1,0 +1,57 @@
+import { defineCommand, type GroupDefinition } from "../commandLine/definition";
+import { jsonOption } from "../commandLine/options";
+
+const remote = {
+  value: "remote",
+  description: "an rclone remote, in place of that in backup.yaml",
+} as const;
+
+export const stateGroup: GroupDefinition = {
+  name: "state",
+  summary: "back up and restore the state and the stack file",
+};
+
+export const stateBackupCommand = defineCommand({
+  name: "state backup",
+  summary: "back up the state and the stack file, encrypted",
+  stack: true,
+  options: { all: { description: "back up every stack of the backend" }, remote },
+  needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
+  stopsAtOnce: true,
+  examples: ["hybrid state backup", "hybrid state backup --all"],
+  load: async () => ({ run: (await import("./run")).runBackup }),
+});
+
+export const stateBackupsCommand = defineCommand({
+  name: "state backups",
+  summary: "list the backups of all stacks",
+  options: { remote, json: jsonOption },
+  needs: () => ({ tools: ["rclone"] }),
+  stopsAtOnce: true,
+  examples: ["hybrid state backups"],
+  load: async () => ({ run: (await import("./run")).runList }),
+});
+
+export const stateRestoreCommand = defineCommand({
+  name: "state restore",
+  summary: "restore the state and the stack file from a backup, and run a preview",
+  stack: true,
+  options: {
+    identity: {
+      value: "file",
+      isPath: true,
+      description: "the age identity of a recipient; by default keys/age-identity.txt",
+    },
+    at: { value: "time", description: "use the last backup before this day's end or this time" },
+    remote,
+    replace: { description: "overwrite a stack that is not empty" },
+    forgetPending: { description: "drop the pending operations of a killed run" },
+  },
+  needs: () => ({ tools: ["pulumi", "gateway-api", "rclone"], passphrase: "optional" }),
+  stopsAtOnce: true,
+  examples: [
+    "hybrid state restore --stack mine --identity identity.txt",
+    "hybrid state restore --stack mine --at 2026-11-21T22:45:00Z --replace",
+  ],
+  load: async () => ({ run: (await import("./run")).runRestore }),
+});

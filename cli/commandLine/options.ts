@@ -1,0 +1,13 @@
+/* Options that several commands have. */
+
+export const stackOption = {
+  value: "name",
+  short: "s",
+  description: "the stack; by default the selected or the only one",
+} as const;
+
+export const verboseOption = { description: "show the log of the engine" } as const;
+
+export const jsonOption = { description: "print JSON" } as const;
+
+export const yesOption = { short: "y", description: "do not ask" } as const;

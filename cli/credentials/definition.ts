@@ -1,0 +1,13 @@
+import { defineCommand } from "../commandLine/definition";
+
+export const credentialsCommand = defineCommand({
+  name: "credentials",
+  summary: "write kubeconfig and talosconfig with new client certificates",
+  details:
+    "The authorities in the state sign them, so it works without a node or a valid certificate.",
+  stack: true,
+  needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+  stopsAtOnce: true,
+  examples: ["hybrid credentials"],
+  load: () => import("./run"),
+});

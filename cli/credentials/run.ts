@@ -1,0 +1,29 @@
+import { chmodSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { administratorValidity } from "../../components/certificates/validity";
+import { loadSettings } from "../../config/stackSettings";
+import { features } from "../../features";
+import type { Invocation } from "../commandLine/definition";
+import { exportState, filesFromState } from "./fromState";
+
+function writePrivateFile(file: string, text: string): void {
+  writeFileSync(file, text, { mode: 0o600 });
+  // `mode` applies to new files only.
+  chmodSync(file, 0o600);
+}
+
+/** Writes kubeconfig and talosconfig into a project. @returns the last day of their client certificates */
+export async function writeCredentials(directory: string, stack: string): Promise<string> {
+  const settings = loadSettings(directory, stack, features);
+  const now = new Date();
+  const files = await filesFromState(stack, settings, await exportState(stack), now);
+  writePrivateFile(path.join(directory, "kubeconfig"), files.kubeconfig);
+  writePrivateFile(path.join(directory, "talosconfig"), files.talosconfig);
+  return administratorValidity(now).notAfter.toISOString().slice(0, 10);
+}
+
+export async function run({ stack }: Pick<Invocation, "stack">): Promise<number> {
+  const end = await writeCredentials(".", stack);
+  console.log(`wrote kubeconfig and talosconfig; their client certificates are valid until ${end}`);
+  return 0;
+}

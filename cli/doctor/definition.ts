@@ -1,0 +1,17 @@
+import { defineCommand } from "../commandLine/definition";
+import { jsonOption } from "../commandLine/options";
+
+export const doctorCommand = defineCommand({
+  name: "doctor",
+  summary: "check tools, tokens, certificates, backups and volumes; change nothing",
+  details: "Each line is ok, PROBLEM or unknown, with a fix. It prints no secrets.",
+  stack: true,
+  options: {
+    only: { value: "check", repeats: true, description: "run only this check; may be repeated" },
+    json: jsonOption,
+  },
+  needs: () => ({ tools: ["pulumi"], passphrase: "optional" }),
+  stopsAtOnce: true,
+  examples: ["hybrid doctor", "hybrid doctor --json --only copies --only volumes"],
+  load: () => import("./run"),
+});

@@ -1,0 +1,28 @@
+import type { Invocation } from "../commandLine/definition";
+import { withStack } from "../maintenance/stack";
+import { shellWord } from "../shared/shell";
+import { replaceNode } from "./replaceNode";
+import { type Options, switchesOf } from "./switches";
+
+export async function run({
+  stack: name,
+  args: [nodeName = ""],
+  options,
+  interruption: signal,
+}: Omit<Invocation<Options>, "directory">): Promise<number> {
+  const request = {
+    nodeName,
+    isConfirmed: options.yes,
+    isLost: options.lost,
+    deletesData: options.deleteData,
+    resetsGpu: options.gpu,
+  };
+  const words = [nodeName, "--stack", name, ...switchesOf(options).map(({ flag }) => flag)];
+  const command = `hybrid replace-node ${words.map(shellWord).join(" ")}`;
+  console.log(`checking the stack ${name} …`);
+  await withStack(
+    { name, command, signal, log: console.log, isVerbose: options.verbose },
+    (stack) => replaceNode(stack, request),
+  );
+  return 0;
+}

@@ -1,0 +1,10 @@
+import { defineCommand } from "../commandLine/definition";
+
+export const toolsCommand = defineCommand({
+  name: "tools",
+  summary: "install pulumi, talosctl, kubectl, helm and rclone for your own commands",
+  details: "They are linked in .tools/bin. Every other command installs what it needs by itself.",
+  needs: () => ({ tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"] }),
+  examples: ["hybrid tools"],
+  load: () => import("./run"),
+});
