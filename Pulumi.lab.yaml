@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=config/stack.schema.json
-# The cluster of `make lab`: the production cluster with local addresses. Edit it like your own stack file, for
+# The cluster of `hybrid lab --stack lab`: the production cluster with local addresses. Edit it like your own stack file, for
 # example to add a node or to change its size.
 config:
   hybrid:cluster:

@@ -2,7 +2,7 @@
 # cli/backup/settings.ts lists all keys and defaults.
 
 # Where the backups are stored: a remote of `rclone config` with a path, or an absolute path.
-# REMOTE=<remote> overrides it for one run. rclone stores the credentials, so add none here.
+# --remote <remote> overrides it for one run. rclone stores the credentials, so add none here.
 #
 # remote: gdrive:hybrid-state
 

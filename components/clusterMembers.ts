@@ -23,7 +23,7 @@ export interface ClusterMembersArgs {
   readonly settings: Settings;
   readonly auth: Pick<PersistentAuth, "machineSecrets" | "clientConfiguration">;
   readonly mtu: MtuChain;
-  /** Set in the runs of `make upgrade`. */
+  /** Set in the runs of `hybrid upgrade`. */
   readonly upgrade?: HeldVersions | undefined;
 }
 
@@ -107,7 +107,7 @@ export function clusterMembers(
     return {
       // No update restarts a VM.
       machine: site === "vps" ? gate.worker(nodeName, "machine", address) : {},
-      // `make upgrade` changes one node in each run, and waits for it.
+      // `hybrid upgrade` changes one node in each run, and waits for it.
       configuration: upgrade === undefined ? gate.worker(nodeName, "configuration", address) : {},
     };
   };

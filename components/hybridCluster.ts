@@ -35,7 +35,7 @@ export interface HybridClusterArgs {
   readonly hasGateway?: boolean;
   /** Time of the deployment; default: the current time. */
   readonly now?: Date;
-  /** Set in the runs of `make upgrade`. */
+  /** Set in the runs of `hybrid upgrade`. */
   readonly upgrade?: HeldVersions | undefined;
 }
 

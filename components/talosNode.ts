@@ -27,7 +27,7 @@ interface CommonNodeArgs {
   readonly machineDependsOn?: readonly pulumi.Resource[];
   /** Earlier name of `machineDependsOn`. */
   readonly machineAfter?: readonly pulumi.Resource[];
-  /** Whether `make upgrade` runs the program. Only then may the versions of a running node change. */
+  /** Whether `hybrid upgrade` runs the program. Only then may the versions of a running node change. */
   readonly isUpgrade?: boolean;
   /** Hooks that gate the changes of a control plane. */
   readonly hooks?: {

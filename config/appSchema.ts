@@ -96,7 +96,7 @@ const entry = z.strictObject({
     .record(variableName.max(253), secret)
     .optional()
     .describe(
-      "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `pulumi config set --secret apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault.",
+      "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `hybrid secret set apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault.",
     ),
   files: z
     .record(containerPath, fileContent)
@@ -180,9 +180,7 @@ const entry = z.strictObject({
     .strictObject({
       registry: z.string().min(1).describe("Registry host, such as `ghcr.io`."),
       username: z.string().min(1).describe("User name at the registry."),
-      config: configKey.describe(
-        "Key of the password, stored by `pulumi config set --secret apps:<key>`.",
-      ),
+      config: configKey.describe("Key of the password, stored by `hybrid secret set apps:<key>`."),
     })
     .optional()
     .describe("Credentials for a private image."),

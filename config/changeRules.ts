@@ -28,7 +28,7 @@ const upgrade = { kind: "upgrade" } as const;
 const refused = (reason: string, steps: string) =>
   ({ kind: "refused", refusal: { reason, steps } }) as const;
 
-const replaceNode = "run `make replace-node STACK=<stack> NODE=<node>` with the new value";
+const replaceNode = "run `hybrid replace-node <node> --stack <stack>` with the new value";
 const otherNode =
   "prepare the removal of the node (docs/runbooks/replace-nodes.md#remove-a-node, steps 1 to 4), then give its entry the new value and another name; a VM also needs another `vmId` and `address`";
 const otherCluster =
@@ -36,7 +36,7 @@ const otherCluster =
 const moveAppVolumes =
   "back up the volumes, and restore them into new ones (docs/apps.md#move-or-shrink-volumes)";
 const largerLocalVolume =
-  "keep the value; the volume can fill `localPathGiB` of its node, which `make replace-node` changes";
+  "keep the value; the volume can fill `localPathGiB` of its node, which `hybrid replace-node` changes";
 
 const otherNetwork = refused(
   "Proxmox would move all running VMs at once, with their old addresses",

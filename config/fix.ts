@@ -24,6 +24,7 @@ export type Remedy =
       readonly key: string;
       readonly from?: string;
       readonly before?: string;
+      readonly isGenerated?: true;
     }
   /** Anything else. It is printed as it is. */
   | { readonly kind: "text"; readonly text: string };
@@ -68,8 +69,10 @@ export function remedyText(remedy: Remedy, stack?: string): string {
       return `in the stack file, ${remedy.edit}`;
     case "secret": {
       const before = remedy.before === undefined ? "" : `${remedy.before}: `;
-      const input = remedy.from === undefined ? "" : `cat ${remedy.from} | `;
-      return `${before}${input}${configCommand("set", stack)} --secret ${remedy.key}`;
+      const inStack = stack === undefined ? "" : ` --stack ${stack}`;
+      if (remedy.isGenerated) return `${before}hybrid secret generate${inStack}`;
+      const input = remedy.from === undefined ? "" : ` --from-file ${remedy.from}`;
+      return `${before}hybrid secret set ${remedy.key.replace(/^hybrid:/, "")}${input}${inStack}`;
     }
     case "text":
       return remedy.text;
@@ -104,7 +107,7 @@ export const editFix = (edit: string): Fix => fixOf({ kind: "edit", edit });
 /** Stores a secret. `key` includes its namespace. */
 export const secretFix = (
   key: string,
-  options: { readonly from?: string; readonly before?: string } = {},
+  options: { readonly from?: string; readonly before?: string; readonly isGenerated?: true } = {},
 ): Fix => fixOf({ kind: "secret", key, ...options });
 
 /** A step outside the stack file. */

@@ -57,7 +57,7 @@ type TokenKey = Exclude<SecretKey, `sealing${string}`>;
 interface LoadedConfig {
   readonly settings: Settings;
   readonly secrets: Secrets;
-  /** Set in the runs of `make upgrade`. */
+  /** Set in the runs of `hybrid upgrade`. */
   readonly upgrade?: HeldVersions | undefined;
 }
 

@@ -46,11 +46,11 @@ export interface RunResult extends SyncResult {
 }
 
 const installation: Readonly<Record<string, string>> = {
-  helm: "make tools",
-  kubectl: "make tools",
-  pulumi: "make tools, or see https://www.pulumi.com/docs/install",
+  helm: "hybrid tools",
+  kubectl: "hybrid tools",
+  pulumi: "hybrid tools, or see https://www.pulumi.com/docs/install",
   rclone: "apt-get install rclone, or see https://rclone.org/install",
-  talosctl: "make tools",
+  talosctl: "hybrid tools",
 };
 
 export class MissingProgramError extends Error {

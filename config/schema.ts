@@ -42,12 +42,12 @@ const cluster = z.strictObject({
   talosVersion: releaseVersion
     .default(defaultVersions.talos)
     .describe(
-      "Talos release of every node; `make upgrade` applies a change. If it is not set, a deployed cluster keeps its release.",
+      "Talos release of every node; `hybrid upgrade` applies a change. If it is not set, a deployed cluster keeps its release.",
     ),
   kubernetesVersion: kubernetesRelease
     .default(defaultVersions.kubernetes)
     .describe(
-      "Kubernetes release of every node; `make upgrade` applies a new minor version. If it is not set, a deployed cluster keeps its release.",
+      "Kubernetes release of every node; `hybrid upgrade` applies a new minor version. If it is not set, a deployed cluster keeps its release.",
     ),
   core: z
     .enum(["vps", "home"])
@@ -124,7 +124,7 @@ const cluster = z.strictObject({
     })
     .prefault({})
     .describe(
-      "How long a run waits for the control planes before and after it changes one of them. `make upgrade` waits as long for each drain and reboot.",
+      "How long a run waits for the control planes before and after it changes one of them. `hybrid upgrade` waits as long for each drain and reboot.",
     ),
 });
 

@@ -10,6 +10,8 @@ export interface SecretSpec {
   readonly description: string;
   /** The file that the command reads, for a secret with several lines. */
   readonly file?: string;
+  /** `hybrid secret generate` creates it. */
+  readonly isGenerated?: true;
   /** Its value in offline previews and in the lab, if it must have a format. */
   readonly dummy?: string;
   /** It is needed only with a node at this site. */
@@ -45,12 +47,14 @@ const everyStack = [
     key: "sealingCertificate",
     description: "Required. Certificate (PEM) that encrypts SealedSecrets.",
     file: "tls.crt",
+    isGenerated: true,
     dummy: dummyPem("CERTIFICATE"),
   },
   {
     key: "sealingPrivateKey",
     description: "Required. Private key (PEM) that decrypts SealedSecrets.",
     file: "tls.key",
+    isGenerated: true,
     dummy: dummyPem("PRIVATE KEY"),
   },
 ] as const;
@@ -112,8 +116,11 @@ export const coreSecrets: readonly SecretSpec[] = [
 ];
 
 /** The fix of a missing secret. */
-export const setSecretFix = ({ key, file }: SecretSpec): Fix =>
-  secretFix(`hybrid:${key}`, file === undefined ? {} : { from: file });
+export const setSecretFix = ({ key, file, isGenerated }: SecretSpec): Fix =>
+  secretFix(`hybrid:${key}`, {
+    ...(file !== undefined && { from: file }),
+    ...(isGenerated && { isGenerated }),
+  });
 
 /** The command that sets a secret. */
 export const secretCommand = (secret: SecretSpec): string => setSecretFix(secret).fix;

@@ -34,8 +34,10 @@ export const withStack = (text: string, stack: string): string =>
 export function remedyIn(fix: string, stack?: string): Remedy {
   const [, edit] = /^in the stack file, (.*)$/s.exec(fix) ?? [];
   if (edit !== undefined) return { kind: "edit", edit };
-  const [, key] = /^pulumi config set --secret (\S+)$/.exec(fix) ?? [];
-  if (key !== undefined) return { kind: "secret", key };
+  const [, key, from] =
+    /^(?:pulumi config set --secret|hybrid secret set) (\S+)(?: --from-file (\S+))?$/.exec(fix) ??
+    [];
+  if (key !== undefined) return { kind: "secret", key, ...(from !== undefined && { from }) };
   const changes = changesOf(fix).map((change): Change =>
     /^<.*>$/.test(String(change.value)) ? { ...change, isPlaceholder: true } : change,
   );

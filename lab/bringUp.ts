@@ -63,7 +63,7 @@ async function deploy(
     if (code !== 0) {
       throw new LabError(
         `'pulumi up' failed with exit code ${code}; its messages are above, and in ${directory}/log/pulumi.log. ` +
-          `Fix: run '${makeLab(file)}' again, or 'make lab-down' to start from the beginning`,
+          `Fix: run '${makeLab(file)}' again, or 'hybrid lab down' to start from the beginning`,
       );
     }
     const kubeconfig = String((outputs ?? (await lab.outputs()))["kubeconfig"]);
@@ -85,13 +85,13 @@ async function deploy(
  */
 export function bringUp(options: LabCommand): Promise<number> {
   const { directory, interruption, file } = options;
-  return exclusively(directory, "make lab", async () => {
+  return exclusively(directory, "hybrid lab", async () => {
     const source = readSource({ networks: defaultNetworks, ...options });
     return deploy(options, source).catch((error: unknown) => {
       if (!interruption.aborted) throw error;
       throw new LabError(
         "interrupted: existing resources and the control plane stay. " +
-          `'${makeLab(file)}' continues, 'make lab-down' removes everything`,
+          `'${makeLab(file)}' continues, 'hybrid lab down' removes everything`,
       );
     });
   });

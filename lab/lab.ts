@@ -34,7 +34,7 @@ import { startSupervisor, stopSupervisor } from "./supervisor/control";
 
 export { LabError, type LabNetworks };
 
-/** The lab of `make lab`. */
+/** The lab of `hybrid lab`. */
 export const labDirectory = path.join(projectDirectory(), ".lab", "lab");
 
 /** The networks in `Pulumi.lab.yaml`. */

@@ -9,11 +9,11 @@ import { readSource, readSourceRecord, writeSourceRecord } from "./stackFile/sou
 import { setUpVendors } from "./stackFile/vendors";
 import { exclusively } from "./supervisor/supervisorSocket";
 
-/** Runs the file of an operator's make target on the lab of `make lab`, with this process's arguments. */
+/** Runs the file of an operator's command on the lab of `hybrid lab`, with this process's arguments. */
 export function labCommand(target: string, file: string): void {
   command(async (interruption) => {
-    if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: make lab");
-    return exclusively(labDirectory, `make ${target} STACK=lab`, async () => {
+    if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: hybrid lab");
+    return exclusively(labDirectory, `hybrid ${target} --stack lab`, async () => {
       const place = {
         root: projectDirectory(),
         directory: labDirectory,

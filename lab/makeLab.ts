@@ -3,7 +3,7 @@ import { projectDirectory } from "../config/root";
 import { bringUp } from "./bringUp";
 import { labDirectory } from "./lab";
 
-/* `make lab`. The argument is the stack file. */
+/* `hybrid lab`. The argument is the stack file. */
 
 const say = (text: string): void => {
   process.stdout.write(text);

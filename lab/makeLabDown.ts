@@ -7,7 +7,7 @@ import { claimDrillDirectory } from "./drillLabs";
 import { labDirectory } from "./lab";
 import { takeDown } from "./takeDown";
 
-/* `make lab-down` */
+/* `hybrid lab down` */
 
 const say = (text: string): void => {
   process.stdout.write(text);

@@ -33,7 +33,7 @@ export async function takeDown({
     say("there is no lab\n");
     return 0;
   }
-  await exclusively(directory, "make lab-down", async () => {
+  await exclusively(directory, "hybrid lab down", async () => {
     await stopSupervisor(directory);
     await endProcesses(directory);
     rmSync(directory, { recursive: true, force: true });

@@ -57,7 +57,7 @@ export class Store {
       this.#prepare();
     } catch (error) {
       this.#database.close();
-      const fix = "run 'make lab-down', which deletes the file and its lab";
+      const fix = "run 'hybrid lab down', which deletes the file and its lab";
       throw new Error(`${file}: cannot be opened: ${messageOf(error)}. Fix: ${fix}`, {
         cause: error,
       });

@@ -25,7 +25,7 @@ export class Application {
     return this.connection.ask({ method: "GET", path }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
       throw new Error(
-        `APP=${this.name}: has no volume backup. Fix: name an application with volumes, and set hybrid:appBackups`,
+        `${this.name}: has no volume backup. Fix: name an application with volumes, and set hybrid:appBackups`,
       );
     });
   }

@@ -26,7 +26,7 @@ function selectClaims(all: readonly string[], volume: string): readonly string[]
   if (volume === "") return all;
   if (all.includes(volumeName(volume))) return [volumeName(volume)];
   throw new Error(
-    `VOLUME: expected a volume with a backup, got '${volume}'. Fix: choose from ${all.join(", ")}`,
+    `--volume: expected a volume with a backup, got '${volume}'. Fix: choose from ${all.join(", ")}`,
   );
 }
 
@@ -36,7 +36,7 @@ async function hasNewerData(app: Application, target: Target): Promise<boolean> 
     ...target,
     title: "comparing the volumes with the backup",
     script: compareScript,
-    fix: "REPLACE=1 saves the current files and replaces them without a comparison",
+    fix: "--replace saves the current files and replaces them without a comparison",
     results: /^(differs|updated|deleted) /,
   });
   const differences = lines.filter((line) => !line.startsWith("differs 0 "));
@@ -71,7 +71,7 @@ async function prepare(app: Application, target: Target, isConfirmed: boolean): 
   await app.stop();
   const asks = !isConfirmed && (await hasNewerData(app, target));
   const replaces = asks ? await confirmsReplacement(app.interruption) : isConfirmed;
-  if (asks && !replaces) console.log("Files that exist are kept. REPLACE=1 replaces them.");
+  if (asks && !replaces) console.log("Files that exist are kept. --replace replaces them.");
   await runStep(app, {
     ...target,
     title: "saving the current files",
@@ -96,7 +96,7 @@ async function restore(app: Application, options: Options): Promise<void> {
     claims: [],
     title: "verifying the backup",
     script: verifyScript,
-    fix: `${anotherBackup(app)}, or one volume with VOLUME=<path>. Nothing has changed`,
+    fix: `${anotherBackup(app)}, or one volume with --volume <path>. Nothing has changed`,
   });
   const wasRunning = await app.isRunning();
   const overwrite = await prepare(app, target, isConfirmed).catch(async (error: unknown) => {

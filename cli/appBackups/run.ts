@@ -12,12 +12,19 @@ export function runList(invocation: AppInvocation<{ readonly json: boolean }>): 
   return withApplication(invocation, print, json ? console.error : console.log);
 }
 
-export const runBackup = (invocation: AppInvocation<{ readonly repair: boolean }>): Promise<number> =>
+export const runBackup = (
+  invocation: AppInvocation<{ readonly repair: boolean }>,
+): Promise<number> =>
   withApplication(invocation, async (app) => {
     const template = await app.cronJob("backup");
     if (invocation.options.repair) {
       const fix = "set another hybrid:appBackups.prefix, which starts new repositories";
-      await runStep(app, { title: "repairing the repository", fix, template, script: repairScript });
+      await runStep(app, {
+        title: "repairing the repository",
+        fix,
+        template,
+        script: repairScript,
+      });
     }
     const fix = `if the repository is damaged, run 'hybrid app backup ${app.name} --repair'; otherwise ${bucketFix}`;
     // Not an error: the first run creates the repository.

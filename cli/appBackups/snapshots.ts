@@ -38,7 +38,7 @@ export async function listSnapshots(app: Application): Promise<readonly Snapshot
     isIncomplete: [valueAt(snapshot, "tags")].flat().includes("repaired"),
   }));
   if (snapshots.length > 0) return snapshots.toSorted((a, b) => a.time.localeCompare(b.time));
-  throw new Error(`APP=${app.name}: has no backup yet. Fix: make app-backup APP=${app.name}`);
+  throw new Error(`${app.name}: has no backup yet. Fix: hybrid app backup ${app.name}`);
 }
 
 export const snapshotTable = (snapshots: readonly Snapshot[]): string =>
@@ -67,6 +67,6 @@ export function selectSnapshot(snapshots: readonly Snapshot[], at: string): Snap
         );
   if (selected !== undefined) return selected;
   throw new Error(
-    `AT: expected the id or the day of a backup, got '${at}'. Fix: choose from\n${snapshotTable(snapshots)}`,
+    `--at: expected the id or the day of a backup, got '${at}'. Fix: choose from\n${snapshotTable(snapshots)}`,
   );
 }

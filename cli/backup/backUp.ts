@@ -58,7 +58,7 @@ async function backUpStack(stack: StackInfo, context: BackupContext): Promise<bo
   if (pending.length > 0) {
     log(`${stack.name}: the last run was interrupted. The backup contains its pending operations:`);
     for (const operation of pending) log(`  ${operation}`);
-    log(`  Fix: make recover STACK=${stack.name}`);
+    log(`  Fix: hybrid recover --stack ${stack.name}`);
   }
   const archive: Archive = {
     project,

@@ -35,15 +35,11 @@ function parseArguments(args: readonly string[]) {
   }
 }
 
-const commands = new Map([
-  ["backup", runBackup],
-  ["list", runList],
-  ["restore", runRestore],
-]);
+const commands = { backup: runBackup, list: runList, restore: runRestore };
 
 runMain(async () => {
   const { command = "", stack = "", ...values } = parseArguments(process.argv.slice(2));
-  const run = commands.get(command);
+  const run = Object.entries(commands).find(([name]) => name === command)?.[1];
   if (run === undefined) throw new BackupError(`unknown command, got '${command}'\n${usage}`);
   const options = { ...values, forgetPending: values["forget-pending"] ?? false };
   const code = await run({ directory: process.cwd(), stack, options });

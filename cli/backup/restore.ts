@@ -54,7 +54,7 @@ export async function restore(request: RestoreRequest, context: RestoreContext):
     throw new BackupError(
       `the stack '${stack}' has ${current.deployment.resources.length} resources that differ from the ` +
         "backup. Nothing was changed. Fix, to overwrite them:\n" +
-        `  make state-restore STACK=${stack} REPLACE=1`,
+        `  hybrid state restore --stack ${stack} --replace`,
     );
   }
   restoreStackFile(archive, context);

@@ -43,7 +43,13 @@ export async function runList({
 }: Request<{ readonly json?: boolean }>): Promise<number> {
   const settings = await loadSettings(directory, options, "list");
   const backups = (await new Remote(settings.remote).list()).map(
-    ({ time, project, stack, sizeBytes, isVerified }) => ({ time, project, stack, sizeBytes, isVerified }),
+    ({ time, project, stack, sizeBytes, isVerified }) => ({
+      time,
+      project,
+      stack,
+      sizeBytes,
+      isVerified,
+    }),
   );
   if (options.json === true) {
     log(JSON.stringify(backups, null, 2));
@@ -109,8 +115,7 @@ async function previewRestored(stack: string): Promise<number> {
   process.stderr.write(
     `The state of '${stack}' is restored, but the preview above shows changes or an error. It shows what\n` +
       "changed in the program or the cluster after the backup. If it creates resources that already exist:\n" +
-      `  make recover STACK=${stack}\n`,
+      `  hybrid recover --stack ${stack}\n`,
   );
   return exitCodes.incomplete;
 }
-

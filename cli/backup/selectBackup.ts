@@ -31,7 +31,7 @@ export async function selectBackup(
       [
         `'${stack}' has no backup from ${at.toISOString()} or earlier. Its backups are:`,
         ...backups.map(formatBackup),
-        `Fix: select one with AT, for example: make state-restore STACK=${stack} AT=${oldest.time.toISOString()}`,
+        `Fix: select one with --at, for example: hybrid state restore --stack ${stack} --at ${oldest.time.toISOString()}`,
       ].join("\n"),
     );
   }
@@ -42,7 +42,7 @@ export async function selectBackup(
       ? `'${remote.root}' contains no backups. Fix: check the remote with: rclone lsf --recursive ${shellWord(remote.root)}`
       : `'${remote.root}' has no backup of ${project}/${stack}, only of ${others.join(", ")}.\n` +
           "Fix, if the stack was renamed: restore it under its old name, then rename it:\n" +
-          `  make state-restore STACK=${otherStack}\n  pulumi stack rename ${stack} --stack ${otherStack}`,
+          `  hybrid state restore --stack ${otherStack}\n  pulumi stack rename ${stack} --stack ${otherStack}`,
   );
 }
 
@@ -73,14 +73,14 @@ export async function readBackup(
     if (error instanceof WrongIdentityError) {
       throw new BackupError(
         `${backup.path}: ${error.message}. Fix: use the identity file of one of the recipients ` +
-          "from the time of the backup: IDENTITY=<file>",
+          "from the time of the backup: --identity <file>",
       );
     }
     if (!(error instanceof BackupError)) throw error;
     const before = new Date(backup.time.getTime() - 1).toISOString();
     throw new BackupError(
       `${backup.path}: ${error.message}\n` +
-        `To restore the previous backup: make state-restore STACK=${stack} AT=${before}`,
+        `To restore the previous backup: hybrid state restore --stack ${stack} --at ${before}`,
     );
   }
 }
@@ -104,8 +104,8 @@ export function requireRestorable(
     [
       "the backup contains pending operations of an interrupted run:",
       ...pending.map((operation) => `  ${operation}`),
-      "'pulumi stack import' drops them. 'make recover' then finds resources that exist, so run it before 'pulumi up'. Fix:",
-      `  make state-restore STACK=${stack} FORGET_PENDING=1 && make recover STACK=${stack}`,
+      "'pulumi stack import' drops them. 'hybrid recover' then finds resources that exist, so run it before 'pulumi up'. Fix:",
+      `  hybrid state restore --stack ${stack} --forget-pending && hybrid recover --stack ${stack}`,
     ].join("\n"),
   );
 }

@@ -35,7 +35,7 @@ const integer = (minimum: number) => z.int().min(minimum).max(100_000);
 
 /** All keys of `backup.yaml` with their defaults. */
 const settingsSchema = z.strictObject({
-  /** Where the backups are stored. `REMOTE=` overrides it for one run. */
+  /** Where the backups are stored. `--remote` overrides it for one run. */
   remote: remoteSchema,
   /** age public keys. Each of their identities decrypts the backups. */
   recipients: z.array(recipientSchema).default([]),
@@ -53,7 +53,7 @@ const settingsSchema = z.strictObject({
 export type Settings = z.output<typeof settingsSchema>;
 
 const fixes = {
-  remote: `create a remote with 'rclone config', then set remote in ${settingsFile}, or REMOTE=<name>:<path> for one run`,
+  remote: `create a remote with 'rclone config', then set remote in ${settingsFile}, or use --remote <name>:<path> for one run`,
   recipients: "use the public key that this command prints: age-keygen -y identity.txt",
 };
 
@@ -99,7 +99,7 @@ export async function loadSettings(
   const problems = [
     ...otherProblems,
     ...format(issues.filter(isOverride)).map((line) =>
-      line.replace(/^(line \d+: )?remote/, "REMOTE"),
+      line.replace(/^(line \d+: )?remote/, "--remote"),
     ),
     ...[
       ...yaml.problems,

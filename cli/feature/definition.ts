@@ -9,6 +9,6 @@ export const featureCommand = defineCommand({
     { name: "[argument...]", description: "the arguments of its command; options follow --" },
   ],
   needs: () => ({ tools: ["pulumi"], passphrase: "stored" }),
-  examples: ["hybrid feature <key> -- --help"],
+  examples: ["hybrid feature <key> <argument>"],
   load: () => import("./run"),
 });

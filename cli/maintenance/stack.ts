@@ -23,7 +23,7 @@ export type DeployedNode = NodeSettings & { readonly address: string };
 
 export interface StackRequest {
   readonly name: string;
-  /** The command that runs, for messages: `make upgrade STACK=prod`. */
+  /** The command that runs, for messages: `hybrid upgrade --stack prod`. */
   readonly command: string;
   readonly signal: AbortSignal;
   readonly log: (line: string) => void;

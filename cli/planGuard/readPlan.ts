@@ -83,7 +83,7 @@ function rejectOtherDocuments(value: unknown): void {
 function rejectSecrets(text: string, { config }: Preview): void {
   const hasSecret = stackSchemaOf(features).secrets.some(({ key, dummy }) => {
     const value = config[`hybrid:${key}`];
-    // `make preview` uses dummy secrets.
+    // `hybrid preview` uses dummy secrets.
     return ![undefined, maskedSecret, dummy, dummySetting].includes(value as string);
   });
   if (!hasSecret && !plaintextSecret.test(text)) return;

@@ -53,4 +53,3 @@ export function run({ args, options }: Pick<Invocation<Options>, "args" | "optio
   process.stdout.write(json ? `${JSON.stringify(result, null, 2)}\n` : text);
   return result.isRefused ? exitCodes.failure : exitCodes.success;
 }
-

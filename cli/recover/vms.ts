@@ -48,7 +48,7 @@ export function withVms(
       const settings = withoutPlaceholders(newState?.inputs ?? {}) as Readonly<
         Record<string, unknown>
       >;
-      const initErrors = ["'make recover' has not read this VM"];
+      const initErrors = ["'hybrid recover' has not read this VM"];
       return { id: idOf(vm), inputs: settings, outputs: settings, initErrors };
     });
   }

@@ -60,7 +60,7 @@ export async function validateMachineConfigs(
     if (!(error instanceof MissingProgramError)) throw error;
   });
   if (secrets === undefined) {
-    return "machine configs: not validated, talosctl is missing. Fix: make tools";
+    return "machine configs: not validated, talosctl is missing. Fix: hybrid tools";
   }
   const { nodes, talosPatches } = settings;
   const outputs = await Promise.all(nodes.map((node) => rejection(settings, node, secrets)));
@@ -68,7 +68,7 @@ export async function validateMachineConfigs(
   const distinct = [...new Set(reasons)].filter((reason) => reason !== "");
   if (distinct.length === 0) return undefined;
   if (isOutdated(settings.cluster.talosVersion)) {
-    return "machine configs: not validated, the talosctl on PATH is too old. Fix: make tools";
+    return "machine configs: not validated, the talosctl on PATH is too old. Fix: hybrid tools";
   }
   if (JSON.stringify(talosPatches).includes(JSON.stringify(dummySetting))) {
     return `machine configs: not validated, hybrid:talosPatches has encrypted values. With "${dummySetting}" in their place, Talos reports: ${distinct.join("; ")}`;

@@ -35,6 +35,6 @@ export async function isResponding(stack: Stack, node: DeployedNode): Promise<bo
   if (!(await isNodeReady())) return false;
   throw new Error(
     `${node.name} is running, but its Talos API at ${node.address} does not respond. ` +
-      `Fix: check the connection from this machine. If the node is at fault, run: ${stack.command} LOST=1`,
+      `Fix: check the connection from this machine. If the node is at fault, run: ${stack.command} --lost`,
   );
 }

@@ -119,12 +119,12 @@ export function refusals(plan: Plan, consent: Consent, command: string): readonl
     ...refusal(
       "data would be lost",
       consent.deletesData ? [] : volumes.filter((one) => !isRecoverable(one)).map(describeVolume),
-      `repair the other replicas, or back up the data and run: ${command} DELETE_DATA=1`,
+      `repair the other replicas, or back up the data and run: ${command} --delete-data`,
     ),
     ...refusal(
       "GPU",
       hasGpu && !consent.resetsGpu ? ["it may not work again until the Proxmox host restarts"] : [],
-      `when you can restart the host, run: ${command} GPU=1`,
+      `when you can restart the host, run: ${command} --gpu`,
     ),
   ];
 }

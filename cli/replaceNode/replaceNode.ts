@@ -51,7 +51,7 @@ function nodeNamed({ name, nodes }: Stack, nodeName: string): DeployedNode {
   const names = nodes.map((one) => one.name);
   const similar = nearest(nodeName, names);
   throw new Error(
-    `NODE: not a deployed node of the stack ${name}, got '${nodeName}'.` +
+    `node: not a deployed node of the stack ${name}, got '${nodeName}'.` +
       `${similar === undefined ? "" : ` Did you mean '${similar}'?`} Fix: use one of ${names.join(", ")}`,
   );
 }
@@ -77,7 +77,7 @@ async function confirmedPlan(
   await preview(stack, node, true);
   stack.log(text);
   if (!request.isConfirmed && !(await confirm(`Replace ${node.name}?`, stack.signal))) {
-    throw new Error(`Not confirmed. Without a question: ${stack.command} YES=1`);
+    throw new Error(`Not confirmed. Without a question: ${stack.command} --yes`);
   }
   // The question may have been open for a long time.
   const plan = await checkedPlan(stack, node, request);

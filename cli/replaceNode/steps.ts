@@ -17,7 +17,7 @@ async function removePods(stack: Stack, { node, responds }: Plan): Promise<void>
   if (responds) {
     await drain(stack, node.name).catch((error: unknown) => {
       stack.signal.throwIfAborted();
-      const hint = "If the node cannot stop its pods, add LOST=1 to the command.";
+      const hint = "If the node cannot stop its pods, add --lost to the command.";
       throw new Error(`${messageOf(error)}\n${hint}`, { cause: error });
     });
     return;

@@ -18,7 +18,7 @@ export async function versionRefusals(
 ): Promise<readonly string[]> {
   if ((await Journal.read(api)).progress !== undefined) {
     return [
-      `an upgrade is unfinished. Fix: finish it, or run: make upgrade STACK=${name} ABANDON=1`,
+      `an upgrade is unfinished. Fix: finish it, or run: hybrid upgrade --stack ${name} --abandon`,
     ];
   }
   const deployed = deployedVersions(resources);

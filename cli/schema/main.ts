@@ -8,7 +8,11 @@ import { generatedFiles } from "./schemaFiles";
 
 /* `make schema` writes the files that are generated from the schema, the rules and the commands. */
 
-const files = { ...generatedFiles(), [rulePage]: withRuleTable(features), [commandPage]: commandReference() };
+const files = {
+  ...generatedFiles(),
+  [rulePage]: withRuleTable(features),
+  [commandPage]: commandReference(),
+};
 for (const [name, text] of Object.entries(files)) {
   writeFileSync(path.join(packageDirectory, name), text);
   process.stdout.write(`${name}\n`);

@@ -34,7 +34,7 @@ function stackFileSchema(features: Features): JsonObject {
         {
           type: "object",
           properties: { secure: { type: "string" } },
-          description: `${description} Encrypted; set it with \`pulumi config set --secret\`.`,
+          description: `${description} Encrypted; set it with \`hybrid secret set\`.`,
         },
       ] as const,
   );
@@ -172,7 +172,7 @@ export function stackFileKeys(
 const ruleNames: Readonly<Record<ChangeRule["kind"], string>> = {
   "in place": "In place.",
   "node by node": "Node by node.",
-  upgrade: "By `make upgrade`.",
+  upgrade: "By `hybrid upgrade`.",
   refused: "",
 };
 
@@ -255,7 +255,7 @@ function configurationReference(features: Features): string {
     ruleDescriptions,
     ...sections,
     "## Secrets",
-    "Set each with `pulumi config set --stack <stack> --secret hybrid:<key>`. A preview lists the missing ones.",
+    "Set each with `hybrid secret set <key> --stack <stack>`. `hybrid secret list` shows the missing ones.",
     [
       "| key | change | meaning |",
       "| --- | --- | --- |",

@@ -45,7 +45,10 @@ export function run(invocation: Invocation<{ readonly json: boolean }>): number 
     const [state, fix] = [secrets.stateOf(key), needed.get(key)];
     const entry = { key: shortKey(key), isNeeded: fix !== undefined, state };
     if (fix === undefined || state === "set") return entry;
-    return { ...entry, fix: remedyText((state === "missing" ? fix : secretFix(key)).remedy, stack) };
+    return {
+      ...entry,
+      fix: remedyText((state === "missing" ? fix : secretFix(key)).remedy, stack),
+    };
   });
   const rows = entries.map(({ key, isNeeded, state, fix }) => [
     key,

@@ -27,7 +27,8 @@ function specOf(word: string): SecretSpec | undefined {
     shortKey(word).replace(/=.*/s, ""),
     knownSecrets.map(({ key }) => key),
   );
-  const fix = meant === undefined ? "use a key of 'hybrid secret list'" : `hybrid secret set ${meant}`;
+  const fix =
+    meant === undefined ? "use a key of 'hybrid secret list'" : `hybrid secret set ${meant}`;
   throw new UsageError(`key: expected a secret of the stack file, or apps:<key>. Fix: ${fix}`);
 }
 
@@ -52,7 +53,8 @@ async function readValue(
       throw new UsageError(`--from-file: ${messageOf(error)}. Fix: correct the path`);
     }
   }
-  if (!process.stdin.isTTY) return decodeText(await buffer(addAbortSignal(interruption, process.stdin)));
+  if (!process.stdin.isTTY)
+    return decodeText(await buffer(addAbortSignal(interruption, process.stdin)));
   if (spec?.file === undefined) return ask(key, interruption);
   throw new UsageError(
     `${key}: has several lines. Fix: hybrid secret set ${key} --from-file ${spec.file} --stack ${stack}`,
@@ -73,7 +75,9 @@ export async function run(invocation: SetInvocation): Promise<number> {
   secrets.refuseMisreadValues();
   const value = cleanValue(await readValue(invocation, key, spec), spec);
   if (value.trim() === "") {
-    throw new UsageError(`${key}: expected a value, got none. Fix: type it, or use --from-file <file>`);
+    throw new UsageError(
+      `${key}: expected a value, got none. Fix: type it, or use --from-file <file>`,
+    );
   }
   await secrets.set(spec === undefined ? key : fullKey(key), value);
   console.log(`${key} is set in Pulumi.${invocation.stack}.yaml. 'hybrid up' applies it.`);

@@ -42,7 +42,9 @@ export class StackSecrets {
       interrupts: "nobody",
     });
     if (code === 0) return;
-    const fix = stderr.includes("no stack named") ? `. Fix: hybrid init --stack ${this.#stack}` : "";
+    const fix = stderr.includes("no stack named")
+      ? `. Fix: hybrid init --stack ${this.#stack}`
+      : "";
     throw new Error(`${key}: was not set: ${stderr.trim().replace(/^error: /, "")}${fix}`);
   }
 }

@@ -29,7 +29,7 @@ export function earlierRunRefusals(
   wanted: Target,
   command: string,
 ): readonly string[] {
-  const giveUp = `'${command} ABANDON=1'`;
+  const giveUp = `'${command} --abandon'`;
   if (holder !== undefined && !isDeadLocalProcess(holder)) {
     const fix =
       holder.host === hostname()
@@ -57,7 +57,7 @@ export function schematicRefusals(
   if (step.schematic.to === schematicIdOf(nodeInstaller(settings, node))) return [];
   return [
     `the step '${describeStep(step)}' is unfinished, and the stack file has another schematic. ` +
-      `Fix: set the earlier extensions and finish it, or give it up with '${command} ABANDON=1'`,
+      `Fix: set the earlier extensions and finish it, or give it up with '${command} --abandon'`,
   ];
 }
 

@@ -89,5 +89,5 @@ export const gpuRefusals = (
     .map(
       ({ name }) =>
         `${name}: its GPU may hang after a reboot, until the Proxmox host restarts. ` +
-        `Fix: when you can restart the host, run '${command} GPU=1'`,
+        `Fix: when you can restart the host, run '${command} --gpu'`,
     );

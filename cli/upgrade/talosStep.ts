@@ -136,7 +136,7 @@ export function talosRollback(
       ? `hcloud server reset ${node.name}`
       : `qm reset ${node.vmId}   # on the Proxmox host`;
   return [
-    `  make credentials STACK=${name}`,
+    `  hybrid credentials --stack ${name}`,
     `  ${client} ${schematic === undefined ? "version" : "get extensions"}`,
     `Only if the node reports ${schematic === undefined ? to : `the schematic ${schematic.to}`}:`,
     `  ${client} rollback`,

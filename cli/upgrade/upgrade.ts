@@ -103,7 +103,7 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
 
   if (!consent.yes && !(await confirm(`Upgrade ${stack.name} to ${goal}?`, signal))) {
     throw new Error(
-      `Not confirmed; nothing was changed. Without a terminal, use '${command} YES=1'.`,
+      `Not confirmed; nothing was changed. Without a terminal, use '${command} --yes'.`,
     );
   }
   if (isNew) refuse(await pullImages(stack, steps));
@@ -118,7 +118,7 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     // If the API is down, the next run finds that this process has ended.
     await journal.update({ holder: undefined }).catch(() => undefined);
     throw new Error(
-      `${messageOf(error)}\nThe same command continues the upgrade; '${command} ABANDON=1' gives it up. ` +
+      `${messageOf(error)}\nThe same command continues the upgrade; '${command} --abandon' gives it up. ` +
         `The etcd snapshot from its start is ${snapshot}.`,
       { cause: error },
     );

@@ -32,9 +32,7 @@ export function appConfiguration(
   const configSecret = (key: string): pulumi.Output<string> => {
     const value = configSecrets[key];
     if (value !== undefined) return value;
-    throw new pulumi.RunError(
-      `apps:${key} is missing. Fix: pulumi config set --secret apps:${key}`,
-    );
+    throw new pulumi.RunError(`apps:${key} is missing. Fix: hybrid secret set apps:${key}`);
   };
   const randomText = (noun: string, length: number): pulumi.Output<string> =>
     new random.RandomPassword(

@@ -14,7 +14,7 @@ const read = (api: Connection, path: string): Promise<Json> =>
   });
 
 /**
- * `make app-restore` stops an application and suspends its backups. The provider would overwrite the 0 replicas.
+ * `hybrid app restore` stops an application and suspends its backups. The provider would overwrite the 0 replicas.
  *
  * @throws Error while a restore is not complete
  */
@@ -24,7 +24,7 @@ export async function rejectUnfinishedRestore(api: Connection, app: string): Pro
   if (valueAt(await read(api, deploymentPath(app)), "spec", "replicas") !== 0) return;
   throw new Error(
     `application '${app}': its restore is running or was interrupted, so its files may be incomplete. ` +
-      `Fix: complete 'make app-restore APP=${app}', then run 'pulumi up' again`,
+      `Fix: complete 'hybrid app restore ${app}', then run 'pulumi up' again`,
   );
 }
 

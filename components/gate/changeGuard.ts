@@ -14,7 +14,7 @@ import { deployedApps } from "../apps/deployedApps";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
 
-/** The error for versions that only `make upgrade` may apply to the deployed nodes of the stack file. */
+/** The error for versions that only `hybrid upgrade` may apply to the deployed nodes of the stack file. */
 export function pendingUpgrade(
   { cluster, nodes: listed }: Settings,
   deployed: readonly DeployedNode[],

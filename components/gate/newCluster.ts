@@ -49,7 +49,7 @@ export async function rejectSecondBootstrap(
   if (running.length === 0) return;
   throw new Error(
     "this cluster was bootstrapped before, but the Pulumi state does not contain the bootstrap: etcd runs on " +
-      `${running.join(", ")}. Nothing was changed. Fix: run 'make recover STACK=${stack}', ` +
+      `${running.join(", ")}. Nothing was changed. Fix: run 'hybrid recover --stack ${stack}', ` +
       "then 'pulumi up' again.",
   );
 }

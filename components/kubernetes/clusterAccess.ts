@@ -38,7 +38,7 @@ interface Entry {
   readonly values: JsonObject;
 }
 
-const newFile = "run 'make credentials', and set KUBECONFIG to the file that it writes";
+const newFile = "run 'hybrid credentials', and set KUBECONFIG to the file that it writes";
 
 /** Ignoring one of these would send requests as another user or by another route. */
 const unsupportedKeys = {
@@ -154,7 +154,7 @@ export const accessOfText = (text: string, contextName?: string): ClusterAccess 
 export function accessOfFiles(files: string): ClusterAccess {
   const existing = files.split(path.delimiter).filter((file) => existsSync(file));
   if (existing.length === 0) {
-    throw new Error(`${files}: no such file. Fix: run 'make credentials', or set KUBECONFIG`);
+    throw new Error(`${files}: no such file. Fix: run 'hybrid credentials', or set KUBECONFIG`);
   }
   const access = accessOf(existing.map((file) => parseKubeconfig(file, readKubeconfig(file))));
   try {

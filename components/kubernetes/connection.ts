@@ -104,7 +104,7 @@ export class Connection {
           status,
           "Unauthorized",
           `the Kubernetes API at ${this.server} rejects the credentials (Unauthorized). ` +
-            "Fix: renew the token, or write a new kubeconfig with: make credentials",
+            "Fix: renew the token, or write a new kubeconfig with: hybrid credentials",
         );
       }
       // The server is overloaded or still registers a new kind. It has not processed the request.

@@ -127,7 +127,7 @@ export function proxmoxMachine(
   // For a disk that only this run's refresh has found. An error in an update would stop it halfway.
   if (pulumi.runtime.isDryRun() && replacedNode() === undefined) {
     pulumi.all([vm.disks, vm.started]).apply(([disks, isStarted]) => {
-      // A killed run can leave a stopped VM with the size of its image, which `make recover` replaces.
+      // A killed run can leave a stopped VM with the size of its image, which `hybrid recover` replaces.
       if (isStarted === false) return;
       const message = systemDiskError(node, diskDatastore, disks, pulumi.getStack());
       if (message === undefined) return;

@@ -46,7 +46,7 @@ function fixedSettings(inputs: unknown): ReadonlyMap<Key, string> {
 /**
  * The error for a change that a running node cannot take; undefined for any other change.
  *
- * @param isUpgrade whether `make upgrade` makes the change, which has checked the versions
+ * @param isUpgrade whether `hybrid upgrade` makes the change, which has checked the versions
  */
 export function fixedSettingChange(
   nodeName: string,

@@ -82,7 +82,7 @@ export async function pendingSchematics(
     const changes = pending.filter((one) => one.path === path).map(({ change }) => change);
     return (
       `hybrid:${path}: another Talos schematic is pending on ${changes.join(", ")}. ` +
-      `Running nodes keep their extensions until an upgrade installs it. Fix: make upgrade STACK=${stack}`
+      `Running nodes keep their extensions until an upgrade installs it. Fix: hybrid upgrade --stack ${stack}`
     );
   });
 }

@@ -39,7 +39,7 @@ const guarded = [
   ["cluster.kubernetesVersion", "machine", "kubelet"],
 ] as const;
 
-/** The error for a change of a node's documents that only `make upgrade` may make. */
+/** The error for a change of a node's documents that only `hybrid upgrade` may make. */
 export function versionChange(
   before: readonly Json[],
   after: readonly Json[],
@@ -50,7 +50,7 @@ export function versionChange(
     if (!old || !wanted || old === wanted) continue;
     if (key === "cluster.kubernetesVersion" && minorDistance(old, wanted) === 0) continue;
     const got = `got ${formatValue(wanted)} for ${formatValue(old)}`;
-    const upgrade = `make upgrade STACK=${stack}`;
+    const upgrade = `hybrid upgrade --stack ${stack}`;
     const obstacle = versionObstacle(old, wanted);
     return obstacle === undefined
       ? `hybrid:${key}: 'pulumi up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`

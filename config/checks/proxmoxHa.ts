@@ -5,7 +5,7 @@ import type { Check } from "./check";
 /** The installer of Proxmox VE creates these on each host. */
 const localDatastores: readonly string[] = ["local", "local-btrfs", "local-lvm", "local-zfs"];
 
-/** Rejects HA with disks that are known to stay on their host. `make doctor` asks Proxmox about the others. */
+/** Rejects HA with disks that are known to stay on their host. `hybrid doctor` asks Proxmox about the others. */
 export const proxmoxHa: Check = ({ sites }) => {
   const { ha, diskDatastore, volumeDatastore, moreVolumeDatastores } = sites?.home?.proxmox ?? {};
   if (ha !== true) return [];

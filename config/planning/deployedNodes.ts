@@ -111,7 +111,7 @@ function vmOf(common: Common, vm: JsonObject): DeployedVm {
     zone: textAt(labels, "topology.kubernetes.io/zone"),
     bridge: textAt(device, "bridge"),
     vlanId: numberAt(device, "vlanId") || undefined,
-    // A killed run can leave a stopped VM with the size of its image, which `make recover` replaces.
+    // A killed run can leave a stopped VM with the size of its image, which `hybrid recover` replaces.
     systemDiskGiB: vm["started"] === false ? undefined : numberAt(disk, "size") || undefined,
     diskDatastore: textAt(disk, "datastoreId") || undefined,
     hasGpu: textAt(labels, gpuLabelKey) === "true",

@@ -29,13 +29,10 @@ jobs:
         with:
           node-version: "24"
           cache: npm
-      # Without a command, the action only installs the CLI.
-      - uses: pulumi/actions@v7
-        with:
-          pulumi-version: 3.259.0
-      - run: sudo apt-get update && sudo apt-get install -y rclone
-      # Exit code 2, for a check that could not run, fails the job too.
-      - run: make doctor STACK="$STACK" OPTIONS='--only copies --only state-backup --only prices'
+      - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - run: hybrid tools
+      # Exit code 3, for a check that could not run, fails the job too.
+      - run: hybrid doctor --stack "$STACK" --only copies --only state-backup --only prices
         env:
           RCLONE_CONFIG: ${{ runner.temp }}/rclone.conf
           RCLONE_CONFIG_GDRIVE_TYPE: drive

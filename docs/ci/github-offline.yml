@@ -24,4 +24,5 @@ jobs:
         with:
           node-version: "24"
           cache: npm
-      - run: make preview STACK="$STACK"
+      - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - run: hybrid preview --stack "$STACK"

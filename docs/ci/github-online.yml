@@ -31,13 +31,10 @@ jobs:
         with:
           node-version: "24"
           cache: npm
-      # Without a command, the action only installs the CLI.
-      - uses: pulumi/actions@v7
-        with:
-          pulumi-version: 3.259.0
-      - run: make build .tools/bin/helm
+      - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - run: hybrid tools
       # Replaces the stack's Hetzner token by a read-only one. The preview shows an update of the provider.
-      - run: printf %s "$HCLOUD_READ_TOKEN" | pulumi config set --stack "$STACK" --secret hybrid:hcloudToken
+      - run: printf %s "$HCLOUD_READ_TOKEN" | hybrid secret set hcloudToken --stack "$STACK"
         env:
           HCLOUD_READ_TOKEN: ${{ secrets.HCLOUD_READ_TOKEN }}
       - run: >-
@@ -46,7 +43,7 @@ jobs:
           { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
       # Exit code 1: the plan is refused. 2: the plan could not be checked.
       - run: >-
-          node bin/tools/planGuard/main.js --overrides plan-guard.yaml --summary summary.md plan.json
+          hybrid plan-guard --overrides plan-guard.yaml --summary summary.md plan.json
       - if: always()
         run: test ! -f summary.md || gh pr comment "$NUMBER" --edit-last --create-if-none --body-file summary.md
         env:

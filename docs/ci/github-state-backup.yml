@@ -21,7 +21,7 @@ concurrency:
 
 jobs:
   apply:
-    # The runner reaches the home LAN and ports 6443 and 50000 of every node, and has git, make and rclone.
+    # The runner reaches the home LAN and ports 6443 and 50000 of every node, and has git.
     runs-on: self-hosted
     timeout-minutes: 120
     env:
@@ -40,11 +40,8 @@ jobs:
         with:
           node-version: "24"
           cache: npm
-      # Without a command, the action only installs the CLI.
-      - uses: pulumi/actions@v7
-        with:
-          pulumi-version: 3.259.0
-      - run: make build
+      - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - run: hybrid tools
       # Checked again: the state may have changed since the pull request, and a direct push had no check.
       - if: github.event_name == 'push'
         run: >-
@@ -52,13 +49,13 @@ jobs:
           --json --show-sames > plan.json ||
           { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
       - if: github.event_name == 'push'
-        run: node bin/tools/planGuard/main.js --overrides plan-guard.yaml plan.json
+        run: hybrid plan-guard --overrides plan-guard.yaml plan.json
       - if: github.event_name == 'push'
         run: pulumi up --stack "$STACK" --policy-pack policies --yes --non-interactive
       # Also after a failed apply, which has changed the state too. The recipients are in backup.yaml;
       # the runner needs no age private key.
       - if: always()
-        run: make state-backup STACK="$STACK"
+        run: hybrid state backup --stack "$STACK"
         env:
           RCLONE_CONFIG: ${{ runner.temp }}/rclone.conf
           RCLONE_CONFIG_GDRIVE_TYPE: drive

@@ -9,4 +9,6 @@ preview:
   # A new commit cancels the preview of the previous one.
   interruptible: true
   script:
-    - make preview STACK="$STACK"
+    - npm ci
+    - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
+    - hybrid preview --stack "$STACK"

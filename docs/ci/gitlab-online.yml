@@ -16,18 +16,18 @@ preview:
   cache:
     paths: [.pulumi-home/plugins]
   before_script:
-    - curl -fsSL https://get.pulumi.com | sh -s -- --version 3.259.0
-    - export PATH=$HOME/.pulumi/bin:$PATH
+    - npm ci
+    - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
   script:
-    - make build .tools/bin/helm
+    - hybrid tools
     # Replaces the stack's Hetzner token by a read-only one. The preview shows an update of the provider.
-    - printf %s "$HCLOUD_READ_TOKEN" | pulumi config set --stack "$STACK" --secret hybrid:hcloudToken
+    - printf %s "$HCLOUD_READ_TOKEN" | hybrid secret set hcloudToken --stack "$STACK"
     - >-
       pulumi preview --stack "$STACK" --policy-pack policies --non-interactive
       --json --show-sames > plan.json ||
       { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
     # Exit code 1: the plan is refused. 2: the plan could not be checked.
-    - node bin/tools/planGuard/main.js --overrides plan-guard.yaml --summary summary.md plan.json
+    - hybrid plan-guard --overrides plan-guard.yaml --summary summary.md plan.json
   after_script:
     - >-
       test ! -f summary.md || curl -fsS --request POST --header "PRIVATE-TOKEN: $NOTES_TOKEN"

@@ -16,10 +16,9 @@ variables:
   before_script:
     # GitLab does not guarantee the order of waiting jobs, so each applies the newest commit of the branch.
     - git fetch --depth 1 origin "$CI_DEFAULT_BRANCH" && git checkout --quiet --force FETCH_HEAD
-    - apt-get update && apt-get install -y --no-install-recommends rclone
-    - curl -fsSL https://get.pulumi.com | sh -s -- --version 3.259.0
-    - export PATH=$HOME/.pulumi/bin:$PATH
-    - make build
+    - npm ci
+    - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
+    - hybrid tools
 
 apply:
   extends: .state
@@ -32,13 +31,13 @@ apply:
       pulumi preview --stack "$STACK" --policy-pack policies --non-interactive
       --json --show-sames > plan.json ||
       { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
-    - node bin/tools/planGuard/main.js --overrides plan-guard.yaml plan.json
+    - hybrid plan-guard --overrides plan-guard.yaml plan.json
     - pulumi up --stack "$STACK" --policy-pack policies --yes --non-interactive
   # Also after a failed apply, which has changed the state too. GitLab ignores a failure here; the daily
   # job reports it.
   after_script:
-    - export PATH=$HOME/.pulumi/bin:$PATH
-    - make state-backup STACK="$STACK"
+    - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
+    - hybrid state backup --stack "$STACK"
 
 state-backup:
   extends: .state
@@ -47,4 +46,4 @@ state-backup:
     - if: $CI_PIPELINE_SOURCE == "web"
   timeout: 30m
   script:
-    - make state-backup STACK="$STACK"
+    - hybrid state backup --stack "$STACK"

@@ -41,7 +41,7 @@ export class ControlPlaneProcess {
     if (this.#child !== undefined) return;
     if (this.#quickExits >= quickExitsAllowed) {
       throw new Error(
-        `${this.name} exits repeatedly, see ${this.logFile}. Fix: make lab-down, then make lab`,
+        `${this.name} exits repeatedly, see ${this.logFile}. Fix: hybrid lab down, then hybrid lab`,
       );
     }
     const log = openSync(this.logFile, "a", 0o600);

@@ -27,18 +27,17 @@ export class Terminal {
     const bin = path.join(directory, "bin");
     mkdirSync(bin, { recursive: true, mode: 0o700 });
     const node = (file: string): string => ["exec node", ...program(file).map(quoted)].join(" ");
+    const hybrid = `${node("lab/runbooks/hybrid.ts")} "$@"`;
     const scripts = {
       pulumi: pulumiScript(lab, options.root),
       hcloud: `${node("lab/runbooks/hcloud.ts")} ${quoted(lab.directory)} "$@"`,
       qm: `${node("lab/runbooks/qm.ts")} ${quoted(lab.directory)} "$@"`,
-      // The targets that the drills use.
-      make: [
-        'target="$1" stack="${2#STACK=}"; shift; case "$target" in',
-        `render) ${node("cli/render/main.ts")} "$stack" ;;`,
-        `credentials) ${node("cli/credentials/main.ts")} "$stack" ;;`,
+      hybrid: [
+        'case "$1" in',
         // The other checks would call the real vendors. A drill reads the report, also with problems.
-        `doctor) (${node("cli/doctor/main.ts")} --stack "$stack" --only certificates) || [ $? = 1 ] ;;`,
-        `replace-node) : "$HCLOUD_ENDPOINT"; ${node("cli/replaceNode/main.ts")} "$@" 1>&2 ;;`,
+        `doctor) (${hybrid} --only certificates) || [ $? = 1 ] ;;`,
+        `replace-node) : "$HCLOUD_ENDPOINT"; ${hybrid} 1>&2 ;;`,
+        `render | credentials | secret) ${hybrid} ;;`,
         "*) exit 2 ;; esac",
       ].join("\n"),
     };

@@ -7,15 +7,15 @@ import { Lab, LabError, labDirectory } from "../lab";
 import { exclusively } from "../supervisor/supervisorSocket";
 import { endEngines, unlockLab } from "./recoverLab";
 
-/* `make recover STACK=lab` */
+/* `hybrid recover --stack lab` */
 
 const say = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
 command(async () => {
-  if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: make lab");
-  return exclusively(labDirectory, "make recover STACK=lab", async () => {
+  if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: hybrid lab");
+  return exclusively(labDirectory, "hybrid recover --stack lab", async () => {
     const lab = new Lab({ root: projectDirectory(), directory: labDirectory });
     await lab.start();
     await endEngines(labDirectory, say);
@@ -24,7 +24,7 @@ command(async () => {
         engine: (args) => lab.pulumi(args),
         unlock: () => unlockLab(lab),
         findNumber: simulatedHetzner(lab.world),
-        nextCommand: "make lab",
+        nextCommand: "hybrid lab",
       },
       say,
     );

@@ -46,7 +46,7 @@ const wasKilled = ({ backendUrl }: Lab): boolean =>
 export async function recoverKilled(lab: Lab, say: (line: string) => void): Promise<void> {
   await endEngines(lab.directory, say);
   if (!wasKilled(lab)) return;
-  say("the last run was killed: recovering, as 'make recover STACK=lab' does …");
+  say("the last run was killed: recovering, as 'hybrid recover --stack lab' does …");
   const { adopted, problems } = await recoverLab(lab);
   for (const { urn } of adopted) say(`took over ${urn}`);
   for (const problem of problems) say(`NOT looked up: ${problem}`);

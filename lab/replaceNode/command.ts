@@ -4,7 +4,7 @@ import { withHetznerApi } from "../runbooks/hetznerApi";
 import { runCommand } from "../upgrade/command";
 
 /**
- * Runs the command of `make replace-node` in a drill, and confirms its plan.
+ * Runs the command of `hybrid replace-node` in a drill, and confirms its plan.
  *
  * @param switches such as `LOST=1`
  */

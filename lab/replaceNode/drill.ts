@@ -48,7 +48,7 @@ const undrainable = (node: string): Replacement => {
       await cluster
         .client()
         .apply({ ...pod, metadata, spec: { nodeName: node, containers } }, ownership);
-      checkEnd(context, await runReplaceNode(context.stage, node), "add LOST=1 to the command");
+      checkEnd(context, await runReplaceNode(context.stage, node), "add --lost to the command");
     },
     verify: async (context, cluster) => {
       const left = await cluster.client().get({ ...pod, ...metadata });

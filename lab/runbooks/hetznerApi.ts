@@ -6,7 +6,7 @@ import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { protectServer } from "../../simulation/hetzner/servers";
 import type { Lab } from "../lab";
 
-/** Serves the two requests that `make replace-node` sends to Hetzner, while `work` runs. */
+/** Serves the two requests that `hybrid replace-node` sends to Hetzner, while `work` runs. */
 export async function withHetznerApi<T>(
   lab: Lab,
   work: (endpoint: string) => Promise<T>,

@@ -25,7 +25,7 @@ export const etcdRestore = {
 };
 
 export const stateRestore = {
-  /** As `make state-backups` and `make state-restore`. */
+  /** As `hybrid state backups` and `hybrid state restore`. */
   list: 'node "$PROGRAM" list --remote "$REMOTE"',
   restore:
     'node "$PROGRAM" restore --stack prod --identity "$IDENTITY" --at "$TIME" --remote "$REMOTE"',

@@ -56,7 +56,7 @@ function fileSource({ root, directory, networks }: SourceOptions, file: string):
   const location = path.resolve(root, file);
   if (!existsSync(location) || !statSync(location).isFile()) {
     throw new LabError(
-      `FILE: expected a stack file, got ${formatValue(file)}. Fix: write a path such as FILE=Pulumi.prod.yaml`,
+      `--file: expected a stack file, got ${formatValue(file)}. Fix: write a path such as --file Pulumi.prod.yaml`,
     );
   }
   const { text } = readStackFileAt(location, features);
@@ -66,7 +66,7 @@ function fileSource({ root, directory, networks }: SourceOptions, file: string):
 }
 
 /**
- * Reads and checks the stack file of `make lab`. It writes nothing.
+ * Reads and checks the stack file of `hybrid lab`. It writes nothing.
  *
  * @throws Error if the file is invalid, or describes another cluster than the one in `directory`
  */
@@ -78,7 +78,7 @@ export function readSource(options: SourceOptions): Source {
   if (cluster !== name && last !== file) {
     throw new LabError(
       `the lab runs the cluster ${formatValue(cluster)} of ${last ?? "Pulumi.lab.yaml"}, got ${formatValue(name)}. ` +
-        `Fix: run '${makeLab(last)}' to keep it, or 'make lab-down' first`,
+        `Fix: run '${makeLab(last)}' to keep it, or 'hybrid lab down' first`,
     );
   }
   return source;
@@ -86,4 +86,4 @@ export function readSource(options: SourceOptions): Source {
 
 /** The command that deploys a stack file. */
 export const makeLab = (file: string | undefined): string =>
-  file === undefined ? "make lab" : `make lab FILE=${shellWord(file)}`;
+  file === undefined ? "hybrid lab --stack lab" : `hybrid lab --file ${shellWord(file)}`;

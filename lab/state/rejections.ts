@@ -57,7 +57,7 @@ const rejections: readonly Rejection[] = [
       await run("age-keygen", ["--output", "other.txt"]);
       return state.restore("--identity", "other.txt");
     },
-    ["no given identity can decrypt it", "IDENTITY=<file>"],
+    ["no given identity can decrypt it", "--identity <file>"],
   ],
   [
     "corrupted backup",
@@ -65,12 +65,12 @@ const rejections: readonly Rejection[] = [
       () => ({}),
       (ciphertext) => ciphertext.subarray(0, -1),
     ),
-    ["is corrupted", "AT="],
+    ["is corrupted", "--at "],
   ],
   [
     "renamed stack",
     restoreChanged(() => ({ stack: "old" })),
-    ["make state-restore STACK=old", "pulumi stack rename prod --stack old"],
+    ["hybrid state restore --stack old", "pulumi stack rename prod --stack old"],
   ],
   [
     "older Pulumi CLI",
@@ -80,7 +80,7 @@ const rejections: readonly Rejection[] = [
   [
     "pending operation",
     restoreChanged(withPendingOperation),
-    ["RandomPassword::half", "FORGET_PENDING=1 && make recover STACK=prod"],
+    ["RandomPassword::half", "--forget-pending && hybrid recover --stack prod"],
   ],
   [
     "stack file of another stack",
@@ -128,7 +128,7 @@ export const rejected: Drill<DaemonStage> = {
       await state.deploy("third");
       writeFileSync(state.stackFile, stackFile);
       const { stderr } = await state.restore();
-      context.check("a stack with other resources", stderr.includes("REPLACE=1"), true);
+      context.check("a stack with other resources", stderr.includes("--replace"), true);
       context.check("exit code with --replace", (await state.restore("--replace")).code, 0);
       context.check("resources and secrets", await state.decryptedState(), expected);
     });

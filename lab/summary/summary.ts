@@ -10,7 +10,7 @@ function placement({ readyOn }: WorkloadView, nodeCount: number): string {
   return nodes.map((node) => (podsOn(node) > 1 ? `${node} ×${podsOn(node)}` : node)).join(", ");
 }
 
-/** What `make lab` prints at its end: the nodes, their memory, the node of every workload, and commands to try. */
+/** What `hybrid lab` prints at its end: the nodes, their memory, the node of every workload, and commands to try. */
 export function summary(
   { nodes, workloads, notSimulated }: ClusterView,
   kubeconfigFile: string,
@@ -58,14 +58,14 @@ export function summary(
     table([
       [
         `export KUBECONFIG=$PWD/${kubeconfigFile}`,
-        "# use kubectl; 'make tools' installs .tools/bin/kubectl",
+        "# use kubectl; 'hybrid tools' installs .tools/bin/kubectl",
       ],
       ["make drill", "# list the failure drills"],
       [
         `edit ${stackFile ?? "Pulumi.lab.yaml"}, then ${makeLab(stackFile)}`,
         "# change the cluster",
       ],
-      ["make lab-down", "# remove everything"],
+      ["hybrid lab down", "# remove everything"],
     ]),
   ].join("\n");
 }

@@ -97,7 +97,7 @@ export class Supervisor {
       this.#failedReads += 1;
       this.#isStoreBroken = !isBusy(error);
       const fix = this.#isStoreBroken
-        ? "make lab-down, then make lab"
+        ? "hybrid lab down, then hybrid lab"
         : "wait, or resume or end the suspended command that holds the lock";
       const problem =
         this.#isStoreBroken || this.#failedReads > lockRetries

@@ -108,7 +108,7 @@ describe("a stack file on loopback", () => {
   });
 });
 
-describe("the stack file of 'make lab'", () => {
+describe("the stack file of 'hybrid lab'", () => {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-source-"));
   const options = { root, directory, networks };
   afterAll(() => {
@@ -116,11 +116,13 @@ describe("the stack file of 'make lab'", () => {
   });
 
   it("must exist", () => {
-    expect(() => readSource({ ...options, file: "docs" })).toThrow("FILE: expected a stack file");
+    expect(() => readSource({ ...options, file: "docs" })).toThrow("--file: expected a stack file");
   });
 
   it("must describe the cluster that the lab runs", () => {
     writeSourceRecord(directory, readSource({ ...options, file: "Pulumi.prod.yaml" }).record);
-    expect(() => readSource(options)).toThrow("run 'make lab FILE=Pulumi.prod.yaml' to keep it");
+    expect(() => readSource(options)).toThrow(
+      "run 'hybrid lab --file Pulumi.prod.yaml' to keep it",
+    );
   });
 });

@@ -17,7 +17,7 @@ interface CommandRun {
   readonly onLine?: (line: string, command: ChildProcess) => void;
 }
 
-/** Runs the file of an operator's make target in a drill. */
+/** Runs the file of an operator's command in a drill. */
 export async function runCommand(
   { lab, signal }: Stage,
   file: string,
@@ -41,7 +41,7 @@ export async function runCommand(
   return { code, output };
 }
 
-/** Runs the command of `make upgrade` in a drill. */
+/** Runs the command of `hybrid upgrade` in a drill. */
 export const runUpgrade = (
   stage: Stage,
   { options = ["--gpu"], ...rest }: CommandRun = {},

@@ -30,7 +30,7 @@ async function refusals(context: DrillContext, cluster: Cluster): Promise<void> 
   const { stage } = context;
   const faults = new TalosFaults(stage.lab.world);
   configure(context);
-  checkEnd(context, await stage.lab.pulumi(["preview"]), "Fix: make upgrade STACK=lab");
+  checkEnd(context, await stage.lab.pulumi(["preview"]), "Fix: hybrid upgrade --stack lab");
   checkEnd(context, await runUpgrade(stage, { options: [] }), "its GPU may hang");
   checkEnd(context, await runUpgrade(stage, { answer: "no" }), "Not confirmed");
   const fault = faults.inject({ kind: "etcdUnhealthy", machine: controlPlane, times: 1 });

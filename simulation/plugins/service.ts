@@ -93,7 +93,7 @@ export function providerService(
       const call = provider.functions[token];
       if (call === undefined) {
         throw new VendorError(
-          `${token}: not simulated. Fix: make preview LIVE=1, or add it to simulation/plugins/providers/${provider.name}.ts`,
+          `${token}: not simulated. Fix: hybrid preview --live, or add it to simulation/plugins/providers/${provider.name}.ts`,
         );
       }
       const args = revealAll(fromStruct(request.getArgs()));

@@ -22,12 +22,12 @@ it.each([
   ["2026-12-02", "a2"],
   ["b", "b3"],
   ["fa1", "a1"],
-])("selects for AT=%s the snapshot %s", (at, id) => {
+])("selects for --at %s the snapshot %s", (at, id) => {
   expect(selectSnapshot(snapshots, at).id).toBe(id);
 });
 
-it.each(["a", "2026-12-03", "2026-12-0"])("rejects AT=%s with the list of snapshots", (at) => {
-  expect(() => selectSnapshot(snapshots, at)).toThrow(/AT: expected[^]*a1 +2026-12-01 03:13/);
+it.each(["a", "2026-12-03", "2026-12-0"])("rejects --at %s with the list of snapshots", (at) => {
+  expect(() => selectSnapshot(snapshots, at)).toThrow(/--at: expected[^]*a1 +2026-12-01 03:13/);
 });
 
 it("replaces files only if REPLACE clearly means yes", () => {

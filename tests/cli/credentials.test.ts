@@ -20,7 +20,7 @@ const nodeState = (hostname: string, address: string) => ({
 });
 const now = new Date("2030-05-05T00:00:00Z");
 
-describe("make credentials", () => {
+describe("hybrid credentials", () => {
   it("signs new client certificates with the authorities in the state", async () => {
     const { certs, ...others } = await machineSecrets();
     const os = { ...certs.os, key: secret(certs.os.key) };
@@ -71,7 +71,7 @@ describe("make credentials", () => {
   });
 });
 
-describe("the command of make credentials", () => {
+describe("the command of hybrid credentials", () => {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
   afterAll(() => {
     rmSync(directory, { recursive: true });

@@ -49,7 +49,7 @@ describe("talosPatches and helmValues", () => {
     expect(valueAt(values("hybrid-vault-external-secrets"), "log", "level")).toBe("debug");
   });
 
-  it("are in the output of 'make render'", () => {
+  it("are in the output of 'hybrid render'", () => {
     const files = new Map(renderedFiles(settings(overrides)).map(({ name, text }) => [name, text]));
     expect(files.get("nodes/talos-pve-worker-0.yaml")).toMatch('vm.swappiness: "30"');
     const cilium = parse(files.get("platform/cilium.yaml") ?? "") as Json;

@@ -55,7 +55,7 @@ describe.each([
 it.each([
   ["`home.proxmox.vlanId`", "**Refused**: Proxmox would move all running VMs at once"],
   ["`[].serverType (site: vps)`", "Node by node."],
-  ["`vps.extensions`", "By `make upgrade`."],
+  ["`vps.extensions`", "By `hybrid upgrade`."],
   ["`email`", "In place."],
   ["`proxmoxApiToken`", "In place."],
 ])("the reference shows the rule of %s", (key, rule) => {

@@ -203,7 +203,7 @@ describe("the secrets of a feature", () => {
 
   it("are reported with their commands beside the problems of the section", () => {
     expect(() => load("ledger: { isExternal: true, sizeGiB: x }", [], madeUpFeatures)).toThrow(
-      /ledger.sizeGiB[^]*cat ledger.key \| pulumi config set --stack stack --secret hybrid:ledgerKey/,
+      /ledger.sizeGiB[^]*hybrid secret set ledgerKey --from-file ledger.key --stack stack/,
     );
   });
 
@@ -242,11 +242,7 @@ describe("the secrets of a feature", () => {
     const context = { settings, stack: "prod", secrets } as unknown as CheckContext;
     expect((await secretsSetWith(madeUpFeatures).run(context)).slice(-2)).toEqual([
       ok("ledgerKey", "is set"),
-      problem(
-        "wikiToken",
-        "is not set",
-        "pulumi config set --secret hybrid:wikiToken --stack prod",
-      ),
+      problem("wikiToken", "is not set", "hybrid secret set wikiToken --stack prod"),
     ]);
   });
 });

@@ -109,9 +109,9 @@ describe("loadConfig", () => {
       [
         "Pulumi.stack.yaml has 2 problems:",
         "  hybrid:backupAccessKeyId: is missing, expected a secret",
-        "    fix: pulumi config set --stack stack --secret hybrid:backupAccessKeyId",
+        "    fix: hybrid secret set backupAccessKeyId --stack stack",
         "  hybrid:backupSecretKey: is missing, expected a secret",
-        "    fix: pulumi config set --stack stack --secret hybrid:backupSecretKey",
+        "    fix: hybrid secret set backupSecretKey --stack stack",
       ].join("\n"),
     );
     const keys = { backupAccessKeyId: "id-hunter2", backupSecretKey: "backup-hunter2" };
@@ -129,15 +129,15 @@ describe("loadConfig", () => {
       [
         "Pulumi.stack.yaml has 5 problems:",
         "  hybrid:hcloudToken: is missing, expected a secret",
-        "    fix: pulumi config set --stack stack --secret hybrid:hcloudToken",
+        "    fix: hybrid secret set hcloudToken --stack stack",
         "  hybrid:hcloudCsiToken: is missing, expected a secret",
-        "    fix: pulumi config set --stack stack --secret hybrid:hcloudCsiToken",
+        "    fix: hybrid secret set hcloudCsiToken --stack stack",
         "  hybrid:proxmoxApiToken: is missing, expected a secret",
-        "    fix: pulumi config set --stack stack --secret hybrid:proxmoxApiToken",
+        "    fix: hybrid secret set proxmoxApiToken --stack stack",
         "  hybrid:sealingCertificate: is missing, expected a secret",
-        "    fix: cat tls.crt | pulumi config set --stack stack --secret hybrid:sealingCertificate",
+        "    fix: hybrid secret generate --stack stack",
         "  hybrid:sealingPrivateKey: is missing, expected a secret",
-        "    fix: cat tls.key | pulumi config set --stack stack --secret hybrid:sealingPrivateKey",
+        "    fix: hybrid secret generate --stack stack",
       ].join("\n"),
     );
   });
@@ -238,7 +238,7 @@ test("the error lists all problems with path, value and fix", () => {
       "  hybrid:nodes[4].memoryMiB: expected at least 18432 (model server 16384, system 2048), got 16384",
       "    fix: pulumi config set --stack stack --path 'hybrid:nodes[4].memoryMiB' 18432",
       "  hybrid:hcloudToken: is missing, expected a secret",
-      "    fix: pulumi config set --stack stack --secret hybrid:hcloudToken",
+      "    fix: hybrid secret set hcloudToken --stack stack",
     ].join("\n"),
   );
 });

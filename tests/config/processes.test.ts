@@ -48,7 +48,7 @@ it("keeps the input out of the error of a failed program", async () => {
 });
 
 it("names the fix for a missing program, and tells it from a missing directory", async () => {
-  const [env, message] = [{ PATH: "/missing" }, "helm is not installed. Fix: make tools"];
+  const [env, message] = [{ PATH: "/missing" }, "helm is not installed. Fix: hybrid tools"];
   const missing = run("helm", [], { env });
   await expect(missing).rejects.toThrow(MissingProgramError);
   await expect(missing).rejects.toThrow(message);

@@ -83,7 +83,7 @@ describe("parseStackFile", () => {
       "a secret in clear without printing it",
       "config:\n  hybrid:hcloudToken: hunter2\n",
       "hcloudToken: expected an encrypted value, got a value in clear. " +
-        "revoke this secret, then set a new one: pulumi config set --secret hybrid:hcloudToken",
+        "revoke this secret, then set a new one: hybrid secret set hcloudToken",
     ],
   ])("reports %s", (_condition, text, problem) => {
     expect(problemsIn(text)).toEqual([problem]);

@@ -20,7 +20,7 @@ const pages = [
 ];
 const documented = pages.flatMap((page) => {
   const text = readFileSync(path.join(root, page), "utf8");
-  const commands = ["pulumi", "make"].flatMap((program) => commandsOf(text, program));
+  const commands = commandsOf(text, "pulumi");
   return commands.map((words) => ({ page, words }));
 });
 const formatCommand = ({ page, words }: (typeof documented)[number]): string =>
@@ -29,16 +29,12 @@ const formatCommand = ({ page, words }: (typeof documented)[number]): string =>
 /** Commands that need no stack, or take its name as an argument. */
 const stackless = /^pulumi (login|stack (init|ls))( |$)/;
 const stackOf = /^pulumi .*?(?:-s|--stack) (?:"\$STACK"|mine)( |$)/;
-/** Without STACK, they use the stack of the example. */
-const needsStack = /^make (credentials|doctor|recover|state-restore) /;
 
 describe("the commands in the manual, the runbooks and the CI examples", () => {
   it("name the stack", () => {
     const stackMissing = documented.filter(({ words }) => {
       const command = words.join(" ");
-      return words[0] === "pulumi"
-        ? !stackless.test(command) && !stackOf.test(command)
-        : needsStack.test(command) && !/ STACK=("\$STACK"|mine)( |$)/.test(command);
+      return !stackless.test(command) && !stackOf.test(command);
     });
     expect(stackMissing.map(formatCommand)).toEqual([]);
   });
@@ -48,7 +44,7 @@ describe("the commands in the manual, the runbooks and the CI examples", () => {
     const env = offlineEnvironment(root, { home: cwd, state: cwd }, process.env);
     /** All arguments that the pages give to a subcommand. */
     const given = new Map<string, readonly string[]>();
-    for (const { words } of documented.filter(({ words: [program] }) => program === "pulumi")) {
+    for (const { words } of documented) {
       const end = words.findIndex((word) => !/^[a-z][a-z-]*$/.test(word));
       const subcommand = words.slice(1, end === -1 ? undefined : end).join(" ");
       const others = end === -1 ? [] : words.slice(end);

@@ -24,7 +24,7 @@ describe.each(recordedReleases)("a preview of a cluster that %s deployed", (rele
     );
     const counts = edits.map(([, , start]) => [start, stdout.split(`hybrid:${start}`).length - 1]);
     expect(counts).toEqual(edits.map(([, , start]) => [start, 1]));
-    expect(stdout).toContain("make replace-node STACK=prod NODE=talos-vps-cp-0");
+    expect(stdout).toContain("hybrid replace-node talos-vps-cp-0 --stack prod");
     expect(stdout).not.toMatch(/\n\s+at /);
     expect(ownSteps(steps)).toEqual([]);
     expect(code).not.toBe(0);

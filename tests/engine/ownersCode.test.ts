@@ -38,7 +38,7 @@ const movedExports = [
   return [file, [...new Set(current)]] as const;
 });
 
-/** Checks the types of files in a checkout, as `make preview` does. @returns the compiler's errors */
+/** Checks the types of files in a checkout, as `hybrid preview` does. @returns the compiler's errors */
 async function typeErrors(files: Readonly<Record<string, string>>): Promise<string> {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-types-"));
   try {

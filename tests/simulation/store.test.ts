@@ -32,7 +32,7 @@ it("reports a corrupted file, with the command that deletes it", () => {
   mkdirSync(broken);
   writeFileSync(path.join(broken, "world.sqlite"), "no database ".repeat(99));
   expect(() => new Store(broken)).toThrow(
-    /world\.sqlite: cannot be opened: .*Fix: run 'make lab-down'/,
+    /world\.sqlite: cannot be opened: .*Fix: run 'hybrid lab down'/,
   );
 });
 

@@ -27,7 +27,7 @@ export async function checkAppBackup(
     .flatMap(endOf)
     .toSorted((a, b) => a.time.localeCompare(b.time))
     .at(-1);
-  const fix = `make app-backup APP=${app}`;
+  const fix = `hybrid app backup ${app}`;
   if (last?.type === "Failed") return problem(app, "the last backup failed or found damage", fix);
   const since = last?.time ?? textAt(cronJob, "metadata", "creationTimestamp");
   const ageHours = (now.getTime() - Date.parse(since)) / 3_600_000;

@@ -76,7 +76,7 @@ async function run({ directory, outputs, now, stack }: CheckContext): Promise<re
         ? [
             checkExpiry(`file ${name}`, saved.client, {
               ...limit,
-              fix: `make credentials STACK=${stack}`,
+              fix: `hybrid credentials --stack ${stack}`,
             }),
           ]
         : []),

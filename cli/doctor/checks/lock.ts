@@ -24,7 +24,7 @@ async function checkLocks({ project, stack }: CheckContext, backendUrl: string):
     return problem(
       "lock",
       `held by ${locks.map(formatLock).join(", ")}`,
-      `wait until this run ends. If its process no longer exists: make recover STACK=${stack}`,
+      `wait until this run ends. If its process no longer exists: hybrid recover --stack ${stack}`,
     );
   } catch (error) {
     if (error instanceof BackupError) return unknown("lock", error.message, "pulumi whoami -v");
@@ -38,7 +38,11 @@ async function checkPendingOperations(context: CheckContext): Promise<Finding> {
   const operations = state.deployment.pending_operations ?? [];
   if (operations.length === 0) return ok("state", "no pending operations");
   const list = operations.map(({ type, resource }) => `${type} ${resource.urn}`).join(", ");
-  return problem("state", `a run was interrupted during ${list}`, `make recover STACK=${stack}`);
+  return problem(
+    "state",
+    `a run was interrupted during ${list}`,
+    `hybrid recover --stack ${stack}`,
+  );
 }
 
 /** Checks that the stack is not locked, and its last run was not interrupted. */

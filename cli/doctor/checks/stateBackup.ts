@@ -24,7 +24,7 @@ async function compareTimes(
   const newest = backups.findLast(
     (backup) => backup.project === project && backup.stack === stack && backup.isVerified,
   );
-  const fix = `make state-backup STACK=${stack}`;
+  const fix = `hybrid state backup --stack ${stack}`;
   if (newest === undefined) return problem(stack, `no backup at ${remote}`, fix);
   const time = newest.time.toISOString();
   return newest.time >= updated

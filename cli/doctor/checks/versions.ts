@@ -37,7 +37,7 @@ const pathCommand = (directory: string): string =>
 
 function requiredTools({ settings }: CheckContext): readonly Tool[] {
   const { kubernetesVersion } = settings.cluster;
-  const makeTools = `make tools && ${pathCommand(".tools/bin")}`;
+  const installTools = `hybrid tools && ${pathCommand(".tools/bin")}`;
   return [
     {
       name: "node",
@@ -51,7 +51,7 @@ function requiredTools({ settings }: CheckContext): readonly Tool[] {
       args: ["version"],
       required: `${pulumiVersion()} or newer`,
       isSupported: atLeast,
-      fix: `curl -fsSL https://get.pulumi.com | sh -s -- --version ${pulumiVersion()}`,
+      fix: installTools,
     },
     {
       name: "talosctl",
@@ -59,28 +59,28 @@ function requiredTools({ settings }: CheckContext): readonly Tool[] {
       required: `${defaultVersions.talos} or a newer patch release`,
       isSupported: (installed, required) =>
         minorDistance(installed, required) === 0 && atLeast(installed, required),
-      fix: makeTools,
+      fix: installTools,
     },
     {
       name: "kubectl",
       args: ["version", "--client"],
       required: `${kubernetesVersion} ± one minor version`,
       isSupported: adjacentMinor,
-      fix: makeTools,
+      fix: installTools,
     },
     {
       name: "helm",
       args: ["version", "--short"],
       required: "3.14 or newer",
       isSupported: atLeast,
-      fix: makeTools,
+      fix: installTools,
     },
     {
       name: "rclone",
       args: ["version"],
       required: "1.60 or newer",
       isSupported: atLeast,
-      fix: "apt-get install -y rclone",
+      fix: installTools,
     },
     {
       name: "age",

@@ -63,7 +63,7 @@ async function bootstrapAgain(
   const { output } = await lab.upAgain("--replace", urn);
   context.check(
     "the program does not bootstrap again",
-    missingIn(output, "this cluster was bootstrapped before", "'make recover STACK=lab'"),
+    missingIn(output, "this cluster was bootstrapped before", "'hybrid recover --stack lab'"),
     [],
   );
 }
@@ -95,7 +95,7 @@ async function loseState(context: DrillContext): Promise<void> {
   context.check("it creates and deletes nothing", vendorObjects(lab), before);
   const message = await recoverLab(lab).then(() => "", messageOf);
   context.check(
-    "'make recover' stops without the machine secrets, and names the runbook",
+    "'hybrid recover' stops without the machine secrets, and names the runbook",
     missingIn(message, "machine secrets are not those of the state", "runbooks/lost-state.md"),
     [],
   );
@@ -128,7 +128,7 @@ async function restore(context: DrillContext, exported: string): Promise<void> {
   await terminal.run("lost-state#import");
   const { adopted, problems } = await recoverLab(lab);
   context.check(
-    "'make recover' imports resources that are newer than the backup",
+    "'hybrid recover' imports resources that are newer than the backup",
     [adopted.map(({ id }) => id).sort(), problems],
     [["atlas/2201", "atlas/2202", `${newerNode}-gpu`, "machine_bootstrap"], []],
   );
@@ -138,7 +138,7 @@ async function restore(context: DrillContext, exported: string): Promise<void> {
     missingIn(output, `${oldNode} (`, "the machine belongs to another", "reset --graceful=false"),
     [],
   );
-  context.check("'make replace-node' replaces it", await replaceNode(context, terminal), "");
+  context.check("'hybrid replace-node' replaces it", await replaceNode(context, terminal), "");
   await terminal.run("lost-state#up");
   await terminal.run("replace-control-plane#nothing-left");
 }

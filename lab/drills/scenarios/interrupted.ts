@@ -57,7 +57,7 @@ async function round(context: DrillContext, seed: number): Promise<void> {
     await context.step(`seed ${seed}: 'up' loses ${victim}`, async () => {
       await kill(context, victim, lines(), () => lab.up());
       const { problems } = await recoverLab(lab);
-      context.check("'make recover' looks up every resource", problems, []);
+      context.check("'hybrid recover' looks up every resource", problems, []);
       // The next run downloads disk images again.
       const differences = (await disagreements(lab)).filter((one) => !one.includes(": file "));
       context.check("the state matches the vendors", differences, []);
@@ -85,7 +85,8 @@ const rounds = async (context: DrillContext, count: number, firstSeed: number): 
 
 export const interrupted: Drill = {
   name: "interrupted",
-  description: "engine, program or plugin is killed during up and destroy: 'make recover' repairs",
+  description:
+    "engine, program or plugin is killed during up and destroy: 'hybrid recover' repairs",
   run: (context) => rounds(context, 1, 5),
 };
 

@@ -15,7 +15,7 @@ const daysLater = (days: number): Variables => ({
 const outputs = ["kubeconfig of the stack", "talosconfig of the stack"];
 const files = ["file kubeconfig", "file talosconfig"];
 
-/** The client certificates for which `make doctor` reports a problem. */
+/** The client certificates for which `hybrid doctor` reports a problem. */
 async function due(
   context: DrillContext,
   terminal: Terminal,
@@ -25,7 +25,7 @@ async function due(
   const lines = report
     .split("\n")
     .filter((line) => /(until|expired on) \d{4}-\d\d-\d\d/.test(line));
-  context.check("'make doctor' shows six dates", lines.length === 6 ? "" : report, "");
+  context.check("'hybrid doctor' shows six dates", lines.length === 6 ? "" : report, "");
   return [...outputs, ...files].filter((subject) =>
     lines.some((line) => line.includes(subject) && line.includes("PROBLEM")),
   );
@@ -47,7 +47,7 @@ async function elevenMonthsLater(context: DrillContext, terminal: Terminal): Pro
   context.check("no node was configured or restarted", JSON.stringify(nodes()) === before, true);
   context.check("the outputs are renewed", await due(context, terminal, clock), files);
   await terminal.run("renew#credentials", clock);
-  context.check("'make credentials' renews the files", await due(context, terminal, clock), []);
+  context.check("'hybrid credentials' renews the files", await due(context, terminal, clock), []);
   context.check("'pulumi up' at the real time", (await lab.upAgain()).code, 0);
 }
 
@@ -59,8 +59,8 @@ async function afterExpiry(context: DrillContext, terminal: Terminal): Promise<v
   context.check("talosctl is rejected", (await tool("talosctl")).includes("rpc error"), true);
   context.check("the files are due", await due(context, terminal), files);
   await terminal.run("renew#credentials");
-  context.check("kubectl after 'make credentials'", await tool("kubectl"), "accepted");
-  context.check("talosctl after 'make credentials'", await tool("talosctl"), "accepted");
+  context.check("kubectl after 'hybrid credentials'", await tool("kubectl"), "accepted");
+  context.check("talosctl after 'hybrid credentials'", await tool("talosctl"), "accepted");
 }
 
 export const renew: Drill = {

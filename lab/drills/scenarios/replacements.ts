@@ -22,7 +22,7 @@ export interface Replacement {
   readonly verify?: (context: DrillContext, cluster: Cluster) => Promise<void>;
 }
 
-/** Runs `make replace-node`. @returns its output if it fails, otherwise nothing */
+/** Runs `hybrid replace-node`. @returns its output if it fails, otherwise nothing */
 export const replaceNode = (
   context: DrillContext,
   terminal: Terminal,
@@ -68,7 +68,7 @@ const soldOutVps: Replacement = {
     const id = faults.inject({ ...fault, times: "until removed" });
     const output = await replaceNode(context, terminal);
     faults.remove(id);
-    checkFailure(context, "the order fails", output, "To continue: make replace-node");
+    checkFailure(context, "the order fails", output, "To continue: hybrid replace-node");
   },
 };
 const deadVps: Replacement = {

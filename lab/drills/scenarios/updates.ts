@@ -43,7 +43,7 @@ function edited(stackFile: string, { apps, powerDns }: Edit): string {
   });
 }
 
-/** The steps of `make lab` with an edited stack file. */
+/** The steps of `hybrid lab` with an edited stack file. */
 async function makeLab({ stage }: DrillContext, edit: Edit, isFirst = false): Promise<Finished> {
   const { lab, stackFile } = stage;
   await lab.start();
@@ -131,7 +131,7 @@ async function takeUpdates(context: DrillContext, connection: Connection): Promi
   const restored = new Application("wiki", connection, context.stage.signal);
   await context.step("a new version after an interrupted restore", async () => {
     await restored.stop();
-    await fails(context, last, "make app-restore APP=wiki");
+    await fails(context, last, "hybrid app restore wiki");
     context.check("replicas", valueAt(await deploymentOf(client, "wiki"), "spec", "replicas"), 0);
   });
   await context.step("the same version after the restore", async () => {

@@ -37,7 +37,7 @@ interface Command {
   readonly printed: (pattern: RegExp) => Promise<void>;
 }
 
-/** Runs `make lab` or `make lab-down` in another process, on the lab of this test. */
+/** Runs `hybrid lab` or `hybrid lab down` in another process, on the lab of this test. */
 function start(name: "bringUp" | "takeDown", stackFile = smallStackFile()): Command {
   const options: LabOptions = {
     root,
@@ -72,13 +72,13 @@ describeWithControlPlane("the commands of the lab", () => {
     rmSync(scratch, { recursive: true, force: true });
   });
 
-  it("'make lab' rejects invalid settings before it starts a process", async () => {
+  it("'hybrid lab' rejects invalid settings before it starts a process", async () => {
     const { code, stderr } = await start("bringUp", labStackFile({ cluster: { name: "" } })).ended;
     expect([code, existsSync(directory)]).toEqual([1, false]);
     expect(stderr).toContain("hybrid:cluster.name");
   });
 
-  it("an interrupted 'make lab' ends its engine, and rejects other commands until then", async () => {
+  it("an interrupted 'hybrid lab' ends its engine, and rejects other commands until then", async () => {
     const up = start("bringUp");
     await up.printed(/kubernetes:\S+ \S+ creating/);
     const { code, stderr } = await start("takeDown").ended;
@@ -89,13 +89,13 @@ describeWithControlPlane("the commands of the lab", () => {
     up.child.kill("SIGINT");
     expect(await up.ended).toMatchObject({
       code: 130,
-      stderr: expect.stringMatching(/^interrupted: .*'make lab' continues/) as string,
+      stderr: expect.stringMatching(/^interrupted: .*'hybrid lab --stack lab' continues/) as string,
     });
     // The supervisor and four programs of the control plane.
     expect(labProcesses(directory)).toHaveLength(5);
   });
 
-  it("'make lab' continues after kill -9 of the command and of the supervisor", async () => {
+  it("'hybrid lab' continues after kill -9 of the command and of the supervisor", async () => {
     const killed = start("bringUp");
     await killed.printed(/kubernetes:\S+ \S+ creating/);
     killed.child.kill("SIGKILL");
@@ -106,7 +106,7 @@ describeWithControlPlane("the commands of the lab", () => {
     expect(stdout).toMatch(/\nWorkloads\n.*vault\/openbao +StatefulSet +3\/3/s);
   });
 
-  it("'make lab' deploys nothing without a change, nor a change that the policy pack rejects", async () => {
+  it("'hybrid lab' deploys nothing without a change, nor a change that the policy pack rejects", async () => {
     const kubeconfigFile = path.join(directory, "kubeconfig");
     const kubeconfig = readFileSync(kubeconfigFile, "utf8");
     writeFileSync(kubeconfigFile, "edited");
@@ -125,7 +125,7 @@ describeWithControlPlane("the commands of the lab", () => {
     expect(texts.filter((text) => text.includes("dummy-token"))).toEqual([]);
   });
 
-  it("'make lab-down' ends every process and removes every file, also those of a killed run", async () => {
+  it("'hybrid lab down' ends every process and removes every file, also those of a killed run", async () => {
     const env = { ...process.env, PULUMI_HOME: path.join(directory, "home") };
     const forgotten = once(spawn("sleep", ["600"], { env, stdio: "ignore" }), "exit");
     expect(await start("takeDown").ended).toMatchObject({ code: 0, stderr: "" });

@@ -224,7 +224,7 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
       await rejectUnfinishedRestore(connection, "wiki");
       await wiki.stop();
       await expect(rejectUnfinishedRestore(connection, "wiki")).rejects.toThrow(
-        "make app-restore APP=wiki",
+        "hybrid app restore wiki",
       );
       await wiki.start();
       await rejectUnfinishedRestore(connection, "wiki");

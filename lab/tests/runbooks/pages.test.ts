@@ -6,7 +6,7 @@ import { serviceDrills } from "../../drills/services";
 import { blocksOf, pages, textOf } from "../../runbooks/page";
 
 const command =
-  /^(kubectl|talosctl|pulumi|hcloud|make|bao|vault|mariadb|dig|helm|rclone|age|ssh) /m;
+  /^(kubectl|talosctl|pulumi|hcloud|hybrid|make|bao|vault|mariadb|dig|helm|rclone|age|ssh) /m;
 const knownInfo = /^(drill=[a-z-]+#[a-z-]+|values|hardware: .+)$/;
 
 const captures = (text: string, pattern: RegExp): readonly string[] =>

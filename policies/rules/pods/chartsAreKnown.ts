@@ -28,7 +28,7 @@ export const chartsAreKnown = programRule(
       const hasObjects = resources.some(({ parent }) => parent?.urn === urn);
       if (hasObjects || Object.keys(props).length > 0) continue;
       const actual = "has objects that are unknown until the cluster exists";
-      const fix = "run `make preview LIVE=1` once the cluster exists.";
+      const fix = "run `hybrid preview --live` once the cluster exists.";
       report({ subject: `'${name}' (${type})`, actual, expected: "known objects", fix, urn });
     }
   },

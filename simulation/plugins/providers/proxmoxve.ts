@@ -37,7 +37,7 @@ function callerOf({ apiToken }: Properties): Caller {
   if (account !== undefined) return { account };
   throw new VendorError(
     "hybrid:proxmoxApiToken: the format must be 'USER@REALM!TOKENID=UUID'. " +
-      "Fix: pulumi config set --secret hybrid:proxmoxApiToken",
+      "Fix: hybrid secret set proxmoxApiToken",
   );
 }
 

@@ -84,7 +84,7 @@ function contextWith(pulumi: PulumiCli, remote: BackupStore) {
   return { context, logged };
 }
 
-describe("make state-backup", () => {
+describe("hybrid state backup", () => {
   it("backs up all stacks that have resources", async () => {
     const remote = new MemoryRemote();
     const stacks = [{ name: "prod" }, { name: "lab" }, { name: "new" }];
@@ -246,6 +246,6 @@ describe("make state-backup", () => {
       new MemoryRemote(),
     );
     await backUp(context);
-    expect(logged.join("\n")).toMatch(/creating urn:half[^]*make recover STACK=prod/);
+    expect(logged.join("\n")).toMatch(/creating urn:half[^]*hybrid recover --stack prod/);
   });
 });

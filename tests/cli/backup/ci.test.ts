@@ -44,10 +44,9 @@ interface GitLab {
   readonly "state-backup": Job;
 }
 
-const backup = 'make state-backup STACK="$STACK"';
+const backup = 'hybrid state backup --stack "$STACK"';
 const isApply = ({ run = "" }: Step): boolean => run.startsWith("pulumi up");
-const isPlanGuard = (command: string): boolean =>
-  /planGuard\/main\.[jt]s|make plan-guard/.test(command);
+const isPlanGuard = (command: string): boolean => command.includes("hybrid plan-guard");
 
 describe("the example workflow for GitHub", () => {
   const { content } = read("github-state-backup.yml");
@@ -116,7 +115,7 @@ it.each(["github-state-backup.yml", "github-copies.yml"])(
   (file) => {
     const { jobs } = read(file).content as Workflow;
     const steps = Object.values(jobs).flatMap((job) => job.steps);
-    const backupSteps = steps.filter(({ run = "" }) => run.includes("state-backup"));
+    const backupSteps = steps.filter(({ run = "" }) => /state.backup/.test(run));
     expect(backupSteps).toHaveLength(1);
     expect(Object.keys(backupSteps[0]?.env ?? {})).toEqual(
       expect.arrayContaining(["RCLONE_CONFIG_GDRIVE_TYPE", "RCLONE_CONFIG_GDRIVE_TOKEN"]),
@@ -129,24 +128,12 @@ describe.each(readdirSync(directory).filter((file) => file.endsWith(".yml")))("%
   const steps = text.replaceAll(/#.*/g, "");
 
   it.each([
-    ["node", /setup-node@|image: node:/, /make |node (bin|start)/],
-    ["pulumi", /pulumi\/actions@|get\.pulumi\.com/, /pulumi (config|preview|up)|make doctor/],
+    ["node", /setup-node@|image: node:/, /npm /],
+    ["hybrid", /npm ci[^]*node_modules\/\.bin/, /hybrid /],
+    ["pulumi", /\.tools\/bin[^]*hybrid tools/, /pulumi (config|preview|up)/],
   ])("installs %s before its first use", (_tool, installation, use) => {
     const first = steps.search(use);
     expect(first === -1 || steps.slice(0, first).search(installation) !== -1).toBe(true);
-  });
-
-  it("installs the Pulumi version of package.json", () => {
-    const { devDependencies } = JSON.parse(
-      readFileSync(path.join(root, "package.json"), "utf8"),
-    ) as {
-      devDependencies: Record<string, string>;
-    };
-    const installed = steps.match(/pulumi\/actions@|get\.pulumi\.com/g) ?? [];
-    const versions = [...steps.matchAll(/(?:pulumi-version:|--version) (\S+)/g)];
-    expect(versions.map(([, version]) => version)).toEqual(
-      installed.map(() => devDependencies["@pulumi/pulumi"]),
-    );
   });
 });
 

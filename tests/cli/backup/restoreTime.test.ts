@@ -11,7 +11,7 @@ describe("AT", () => {
 
   it.each(["yesterday", "2026-13-01", "2026-11-21 22:45", "1"])("rejects %j", (text) => {
     expect(parseTime(text)).toEqual({
-      problem: expect.stringContaining(`got "${text}". Fix: AT=2026-11-21`) as string,
+      problem: expect.stringContaining(`got "${text}". Fix: --at 2026-11-21`) as string,
     });
   });
 

@@ -60,10 +60,10 @@ describe("backup.yaml", () => {
     write(
       "remote: there\nrecipients: [age1nobody]\nkeep: { count: 0, dayz: 3 }\nkeys: 1\nkeys: 2\n",
     );
-    const message = await errorOf({}, "backup", ["STACK: missing"]);
+    const message = await errorOf({}, "backup", ["--stack: missing"]);
     expect(message.split("\n")).toEqual([
       "The backup has 7 problems:",
-      "  STACK: missing",
+      "  --stack: missing",
       expect.stringMatching(/^ {2}backup\.yaml: line 5: keys: is set twice, also in line 4/),
       expect.stringMatching(
         /^ {2}backup\.yaml: line 1: remote: expected .*absolute path, got "there"\. Fix: .*'rclone config'/,
@@ -81,7 +81,7 @@ describe("backup.yaml", () => {
     write("recipients: []\n");
     const message = await errorOf({}, "backup");
     expect(message).toContain("2 problems");
-    expect(message).toContain("REMOTE=<name>:<path>");
+    expect(message).toContain("--remote <name>:<path>");
     expect(message).toContain("age-keygen -o identity.txt");
   });
 
@@ -89,7 +89,7 @@ describe("backup.yaml", () => {
     const remote = ":s3,access_key_id=A,secret_access_key=SECRETTEXT:bucket";
     write("recipients: [AGE-SECRET-KEY-1SECRETTEXT]\n");
     const message = await errorOf({ remote }, "restore");
-    expect(message).toMatch(/^ {2}REMOTE: expected a remote without secrets/m);
+    expect(message).toMatch(/^ {2}--remote: expected a remote without secrets/m);
     expect(message).toContain("rclone config");
     expect(message).not.toContain("SECRETTEXT");
   });

@@ -61,7 +61,7 @@ describe("the check of certificates", () => {
     writeFileSync(path.join(directory, "kubeconfig"), (await issue()).kubeconfig);
     const found = (await check(after(300))).filter(({ subject }) => subject.startsWith("file"));
     expect(found).toMatchObject([
-      { subject: "file talosconfig", outcome: "problem", fix: "make credentials STACK=test" },
+      { subject: "file talosconfig", outcome: "problem", fix: "hybrid credentials --stack test" },
     ]);
   });
 

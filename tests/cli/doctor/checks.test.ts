@@ -62,7 +62,7 @@ describe("the check of the Hetzner tokens", () => {
     world = { ...healthy, hetznerTokens: { [secrets.hcloudCsiToken]: "readWrite", ...tokens } };
     const [first, second] = await check("hetzner");
     expect(first).toMatchObject({ outcome: "problem", subject: "hcloudToken", seen });
-    expect(first?.fix).toContain("pulumi config set --secret hybrid:hcloudToken --stack test");
+    expect(first?.fix).toContain("hybrid secret set hcloudToken --stack test");
     expect(second?.outcome).toBe("ok");
   });
 
@@ -262,7 +262,7 @@ describe("the check of the secrets", () => {
       "sealingCertificate",
       "sealingPrivateKey",
     ]);
-    expect(missing[0]?.fix).toBe("pulumi config set --secret hybrid:hcloudToken --stack test");
+    expect(missing[0]?.fix).toBe("hybrid secret set hcloudToken --stack test");
   });
 });
 

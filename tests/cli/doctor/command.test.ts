@@ -23,7 +23,7 @@ interface Report {
   }[];
 }
 
-describeCommand("make doctor", () => {
+describeCommand("hybrid doctor", () => {
   let directory: string;
   let stub: VendorStub;
   let environment: NodeJS.ProcessEnv;

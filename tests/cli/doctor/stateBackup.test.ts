@@ -74,7 +74,7 @@ describe("the check of the state backups", () => {
   ])("reports %s", async (_, prepare, seen) => {
     prepare();
     const found = await check("2026-11-21T10:00:00Z");
-    expect(found).toMatchObject({ outcome: "problem", fix: "make state-backup STACK=test" });
+    expect(found).toMatchObject({ outcome: "problem", fix: "hybrid state backup --stack test" });
     expect(found?.seen).toContain(seen);
   });
 

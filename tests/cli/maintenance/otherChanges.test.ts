@@ -9,7 +9,7 @@ const configuration = (node: string): string =>
   `urn:pulumi:mine::hybrid::hybrid:cluster:TalosNode$talos:machine/configurationApply:ConfigurationApply::${node}`;
 const stack = {
   name: "mine",
-  command: "make replace-node STACK=mine NODE=worker",
+  command: "hybrid replace-node worker --stack mine",
   resources: [{ urn: service, type: "", parent: app }],
 };
 
@@ -22,7 +22,7 @@ it("names each pending removal once, without the parts of a removed component", 
     .join("\n");
   expect(otherChanges(stack, output)).toEqual([
     expect.stringMatching(
-      /^Pulumi.mine.yaml removes App prod-app-web, RRset mx, which .* Fix: undo .* NODE=worker. has ended/,
+      /^Pulumi.mine.yaml removes App prod-app-web, RRset mx, which .* Fix: undo .* worker --stack mine. has ended/,
     ),
   ]);
 });

@@ -116,7 +116,7 @@ describe("a replacement without a named property", () => {
 });
 
 describe("a plan", () => {
-  it("is accepted with masked secrets and with the dummy secrets of `make preview`", () => {
+  it("is accepted with masked secrets and with the dummy secrets of `hybrid preview`", () => {
     const dummy = "dummy-token-of-an-offline-preview".padEnd(64, "-");
     for (const token of ["[secret]", dummy]) {
       expect(errorOf(planText([], { config: { "hybrid:hcloudToken": token } }))).toBe("accepted");

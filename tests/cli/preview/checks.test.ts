@@ -47,6 +47,6 @@ it("does not reject a patch for the stand-in of an encrypted value", async () =>
 it("reports that nothing was validated without talosctl", async () => {
   jest.mocked(generateSecrets).mockRejectedValueOnce(new MissingProgramError("talosctl"));
   expect(await notesOf(labelled("12:30"))).toBe(
-    "note: machine configs: not validated, talosctl is missing. Fix: make tools\n",
+    "note: machine configs: not validated, talosctl is missing. Fix: hybrid tools\n",
   );
 });

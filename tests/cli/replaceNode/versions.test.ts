@@ -23,7 +23,7 @@ it("refuses a version that is not deployed", async () => {
 
 it("refuses during an upgrade", async () => {
   const upgrading = stack(() => Promise.resolve({ data: { progress: "{}" } }));
-  expect(await versionRefusals(upgrading, cluster)).toEqual([expect.stringContaining("ABANDON=1")]);
+  expect(await versionRefusals(upgrading, cluster)).toEqual([expect.stringContaining("--abandon")]);
 });
 
 it("refuses other extensions than those of the nodes of the same kind", () => {

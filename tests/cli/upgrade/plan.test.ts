@@ -97,8 +97,8 @@ it("refuses a patch that sets the image of the kubelet", () => {
 
 it("needs consent for the GPU node only if it reboots", () => {
   const stack = { ...settings(), nodes: [{ ...gpuNode, name: "gpu" }] };
-  expect(gpuRefusals(stack, steps, "make upgrade")[0]).toContain("make upgrade GPU=1");
-  expect(gpuRefusals(stack, steps.slice(3), "make upgrade")).toEqual([]);
+  expect(gpuRefusals(stack, steps, "hybrid upgrade")[0]).toContain("hybrid upgrade --gpu");
+  expect(gpuRefusals(stack, steps.slice(3), "hybrid upgrade")).toEqual([]);
 });
 
 it.each([
@@ -112,11 +112,11 @@ it.each([
   [
     "refuses a run of another machine",
     { holder: { host: "other.invalid", pid: 2 ** 30 } },
-    /ABANDON=1/,
+    /--abandon/,
   ],
 ])("%s", (_, earlier, message) => {
   const progress = { target, settingsHash: "", snapshot: "", ...earlier };
-  expect(earlierRunRefusals(progress, target, "make upgrade").join()).toMatch(message);
+  expect(earlierRunRefusals(progress, target, "hybrid upgrade").join()).toMatch(message);
 });
 
 it.each([

@@ -85,8 +85,8 @@ it("refuses a patched installer with another version", async () => {
 it("continues an interrupted step only with its schematic", async () => {
   const [step] = await stepsFor(withExtensions([]));
   const progress = { target: {}, settingsHash: "", snapshot: "", step };
-  expect(schematicRefusals(progress, withExtensions([]), "make upgrade")).toEqual([]);
-  expect(schematicRefusals(progress, old, "make upgrade")).toEqual([
-    expect.stringContaining("make upgrade ABANDON=1"),
+  expect(schematicRefusals(progress, withExtensions([]), "hybrid upgrade")).toEqual([]);
+  expect(schematicRefusals(progress, old, "hybrid upgrade")).toEqual([
+    expect.stringContaining("hybrid upgrade --abandon"),
   ]);
 });

@@ -45,8 +45,12 @@ it.each<[string, Values, string]>([
     "Fix: pulumi config set --path hybrid:network.podCidr 10.244.0.0/16",
   ],
   ["an older minor version", { kubernetes: "v1.34.9" }, "cannot go back to an older minor version"],
-  ["the next minor version of Kubernetes", { kubernetes: "v1.36.3" }, "Fix: make upgrade STACK="],
-  ["a patch release of Talos", { talos: "v1.13.10" }, "Fix: make upgrade STACK="],
+  [
+    "the next minor version of Kubernetes",
+    { kubernetes: "v1.36.3" },
+    "Fix: hybrid upgrade --stack",
+  ],
+  ["a patch release of Talos", { talos: "v1.13.10" }, "Fix: hybrid upgrade --stack"],
   ["a skipped minor version", { kubernetes: "v1.37.0" }, "upgrade one minor version at a time"],
   ["local volumes on a node without them", { localPathGiB: 40 }, "got 40 for 0"],
 ])("rejects %s", (_, values, message) => {

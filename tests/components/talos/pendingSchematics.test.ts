@@ -58,7 +58,7 @@ function warnings(wanted: Settings, state: JsonObject, nodes?: Json): Promise<re
 }
 
 const pending: unknown = expect.stringMatching(
-  /^hybrid:sites\.home\.extensions: .* pending on vm \(ce4c980550dd to \w{12}\)\. .*Fix: make upgrade STACK=mine$/,
+  /^hybrid:sites\.home\.extensions: .* pending on vm \(ce4c980550dd to \w{12}\)\. .*Fix: hybrid upgrade --stack mine$/,
 );
 
 it.each([

@@ -48,8 +48,8 @@ const forms = [
   [editFix("lower it"), "in Pulumi.mine.yaml, lower it", `${at}, lower it`],
   [
     secretFix("apps:key", { from: "a.pem" }),
-    `cat a.pem | ${set} --secret apps:key`,
-    `cat a.pem | ${set} --secret apps:key`,
+    "hybrid secret set apps:key --from-file a.pem --stack mine",
+    "hybrid secret set apps:key --from-file a.pem --stack mine",
   ],
   [textFix("wait"), "wait", "wait"],
 ] as const;

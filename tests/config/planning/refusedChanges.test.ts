@@ -347,7 +347,7 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
   });
 
   it.each([
-    ["cluster.talosVersion", "v1.14.0", "Fix: make upgrade STACK=prod"],
+    ["cluster.talosVersion", "v1.14.0", "Fix: hybrid upgrade --stack prod"],
     ["cluster.talosVersion", "v1.11.0", "cannot go back"],
   ])("leaves %s %s to the upgrade command", (key, version, message) => {
     const settings = edited(running, { [key]: version });

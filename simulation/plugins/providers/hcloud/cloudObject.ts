@@ -17,7 +17,7 @@ export const retryOn = (attempts: number, ...codes: readonly string[]): RetryPol
   isTransient: ({ code = "" }) => [...clientCodes, ...codes].includes(code),
 });
 
-const newToken = "'pulumi config set --secret hybrid:hcloudToken'";
+const newToken = "'hybrid secret set hcloudToken'";
 
 /** The fix for each error code. */
 const fixes: Readonly<Record<string, string>> = {
@@ -38,7 +38,7 @@ const fixes: Readonly<Record<string, string>> = {
   unauthorized: `create a new token: ${newToken}`,
   timeout: "run 'pulumi refresh', then 'pulumi up'",
   uniqueness_error:
-    "if the other object belongs to this cluster, run 'make recover STACK=<name>'; otherwise delete or rename it",
+    "if the other object belongs to this cluster, run 'hybrid recover --stack <name>'; otherwise delete or rename it",
 };
 
 export const accessTo =

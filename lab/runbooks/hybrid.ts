@@ -1,0 +1,16 @@
+import { commands } from "../../cli/commandLine/commands";
+import { exitCodeOf, exitCodes } from "../../cli/commandLine/exitCodes";
+import { parseCommandLine } from "../../cli/commandLine/parser";
+import { command } from "../../cli/shared/command";
+
+/* `hybrid` in the terminal of a drill: the real parser and module, in this directory and with the lab's `pulumi`. */
+
+command(async (interruption) => {
+  const output = { version: "", print: console.log, printError: console.error };
+  const parsed = parseCommandLine(commands, process.argv.slice(2), output);
+  if (typeof parsed === "string") return exitCodes.invalidInput;
+  const { definition, args, options } = parsed;
+  const { run } = await definition.load();
+  const stack = String(options["stack"]);
+  return run({ directory: process.cwd(), stack, args, options: options as never, interruption });
+}, exitCodeOf);

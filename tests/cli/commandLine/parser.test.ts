@@ -1,0 +1,91 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { commands } from "../../../cli/commandLine/commands";
+import { isCommand } from "../../../cli/commandLine/parser";
+import { commandPage, commandReference } from "../../../cli/schema/commandReference";
+import { root } from "../../../config/root";
+import { parseWords, wordsOf } from "../../support/commandLine";
+
+const parse = (line: string) => parseWords(wordsOf(line).slice(1));
+
+function accepted(line: string) {
+  const { parsed, stderr } = parse(line);
+  if (typeof parsed === "string") throw new Error(`${line}: ${stderr}`);
+  return parsed;
+}
+
+describe.each(commands.filter(isCommand))("hybrid $name", (definition) => {
+  const { name, examples } = definition;
+
+  it("accepts its examples", () => {
+    for (const example of examples) expect(accepted(example).definition).toBe(definition);
+  });
+
+  it("has a help with its examples", () => {
+    const { parsed, stdout } = parse(`hybrid ${name} --help`);
+    expect(parsed).toBe("help");
+    for (const text of [`Usage: hybrid ${name}`, ...examples]) expect(stdout).toContain(text);
+  });
+
+  it("refuses an unknown option, and names the help", () => {
+    const { parsed, stderr } = parse(examples[0].replace(name, `${name} --unknown`));
+    expect(parsed).toBe("invalid");
+    expect(stderr).toMatch(new RegExp(`unknown option '--unknown'[^]*'hybrid ${name} --help'`));
+  });
+});
+
+it.each(["hybrid", "hybrid --help", "hybrid secret --help", "hybrid help state"])(
+  "'%s' lists commands and examples",
+  (line) => {
+    const { parsed, stdout } = parse(line);
+    expect(parsed).toBe("help");
+    expect(stdout).toMatch(/Commands:\n {2}\w[^]*Examples:\n {2}hybrid /);
+  },
+);
+
+it.each([
+  ["hybrid previw", "Did you mean preview?"],
+  ["hybrid secret", "Commands:"],
+  ["hybrid lab dwon", "too many arguments"],
+  ["hybrid upgrade prod", "too many arguments"],
+  ["hybrid replace-node", "missing required argument 'node'"],
+  ["hybrid replace-node a --delete-data=no", "unknown option"],
+  ['hybrid recover --stack ""', "Fix: give the name"],
+  ["hybrid upgrade --stack --yes", "Fix: give the name"],
+  ["hybrid upgrade --stack a --stack b", "Fix: give it once"],
+])("refuses '%s'", (line, message) => {
+  const { parsed, stderr } = parse(line);
+  expect(parsed).toBe("invalid");
+  expect(stderr).toContain(message);
+});
+
+it("does not print a secret that is given as an argument", () => {
+  const { parsed, stderr } = parse("hybrid secret set hcloudToken hunter2");
+  expect(parsed).toBe("invalid");
+  expect(stderr).not.toContain("hunter2");
+});
+
+it("gives each option a value of its type", () => {
+  expect(accepted("hybrid doctor").options).toEqual({ stack: undefined, only: [], json: false });
+  expect(accepted("hybrid doctor --only a -s mine --json --only=b").options).toEqual({
+    stack: "mine",
+    only: ["a", "b"],
+    json: true,
+  });
+});
+
+it.each([
+  ["hybrid recover", "lab/recover/main.ts"],
+  ["hybrid upgrade --gpu", "lab/upgrade/main.ts --gpu lab"],
+  ["hybrid replace-node a", "lab/replaceNode/main.ts STACK=lab NODE=a"],
+  ["hybrid replace-node a --delete-data", "lab/replaceNode/main.ts STACK=lab NODE=a DELETE_DATA=1"],
+])("'%s --stack lab' starts %s", (line, expected) => {
+  const { definition, args, options } = accepted(line);
+  const interruption = new AbortController().signal;
+  const invocation = { directory: root, stack: "lab", args, interruption };
+  expect(definition.onLab?.({ ...invocation, options: options as never }).join(" ")).toBe(expected);
+});
+
+it(`${commandPage} equals the output of 'make schema'`, () => {
+  expect(readFileSync(path.join(root, commandPage), "utf8")).toBe(commandReference());
+});
