@@ -1,8 +1,8 @@
 "use strict";
 /* Finds and compiles the modules of the package: its public ones, and all that they load or start. */
 const { existsSync, readFileSync, readdirSync, statSync } = require("node:fs");
-const { isBuiltin } = require("node:module");
 const path = require("node:path");
+const ts = require("typescript");
 const { transpile } = require("../typescript.js");
 
 const root = path.join(__dirname, "..", "..");
@@ -25,8 +25,6 @@ const publicModules = () => [
 /** No import names these. */
 const entryPoints = () => [
   "cli/main.ts",
-  "lab/makeLab.ts",
-  "lab/makeLabDown.ts",
   "policies/index.ts",
   ...filesIn("features").filter((file) =>
     /^features\/[^/]+\/(component|rules|doctor|command|lab)\.ts$/.test(file),
@@ -47,7 +45,7 @@ function resolve(name, from) {
   if (own === name && !name.startsWith(".")) {
     const [dependency] = /^(@[^/]+\/)?[^/]+/.exec(name);
     if (
-      isBuiltin(name) ||
+      name.startsWith("node:") ||
       dependency in { ...manifest.dependencies, ...manifest.peerDependencies }
     ) {
       return undefined;
@@ -70,7 +68,24 @@ function relativeName(file, from) {
   return name.startsWith(".") ? name : `./${name}`;
 }
 
-const requireCall = /(?<![\w.])(require(?:\.resolve)?\()"([^"]+)"\)/g;
+/** The module names in calls of `require` and `require.resolve`, last first. Texts, such as scripts for pods, have none. */
+function requiredNames(code) {
+  const tree = ts.createSourceFile("module.js", code, ts.ScriptTarget.Latest);
+  const names = [];
+  const visit = (node) => {
+    const [name] = ts.isCallExpression(node) ? node.arguments : [];
+    if (
+      name &&
+      ts.isStringLiteral(name) &&
+      /^require(\.resolve)?$/.test(node.expression.getText(tree))
+    ) {
+      names.unshift({ name: name.text, start: name.getStart(tree), end: name.end });
+    }
+    ts.forEachChild(node, visit);
+  };
+  visit(tree);
+  return names;
+}
 
 /** A file that `program()` of config/root.ts starts as a process. */
 const startedFile = /"((?:cli|lab|simulation)\/[\w/]+\.ts)"/g;
@@ -93,12 +108,13 @@ function compileModules() {
     const needed = [...code.matchAll(startedFile)]
       .map(([, started]) => started)
       .filter((started) => existsSync(path.join(root, started)));
-    const text = code.replace(requireCall, (whole, call, name) => {
+    let text = code;
+    for (const { name, start, end } of requiredNames(code)) {
       const other = resolve(name, file);
-      if (other === undefined) return whole;
+      if (other === undefined) continue;
       needed.push(other);
-      return `${call}"${relativeName(other, file)}")`;
-    });
+      text = `${text.slice(0, start)}"${relativeName(other, file)}"${text.slice(end)}`;
+    }
     compiled.set(packagePath(file), text);
     for (const other of needed) add(other, [...importers, file]);
   };
