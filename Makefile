@@ -121,6 +121,8 @@ DRILL_vault := $(VAULT_TOOLS) $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_state := $(STATE_TOOLS) $(PULUMI)
 DRILL_registry :=
 DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
+REAL_NODE_TOOLS := $(LAB_TOOLS) $(BIN)/kubectl
+DRILL_real-node := $(REAL_NODE_TOOLS)
 
 # $(call controller,<program>,<package in tools/controllers>,<directory of the CRDs in its module>) adds the rules for
 # a controller and its CRDs, and returns both files.

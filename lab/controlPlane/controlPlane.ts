@@ -9,7 +9,7 @@ import { ApiClient } from "./apiClient";
 import { Pki } from "./pki";
 import { freePorts } from "./ports";
 import { ControlPlaneProcess } from "./process";
-import { type ControlPlanePorts, programArguments, programNames } from "./programs";
+import { type ControlPlanePorts, type Flags, programArguments, programNames } from "./programs";
 import type { Timing } from "./timing";
 
 const pollMilliseconds = 50;
@@ -23,6 +23,7 @@ export interface ControlPlaneOptions {
   readonly timing: Timing;
   /** Called with a message when a program has exited. */
   readonly onExit: (event: string) => void;
+  readonly apiServerFlags?: Flags;
 }
 
 /** Differs for each bootstrap of each cluster. */
@@ -55,7 +56,7 @@ export class ControlPlane {
   /** Prepares keys, data directory and command lines; `becomeReady` starts the programs. */
   public static async start(
     cluster: DesiredCluster,
-    { directory, timing, onExit }: ControlPlaneOptions,
+    { directory, timing, onExit, apiServerFlags }: ControlPlaneOptions,
   ): Promise<ControlPlane> {
     const id = idOf(cluster);
     const etcdDirectory = path.join(directory, "etcd", id);
@@ -77,6 +78,7 @@ export class ControlPlane {
       serviceCidr,
       podCidr,
       serviceAccountIssuer,
+      apiServerFlags,
     });
     const processes = programNames.map((name) => {
       const logFile = path.join(directory, "log", `${name}.log`);

@@ -71,7 +71,7 @@ export class Pki {
     this.#writePair("aggregator-client", proxy);
     for (const [name, subject] of Object.entries(clients)) {
       const client = await k8s.sign({ subject });
-      const config = kubeconfig(secrets.k8s.cert, apiPort, client);
+      const config = kubeconfig(secrets.k8s.cert, `https://127.0.0.1:${apiPort}`, client);
       this.#write(`${name}.kubeconfig`, JSON.stringify(config));
     }
   }
@@ -94,7 +94,8 @@ export class Pki {
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-const kubeconfig = (authority: string, port: number, client: SignedCertificate) => ({
+/** @param authority the certificate of the CA in Base64 */
+export const kubeconfig = (authority: string, server: string, client: SignedCertificate) => ({
   apiVersion: "v1",
   kind: "Config",
   "current-context": "lab",
@@ -102,7 +103,7 @@ const kubeconfig = (authority: string, port: number, client: SignedCertificate) 
   clusters: [
     {
       name: "lab",
-      cluster: { server: `https://127.0.0.1:${port}`, "certificate-authority-data": authority },
+      cluster: { server, "certificate-authority-data": authority },
     },
   ],
   users: [

@@ -25,9 +25,11 @@ export interface ProgramPlan {
   readonly serviceCidr: string;
   readonly podCidr: string;
   readonly serviceAccountIssuer: string;
+  /** They replace flags of the same name. */
+  readonly apiServerFlags?: Flags | undefined;
 }
 
-type Flags = Readonly<Record<string, string | number | boolean>>;
+export type Flags = Readonly<Record<string, string | number | boolean>>;
 
 const argumentsOf = (flags: Flags): readonly string[] =>
   Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
@@ -36,7 +38,7 @@ const argumentsOf = (flags: Flags): readonly string[] =>
 export function programArguments(plan: ProgramPlan): Record<ProgramName, readonly string[]> {
   return {
     etcd: argumentsOf(etcd(plan)),
-    "kube-apiserver": argumentsOf(apiServer(plan)),
+    "kube-apiserver": argumentsOf({ ...apiServer(plan), ...plan.apiServerFlags }),
     "kube-controller-manager": argumentsOf(controllerManager(plan)),
     "kube-scheduler": argumentsOf({
       kubeconfig: plan.pki.kubeconfig("scheduler"),

@@ -9,6 +9,9 @@ import { searchPath, unshare } from "./prerequisites";
 const insideMarker = "--inside";
 const terminal = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
+/** Whether this process is the one that `runInside` has started. */
+export const isInside = (): boolean => process.argv.includes(insideMarker);
+
 /**
  * Runs a function in new process, mount and network namespaces, by running the file again in them.
  * When the first process in them ends, the kernel deletes everything else: processes, links, sockets,
@@ -21,7 +24,7 @@ export function runInside(
   missingPrerequisites: () => readonly string[],
   work: () => Promise<number>,
 ): void {
-  if (process.argv.includes(insideMarker)) {
+  if (isInside()) {
     void work().then(
       (code) => process.exit(code),
       (error: unknown) => {

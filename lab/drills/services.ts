@@ -20,20 +20,30 @@ const services = {
   volumes: "volume backups with real restic and S3: retention, damage, newer data, Ctrl-C",
 };
 
-export const serviceDrills: readonly Drill[] = Object.entries(services).map(
-  ([name, description]) => ({
-    name,
-    description,
-    run: async (context) => {
-      const { code } = await run(process.execPath, program(`lab/${name}/main.ts`), {
-        cwd: context.stage.options.root,
-        stdio: "inherit",
-        signal: context.stage.signal,
-      });
-      if (code === cannotRun) throw new CannotRunError("cannot run here, for the reasons above");
-      context.check("exit code of the scenarios above", code, 0);
-      // The program runs the steps of the runbooks itself.
-      for (const step of stepsLeftTo(name)) context.runSteps.add(step);
-    },
-  }),
-);
+/** A drill that is a program with namespaces of its own. @param file its path in the project */
+export const programDrill = (name: string, description: string, file: string): Drill => ({
+  name,
+  description,
+  run: async (context) => {
+    const { code } = await run(process.execPath, program(file), {
+      cwd: context.stage.options.root,
+      stdio: "inherit",
+      signal: context.stage.signal,
+    });
+    if (code === cannotRun) throw new CannotRunError("cannot run here, for the reasons above");
+    context.check("exit code of the scenarios above", code, 0);
+    // The program runs the steps of the runbooks itself.
+    for (const step of stepsLeftTo(name)) context.runSteps.add(step);
+  },
+});
+
+export const serviceDrills: readonly Drill[] = [
+  ...Object.entries(services).map(([name, description]) =>
+    programDrill(name, description, `lab/${name}/main.ts`),
+  ),
+  programDrill(
+    "real-node",
+    "two real kubelets: confinement, pod network, DNS, memory limits, a killed node",
+    "lab/realNode/main.ts",
+  ),
+];

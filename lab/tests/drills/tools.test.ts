@@ -7,6 +7,7 @@ import { drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
 import { etcdNeeds } from "../../etcd/drills";
 import { meshNeeds } from "../../mesh/drills";
+import { realNodeNeeds } from "../../realNode/prerequisites";
 import { stepOf, stepsLeftTo } from "../../runbooks/page";
 import { stateNeeds } from "../../state/drills";
 import { vaultNeeds } from "../../vault/configuration";
@@ -39,6 +40,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["acme", acmeNeeds.programs],
   ["etcd", etcdNeeds.programs],
   ["mesh", meshNeeds.programs],
+  ["real-node", realNodeNeeds.programs],
   ["rfc2136", rfc2136Needs.programs],
   ["state", stateNeeds.programs],
   ["vault", vaultNeeds.programs],

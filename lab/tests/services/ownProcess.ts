@@ -10,14 +10,18 @@ import { dnsNeeds, type Needs, missingPrerequisites } from "../../daemons/prereq
 import type { Report } from "../../daemons/run";
 
 /** `describe` where a drill can run; skipped elsewhere. */
-export const describeDrill = (title: string, tests: () => void, needs: Needs = dnsNeeds): void => {
-  const missing = missingPrerequisites(needs);
+export const describeDrill = (
+  title: string,
+  tests: () => void,
+  needs: Needs = dnsNeeds,
+  missing = missingPrerequisites(needs),
+): void => {
   if (missing.length === 0) describe(title, tests);
   else describe.skip(`${title} (cannot run here: ${missing.join("; ")})`, tests);
 };
 
 /** Starts a drill. The kernel kills it when this process exits. */
-function startDrill(name: string, ...options: readonly string[]): ChildProcess {
+export function startDrill(name: string, ...options: readonly string[]): ChildProcess {
   const command = [process.execPath, ...program(`lab/${name}/main.ts`), ...options];
   return spawn("setpriv", ["--pdeathsig", "KILL", ...command], {
     cwd: root,
