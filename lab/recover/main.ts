@@ -3,7 +3,8 @@ import { command } from "../../cli/shared/command";
 import { recover } from "../../cli/recover/recoverStack";
 import { simulatedHetzner } from "../../cli/recover/vendors";
 import { projectDirectory } from "../../config/root";
-import { Lab, LabError, labDirectory } from "../lab";
+import { defaultNetworks, Lab, LabError, labDirectory } from "../lab";
+import { readSource, readSourceRecord } from "../stackFile/source";
 import { exclusively } from "../supervisor/supervisorSocket";
 import { endEngines, unlockLab } from "./recoverLab";
 
@@ -16,7 +17,9 @@ const say = (line: string): void => {
 command(async () => {
   if (!existsSync(labDirectory)) throw new LabError("there is no lab. Fix: hybrid lab");
   return exclusively(labDirectory, "hybrid recover --stack lab", async () => {
-    const lab = new Lab({ root: projectDirectory(), directory: labDirectory });
+    const place = { root: projectDirectory(), directory: labDirectory, networks: defaultNetworks };
+    const { stackFile } = readSource({ ...place, file: readSourceRecord(labDirectory).file });
+    const lab = new Lab({ ...place, stackFile });
     await lab.start();
     await endEngines(labDirectory, say);
     return recover(
