@@ -13,6 +13,7 @@ const editFirst =
 
 /** All problems of a stack file in one message. Pulumi prints a RunError without a stack trace. */
 export class ConfigError extends RunError {
+  public readonly isInvalidInput = true;
   public readonly problems: readonly Problem[];
 
   /**

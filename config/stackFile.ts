@@ -9,7 +9,9 @@ import { sizeError } from "./yamlLimits";
 import { decodeText, encodingErrors } from "./yamlText";
 
 /** A stack file that is missing or cannot be parsed. */
-export class StackFileError extends Error {}
+export class StackFileError extends Error {
+  public readonly isInvalidInput = true;
+}
 
 export { stackNames };
 

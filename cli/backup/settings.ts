@@ -4,7 +4,7 @@ import { z } from "zod";
 import { expectedValue } from "../../config/expectedValue";
 import { isRecord } from "../../config/values";
 import { readYaml, schemaProblems, type YamlFile } from "../shared/yamlFile";
-import { BackupError } from "./backupError";
+import { BackupSettingsError } from "./backupError";
 import { isRecipient } from "./encryption";
 
 /** The file beside Pulumi.yaml with the remote and the recipients of the backups. */
@@ -73,7 +73,7 @@ const withoutEmptyKeys = (value: unknown): unknown =>
  * @param options of the command line, which override the file
  * @param command only `backup` needs recipients
  * @param otherProblems of the command line, which are reported together with those of the file
- * @throws BackupError with all problems
+ * @throws BackupSettingsError with all problems
  */
 export async function loadSettings(
   directory: string,
@@ -110,7 +110,7 @@ export async function loadSettings(
   ];
   if (problems.length > 0 || !result.success) {
     const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
-    throw new BackupError(
+    throw new BackupSettingsError(
       [`The ${command} has ${count}:`, ...problems.map((problem) => `  ${problem}`)].join("\n"),
     );
   }

@@ -16,13 +16,10 @@ export const exitCodeMeanings: Readonly<Record<keyof typeof exitCodes, string>> 
 };
 
 /** An argument or an option that the command cannot use. */
-export class UsageError extends Error {}
+export class UsageError extends Error {
+  public readonly isInvalidInput = true;
+}
 
-/** The modules of the other classes are too slow to load for every command, so their names identify them. */
-const inputErrors = ["ConfigError", "PlanError", "StackFileError"];
-
+/** Errors of invalid input have a mark, because the modules of their classes are too slow to load for every command. */
 export const exitCodeOf = (error: unknown): number =>
-  error instanceof UsageError ||
-  (error instanceof Error && inputErrors.includes(error.constructor.name))
-    ? exitCodes.invalidInput
-    : exitCodes.failure;
+  error instanceof Error && "isInvalidInput" in error ? exitCodes.invalidInput : exitCodes.failure;

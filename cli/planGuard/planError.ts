@@ -1,5 +1,7 @@
 /** The input is invalid. The message contains the reason and the fix. */
-export class PlanError extends Error {}
+export class PlanError extends Error {
+  public readonly isInvalidInput = true;
+}
 
 /** The command that creates a complete plan. */
 export const previewCommand =

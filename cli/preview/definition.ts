@@ -11,7 +11,7 @@ export const previewCommand = defineCommand({
     live: { description: "show what a deployment would change in the running stack" },
     diff: { description: "show every property of every resource" },
     json: { description: "print the JSON of pulumi preview" },
-    skipTypes: { description: "do not check the types of changed TypeScript code" },
+    skipTypes: { description: "in a clone, do not check the types of changed TypeScript code" },
   },
   needs: ({ live }) => ({
     tools: ["pulumi", "gateway-api"],

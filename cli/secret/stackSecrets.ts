@@ -42,9 +42,12 @@ export class StackSecrets {
       interrupts: "nobody",
     });
     if (code === 0) return;
-    const fix = stderr.includes("no stack named")
-      ? `. Fix: hybrid init --stack ${this.#stack}`
-      : "";
+    const isCreated =
+      this.file.yaml.nodeAt(["encryptionsalt"]) ?? this.file.yaml.nodeAt(["secretsprovider"]);
+    const remedy = isCreated
+      ? "log in to its backend with 'pulumi login'. If the state is lost: docs/runbooks/lost-state.md"
+      : `pulumi stack init ${this.#stack}`;
+    const fix = stderr.includes("no stack named") ? `. Fix: ${remedy}` : "";
     throw new Error(`${key}: was not set: ${stderr.trim().replace(/^error: /, "")}${fix}`);
   }
 }

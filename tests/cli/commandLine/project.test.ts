@@ -78,6 +78,7 @@ it.each([
   ["doctor --jsno", "Did you mean --json?"],
   ["secret list --stack mien", "Pulumi.mien.yaml does not exist"],
   ["plan-guard missing.json", "missing.json: cannot be read"],
+  ["state backups", "backup.yaml: remote"],
   ["state backup --all --stack mine", "--all: excludes --stack"],
 ])("exits with 2 and without a stack trace: hybrid %s", (line, message) => {
   const { status, stderr } = hybrid(line);
