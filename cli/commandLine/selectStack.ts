@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
 import path from "node:path";
+import { pulumiHome } from "../../config/pulumiHome";
 import { stackNames } from "../../config/stackNames";
 import { UsageError } from "./exitCodes";
 
@@ -17,8 +17,7 @@ interface Workspace {
 
 /** The files of `pulumi stack select`. Asking Pulumi would need its CLI and the backend. */
 function workspacesOf(directory: string, env: NodeJS.ProcessEnv): readonly Workspace[] {
-  const { PULUMI_HOME = "" } = env;
-  const folder = path.join(PULUMI_HOME || path.join(homedir(), ".pulumi"), "workspaces");
+  const folder = path.join(pulumiHome(env), "workspaces");
   const hash = createHash("sha1").update(path.join(directory, "Pulumi.yaml")).digest("hex");
   try {
     return readdirSync(folder)
