@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
 import path from "node:path";
 import { z } from "zod";
 import { formatValue } from "../../config/problem";
 import { runPulumi } from "../../config/pulumiCommand";
+import { pulumiHome, userDirectory } from "../../config/pulumiHome";
 import { parseYaml } from "../../config/yamlText";
 import { UsageError } from "../commandLine/exitCodes";
 import { shellWord } from "../shared/shell";
@@ -15,17 +15,20 @@ export interface Backend {
   readonly url: string;
   /** Whether Pulumi uses it without `pulumi login`. */
   readonly isCurrent: boolean;
+  /** Whether it is `~/.pulumi`. */
+  readonly isLocal?: boolean;
 }
 
-const localUrl = "file://~";
+const localUrl = ({ HOME = "" }: NodeJS.ProcessEnv): string =>
+  HOME === "" || HOME === userDirectory() ? "file://~" : `file://${HOME}`;
 
 /** A URL without its password and its parameters. */
 const shown = (url: string): string => url.replace(/\/\/[^/]*@/, "//").replace(/\?.*/, "");
 
 /** Asking Pulumi would contact Pulumi Cloud if nobody is logged in. */
 function lastLogin(env: NodeJS.ProcessEnv): string | undefined {
-  const { PULUMI_CREDENTIALS_PATH = "", PULUMI_HOME = "" } = env;
-  const folder = PULUMI_CREDENTIALS_PATH || PULUMI_HOME || path.join(homedir(), ".pulumi");
+  const { PULUMI_CREDENTIALS_PATH = "" } = env;
+  const folder = PULUMI_CREDENTIALS_PATH || pulumiHome(env);
   try {
     const credentials: unknown = JSON.parse(
       readFileSync(path.join(folder, "credentials.json"), "utf8"),
@@ -70,9 +73,9 @@ export async function askBackend(interview: Interview, directory: string): Promi
       `--backend: has no effect while ${source} is set. Fix: remove one of them`,
     );
   }
-  const current = lastLogin(env);
+  const [current, local] = [lastLogin(env), localUrl(env)];
   const choices = [
-    ...(current === undefined || (current === localUrl && options.backend !== "current")
+    ...(current === undefined || (current === local && options.backend !== "current")
       ? []
       : [{ value: "current", label: `In ${shown(current)}`, hint: "your current login" }]),
     {
@@ -87,13 +90,13 @@ export async function askBackend(interview: Interview, directory: string): Promi
     "In a bucket, or at another URL",
     urlIn,
   );
-  const url = choice === "local" ? localUrl : choice === "current" ? (current ?? "") : choice;
-  return { url, isCurrent: url === current };
+  const url = choice === "local" ? local : choice === "current" ? (current ?? "") : choice;
+  return { url, isCurrent: url === current, isLocal: url === local };
 }
 
 /** Says what the choice means. */
-export const describeBackend = ({ url }: Backend): readonly string[] => [
-  url === localUrl
+export const describeBackend = ({ url, isLocal }: Backend): readonly string[] => [
+  isLocal
     ? "The state is in ~/.pulumi, so only this machine can deploy."
     : `The state is in ${shown(url)}.`,
   "It will hold the keys of the cluster, so 'hybrid up' backs it up as backup.yaml says.",
@@ -102,19 +105,19 @@ export const describeBackend = ({ url }: Backend): readonly string[] => [
 /** The stacks of a project in one backend. */
 export class Stacks {
   public constructor(
-    private readonly backend: Backend,
+    public readonly backend: Backend,
     private readonly directory: string,
     private readonly env: NodeJS.ProcessEnv,
     private readonly signal: AbortSignal,
   ) {}
 
-  public async has(stack: string): Promise<boolean> {
+  public async names(): Promise<readonly string[]> {
     const { url } = this.backend;
     if (url.startsWith("file:///"))
       mkdirSync(shown(url).slice("file://".length), { recursive: true });
     const listed = await this.#pulumi(["stack", "ls", "--json"], { PULUMI_BACKEND_URL: url });
     const stacks = z.array(z.object({ name: z.string() })).parse(JSON.parse(listed));
-    return stacks.some(({ name }) => path.posix.basename(name) === stack);
+    return stacks.map(({ name }) => path.posix.basename(name));
   }
 
   /** Creates the stack unless it exists, and selects it. Pulumi takes the salt of the stack file. */

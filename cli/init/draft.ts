@@ -5,7 +5,13 @@ import { PassphraseCipher } from "../../config/passphraseCipher";
 import { UsageError } from "../commandLine/exitCodes";
 import { keysFolder } from "../shared/passphrase";
 import type { Memory } from "./interview";
-import { createKeysFolder, findPassphrase, generatePassphrase, privateMode } from "./keys";
+import {
+  createKeysFolder,
+  findPassphrase,
+  generatePassphrase,
+  type Passphrase,
+  privateMode,
+} from "./keys";
 import { replaceFile } from "./newFile";
 import { type QuestionKey, questions } from "./questions";
 
@@ -31,13 +37,16 @@ export class Draft implements Memory {
   /** Relative to the project. */
   public readonly name: string;
   public readonly cipher: PassphraseCipher;
-  /** The variable or the file of the passphrase. */
-  public readonly passphrase: { readonly text: string; readonly source: string };
+  public readonly passphrase: Passphrase;
   readonly #file: string;
   readonly #answers: Record<string, string>;
 
   /** Opens the draft of a stack, or starts one. */
-  public constructor(directory: string, stack: string, env: NodeJS.ProcessEnv) {
+  public constructor(
+    directory: string,
+    public readonly stack: string,
+    env: NodeJS.ProcessEnv,
+  ) {
     this.name = path.join(keysFolder, stack + suffix);
     this.#file = path.join(directory, this.name);
     const earlier = this.#read();

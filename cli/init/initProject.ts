@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { settingsSchema, type Site } from "../../config/schema";
+import { settingsSchema } from "../../config/schema";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { UsageError } from "../commandLine/exitCodes";
@@ -9,11 +9,10 @@ import { proxmoxHosts } from "../doctor/checks/proxmoxHosts";
 import { createContext } from "../doctor/createContext";
 import { runChecks } from "../doctor/runChecks";
 import { InvalidAnswer, parseAnswer } from "./answers";
+import { applyTrialOptions, askCluster } from "./askCluster";
 import { askBackend, Stacks } from "./backend";
 import { Draft, unfinishedStacks } from "./draft";
-import { askHomeSite } from "./homeSite";
 import { Interview, type Setting } from "./interview";
-import { askNames, nameCluster } from "./names";
 import { createFile, isTaken } from "./newFile";
 import { writeBackupSettings, writeProject } from "./project";
 import { showSetup } from "./proxmoxAccount";
@@ -21,7 +20,6 @@ import { flagOf, type QuestionKey, questions, shapes } from "./questions";
 import { generateSealingKeys } from "./sealingKeys";
 import { StackDocument } from "./stackDocument";
 import { summaryOf, trialSummaryOf } from "./summary";
-import { askTrialVps, askVpsSite } from "./vpsSite";
 
 export interface InitRequest extends Setting {
   readonly directory: string;
@@ -34,12 +32,10 @@ const stackFileOf = (stack: string): string => `Pulumi.${stack}.yaml`;
 const givenKeys = ({ options }: Setting): readonly QuestionKey[] =>
   (Object.keys(questions) as QuestionKey[]).filter((key) => options[key]);
 
-const hasSite = (document: StackDocument, site: Site): boolean => document.nodesAt(site).length > 0;
-
 function refuseIdleOptions(setting: Setting, document: StackDocument, isTrial: boolean): void {
   for (const key of givenKeys(setting)) {
     const { site, inTrial } = questions[key];
-    const isIdle = site !== undefined && !hasSite(document, site);
+    const isIdle = site !== undefined && !document.hasSite(site);
     if (!isIdle && (inTrial || !isTrial)) continue;
     const where = isIdle ? `in a shape without ${site === "vps" ? "a VPS" : "a VM"}` : "in a trial";
     throw new UsageError(`${flagOf(key)}: has no effect ${where}. Fix: remove it`);
@@ -70,30 +66,43 @@ const askIsTrial = async (interview: Interview): Promise<boolean> =>
     { offered: "no" },
   )) === "yes";
 
-function askStack(interview: Interview, directory: string, usual: string): Promise<string> {
-  const exists = (stack: string): boolean => isTaken(path.join(directory, stackFileOf(stack)));
-  const offered = exists(usual) && interview.setting.dialog.prompts ? undefined : usual;
-  return interview.text("stack", { offered }, (answer) => {
-    const expected = "1 to 30 lower-case letters, digits and '-', a letter first";
-    const stack = parseAnswer(settingsSchema.shape.cluster.shape.name, answer, expected);
-    if (stack === labStack) throw new InvalidAnswer(`'${labStack}' is the stack of 'hybrid lab'`);
-    if (!exists(stack)) return stack;
+/** @param inBackend the stacks of all projects named hybrid */
+function stackIn(answer: string, directory: string, inBackend: readonly string[] = []): string {
+  const expected = "1 to 30 lower-case letters, digits and '-', a letter first";
+  const stack = parseAnswer(settingsSchema.shape.cluster.shape.name, answer, expected);
+  if (stack === labStack) throw new InvalidAnswer(`'${labStack}' is the stack of 'hybrid lab'`);
+  if (isTaken(path.join(directory, stackFileOf(stack)))) {
     throw new InvalidAnswer(
       `${stackFileOf(stack)} exists, and no file is overwritten`,
       `give another name, or go on with 'hybrid preview --stack ${stack}'`,
     );
-  });
+  }
+  if (!inBackend.includes(stack)) return stack;
+  throw new InvalidAnswer(`the backend already has a stack ${stack}`, "give another name");
 }
 
-async function writeTrial(request: InitRequest, shape: string, stack: string): Promise<void> {
-  const { directory, dialog, options } = request;
-  const document = new StackDocument(shape);
+function askStack(
+  interview: Interview,
+  directory: string,
+  usual: string,
+  inBackend: readonly string[] = [],
+): Promise<string> {
+  const isUsed = inBackend.includes(usual) || isTaken(path.join(directory, stackFileOf(usual)));
+  // A script that runs twice must fail, and not create a second cluster.
+  const offered = isUsed && interview.setting.dialog.prompts ? undefined : usual;
+  return interview.text("stack", { offered }, (answer) => stackIn(answer, directory, inBackend));
+}
+
+async function writeTrial(
+  request: InitRequest,
+  document: StackDocument,
+  stack: string,
+): Promise<void> {
+  const { directory, dialog } = request;
   // The values of the example are not worth a question or a line.
   const quiet = { ...dialog, prompts: undefined, say: () => undefined };
-  const interview = new Interview({ ...request, dialog: quiet, options });
-  nameCluster(document, stack);
-  if (hasSite(document, "vps")) await askTrialVps(interview, document);
-  await askNames(interview, document, true);
+  const interview = new Interview({ ...request, dialog: quiet });
+  await applyTrialOptions(interview, document, stack);
   const text = document.text(directory);
   parseSettings(text, stack, dialog.warn, directory, features);
   const { todos } = writeProject(directory);
@@ -103,17 +112,13 @@ async function writeTrial(request: InitRequest, shape: string, stack: string): P
 
 /** Asks the remaining questions. @returns the text of the stack file */
 async function askStackFile(
-  interview: Interview,
-  { directory, dialog }: InitRequest,
+  request: InitRequest,
   document: StackDocument,
-  stack: string,
-  { cipher }: Draft,
+  draft: Draft,
 ): Promise<string> {
-  const secrets = {
-    ...(hasSite(document, "vps") && (await askVpsSite(interview, document))),
-    ...(hasSite(document, "home") && (await askHomeSite(interview, document, stack))),
-  };
-  await askNames(interview, document, false);
+  const { directory, dialog } = request;
+  const { stack, cipher } = draft;
+  const secrets = await askCluster(new Interview(request, draft), document, stack);
   const values = { ...secrets, ...(await generateSealingKeys()) };
   const text = document.text(directory, { values, cipher });
   const settings = parseSettings(text, stack, dialog.warn, directory, features);
@@ -128,52 +133,96 @@ async function askStackFile(
 }
 
 function requireValues(interview: Interview, document: StackDocument): void {
-  const hasHome = hasSite(document, "home");
+  const hasHome = document.hasSite("home");
   if (hasHome && !interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts) {
     showSetup(interview);
   }
   interview.require([
-    ...(hasSite(document, "vps") ? (["hcloudTokenFile"] as const) : []),
+    ...(document.hasSite("vps") ? (["hcloudTokenFile"] as const) : []),
     ...(hasHome ? (["proxmox", "proxmoxTokenFile"] as const) : []),
     "email",
   ]);
 }
 
+interface Project {
+  readonly stacks: Stacks;
+  readonly todos: readonly string[];
+}
+
+/** Writes the files without which Pulumi does not run, and chooses the backend. */
+async function openProject(interview: Interview, request: InitRequest): Promise<Project> {
+  const { directory, interruption } = request;
+  const { todos } = writeProject(directory);
+  const backend = await askBackend(interview, directory);
+  return {
+    todos,
+    stacks: new Stacks(backend, directory, await request.installPulumi(), interruption),
+  };
+}
+
 /** Each step can run again, and the draft is removed last. */
-async function writeStack(request: InitRequest, stack: string, draft: Draft): Promise<void> {
+async function writeStack(
+  request: InitRequest,
+  { stacks, todos }: Project,
+  document: StackDocument,
+  draft: Draft,
+): Promise<void> {
   const { directory, dialog, interruption } = request;
-  const interview = new Interview(request, draft);
+  const { stack, passphrase } = draft;
   const file = path.join(directory, stackFileOf(stack));
-  const isWritten = isTaken(file);
-  if (isWritten && !readFileSync(file, "utf8").includes(draft.cipher.encryptionSalt)) {
+  if (!isTaken(file)) {
+    const text = await askStackFile(request, document, draft);
+    interruption.throwIfAborted();
+    createFile(file, text);
+  }
+  if (!readFileSync(file, "utf8").includes(draft.cipher.encryptionSalt)) {
     throw new UsageError(
       `${stackFileOf(stack)}: exists, and no file is overwritten. Fix: move it away, or keep it and run 'rm ${draft.name}'`,
     );
   }
+  const backups = await writeBackupSettings(directory);
+  await stacks.create(stack, passphrase.text);
+  draft.remove();
+  const result = { directory, stack, backend: stacks.backend, passphraseSource: passphrase.source };
+  dialog.show(summaryOf({ ...result, todos: [...todos, ...backups.todos] }));
+}
+
+async function start(request: InitRequest): Promise<void> {
+  const { directory, env } = request;
+  const answers = new Map<QuestionKey, string>();
+  const remember = (key: QuestionKey, answer: string): void => void answers.set(key, answer);
+  const interview = new Interview(request, { recall: () => undefined, remember });
+  const document = new StackDocument(await askShape(interview));
+  const isTrial = await askIsTrial(interview);
+  refuseIdleOptions(request, document, isTrial);
+  if (isTrial) return writeTrial(request, document, await askStack(interview, directory, "trial"));
+  requireValues(interview, document);
+  const project = await openProject(interview, request);
+  const stack = await askStack(interview, directory, "main", await project.stacks.names());
+  const draft = new Draft(directory, stack, env);
+  for (const [key, answer] of answers) draft.remember(key, answer);
+  return writeStack(request, project, document, draft);
+}
+
+async function resume(request: InitRequest, draft: Draft): Promise<void> {
+  const { directory, dialog } = request;
+  const { stack } = draft;
+  const isWritten = isTaken(path.join(directory, stackFileOf(stack)));
+  const change = isWritten
+    ? `${stackFileOf(stack)} is written, and no option changes it.`
+    : `An option replaces an answer; 'rm ${draft.name}' drops all.`;
+  dialog.say(`Going on with ${stack}. ${change}`);
+  const interview = new Interview(request, draft);
   const document = new StackDocument(await askShape(interview));
   refuseIdleOptions(request, document, false);
   if (!isWritten) requireValues(interview, document);
-  const project = writeProject(directory);
-  const backend = await askBackend(interview, directory);
-  const stacks = new Stacks(backend, directory, await request.installPulumi(), interruption);
-  if (!isWritten) {
-    if (await stacks.has(stack)) {
-      throw new UsageError(
-        `--stack: the backend already has a stack ${stack} of another folder. Fix: 'rm ${draft.name}', then 'hybrid init --stack <another name>'`,
-      );
-    }
-    nameCluster(document, stack);
-    const text = await askStackFile(interview, request, document, stack, draft);
-    interruption.throwIfAborted();
-    createFile(file, text);
+  const project = await openProject(interview, request);
+  if (!isWritten && (await project.stacks.names()).includes(stack)) {
+    throw new UsageError(
+      `--stack: the backend already has a stack ${stack}. Fix: 'rm ${draft.name}', then start again with another name`,
+    );
   }
-  const backups = await writeBackupSettings(directory);
-  await stacks.create(stack, draft.passphrase.text);
-  draft.remove();
-  const todos = [...project.todos, ...backups.todos];
-  dialog.show(
-    summaryOf({ directory, stack, backend, passphraseSource: draft.passphrase.source, todos }),
-  );
+  return writeStack(request, project, document, draft);
 }
 
 /** For a stack file that was copied into a new project. Its state exists elsewhere, so no stack is created. */
@@ -185,31 +234,15 @@ function completeProject({ directory, dialog }: InitRequest, stack: string): voi
 
 /** Writes a project and creates its stack, or goes on where an earlier run has stopped. */
 export async function initProject(request: InitRequest): Promise<void> {
-  const { directory, dialog, options, env } = request;
+  const { directory, options, env } = request;
   const named = typeof options.stack === "string" ? options.stack : undefined;
-  const unfinished = unfinishedStacks(directory).filter((one) => (named ?? one) === one);
-  const [resumed] = options.trial ? [] : unfinished;
-  if (resumed !== undefined) {
-    const draft = new Draft(directory, resumed, env);
-    dialog.say(
-      `Going on with ${resumed}. An option replaces an answer; 'rm ${draft.name}' drops all.`,
-    );
-    return writeStack(request, resumed, draft);
-  }
+  const unfinished = unfinishedStacks(directory).find((one) => (named ?? one) === one);
   const isOnlyNamed = named !== undefined && givenKeys(request).length === 1;
-  if (isOnlyNamed && isTaken(path.join(directory, stackFileOf(named)))) {
+  if (unfinished !== undefined && !options.trial) {
+    await resume(request, new Draft(directory, unfinished, env));
+  } else if (isOnlyNamed && isTaken(path.join(directory, stackFileOf(named)))) {
     completeProject(request, named);
-    return;
+  } else {
+    await start(request);
   }
-  const interview = new Interview(request);
-  const shape = await askShape(interview);
-  const isTrial = await askIsTrial(interview);
-  const document = new StackDocument(shape);
-  refuseIdleOptions(request, document, isTrial);
-  const stack = await askStack(interview, directory, isTrial ? "trial" : "main");
-  if (isTrial) return writeTrial(request, shape, stack);
-  requireValues(interview, document);
-  const draft = new Draft(directory, stack, env);
-  draft.remember("shape", shape);
-  return writeStack({ ...request, options: { ...options, shape } }, stack, draft);
 }

@@ -54,6 +54,10 @@ export class StackDocument {
       .filter((node) => node.site === site) as never;
   }
 
+  public hasSite(site: Site): boolean {
+    return this.nodesAt(site).length > 0;
+  }
+
   public has(keys: Path): boolean {
     return this.#document.hasIn(full(keys));
   }

@@ -1,0 +1,207 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { decrypt, encrypt, readIdentities } from "../../../cli/backup/encryption";
+import { loadSettings } from "../../../cli/backup/settings";
+import { Stacks } from "../../../cli/init/backend";
+import { Draft } from "../../../cli/init/draft";
+import { initProject } from "../../../cli/init/initProject";
+import { findProject, writeBackupSettings } from "../../../cli/init/project";
+import type { Options } from "../../../cli/init/questions";
+import { outputOf } from "../../../config/processes";
+import { runPulumi } from "../../../config/pulumiCommand";
+import { program, root } from "../../../config/root";
+import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
+import { changeSetting } from "../../../simulation/settings";
+import { fillToolCache } from "../../support/toolCache";
+import { keys, Pty } from "./pty";
+import { tokens, useWorld } from "./vendors";
+
+const world = useWorld();
+
+const at = (name: string): string => path.join(world().directory, name);
+const read = (name: string): string => readFileSync(at(name), "utf8");
+
+/** The text of each file of the project. */
+const files = (): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    readdirSync(world().directory, { recursive: true, encoding: "utf8" })
+      .filter((name) => !/^\.(tools|git)\//.test(name) && statSync(at(name)).isFile())
+      .map((name) => [name, read(name)]),
+  );
+
+/** Runs the command in this process, without a terminal. @returns what it printed */
+async function init(options: Options, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+  const lines: string[] = [];
+  const say = (...texts: readonly string[]): void => void lines.push(...texts);
+  const { directory } = world();
+  const env = { ...world().env, PATH: path.join(root, ".tools", "bin"), ...variables };
+  await initProject({
+    directory,
+    options,
+    env,
+    dialog: { say, warn: say, show: (some) => void lines.push(...some) },
+    interruption: new AbortController().signal,
+    installPulumi: () => Promise.resolve(env),
+  });
+  return lines.join("\n");
+}
+
+afterEach(() => jest.restoreAllMocks());
+
+it("leads through the hybrid shape on a terminal, with a wrong token, a missing right and Ctrl-C", async () => {
+  const { directory, store, proxmox, requests } = world();
+  const env = { ...world().env, HYBRID_CACHE: path.join(directory, "..", "cache") };
+  fillToolCache(env.HYBRID_CACHE);
+  const start = (): Pty =>
+    new Pty([process.execPath, ...program("cli/main.ts"), "init"], { cwd: directory, env });
+  changeSetting(
+    store,
+    ownerPrivilegesSetting,
+    ownerPrivileges.filter((one) => one !== "SDN.Use"),
+  );
+
+  const first = start();
+  await first.press("Which shape", keys.up + keys.enter);
+  for (const prompt of ["Deploy it", "Where does Pulumi", "Name of the cluster"])
+    await first.press(prompt);
+  await first.press("Hetzner API token", tokens.unknown + keys.enter);
+  await first.see("Hetzner does not know the token");
+  await first.type("Hetzner API token", tokens.hetzner);
+  for (const prompt of ["Hetzner location", "Server type", "Public IPv4"])
+    await first.press(prompt);
+  await first.type("Address of the Proxmox host", proxmox);
+  await first.press("Its certificate");
+  await first.see("pveum user token add hybrid@pve pulumi --privsep 0");
+  await first.type("Proxmox API token", tokens.proxmox);
+  await first.see('Fix: pveum role modify hybrid --append 1 --privs "SDN.Use"');
+  await first.press("After the fix", keys.interrupt);
+  expect((await first.ended).code).toBe(130);
+  expect(first.screen).toMatch(/Run 'hybrid init' again to go on\.\s*$/);
+  const halfway = files();
+
+  const second = start();
+  await second.see("lacks SDN.Use");
+  changeSetting(store, ownerPrivilegesSetting, ownerPrivileges);
+  await second.press("After the fix");
+  await second.press("Free addresses");
+  await second.type("Your e-mail address", "me@mine.test");
+  await second.type("Your domain", "mine.test");
+  await second.press("Who answers", keys.down + keys.enter);
+  await second.see("hybrid up");
+  expect((await second.ended).code).toBe(0);
+
+  // With the answer to `hybrid up`, the limit is 10.
+  expect([...first.typed, ...second.typed]).toHaveLength(5);
+  const seen = JSON.stringify([halfway, files(), first.screen, second.screen]);
+  for (const secret of [...Object.values(tokens), "PRIVATE KEY"])
+    expect(seen).not.toContain(secret);
+  const writes = requests.filter(({ method }) => method !== "GET").map(({ url }) => url.pathname);
+  expect(new Set(writes)).toEqual(new Set(["/v1/servers/0"]));
+
+  // Pulumi has the stack selected, and decrypts its secrets.
+  const { stdout } = await runPulumi(["config", "--json", "--show-secrets"], {
+    cwd: directory,
+    env: { ...env, PATH: at(".tools/bin"), PULUMI_CONFIG_PASSPHRASE_FILE: "keys/main.passphrase" },
+  });
+  const config = JSON.parse(stdout) as Record<string, { value: string } | undefined>;
+  const value = (key: string): string => config[`hybrid:${key}`]?.value ?? "";
+  expect(value("proxmoxApiToken")).toBe(`hybrid@pve!pulumi=${tokens.proxmox}`);
+  expect(value("dns")).toContain("ns2.mine.test");
+  const certificate = new X509Certificate(value("sealingCertificate"));
+  expect(certificate.checkPrivateKey(createPrivateKey(value("sealingPrivateKey")))).toBe(true);
+
+  const { recipients } = await loadSettings(directory, {}, "backup");
+  const identities = await readIdentities(read("keys/age-identity.txt"));
+  expect(await decrypt((await encrypt("state", recipients)).ciphertext, identities)).toBe("state");
+
+  const keyFiles = ["keys/age-identity.txt", "keys/main.passphrase"];
+  expect(readdirSync(at("keys"))).toHaveLength(keyFiles.length + 1);
+  expect(keyFiles.map((name) => statSync(at(name)).mode & 0o777)).toEqual([0o600, 0o600]);
+  await outputOf("git", ["init"], { cwd: directory, env });
+  const untracked = await outputOf("git", ["status", "--short", "-uall"], { cwd: directory, env });
+  expect(untracked).toContain("Pulumi.main.yaml");
+  expect(untracked).not.toContain("keys");
+});
+
+it("goes on after the stack file is written, and then refuses its name in this and in another folder", async () => {
+  const variables = { HCLOUD_TOKEN: tokens.hetzner, PULUMI_CONFIG_PASSPHRASE: "my own" };
+  const options = { shape: "one-vps", email: "me@mine.test", defaults: true };
+  jest.spyOn(Stacks.prototype, "create").mockRejectedValueOnce(new Error("stopped"));
+  await expect(init(options, variables)).rejects.toThrow("stopped");
+  const { "keys/main.unfinished.json": draft, ...written } = files();
+  expect(draft).toBeDefined();
+  await expect(init({})).rejects.toThrow("Fix: set PULUMI_CONFIG_PASSPHRASE as in the first run");
+  await expect(init({}, { PULUMI_CONFIG_PASSPHRASE: "other" })).rejects.toThrow(
+    "is not the passphrase",
+  );
+
+  expect(await init({}, variables)).toContain("The passphrase is in no file of the project");
+  await expect(init(options, variables)).rejects.toThrow("Pulumi.main.yaml exists");
+  expect(files()).toEqual(written);
+
+  rmSync(at("Pulumi.main.yaml"));
+  await expect(init(options, variables)).rejects.toThrow("the backend already has a stack main");
+});
+
+it("names the option of each missing value without a terminal, and writes nothing", async () => {
+  await expect(init({})).rejects.toThrow("Fix: add --shape <one-vps|");
+  await expect(init({ shape: "hybrid" })).rejects.toThrow(
+    /^--hcloud-token-file: .*HCLOUD_TOKEN\n--proxmox: .*\n--proxmox-token-file: .*\n--email: .*$/,
+  );
+  await expect(init({ shape: "one-vm", location: "fsn1" })).rejects.toThrow(
+    "--location: has no effect",
+  );
+  await expect(init({ shape: "one-vm", trial: true, stack: "../x" })).rejects.toThrow(
+    "--stack: expected 1 to 30",
+  );
+  expect(Object.keys(files())).toEqual(["package.json"]);
+});
+
+it("writes a trial without a vendor, a tool or a key, and keeps the files that exist", async () => {
+  const own = { ".gitignore": "node_modules/\r\n", "index.ts": "console.log(1);\n" };
+  for (const [name, text] of Object.entries(own)) writeFileSync(at(name), text);
+  const printed = await init({ shape: "vps", trial: true, domain: "mine.test" }, { PATH: "" });
+  expect(printed).toMatch(
+    /index\.ts was kept.*\n.*\.gitignore was kept\. Add these lines: \.tools\/ .*kubeconfig/,
+  );
+  expect(files()).toMatchObject(own);
+  expect(read("Pulumi.trial.yaml")).toContain("ns1.mine.test");
+  expect([world().requests, existsSync(at("keys"))]).toEqual([[], false]);
+});
+
+it("adds only the files of a project to a stack file that was copied", async () => {
+  writeFileSync(at("Pulumi.prod.yaml"), "config: {}\n");
+  expect(await init({ stack: "prod" }, { PATH: "" })).toContain("Wrote Pulumi.yaml");
+  expect([read("Pulumi.prod.yaml"), existsSync(at("keys"))]).toEqual(["config: {}\n", false]);
+});
+
+it("keeps the backup.yaml of a clone, and prints the lines that complete it", async () => {
+  const { directory } = world();
+  const template = readFileSync(path.join(root, "backup.yaml"), "utf8");
+  writeFileSync(at("backup.yaml"), template);
+  const { todos } = await writeBackupSettings(directory);
+  expect(read("backup.yaml")).toBe(template);
+  const [, recipient = "", remote = ""] =
+    /'( {2}- age1\w+)'.*the line '(.*)'/.exec(todos.join()) ?? [];
+  writeFileSync(
+    at("backup.yaml"),
+    template.replace(/^recipients:$/m, `${remote}\n$&\n${recipient}`),
+  );
+  expect((await loadSettings(directory, {}, "backup")).recipients).toHaveLength(1);
+  expect((await writeBackupSettings(directory)).todos).toEqual([]);
+});
+
+it("refuses an empty passphrase", () => {
+  expect(() => new Draft(world().directory, "main", { PULUMI_CONFIG_PASSPHRASE: "" })).toThrow(
+    "is empty",
+  );
+});
+
+it.each([
+  ["Pulumi.yaml", "name: shop\n", 'belongs to another project, "shop"'],
+  ["package.json", '{"type":"module"}', "Fix: npm pkg delete type"],
+])("refuses a folder with another %s", (name, text, message) => {
+  writeFileSync(at(name), text);
+  expect(() => findProject(world().directory)).toThrow(message);
+});
