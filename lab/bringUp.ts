@@ -1,11 +1,16 @@
 import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { changesOf, warningsOf } from "../cli/shared/engineOutput";
+import type { Progress } from "../cli/shared/progress";
+import { engineFailure } from "../cli/shared/runEngine";
+import { ensureTools } from "../cli/tools/ensureTools";
 import { WatchedClient } from "./kubernetes/watchedClient";
 import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
+import { labTools } from "./labTools";
 import { recoverKilled } from "./recover/recoverLab";
 import { makeLab, readSource, type Source, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
-import { type ClusterView, clusterView, isSettled } from "./summary/clusterView";
+import { type ClusterView, awaited, clusterView, isSettled } from "./summary/clusterView";
 import { summary } from "./summary/summary";
 import { supervisorStatus } from "./supervisor/control";
 import { exclusively } from "./supervisor/supervisorSocket";
@@ -16,12 +21,15 @@ const settlingSeconds = 120;
 export interface LabCommand extends LabOptions {
   /** Path of any stack file, which replaces `Pulumi.lab.yaml`. */
   readonly file?: string | undefined;
-  readonly say: (text: string) => void;
+  readonly progress: Progress;
   readonly interruption: AbortSignal;
 }
 
 /** Waits until every pod is ready, but not longer than two minutes. */
-async function settledView(kubeconfig: string, signal: AbortSignal): Promise<ClusterView> {
+async function settledView(
+  kubeconfig: string,
+  { progress, interruption: signal }: LabCommand,
+): Promise<ClusterView> {
   const client = WatchedClient.fromKubeconfig(kubeconfig);
   const deadline = performance.now() + settlingSeconds * 1_000;
   try {
@@ -30,6 +38,7 @@ async function settledView(kubeconfig: string, signal: AbortSignal): Promise<Clu
       const view = await clusterView(client);
       const remaining = Math.ceil(deadline - performance.now());
       if (isSettled(view) || remaining <= 0) return view;
+      progress.status(awaited(view).join(", "));
       await client.change(revision, remaining, signal);
       signal.throwIfAborted();
     }
@@ -42,35 +51,51 @@ async function deploy(
   options: LabCommand,
   { stackFile, settings, record }: Source,
 ): Promise<number> {
-  const { directory, root, say, interruption, file } = options;
+  const { directory, root, progress, interruption, file } = options;
+  await ensureTools(labTools(root), interruption, progress);
   const lab = new Lab({ ...options, stackFile });
   try {
     writeSourceRecord(directory, record);
     setUpVendors(lab.world, settings);
     if (file !== undefined) {
       const copy = path.relative(root, lab.forOperators.configFile);
-      say(`${copy} is the copy of ${file}, with loopback addresses and dummy secrets\n`);
+      progress.say(`${copy} is the copy of ${file}, with loopback addresses and dummy secrets`);
     }
-    say("starting the simulated vendors …\n");
-    await lab.start();
-    await recoverKilled(lab, (line) => {
-      say(`${line}\n`);
+    await progress.phase("starting the simulated vendors", async () => {
+      await lab.start();
+      await recoverKilled(lab, (line) => {
+        progress.say(line);
+      });
     });
     interruption.throwIfAborted();
     const kubeconfigFile = path.join(directory, "kubeconfig");
-    const isDeployed = existsSync(kubeconfigFile);
-    const { code, outputs } = await (isDeployed ? lab.deployChanges() : lab.deploy());
-    if (code !== 0) {
+    const deployment = await progress.phase("deploying", () =>
+      existsSync(kubeconfigFile) ? lab.deployChanges() : lab.deploy(),
+    );
+    const { logFile } = lab;
+    if (deployment.code !== 0) {
       throw new LabError(
-        `'pulumi up' failed with exit code ${code}; its messages are above, and in ${directory}/log/pulumi.log. ` +
-          `Fix: run '${makeLab(file)}' again, or 'hybrid lab down' to start from the beginning`,
+        `${engineFailure("up", deployment, { logFile, progress })}. ` +
+          `Fix: correct the cause and run '${makeLab(file)}' again, or 'hybrid lab down' to start from the beginning`,
       );
     }
-    const kubeconfig = String((outputs ?? (await lab.outputs()))["kubeconfig"]);
-    writeFileSync(kubeconfigFile, kubeconfig, { mode: 0o600 });
-    const view = await settledView(kubeconfig, interruption);
-    say(`\n${summary(view, path.relative(root, kubeconfigFile), file)}\n`);
-    for (const problem of supervisorStatus(directory)?.problems ?? []) say(`PROBLEM: ${problem}\n`);
+    const view = await progress.phase("waiting for the pods", async () => {
+      const kubeconfig = String((deployment.outputs ?? (await lab.outputs()))["kubeconfig"]);
+      writeFileSync(kubeconfigFile, kubeconfig, { mode: 0o600 });
+      return settledView(kubeconfig, options);
+    });
+    progress.say(
+      summary(view, {
+        changes: changesOf(deployment.output),
+        warnings: warningsOf(deployment.output),
+        logFile: path.relative(root, logFile),
+        kubeconfigFile: path.relative(root, kubeconfigFile),
+        stackFile: file,
+        isVerbose: progress.isVerbose,
+      }),
+    );
+    for (const problem of supervisorStatus(directory)?.problems ?? [])
+      progress.say(`PROBLEM: ${problem}`);
     return isSettled(view) ? 0 : 1;
   } finally {
     lab.world.close();

@@ -1,6 +1,8 @@
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import type { Progress } from "../cli/shared/progress";
+import { runEngine } from "../cli/shared/runEngine";
 import { runPulumi } from "../config/pulumiCommand";
 import { projectDirectory } from "../config/root";
 import type { Settings } from "../config/schema";
@@ -52,8 +54,8 @@ export interface LabOptions {
   /** Replace those in the stack file. */
   readonly networks?: LabNetworks;
   readonly timingProfile?: TimingProfile;
-  /** Receives the output of deployments. */
-  readonly say?: (text: string) => void;
+  /** Shows what a deployment waits for. */
+  readonly progress?: Progress;
 }
 
 export interface Finished {
@@ -124,6 +126,11 @@ export class Lab {
 
   public get directory(): string {
     return this.#options.directory;
+  }
+
+  /** Contains the output of every deployment. */
+  public get logFile(): string {
+    return path.join(this.directory, "log", "pulumi.log");
   }
 
   /** The program's secrets by configuration key. */
@@ -294,20 +301,14 @@ export class Lab {
     args: readonly string[],
     { cwd = this.#options.root, variables, ...options }: Command,
   ): Promise<Finished> {
-    const log = path.join(this.directory, "log", "pulumi.log");
-    appendFileSync(log, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
-    const { code, output } = await runPulumi(args, {
-      ...options,
-      cwd,
-      interrupts: isDeployment(args[0]) ? "program" : "nobody",
-      env: { ...this.#env, ...variables },
-      onOutput: (text) => {
-        // Other commands print the state and its secrets.
-        if (!isDeployment(args[0])) return;
-        appendFileSync(log, text);
-        this.#options.say?.(text);
-      },
-    });
+    const { logFile } = this;
+    const place = { ...options, cwd, env: { ...this.#env, ...variables } };
+    // Other commands print the state and its secrets.
+    if (!isDeployment(args[0]))
+      appendFileSync(logFile, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
+    const { code, output } = await (isDeployment(args[0])
+      ? runEngine(args, { ...place, logFile, progress: this.#options.progress })
+      : runPulumi(args, { ...place, interrupts: "nobody" }));
     return { code, output };
   }
 }

@@ -1,20 +1,20 @@
 import { command } from "../cli/shared/command";
+import { Progress } from "../cli/shared/progress";
 import { projectDirectory } from "../config/root";
 import { bringUp } from "./bringUp";
 import { labDirectory } from "./lab";
 
-/* `hybrid lab`. The argument is the stack file. */
+/* `hybrid lab`. The arguments are `--verbose` and the stack file. */
 
-const say = (text: string): void => {
-  process.stdout.write(text);
-};
+const [first, second] = process.argv.slice(2);
+const isVerbose = first === "--verbose";
 
 command((interruption) =>
   bringUp({
     root: projectDirectory(),
     directory: labDirectory,
-    file: process.argv[2],
-    say,
+    file: isVerbose ? second : first,
+    progress: new Progress({ isVerbose }),
     interruption,
   }),
 );

@@ -1,6 +1,5 @@
 import { existsSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LabCommand } from "./bringUp";
 import { stopSupervisor } from "./supervisor/control";
 import { labProcesses } from "./supervisor/labProcesses";
 import { exclusively } from "./supervisor/supervisorSocket";
@@ -28,7 +27,10 @@ async function endProcesses(directory: string): Promise<void> {
 export async function takeDown({
   directory,
   say,
-}: Pick<LabCommand, "directory" | "say">): Promise<number> {
+}: {
+  readonly directory: string;
+  readonly say: (text: string) => void;
+}): Promise<number> {
   if (!existsSync(directory)) {
     say("there is no lab\n");
     return 0;

@@ -1,7 +1,12 @@
+import path from "node:path";
 import { run } from "../../config/processes";
 import { pulumiArguments, pulumiEnvironment } from "../../config/pulumiCommand";
+import { projectDirectory } from "../../config/root";
 import { type EngineResult, jsonOf } from "../recover/engine";
 import { unlock } from "../recover/lock";
+import { changesOf, findingsOf } from "../shared/engineOutput";
+import { Progress } from "../shared/progress";
+import { engineFailure, runEngine } from "../shared/runEngine";
 import type { Stack } from "./stack";
 
 export interface ProgramOptions {
@@ -88,6 +93,29 @@ export const tryPulumi = (
   args: readonly string[],
   options: ProgramOptions = {},
 ): Promise<EngineResult> => execute(stack, "pulumi", pulumiArguments(args, stack.name), options);
+
+/**
+ * Runs `pulumi up` with a status line and its log in a file, then prints its warnings and changes.
+ *
+ * @throws Error with the cause and the log's path
+ */
+export async function deploy(
+  { name, signal, log, isVerbose }: Stack,
+  options: readonly string[],
+  { variables }: Pick<ProgramOptions, "variables">,
+): Promise<void> {
+  signal.throwIfAborted();
+  const progress = new Progress({ isVerbose });
+  const logFile = path.join(projectDirectory(), ".tools", "log", `up-${path.basename(name)}.log`);
+  const env = { ...process.env, ...variables };
+  const result = await progress.phase("deploying", () =>
+    runEngine(["up", "--yes", ...options], { stack: name, env, logFile, progress }),
+  );
+  signal.throwIfAborted();
+  if (result.code !== 0) throw new Error(engineFailure("up", result, { logFile, progress }));
+  if (progress.isVerbose) return;
+  log([findingsOf(result.output), `Resources: ${changesOf(result.output)}`].filter(Boolean).join("\n"));
+}
 
 /** Removes the lock that a killed Pulumi run of this machine has left. */
 export async function unlockStack(stack: Stack): Promise<void> {

@@ -5,6 +5,7 @@ import { splitOffer } from "../../policies/engine/stackFileLine";
 import { fixesIn, offeredSection } from "./fixes";
 import { recordLines } from "./records";
 import { table } from "../shared/table";
+import { costPolicy } from "../shared/engineOutput";
 
 /** Titles of components, by the last part of their type. */
 const titles: Readonly<Record<string, string>> = {
@@ -193,7 +194,6 @@ const explainImpact = (impact: string, members: readonly string[]): string =>
     .replaceAll("pods managed", "pods run")
     .replaceAll("pods unmanaged", "pods run, but cannot be changed");
 
-const costPolicy = "monthly-cost-is-shown";
 
 /**
  * The result of a preview: changes by site and component, cost, failure impact, findings of the policy pack, and

@@ -3,7 +3,7 @@ import { nearest } from "../../config/nearest";
 import { replaceVariable } from "../../config/replaceRun";
 import { confirm } from "../maintenance/confirm";
 import { otherChanges } from "../maintenance/otherChanges";
-import { type ProgramOptions, pulumi, tryPulumi, unlockStack } from "../maintenance/programs";
+import { deploy, type ProgramOptions, tryPulumi, unlockStack } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
@@ -105,8 +105,8 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
     if (plan !== undefined) await retire(stack, plan);
     // The stack file may have changed since the first run, so a continued run has its own preview.
     if (!isOld) await preview(stack, node, false);
-    const up = ["up", "--yes", "--skip-preview", ...pulumiOptions(stack, node, isOld)];
-    await pulumi(stack, up, { ...replacing(node), isShown: true });
+    const up = ["--skip-preview", ...pulumiOptions(stack, node, isOld)];
+    await deploy(stack, up, replacing(node));
     const controlPlanes = stack.controlPlanes.map((one) =>
       one.name === node.name ? { ...one, address: addressAfter(stack, node) } : one,
     );

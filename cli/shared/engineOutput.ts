@@ -2,7 +2,7 @@
 
 /** Such as ` +  hcloud:index:Server vps-0 creating (0s)`. A preview prints `create`. */
 const stepLine =
-  /^ [-+~=<> ]{2} (?<type>[\w-]+:\S+) (?<name>.+?) \**(?<verb>creat|updat|delet|replac|import|refresh|read)(?<ending>ing|ed|e|)\b(?<failure>[\w ]* failed)?/;
+  /^ [-+~=<> ]{2} (?<type>[\w-]+:\S+) (?<name>.+?) \**(?:creat|updat|delet|replac|import|refresh|read)(?<ending>ing|ed|e|)\b(?<failure>[\w ]* failed)?/;
 
 /** Components and the stack last as long as their children. */
 const isGroup = (type: string): boolean => /^(hybrid:|pulumi:pulumi:Stack$)/.test(type);
@@ -10,6 +10,8 @@ const isGroup = (type: string): boolean => /^(hybrid:|pulumi:pulumi:Stack$)/.tes
 /** Follows the steps of a run. */
 export class EngineSteps {
   #rest = "";
+  #isPreview = false;
+  #isStopping = false;
   #doneCount = 0;
   /** Kind and name of the resources in progress, the oldest first. */
   readonly #pending = new Map<string, string>();
@@ -17,14 +19,22 @@ export class EngineSteps {
   public read(text: string): void {
     const lines = (this.#rest + text).split("\n");
     this.#rest = lines.pop() ?? "";
-    for (const line of lines) {
-      const { type, name = "", ending, failure } = stepLine.exec(line)?.groups ?? {};
-      if (type === undefined || isGroup(type)) continue;
-      const key = `${type} ${name}`;
-      if (ending === "ing" && failure === undefined) {
-        this.#pending.set(key, `${type.replace(/.*:/, "")} ${name}`);
-      } else if (this.#pending.delete(key)) this.#doneCount += 1;
+    for (const line of lines) this.#readLine(line);
+  }
+
+  #readLine(line: string): void {
+    if (line.includes("^C received")) this.#isStopping = true;
+    if (/^(Previewing|Updating|Refreshing|Destroying)\b.*\(.+\)/.test(line)) {
+      this.#isPreview = line.startsWith("Previewing");
+      this.#doneCount = 0;
+      this.#pending.clear();
     }
+    const { type, name = "", ending, failure } = stepLine.exec(line)?.groups ?? {};
+    if (type === undefined || isGroup(type) || this.#isPreview) return;
+    const key = `${type} ${name}`;
+    if (ending === "ing" && failure === undefined) {
+      this.#pending.set(key, `${type.replace(/.*:/, "")} ${name}`);
+    } else if (this.#pending.delete(key) && failure === undefined) this.#doneCount += 1;
   }
 
   /** Such as `12 done, waiting for Server vps-0 and 2 more`. */
@@ -32,7 +42,8 @@ export class EngineSteps {
     const [oldest, ...others] = this.#pending.values();
     const more = others.length > 0 ? ` and ${others.length} more` : "";
     return [
-      this.#doneCount > 0 && `${this.#doneCount} done`,
+      this.#isStopping ? "stopping" : this.#doneCount > 0 && `${this.#doneCount} done`,
+      this.#isPreview && "waiting for the preview",
       oldest && `waiting for ${oldest}${more}`,
     ]
       .filter(Boolean)
@@ -44,13 +55,27 @@ export class EngineSteps {
 const section = (output: string, heading: string): string =>
   new RegExp(`^${heading}:\\n(?:(?: .*)?\\n)*`, "m").exec(`${output}\n`)?.[0].trimEnd() ?? "";
 
-/** The warnings, errors and policy violations of the last run in the output. Empty if it has none. */
+/** This advisory is a report in every preview, and no finding. */
+export const costPolicy = "monthly-cost-is-shown";
+
+/** The violations and the diagnostics with a warning or an error, of the last run in the output. */
 export function findingsOf(output: string): string {
   const lastRun = output.slice(Math.max(0, output.search(/^Updating \(/m)));
-  const policies = section(lastRun, "Policies");
-  const hasViolations = /\[(mandatory|advisory)\]/.test(policies);
-  return [section(lastRun, "Diagnostics"), hasViolations && policies].filter(Boolean).join("\n\n");
+  const violations = section(lastRun, "Policies").match(/^ {8}- \[.*(\n( {10}.*)?$)*/gm) ?? [];
+  const diagnostics = section(lastRun, "Diagnostics").split(/^(?= {2}\S)/m);
+  return [
+    ...violations.filter((one) => !one.includes(` ${costPolicy} `)).map((one) => one.replace(/^ {8}(- )?/gm, "")),
+    ...diagnostics.filter((one) => /^ {4}(warning|error): /m.test(one)).map((one) => one.replace(/^ {2}/gm, "")),
+  ]
+    .map((one) => one.trimEnd())
+    .join("\n\n");
 }
+
+/** The first line of each warning and advisory violation, each once. */
+export const warningsOf = (output: string): readonly string[] =>
+  [...new Set(output.match(/(?<=^ {4})warning: .*|(?<=^ {8}- )\[advisory\].*/gm))].filter(
+    (line) => !line.includes(` ${costPolicy} `),
+  );
 
 /** Why a run failed: its findings and the engine's own error, or else the end of its output. */
 export function causeOf(output: string): string {

@@ -1,7 +1,7 @@
 import { messageOf } from "../../config/messageOf";
 import { upgradeVariable } from "../../config/upgradeRun";
 import { awaitHealthy, healthProblems, waitFor } from "../maintenance/health";
-import { policyPack, pulumi } from "../maintenance/programs";
+import { deploy, policyPack } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
 import { forecastDrain, readPlacement } from "./drainForecast";
 import type { Journal } from "./journal";
@@ -11,7 +11,7 @@ import { describeStep, type Step, stepsTo, type Target, unknownVersions } from "
 import { talosRollback, upgradeTalos } from "./talosStep";
 
 /** Options of a Pulumi run in which every part has the version of the stack file. */
-export const wholeStack = { variables: { [upgradeVariable]: "{}" }, isShown: true } as const;
+export const wholeStack = { variables: { [upgradeVariable]: "{}" } } as const;
 
 /** Waits until the cluster can take the next step. Earlier drains have moved pods since the plan. */
 async function nextStep(stack: Stack, target: Target): Promise<Step | undefined> {
@@ -66,6 +66,6 @@ export async function execute(
     await journal.update({ step: undefined, bootId: undefined });
   }
   stack.log(`[${stepCount + 1}/${stepCount + 1}] pulumi up …`);
-  await pulumi(stack, ["up", "--yes", "--suppress-outputs", ...policyPack], wholeStack);
+  await deploy(stack, ["--suppress-outputs", ...policyPack], wholeStack);
   await awaitHealthy(stack);
 }

@@ -69,7 +69,7 @@ export async function showPreview(stack: Stack, steps: readonly Step[]): Promise
     await pulumi(
       stack,
       ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack],
-      wholeStack,
+      { ...wholeStack, isShown: true },
     );
   } catch (error) {
     const talosVersion = steps.find(({ part }) => part === "talos")?.to;

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { statOf } from "../../cli/recover/runningProcesses";
+import { Progress } from "../../cli/shared/progress";
 import { root } from "../../config/root";
 import { bringUp } from "../bringUp";
 import { labProcesses } from "../supervisor/labProcesses";
@@ -27,9 +28,14 @@ export const labTimes: Bench = {
   title: "The lab",
   run: async (benchDirectory, say, interruption) => {
     const directory = path.join(benchDirectory, "lab");
-    const options = { root, directory, networks, interruption, say: () => undefined };
+    const silent = (): undefined => undefined;
+    const progress = new Progress({ screen: { write: silent } });
+    const options = { root, directory, networks, interruption, progress, say: silent };
     const rows: string[] = [];
-    const time = async (step: string, work: typeof bringUp): Promise<void> => {
+    const time = async (
+      step: string,
+      work: (given: typeof options) => Promise<number>,
+    ): Promise<void> => {
       say(`${step} …`);
       const start = performance.now();
       const code = await work(options);

@@ -124,6 +124,14 @@ export async function clusterView(client: ApiReader): Promise<ClusterView> {
 export const isComplete = ({ podCount, readyOn, wantedCount: wanted }: WorkloadView): boolean =>
   readyOn.length === podCount && podCount >= wanted;
 
+/** The names of the nodes that are not ready, and of the workloads that are not complete. */
+export const awaited = ({ nodes, workloads }: ClusterView): readonly string[] => [
+  ...nodes.filter((node) => !node.isReady).map(({ name }) => name),
+  ...workloads
+    .filter((one) => !isComplete(one))
+    .map(({ namespace, name }) => `${namespace}/${name}`),
+];
+
 /** Whether every node is ready and every workload is complete. */
-export const isSettled = ({ nodes, workloads }: ClusterView): boolean =>
-  nodes.length > 0 && nodes.every((node) => node.isReady) && workloads.every(isComplete);
+export const isSettled = (view: ClusterView): boolean =>
+  view.nodes.length > 0 && awaited(view).length === 0;

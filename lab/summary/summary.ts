@@ -1,6 +1,7 @@
 import { table } from "../../cli/shared/table";
+import { isPackage } from "../../config/root";
 import { makeLab } from "../stackFile/source";
-import type { ClusterView, WorkloadView } from "./clusterView";
+import { type ClusterView, isComplete, type WorkloadView } from "./clusterView";
 
 /** Nodes with their number of pods, such as `lab-vps-cp-0, lab-vps-cp-1 ×2`. */
 function placement({ readyOn }: WorkloadView, nodeCount: number): string {
@@ -10,42 +11,36 @@ function placement({ readyOn }: WorkloadView, nodeCount: number): string {
   return nodes.map((node) => (podsOn(node) > 1 ? `${node} ×${podsOn(node)}` : node)).join(", ");
 }
 
-/** What `hybrid lab` prints at its end: the nodes, their memory, the node of every workload, and commands to try. */
-export function summary(
+/** What a run of `hybrid lab` did. The paths are relative to the project. */
+export interface LabRun {
+  /** Such as `3 created, 140 unchanged`. */
+  readonly changes: string;
+  readonly warnings: readonly string[];
+  readonly logFile: string;
+  readonly kubeconfigFile: string;
+  readonly stackFile?: string | undefined;
+  readonly isVerbose: boolean;
+}
+
+const warningLimit = 3;
+
+function workloadLines(
   { nodes, workloads, notSimulated }: ClusterView,
-  kubeconfigFile: string,
-  stackFile?: string,
-): string {
+  isVerbose: boolean,
+): readonly string[] {
+  const rows = workloads
+    .filter((workload) => isVerbose || !isComplete(workload))
+    .map((workload) => [
+      `${workload.namespace}/${workload.name}`,
+      workload.kind,
+      `${workload.readyOn.length}/${workload.podCount}`,
+      placement(workload, nodes.length),
+      workload.isModelled ? "modelled" : "",
+    ]);
+  const readyCount = workloads.filter(isComplete).length;
   return [
-    "Nodes",
-    table(
-      nodes.map(({ name, site, role, address, isReady }) => [
-        site,
-        name,
-        role,
-        address,
-        isReady ? "Ready" : "NotReady",
-      ]),
-    ),
-    "\nMemory",
-    table(
-      nodes.map(({ name, memory }) => [
-        name,
-        `requests ${memory.requestsMiB}`,
-        `limits ${memory.limitsMiB}`,
-        `of ${memory.allocatableMiB} MiB`,
-      ]),
-    ),
-    "\nWorkloads",
-    table(
-      workloads.map((workload) => [
-        `${workload.namespace}/${workload.name}`,
-        workload.kind,
-        `${workload.readyOn.length}/${workload.podCount}`,
-        placement(workload, nodes.length),
-        workload.isModelled ? "modelled" : "",
-      ]),
-    ),
+    `Workloads: ${readyCount} of ${workloads.length} are ready${isVerbose ? "" : "; --verbose lists them with their nodes"}`,
+    ...(rows.length > 0 ? [table(rows)] : []),
     ...workloads.flatMap(({ namespace, name, waitsFor }) =>
       waitsFor.map((reason) => `  ${namespace}/${name} waits for a node: ${reason}`),
     ),
@@ -53,18 +48,43 @@ export function summary(
       ({ namespace, chart, reason }) =>
         `  ${namespace}: chart '${chart}' is not simulated: ${reason}`,
     ),
-    "\nPods run no containers, so 'kubectl logs' and 'kubectl exec' do not work.",
+    "  Pods run no containers, so 'kubectl logs' and 'kubectl exec' do not work.",
+  ];
+}
+
+function warningLines({ warnings }: LabRun): readonly string[] {
+  const moreCount = warnings.length - warningLimit;
+  return [
+    ...warnings.slice(0, warningLimit).map((warning) => `  ${warning}`),
+    ...(moreCount > 0 ? [`  and ${moreCount} more in the log`] : []),
+  ];
+}
+
+/** What `hybrid lab` prints at its end. Unless something is wrong, it fits one screen. */
+export function summary(view: ClusterView, run: LabRun): string {
+  const { changes, logFile, kubeconfigFile, stackFile, isVerbose } = run;
+  const readyCount = view.nodes.filter(({ isReady }) => isReady).length;
+  return [
+    `Resources: ${changes}; the log is ${logFile}`,
+    ...warningLines(run),
+    `\nNodes: ${readyCount} of ${view.nodes.length} are ready; memory requests/limits of their pods in MiB`,
+    table(
+      view.nodes.map(({ name, site, role, address, isReady, memory }) => [
+        name,
+        site,
+        role,
+        address,
+        `${memory.requestsMiB}/${memory.limitsMiB} of ${memory.allocatableMiB}`,
+        isReady ? "" : "NotReady",
+      ]),
+    ),
+    "",
+    ...workloadLines(view, isVerbose),
     "\nNext",
     table([
-      [
-        `export KUBECONFIG=$PWD/${kubeconfigFile}`,
-        "# use kubectl; 'hybrid tools' installs .tools/bin/kubectl",
-      ],
-      ["make drill", "# list the failure drills"],
-      [
-        `edit ${stackFile ?? "Pulumi.lab.yaml"}, then ${makeLab(stackFile)}`,
-        "# change the cluster",
-      ],
+      [`export KUBECONFIG=$PWD/${kubeconfigFile}`, "# 'hybrid tools' installs kubectl"],
+      [makeLab(stackFile), "# again, after an edit"],
+      ...(isPackage ? [] : [["make drill", "# list the failure drills"]]),
       ["hybrid lab down", "# remove everything"],
     ]),
   ].join("\n");

@@ -38,7 +38,7 @@ interface Command {
 }
 
 /** Runs `hybrid lab` or `hybrid lab down` in another process, on the lab of this test. */
-function start(name: "bringUp" | "takeDown", stackFile = smallStackFile()): Command {
+function start(name: "bringUp" | "takeDown", stackFile = smallStackFile(), isVerbose = false): Command {
   const options: LabOptions = {
     root,
     directory,
@@ -50,8 +50,10 @@ function start(name: "bringUp" | "takeDown", stackFile = smallStackFile()): Comm
   const script = `
     const say = (text) => process.stdout.write(text);
     ${required("tools/typescript.js")};
+    const { Progress } = ${required("cli/shared/progress.ts")};
+    const progress = new Progress({ isVerbose: ${isVerbose} });
     ${required("cli/shared/command.ts")}.command((interruption) =>
-      ${required(`lab/${name}.ts`)}.${name}({ ...${JSON.stringify(options)}, say, interruption }));`;
+      ${required(`lab/${name}.ts`)}.${name}({ ...${JSON.stringify(options)}, say, progress, interruption }));`;
   const child = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "pipe", "pipe"] });
   let [stdout, stderr] = ["", ""];
   child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
@@ -79,7 +81,7 @@ describeWithControlPlane("the commands of the lab", () => {
   });
 
   it("an interrupted 'hybrid lab' ends its engine, and rejects other commands until then", async () => {
-    const up = start("bringUp");
+    const up = start("bringUp", smallStackFile(), true);
     await up.printed(/kubernetes:\S+ \S+ creating/);
     const { code, stderr } = await start("takeDown").ended;
     expect([code, stderr]).toEqual([
@@ -96,27 +98,32 @@ describeWithControlPlane("the commands of the lab", () => {
   });
 
   it("'hybrid lab' continues after kill -9 of the command and of the supervisor", async () => {
-    const killed = start("bringUp");
+    const killed = start("bringUp", smallStackFile(), true);
     await killed.printed(/kubernetes:\S+ \S+ creating/);
     killed.child.kill("SIGKILL");
     process.kill(supervisorStatus(directory)?.supervisor.pid ?? 0, "SIGKILL");
     const { code, stdout, stderr } = await start("bringUp").ended;
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(/the last run was killed|the engine of a killed command/);
-    expect(stdout).toMatch(/\nWorkloads\n.*vault\/openbao +StatefulSet +3\/3/s);
+    expect(stdout).toMatch(/\ndeploying …\n.*\nResources: \d+ created.*\nWorkloads: (\d\d+) of \1 are ready/s);
+    expect(stdout).not.toContain(" creating ");
   });
 
   it("'hybrid lab' deploys nothing without a change, nor a change that the policy pack rejects", async () => {
     const kubeconfigFile = path.join(directory, "kubeconfig");
     const kubeconfig = readFileSync(kubeconfigFile, "utf8");
     writeFileSync(kubeconfigFile, "edited");
+    const logFile = path.join(directory, "log/pulumi.log");
+    const loggedLength = readFileSync(logFile, "utf8").length;
     const unchanged = await start("bringUp").ended;
     expect(unchanged).toMatchObject({ code: 0 });
+    expect(unchanged.stdout.split("\n").length).toBeLessThan(25);
     expect(readFileSync(kubeconfigFile, "utf8")).toBe(kubeconfig);
     const rejected = await start("bringUp", smallStackFile("cpx41")).ended;
     expect(rejected).toMatchObject({ code: 1 });
-    expect(rejected.stdout).toMatch(/\[mandatory\].*monthly-cost-is-within-budget/);
-    expect(unchanged.stdout + rejected.stdout).not.toContain("Updating (lab)");
+    expect(rejected.stderr).toMatch(/\[mandatory\].*monthly-cost-is-within-budget/);
+    expect(rejected.stderr).toContain(`Its log is ${logFile}. Fix:`);
+    expect(readFileSync(logFile, "utf8").slice(loggedLength)).not.toContain("Updating (lab)");
   });
 
   it("no secret is in the stack file or in the logs as plaintext", () => {

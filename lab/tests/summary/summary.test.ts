@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../kubernetes/apiObject";
 import { clusterView, isSettled } from "../../summary/clusterView";
-import { summary } from "../../summary/summary";
+import { type LabRun, summary } from "../../summary/summary";
 
 const condition = (type: string, status: string, message = "") => ({
   conditions: [{ type, status, message }],
@@ -33,6 +33,14 @@ const viewOf = (objects: readonly ApiObject[]) =>
       Promise.resolve(objects.filter((one) => one.apiVersion === apiVersion && one.kind === kind)),
   });
 
+const run: LabRun = {
+  changes: "3 created",
+  warnings: [],
+  logFile: "pulumi.log",
+  kubeconfigFile: "kubeconfig",
+  isVerbose: false,
+};
+
 const web = [workload("Deployment", "web", 2), pod("ReplicaSet/web-5f6d", "a")];
 const ready = [node("a"), node("b"), ...web, pod("ReplicaSet/web-5f6d", "a")];
 
@@ -51,15 +59,17 @@ it.each([
   expect(isSettled(await viewOf(objects))).toBe(expected);
 });
 
-it("shows the nodes of each workload, and why a pod cannot be scheduled", async () => {
+it("shows why a pod cannot be scheduled, and with --verbose the nodes of each workload", async () => {
   const waiting = condition("PodScheduled", "False", "Insufficient nvidia.com/gpu");
   const objects = [
     ...ready,
     workload("StatefulSet", "model", 1),
     pod("StatefulSet/model", "", waiting),
   ];
-  const text = summary(await viewOf(objects), "kubeconfig");
-  expect(text).toMatch(/apps\/web +Deployment +2\/2 +a ×2\n/);
+  const view = await viewOf(objects);
+  expect(summary(view, { ...run, isVerbose: true })).toMatch(/apps\/web +Deployment +2\/2 +a ×2\n/);
+  const text = summary(view, run);
+  expect(text).toMatch(/Workloads: 1 of 2 are ready.*\n +apps\/model +StatefulSet +0\/1\n/);
   expect(text).toContain("apps/model waits for a node: Insufficient nvidia.com/gpu");
 });
 
@@ -72,5 +82,14 @@ it("shows the memory of the running pods by node", async () => {
   });
   const a = { ...node("a"), status: { allocatable: { memory: "8Gi" } } };
   const view = await viewOf([a, sized("a"), sized("a"), sized("a", "Succeeded"), sized("b")]);
-  expect(summary(view, "kubeconfig")).toMatch(/a +requests 512 +limits 2048 +of 8192 MiB/);
+  expect(summary(view, run)).toMatch(/\n +a .* 512\/2048 of 8192 +NotReady\n/);
+});
+
+it("fits one screen with five nodes, and any number of ready workloads and warnings", async () => {
+  const names = Array.from({ length: 40 }, (_, index) => `w${index}`);
+  const objects = names.flatMap((name) => [workload("StatefulSet", name, 1), pod(`StatefulSet/${name}`, "w0")]);
+  const view = await viewOf([...names.slice(0, 5).map((name) => node(name)), ...objects]);
+  const lines = summary(view, { ...run, warnings: names }).split("\n");
+  expect(lines).toContain("  and 37 more in the log");
+  expect(lines.length).toBeLessThan(24);
 });

@@ -1,0 +1,91 @@
+import { causeOf, changesOf, EngineSteps, findingsOf, warningsOf } from "../../../cli/shared/engineOutput";
+
+const preview = `Previewing update (lab):
+
+ +  hcloud:index:Server vps-0 create 
+Policies:
+    ❌ hybrid-cluster@v0.2.0 (local: policies)
+        - [advisory] [severity: medium]  monthly-cost-is-shown  (pulumi:pulumi:Stack: hybrid-lab)
+          Prints the monthly cost by item and site.
+          monthly cost: 52.00 EUR a month
+        - [advisory] [severity: low]  some-advice  (pulumi:pulumi:Stack: hybrid-lab)
+          An advice.
+
+          Its fix.
+
+Resources:
+    + 3 to create
+
+`;
+
+const steps = `Updating (lab):
+
+ +  pulumi:pulumi:Stack hybrid-lab creating (0s) 
+@ updating.....
+ +  hybrid:cluster:TalosNode vps-0 creating (0s) 
+ +  hcloud:index:Server vps-0 creating (0s) 
+ ~  kubernetes:apps/v1:Deployment created updating (0s) [diff: ~spec]
+ +  hcloud:index:Firewall lab creating (0s) 
+ +  hcloud:index:Firewall lab created (0.18s) 
+`;
+
+const failure = ` +  hcloud:index:Server vps-0 **creating failed** error: no capacity
+Diagnostics:
+  hcloud:index:Server (vps-0):
+    error: no capacity
+
+  pulumi:pulumi:Stack (hybrid-lab):
+    vps-0: control planes ready, 0 s (bootstrap)
+
+  kubernetes:apps/v1:Deployment (created):
+    warning: slow
+
+Outputs:
+    name: "lab"
+
+Resources:
+    + 1 created
+    ~ 1 updated
+    2 changes. 40 unchanged
+
+Duration: 54s
+`;
+
+function statusAfter(output: string): string {
+  const engine = new EngineSteps();
+  // The output arrives in pieces that end anywhere.
+  for (const piece of output.match(/[^]{1,7}/g) ?? []) engine.read(piece);
+  return engine.status;
+}
+
+it.each([
+  [preview, "waiting for the preview"],
+  [preview + steps, "1 done, waiting for Server vps-0 and 1 more"],
+  [preview + steps + failure, "1 done, waiting for Deployment created"],
+  [`${steps}^C received; cancelling.\n`, "stopping, waiting for Server vps-0 and 1 more"],
+])("reports the resources that the engine waits for: %#", (output, status) => {
+  expect(statusAfter(output)).toBe(status);
+});
+
+it("reports the errors and warnings of the failed update, without its preview and outputs", () => {
+  expect(causeOf(preview + steps + failure)).toBe(
+    "hcloud:index:Server (vps-0):\n  error: no capacity\n\nkubernetes:apps/v1:Deployment (created):\n  warning: slow",
+  );
+});
+
+it("reports the violations of a preview, without the cost report", () => {
+  const advice = "[advisory] [severity: low]  some-advice  (pulumi:pulumi:Stack: hybrid-lab)";
+  expect(findingsOf(preview)).toBe(`${advice}\n  An advice.\n\n  Its fix.`);
+  expect(warningsOf(preview + failure + failure)).toEqual([advice, "warning: slow"]);
+});
+
+it.each([
+  ["Updating (lab):\nerror: the stack is locked\n  by bob\n", "error: the stack is locked\n  by bob"],
+  ["fatal: out of memory\n", "fatal: out of memory"],
+])("reports the engine's own error, or the end of its output: %#", (output, cause) => {
+  expect(causeOf(output)).toBe(cause);
+});
+
+it("counts the changes of the last run", () => {
+  expect(changesOf(preview + steps + failure)).toBe("1 created, 1 updated, 40 unchanged");
+});
