@@ -51,6 +51,12 @@ export function entriesOf(tool: Tool, env: NodeJS.ProcessEnv): Entries {
   };
 }
 
+/** Whether a file is in this entry, or in the same entry of another cache: HOME may differ between two runs. */
+export const isInEntry = (file: string | undefined, entry: string | undefined): boolean =>
+  file !== undefined &&
+  entry !== undefined &&
+  path.dirname(file).endsWith(path.join(path.sep, ...entry.split(path.sep).slice(-2)));
+
 /** Creates a directory for one run, and removes those that killed runs have left. */
 function workDirectory(parent: string): string {
   try {

@@ -4,6 +4,7 @@ import { writeFile } from "node:fs/promises";
 import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import tls from "node:tls";
+import { SocksProxyAgent } from "socks-proxy-agent";
 import { messageOf } from "../../config/messageOf";
 import type { Installation } from "./installation";
 
@@ -28,19 +29,23 @@ export class DownloadError extends Error {
 export const urlOf = (file: string, { RELEASE_MIRROR }: NodeJS.ProcessEnv): string =>
   RELEASE_MIRROR ? `${RELEASE_MIRROR.replace(/\/+$/, "")}/${file}` : `https://${file}`;
 
-/** Reads the proxy variables as curl does, and trusts the system's certificate authorities too. */
-function agentFor({ protocol }: URL, env: NodeJS.ProcessEnv): http.Agent {
+const isExempt = (hostname: string, noProxy = ""): boolean =>
+  noProxy
+    .split(",")
+    .map((entry) => entry.trim().replace(/^\./, ""))
+    .some((entry) => entry === "*" || `.${hostname}`.endsWith(`.${entry}`));
+
+/** Reads the proxy variables as curl does. */
+function agentFor({ protocol, hostname }: URL, env: NodeJS.ProcessEnv): http.Agent {
   const variable = (...names: readonly string[]): string | undefined =>
     names.flatMap((name) => [env[name], env[name.toUpperCase()]]).find(Boolean);
   const name = protocol.replace(":", "_proxy");
-  const proxy = variable(name, "all_proxy")?.replace(/^(?!\w+:\/\/)/, "http://");
-  if (proxy !== undefined && !/^https?:/.test(proxy)) {
-    throw new Error(`${name}: expected an HTTP proxy, got ${proxy}`);
-  }
-  const proxyEnv = { [name]: proxy, no_proxy: variable("no_proxy") };
-  if (protocol === "http:") return new http.Agent({ proxyEnv });
-  const ca = [...tls.getCACertificates("default"), ...tls.getCACertificates("system")];
-  return new https.Agent({ proxyEnv, ca, timeout: silentSeconds * 1_000 });
+  const proxy = isExempt(hostname, variable("no_proxy"))
+    ? undefined
+    : variable(name, "all_proxy")?.replace(/^(?!\w+:\/\/)/, "http://");
+  const timeout = silentSeconds * 1_000;
+  if (proxy?.startsWith("socks")) return new SocksProxyAgent(proxy, { timeout });
+  return new (protocol === "http:" ? http : https).Agent({ proxyEnv: { [name]: proxy }, timeout });
 }
 
 async function get(
@@ -48,10 +53,11 @@ async function get(
   env: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
+  const ca = [...tls.getCACertificates("default"), ...tls.getCACertificates("system")];
   let url = new URL(first);
   for (let count = 0; ; count += 1) {
     const client = url.protocol === "http:" ? http : https;
-    const request = client.get(url, { agent: agentFor(url, env), signal });
+    const request = client.get(url, { agent: agentFor(url, env), ca, signal });
     request.on("error", () => undefined);
     const [response] = (await once(request, "response", { signal })) as [IncomingMessage];
     const { statusCode = 0, headers } = response;

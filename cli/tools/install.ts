@@ -8,7 +8,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import path from "node:path";
-import { entriesOf } from "./cache";
+import { entriesOf, isInEntry } from "./cache";
 import { copyChart, hasChart } from "./chart";
 import type { Installation } from "./installation";
 import { compatibleProgram } from "./ownPrograms";
@@ -50,16 +50,16 @@ export async function install(
   if (isPresent && !replaces) return;
 
   const entries = entriesOf(tool, env);
-  const cached = [entries.released, entries.built].find((entry) => entry && existsSync(entry));
   // The release of talosctl also serves as talos-config.
   const inEntry = (entry: string, program: string): string =>
     path.join(
       entry,
       entry === entries.released && !tool.release.members ? tool.release.name : program,
     );
-  const isLinked = (program: string): boolean =>
-    cached !== undefined && targetOf(inBin(program)) === inEntry(cached, program);
-  if (!isChart(tool) && programs.every(isLinked)) return;
+  const candidates = [entries.released, entries.built].filter((entry) => entry !== undefined);
+  const isLinkedTo = (entry: string): boolean =>
+    programs.every((program) => isInEntry(targetOf(inBin(program)), entry));
+  if (!isChart(tool) && candidates.some(isLinkedTo)) return;
 
   const own = tool.own && (await compatibleProgram(tool.own, installation));
   if (own !== undefined) {
@@ -69,7 +69,9 @@ export async function install(
     return;
   }
 
-  const entry = cached ?? (await (await import("./obtain")).obtain(tool, entries, installation));
+  const entry =
+    candidates.find(existsSync) ??
+    (await (await import("./obtain")).obtain(tool, entries, installation));
   if (isChart(tool)) copyChart(tool, entry, directory);
   for (const program of programs) link(inEntry(entry, program), inBin(program));
 }

@@ -3,7 +3,7 @@ import path from "node:path";
 import { packageDirectory } from "../../config/root";
 import { command } from "../shared/command";
 import { Progress } from "../shared/progress";
-import { entriesOf } from "./cache";
+import { entriesOf, isInEntry } from "./cache";
 import { install } from "./install";
 import { isChart, toolNames, toolOf } from "./recipes";
 
@@ -22,7 +22,7 @@ command(async (interruption) => {
   const file = path.join(directory, "bin", name);
   if (isChart(tool) || !existsSync(file)) return 0;
   const { released, built } = entriesOf(tool, process.env);
-  if ([released, built].includes(path.dirname(readlinkSync(file)))) {
+  if ([released, built].some((entry) => isInEntry(readlinkSync(file), entry))) {
     utimesSync(file, new Date(), new Date());
   }
   return 0;

@@ -49,7 +49,7 @@ function build(trimScript: string): SpawnSyncReturns<string> {
   writeFileSync(at("tool/trim.sh"), trimScript);
   return spawnSync(path.join(root, "tools/goBuild.sh"), ["tool", at("built"), "."], {
     cwd: directory,
-    env: { ...process.env, GO_TAGS: "", GOPROXY: "off", TMPDIR: at("tmp") },
+    env: { ...process.env, GOPROXY: "off", TMPDIR: at("tmp") },
     encoding: "utf8",
   });
 }

@@ -3,7 +3,8 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { realpathSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
-import { createServer, request, type Server } from "node:http";
+import { createServer, request } from "node:http";
+import { connect, createServer as createTcpServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { zipSync } from "fflate";
@@ -197,6 +198,14 @@ describe("an official release", () => {
     expect(outputOf("kubectl")).toBe("released");
   });
 
+  it("stays linked for a run with another cache", async () => {
+    publishKubectl();
+    await ensure("kubectl");
+    asked = [];
+    await ensure("kubectl", { HYBRID_CACHE: newDirectory() });
+    expect([outputOf("kubectl"), asked]).toEqual(["released", []]);
+  });
+
   it("is in XDG_CACHE_HOME by default", async () => {
     publishKubectl();
     await ensure("kubectl", { HYBRID_CACHE: "", XDG_CACHE_HOME: cache });
@@ -291,6 +300,7 @@ describe("an official release", () => {
         const env = { [variable]: (await listening(proxy)).replace("http://", "") };
         await ensure("kubectl", { ...env, NO_PROXY: "127.0.0.1", HYBRID_CACHE: newDirectory() });
         expect(through).toEqual([]);
+        directory = newDirectory();
         await ensure("kubectl", env);
         expect(through).toContain(`${mirror}/${url}`);
       } finally {
@@ -298,6 +308,28 @@ describe("an official release", () => {
       }
     },
   );
+
+  it("is downloaded through a SOCKS proxy", async () => {
+    const ports: number[] = [];
+    const proxy = createTcpServer((client) => {
+      client
+        .on("error", () => undefined)
+        .once("data", () => {
+          client.write(Buffer.from([5, 0]));
+          client.once("data", (target: Buffer) => {
+            const port = target.readUInt16BE(target.length - 2);
+            ports.push(port);
+            client.write(Buffer.from([5, 0, 0, 1, 0, 0, 0, 0, 0, 0]));
+            client.pipe(connect(port, "127.0.0.1")).pipe(client);
+          });
+        });
+    });
+    publishKubectl();
+    const all_proxy = (await listening(proxy)).replace("http", "socks5h");
+    await ensure("kubectl", { all_proxy }).finally(() => proxy.close());
+    const port = Number(new URL(mirror).port);
+    expect([outputOf("kubectl"), ports]).toEqual(["released", [port, port]]);
+  });
 
   it("of the Gateway API is rejected unless its manifests are the pinned ones", async () => {
     const body = tarball({ "gateway-api/config/crd/standard/gateways.yaml": program });
