@@ -92,9 +92,9 @@ endif
 
 # With two jobs, downloads run while a tool compiles.
 .PHONY: lab
-lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos: FILE=<stack file>
+lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and Talos: FILE=<stack file> VERBOSE=1
 	@$(MAKE) --jobs=2 --silent --no-print-directory AGAIN='make lab' $(CLUSTER_TOOLS)
-	@node start.js lab/makeLab.ts $(lab_file)
+	@node start.js lab/makeLab.ts $(call flag,VERBOSE,--verbose) $(lab_file)
 
 .PHONY: lab-down
 lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
@@ -246,7 +246,7 @@ test-clusters: setup ## run the long drills of whole clusters, and the Vault dri
 	@tools/test.sh clusters
 
 .PHONY: clean
-clean: ## delete tools, build output and caches; keep the npm packages
+clean: ## delete .tools, build output and caches; keep the npm packages and the shared cache of tools
 	rm -rf bin dist lib .tools .lab/preview node_modules/.cache
 
 .PHONY: requirements go

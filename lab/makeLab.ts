@@ -1,3 +1,4 @@
+import { exitCodeOf } from "../cli/commandLine/exitCodes";
 import { command } from "../cli/shared/command";
 import { Progress } from "../cli/shared/progress";
 import { projectDirectory } from "../config/root";
@@ -9,12 +10,14 @@ import { labDirectory } from "./lab";
 const [first, second] = process.argv.slice(2);
 const isVerbose = first === "--verbose";
 
-command((interruption) =>
-  bringUp({
-    root: projectDirectory(),
-    directory: labDirectory,
-    file: isVerbose ? second : first,
-    progress: new Progress({ isVerbose }),
-    interruption,
-  }),
+command(
+  (interruption) =>
+    bringUp({
+      root: projectDirectory(),
+      directory: labDirectory,
+      file: isVerbose ? second : first,
+      progress: new Progress({ isVerbose }),
+      interruption,
+    }),
+  exitCodeOf,
 );

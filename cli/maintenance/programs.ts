@@ -114,7 +114,11 @@ export async function deploy(
   signal.throwIfAborted();
   if (result.code !== 0) throw new Error(engineFailure("up", result, { logFile, progress }));
   if (progress.isVerbose) return;
-  log([findingsOf(result.output), `Resources: ${changesOf(result.output)}`].filter(Boolean).join("\n"));
+  log(
+    [findingsOf(result.output), `Resources: ${changesOf(result.output)}`]
+      .filter(Boolean)
+      .join("\n"),
+  );
 }
 
 /** Removes the lock that a killed Pulumi run of this machine has left. */

@@ -194,7 +194,6 @@ const explainImpact = (impact: string, members: readonly string[]): string =>
     .replaceAll("pods managed", "pods run")
     .replaceAll("pods unmanaged", "pods run, but cannot be changed");
 
-
 /**
  * The result of a preview: changes by site and component, cost, failure impact, findings of the policy pack, and
  * at the end what to fix.

@@ -27,7 +27,8 @@ export function command(
       return signalCode ?? code;
     } catch (error) {
       if (signalCode === undefined) throw error;
-      process.stderr.write(`${messageOf(error)}\n`);
+      const isBare = (error as Partial<Error> | undefined)?.name === "AbortError";
+      process.stderr.write(`${isBare ? "interrupted" : messageOf(error)}\n`);
       return signalCode;
     }
   }, errorCode);

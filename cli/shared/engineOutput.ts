@@ -64,8 +64,12 @@ export function findingsOf(output: string): string {
   const violations = section(lastRun, "Policies").match(/^ {8}- \[.*(\n( {10}.*)?$)*/gm) ?? [];
   const diagnostics = section(lastRun, "Diagnostics").split(/^(?= {2}\S)/m);
   return [
-    ...violations.filter((one) => !one.includes(` ${costPolicy} `)).map((one) => one.replace(/^ {8}(- )?/gm, "")),
-    ...diagnostics.filter((one) => /^ {4}(warning|error): /m.test(one)).map((one) => one.replace(/^ {2}/gm, "")),
+    ...violations
+      .filter((one) => !one.includes(` ${costPolicy} `))
+      .map((one) => one.replace(/^ {8}(- )?/gm, "")),
+    ...diagnostics
+      .filter((one) => /^ {4}(warning|error): /m.test(one))
+      .map((one) => one.replace(/^ {2}/gm, "")),
   ]
     .map((one) => one.trimEnd())
     .join("\n\n");

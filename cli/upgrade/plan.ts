@@ -66,11 +66,10 @@ export async function otherChangeRefusals(
 /** Shows what the last step changes, including other edits of the stack file. */
 export async function showPreview(stack: Stack, steps: readonly Step[]): Promise<void> {
   try {
-    await pulumi(
-      stack,
-      ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack],
-      { ...wholeStack, isShown: true },
-    );
+    await pulumi(stack, ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack], {
+      ...wholeStack,
+      isShown: true,
+    });
   } catch (error) {
     const talosVersion = steps.find(({ part }) => part === "talos")?.to;
     if (talosVersion === undefined || !hasSite(stack.settings, "vps")) throw error;

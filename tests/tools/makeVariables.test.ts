@@ -75,6 +75,7 @@ describe("a switch", () => {
   const switches = [
     ["preview", "LIVE", "--live"],
     ["preview", "TYPES", "programTypes.sh"],
+    ["lab", "VERBOSE", "--verbose"],
     ["upgrade", "YES", "--yes"],
     ["upgrade", "GPU", "--gpu"],
     ["upgrade", "ABANDON", "--abandon"],

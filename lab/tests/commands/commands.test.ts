@@ -38,7 +38,11 @@ interface Command {
 }
 
 /** Runs `hybrid lab` or `hybrid lab down` in another process, on the lab of this test. */
-function start(name: "bringUp" | "takeDown", stackFile = smallStackFile(), isVerbose = false): Command {
+function start(
+  name: "bringUp" | "takeDown",
+  stackFile = smallStackFile(),
+  isVerbose = false,
+): Command {
   const options: LabOptions = {
     root,
     directory,
@@ -105,7 +109,9 @@ describeWithControlPlane("the commands of the lab", () => {
     const { code, stdout, stderr } = await start("bringUp").ended;
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(/the last run was killed|the engine of a killed command/);
-    expect(stdout).toMatch(/\ndeploying …\n.*\nResources: \d+ created.*\nWorkloads: (\d\d+) of \1 are ready/s);
+    expect(stdout).toMatch(
+      /\ndeploying …\n.*\nResources: \d+ created.*\nWorkloads: (\d\d+) of \1 are ready/s,
+    );
     expect(stdout).not.toContain(" creating ");
   });
 

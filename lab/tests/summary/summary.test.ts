@@ -87,7 +87,10 @@ it("shows the memory of the running pods by node", async () => {
 
 it("fits one screen with five nodes, and any number of ready workloads and warnings", async () => {
   const names = Array.from({ length: 40 }, (_, index) => `w${index}`);
-  const objects = names.flatMap((name) => [workload("StatefulSet", name, 1), pod(`StatefulSet/${name}`, "w0")]);
+  const objects = names.flatMap((name) => [
+    workload("StatefulSet", name, 1),
+    pod(`StatefulSet/${name}`, "w0"),
+  ]);
   const view = await viewOf([...names.slice(0, 5).map((name) => node(name)), ...objects]);
   const lines = summary(view, { ...run, warnings: names }).split("\n");
   expect(lines).toContain("  and 37 more in the log");

@@ -1,4 +1,10 @@
-import { causeOf, changesOf, EngineSteps, findingsOf, warningsOf } from "../../../cli/shared/engineOutput";
+import {
+  causeOf,
+  changesOf,
+  EngineSteps,
+  findingsOf,
+  warningsOf,
+} from "../../../cli/shared/engineOutput";
 
 const preview = `Previewing update (lab):
 
@@ -80,7 +86,10 @@ it("reports the violations of a preview, without the cost report", () => {
 });
 
 it.each([
-  ["Updating (lab):\nerror: the stack is locked\n  by bob\n", "error: the stack is locked\n  by bob"],
+  [
+    "Updating (lab):\nerror: the stack is locked\n  by bob\n",
+    "error: the stack is locked\n  by bob",
+  ],
   ["fatal: out of memory\n", "fatal: out of memory"],
 ])("reports the engine's own error, or the end of its output: %#", (output, cause) => {
   expect(causeOf(output)).toBe(cause);

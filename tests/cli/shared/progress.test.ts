@@ -23,7 +23,10 @@ afterEach(() => jest.useRealTimers());
 it("draws one line on a terminal, which never wraps and is erased at the end", async () => {
   const frames = (await printedBy(true, { env: { NO_COLOR: "1" } })).split(erase);
   expect(frames.filter((frame) => frame.includes("\n"))).toEqual(["a notice\n"]);
-  expect(frames.slice(-2)).toEqual([expect.stringMatching(/^. deploying: waiting for Deployment with-… 60 s$/), ""]);
+  expect(frames.slice(-2)).toEqual([
+    expect.stringMatching(/^. deploying: waiting for Deployment with-… 60 s$/),
+    "",
+  ]);
   expect(frames.filter((frame) => frame.length > 47 || frame.includes("\x1b"))).toEqual([]);
 });
 
@@ -49,7 +52,12 @@ it("prints the log and no status line with --verbose", async () => {
 
 it("erases the status line if the phase fails", async () => {
   const written: string[] = [];
-  const progress = new Progress({ screen: { isTTY: true, write: (text) => written.push(text) }, env: {} });
-  await expect(progress.phase("deploying", () => Promise.reject(new Error("no")))).rejects.toThrow("no");
+  const progress = new Progress({
+    screen: { isTTY: true, write: (text) => written.push(text) },
+    env: {},
+  });
+  await expect(progress.phase("deploying", () => Promise.reject(new Error("no")))).rejects.toThrow(
+    "no",
+  );
   expect([written.at(-1), jest.getTimerCount()]).toEqual([erase, 0]);
 });
