@@ -10,7 +10,7 @@ import { projectDirectory } from "./root";
 const directory = "./.tools/charts/gateway-api-crds";
 
 /**
- * The directory of the chart with the CRDs of the Gateway API, which `make build` creates.
+ * The directory of the chart with the CRDs of the Gateway API, which `hybrid tools` creates.
  *
  * @throws RunError if the chart is missing or has another version than the catalogue
  */
@@ -20,6 +20,6 @@ export function gatewayApiChart(checkout: string = projectDirectory()): string {
   const version = textAt(chart, "version") || "none";
   if (version === gatewayApiVersion) return directory;
   throw new pulumi.RunError(
-    `${directory}: expected version ${gatewayApiVersion}, got ${version}. Fix: make build`,
+    `${directory}: expected version ${gatewayApiVersion}, got ${version}. Fix: hybrid tools`,
   );
 }

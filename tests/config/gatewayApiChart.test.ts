@@ -9,9 +9,9 @@ afterAll(() => {
 });
 
 test("rejects a missing or outdated chart, and names the command that creates it", () => {
-  expect(() => gatewayApiChart(checkout)).toThrow("got none. Fix: make build");
+  expect(() => gatewayApiChart(checkout)).toThrow("got none. Fix: hybrid tools");
   const directory = path.join(checkout, gatewayApiChart());
   mkdirSync(directory, { recursive: true });
   writeFileSync(path.join(directory, "Chart.yaml"), '{"version": "1.2.0"}');
-  expect(() => gatewayApiChart(checkout)).toThrow("got 1.2.0. Fix: make build");
+  expect(() => gatewayApiChart(checkout)).toThrow("got 1.2.0. Fix: hybrid tools");
 });
