@@ -14,6 +14,7 @@ export { createFeatures, type FeaturesArgs } from "./components/features/createF
 export { GaleraDns, type GaleraDnsArgs } from "./components/galeraDns";
 export { guardChanges } from "./components/gate/changeGuard";
 export { GpuInference, type GpuInferenceArgs } from "./components/gpuInference";
+export { homeAccess } from "./components/homeAccess";
 export { HybridCluster, type HybridClusterArgs } from "./components/hybridCluster";
 export { PersistentAuth, type PersistentAuthArgs } from "./components/persistentAuth";
 export { CertManager, type CertManagerArgs } from "./components/platform/certManager";

@@ -7,7 +7,8 @@ export const containers = {
   galeraAgent: size(10, 32, 64),
   inferenceProxy: size(50, 64, 256),
   oauth2Proxy: size(20, 32, 128),
-  /** Talos creates two pods. */
+  homeProxy: size(50, 64, 256),
+  /** Talos creates two pods. The home resolver has the same size. */
   coreDns: size(100, 70, 170),
 } as const;
 

@@ -9,6 +9,8 @@ export const images = {
   modelServer: "docker.io/ollama/ollama:0.35.1",
   nginx: "docker.io/library/nginx:1.30.9",
   caddy: "docker.io/library/caddy:2.11.9",
+  /** The home resolver. */
+  coreDns: "registry.k8s.io/coredns/coredns:v1.14.6",
   oauth2Proxy: "quay.io/oauth2-proxy/oauth2-proxy:v7.15.6",
 } as const;
 

@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { WrittenApp } from "../config/appSchema";
 import { completeAppIn } from "../config/planning/apps";
+import { isHomeOnly } from "../config/planning/homeAccess";
 import { withClusterServices } from "../config/planning/readyMade";
 import type { Settings } from "../config/schema";
 import { placementOf } from "../config/planning/placement";
@@ -10,6 +11,7 @@ import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
 import { declareApp, openCalledApps } from "./apps/fromTypeScript";
+import { homePartOf } from "./apps/home";
 import { labelsOf, volumeName } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
 import { policySpec } from "./apps/network";
@@ -18,6 +20,7 @@ import { openRegistryCaches } from "./apps/registry";
 import { allRoutes } from "./apps/routes";
 import { appServices } from "./apps/services";
 import { sharedClaim, sharedMounts } from "./apps/sharedVolume";
+import { homeAccessLabel } from "./home/names";
 import { hcloudStorageClass } from "./platform/hcloudCsiValues";
 import { operatorObject } from "./platform/operatorObject";
 import { proxmoxStorageClass } from "./platform/proxmoxCsiValues";
@@ -30,7 +33,7 @@ export interface AppArgs {
     Settings,
     "appBackups" | "apps" | "dns" | "gateway" | "sharedStorage" | "vault"
   > &
-    Partial<Pick<Settings, "inference" | "network" | "features" | "nodes" | "cluster">>;
+    Partial<Pick<Settings, "inference" | "network" | "features" | "nodes" | "cluster" | "sites">>;
   /** Values of `{config: <key>}`, by key. */
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
   /** Keys of the bucket in `hybrid:appBackups`, and the password of the backups. */
@@ -42,7 +45,7 @@ export interface AppArgs {
  * The option `transformations` can change each of these objects.
  */
 export class App extends pulumi.ComponentResource {
-  /** Public URLs. */
+  /** URLs of its host names. */
   public readonly urls: readonly string[];
 
   public constructor(name: string, args: AppArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -50,13 +53,17 @@ export class App extends pulumi.ComponentResource {
     const { sharedStorage } = settings;
     const listed = settings.apps.find((one) => isDeepStrictEqual(one, args.app));
     const entry = listed ?? declareApp(args.app, settings);
+    const complete = completeAppIn(settings, withClusterServices(entry, settings));
     const app = {
-      ...completeAppIn(settings, withClusterServices(entry, settings)),
+      ...complete,
+      ...homePartOf(complete, settings),
       sharedStorage,
       placement: placementOf(settings),
     };
-    super("hybrid:app:App", name, { app: app.name, site: app.site }, opts);
-    const { hostnames, schedule } = app;
+    const { hostnames, schedule, access } = app;
+    // The policy pack reads them.
+    const inputs = { app: app.name, site: app.site, ...(isHomeOnly(app) && { access, hostnames }) };
+    super("hybrid:app:App", name, inputs, opts);
     const child = { parent: this };
     const hasVolumes = Object.keys(app.volumes).length > 0;
 
@@ -66,7 +73,11 @@ export class App extends pulumi.ComponentResource {
       {
         metadata: {
           name: app.name,
-          labels: { ...readsSecretsLabel, "pod-security.kubernetes.io/enforce": app.podSecurity },
+          labels: {
+            ...readsSecretsLabel,
+            "pod-security.kubernetes.io/enforce": app.podSecurity,
+            ...(isHomeOnly(app) && { [homeAccessLabel.key]: homeAccessLabel.value }),
+          },
         },
       },
       // With the namespace, Kubernetes would delete the volumes of an application that was removed.
@@ -141,7 +152,11 @@ export class App extends pulumi.ComponentResource {
         annotations: configuration.workloadAnnotations,
       },
     };
-    const afterNeeds = { ...child, dependsOn: needs };
+    const resolver = app.home && declarationsOf(settings).homeResolver;
+    const afterNeeds = {
+      ...child,
+      dependsOn: resolver?.then((all) => [...needs, ...all]) ?? needs,
+    };
     if (schedule === undefined) {
       const spec = deploymentSpec(app, configuration.podAnnotations);
       appDeployment(`${name}-server`, app, { ...workload, spec }, afterNeeds);

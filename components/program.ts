@@ -14,6 +14,7 @@ import { createFeatures } from "./features/createFeatures";
 import { GaleraDns } from "./galeraDns";
 import { guardChanges } from "./gate/changeGuard";
 import { GpuInference } from "./gpuInference";
+import { homeAccess } from "./homeAccess";
 import { HybridCluster } from "./hybridCluster";
 import { PersistentAuth } from "./persistentAuth";
 import { withHelmValues } from "./platform/charts";
@@ -116,6 +117,7 @@ export function createProgram(features: Features): StackOutputs {
     ...inCluster,
     dependsOn: [...platform, ...vault.ready, ...enabled.components],
   };
+  homeAccess(`${cluster.name}-home`, settings, appOptions);
   const createApp: CustomContext["createApp"] = (app, opts) =>
     new App(
       `${cluster.name}-app-${app.name ?? app.use ?? ""}`,

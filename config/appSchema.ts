@@ -65,7 +65,10 @@ const entry = z.strictObject({
     .optional()
     .describe("A ready-made application. The other keys override its settings."),
   image: imageReference.optional().describe("Image with its tag. Required without `use`."),
-  site: z.enum(["vps", "home"]).optional().describe("Where it runs. Required without `use`."),
+  site: z
+    .enum(["vps", "home"])
+    .optional()
+    .describe("Where it runs. Required without `use` and `access: home`."),
   port: port.optional().describe("Port on which the container serves HTTP. Default: none."),
   ports: z
     .array(
@@ -77,7 +80,7 @@ const entry = z.strictObject({
             .union([z.boolean(), port], "true, false or a port from 1 to 65535")
             .optional()
             .describe(
-              "`true` opens it to the internet on every VPS; a number does so on that port. Default: false.",
+              "`true` opens it to the internet on every VPS, or to the LAN with `access: home`; a number does so on that port. Default: false.",
             ),
         }),
         portEntries,
@@ -89,7 +92,7 @@ const entry = z.strictObject({
     .union([dnsName, z.array(dnsName).min(1)], "a host name or a list of them")
     .optional()
     .describe(
-      "Public host names. Each gets a route with a certificate and, in a zone of `hybrid:dns`, its DNS records.",
+      "Host names. Each gets a route with a certificate. A public one in a zone of `hybrid:dns` also gets its DNS records.",
     ),
   ...containerFields,
   secrets: z
@@ -198,7 +201,9 @@ const entry = z.strictObject({
   access: z
     .enum(["public", "home"])
     .optional()
-    .describe("Clients that can connect to the host names. `home` is reserved. Default: `public`."),
+    .describe(
+      "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/home-access.md). Default: `public`.",
+    ),
   gpu: z
     .unknown()
     .optional()
@@ -214,7 +219,8 @@ export const appSchema = entry
     error: "a name such as 'blog'",
     when: ({ value }) => isRecord(value),
   })
-  .overwrite((app) => (app.name || app.use === undefined ? app : { ...app, name: app.use }));
+  .overwrite((app) => (app.name || app.use === undefined ? app : { ...app, name: app.use }))
+  .overwrite((app) => (app.access === "home" ? { ...app, site: app.site ?? "home" } : app));
 
 type OtherForms<Key, Value> =
   | (Value extends number | boolean ? string : never)

@@ -2,6 +2,7 @@
 export const resourceType = {
   stack: "pulumi:pulumi:Stack",
   hybridCluster: "hybrid:cluster:HybridCluster",
+  app: "hybrid:app:App",
   persistentAuth: "hybrid:secrets:PersistentAuth",
   talosNode: "hybrid:cluster:TalosNode",
   configurationApply: "talos:machine/configurationApply:ConfigurationApply",

@@ -17,6 +17,7 @@ import {
   httpsUrl,
   ipv4,
   ipv4Cidr,
+  ipv4HostOrNetwork,
   kubernetesRelease,
   proxmoxNode,
   registryHost,
@@ -215,6 +216,13 @@ const vpsSite = z.strictObject({
 
 const homeSite = z.strictObject({
   lanCidr: ipv4Cidr.describe("The home network. Every home node has its address in it."),
+  clientCidrs: z
+    .array(ipv4HostOrNetwork)
+    .min(1)
+    .optional()
+    .describe(
+      "Private networks whose clients reach applications with `access: home`, such as other VLANs or a VPN. Default: `lanCidr`.",
+    ),
   gateway: ipv4.describe("Address of the home router."),
   nameservers: z
     .array(ipv4)

@@ -41,3 +41,5 @@ config:
       - { host: ns2.example.org, node: vps-1 }
     zones:
       - name: example.org # yours
+  # An application that only your LAN reaches (docs/home-access.md):
+  # hybrid:apps: [{ use: jellyfin, hostname: media.home.example.org, access: home }]

@@ -1,5 +1,6 @@
 import { isIPv4 } from "node:net";
 import { type Json, objectsAt, textAt } from "../../config/json";
+import { homeAccessOf, homeHostnames } from "../../config/planning/homeAccess";
 import { manualRecords } from "../../config/planning/hostnames";
 import type { Settings } from "../../config/schema";
 
@@ -19,4 +20,18 @@ export function recordLines(settings: Settings, outputs: Json): readonly string[
       (value) => `${`${name}.`.padEnd(width)}  ${type}  ${value}${type === "CNAME" ? "." : ""}`,
     ),
   );
+}
+
+/** The records that the resolver of the LAN needs for applications with `access: home`, and who can use them. */
+export function homeLines(settings: Settings): readonly string[] {
+  const hostnames = homeHostnames(settings.apps);
+  const home = homeAccessOf(settings);
+  if (home === undefined || hostnames.length === 0) return [];
+  const width = Math.max(...hostnames.map(({ length }) => length + 1));
+  return [
+    ...hostnames.flatMap((name) =>
+      home.addresses.map((address) => `${`${name}.`.padEnd(width)}  A  ${address}`),
+    ),
+    `Only clients in ${home.clientCidrs.join(", ")} can connect (hybrid:sites.home.clientCidrs).`,
+  ];
 }

@@ -3,7 +3,7 @@ import { type Json, type JsonObject, objectAt, templateText, textAt } from "../.
 import type { Settings } from "../../config/schema";
 import { splitOffer } from "../../policies/engine/stackFileLine";
 import { fixesIn, offeredSection } from "./fixes";
-import { recordLines } from "./records";
+import { homeLines, recordLines } from "./records";
 import { table } from "../shared/table";
 import { costPolicy } from "../shared/engineOutput";
 
@@ -16,6 +16,7 @@ const titles: Readonly<Record<string, string>> = {
   CertManager: "Certificates",
   GaleraDns: "DNS",
   ProviderDns: "DNS",
+  HomeAccess: "Home access",
   Vault: "Vault",
   EtcdSnapshots: "etcd snapshots",
   GpuInference: "Language models",
@@ -257,6 +258,7 @@ export function previewReport(
       "DNS records to create",
       settings ? recordLines(settings, outputs).map(indented) : [],
     ),
+    ...section("Names to create in your router", settings ? homeLines(settings).map(indented) : []),
     ...section("Cost", cost?.map(indented) ?? []),
     ...section(
       "Failure impact",

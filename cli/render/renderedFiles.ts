@@ -39,6 +39,7 @@ import {
   nodeSchematic,
   snapshotSelector,
 } from "../../components/schematic";
+import { homeObjects } from "../../components/homeAccess";
 import { publishedPorts } from "../../components/publishedPorts";
 import { failureImpactSummary } from "../../config/planning/failureImpact";
 import type { Settings } from "../../config/schema";
@@ -160,6 +161,17 @@ function dnsFiles(settings: Settings): readonly RenderedFile[] {
   ];
 }
 
+/** The objects of the home proxy and the home resolver; none without `access: home`. */
+const homeFiles = (settings: Settings): readonly RenderedFile[] =>
+  Object.entries(homeObjects(settings))
+    .filter(([, objects]) => objects.length > 0)
+    .map(([name, objects]) => ({
+      name: `home/${name}.yaml`,
+      text: objects
+        .map((one) => stringify(one, { aliasDuplicateObjects: false, lineWidth: 0 }))
+        .join("---\n"),
+    }));
+
 /** All rendered documents of a stack. None contains a secret. */
 export function renderedFiles(settings: Settings): readonly RenderedFile[] {
   const { sites, network, nodes } = settings;
@@ -179,6 +191,7 @@ export function renderedFiles(settings: Settings): readonly RenderedFile[] {
       text: stringify(document, { aliasDuplicateObjects: false }),
     })),
     ...dnsFiles(settings),
+    ...homeFiles(settings),
     ...featureFiles(settings),
     ...(hasSite(settings, "vps") ? [{ name: "firewall.yaml", text: stringify(firewall) }] : []),
     { name: "mtu.yaml", text: stringify(mtu) },

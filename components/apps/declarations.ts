@@ -32,6 +32,8 @@ export interface Declarations {
   addresses: readonly pulumi.Input<string>[];
   /** Host names of the Gateway's listeners, once they are final. */
   listeners?: readonly string[];
+  /** Dependencies of the pods that use the home resolver. Undefined if the program does not call `homeAccess`. */
+  homeResolver?: Promise<pulumi.Resource[]>;
   /** Result of the owner's code; a promise if that code is asynchronous. */
   ownCode?: unknown;
   /** Rejects if the applications must not be deployed. */

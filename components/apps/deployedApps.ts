@@ -2,6 +2,7 @@ import { claimedGib } from "../../config/cost/quantity";
 import { type JsonObject, objectAt, textAt } from "../../config/json";
 import type { DeployedApp, DeployedVolume } from "../../config/planning/appChanges";
 import { deployedResources } from "../../config/stackState";
+import { homeAccessLabel } from "../home/names";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
 import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";
@@ -45,7 +46,9 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
       const [, owner, variable = ""] = /^(.*)-(\w+)$/.exec(resourceName) ?? [];
       return owner === namespace.resourceName ? [variable] : [];
     });
-    return { name, volumes, generatedSecrets };
+    const { key, value } = homeAccessLabel;
+    const isHomeOnly = textAt(namespace.object, "metadata", "labels", key) === value;
+    return { name, volumes, generatedSecrets, ...(isHomeOnly && { isHomeOnly }) };
   });
 }
 

@@ -6,9 +6,10 @@ import { appStorageBudget } from "../../config/checks/appStorageBudget";
 import type { PartialSettings } from "../../config/checks/check";
 import { ConfigError } from "../../config/configError";
 import { editFix, textFix } from "../../config/fix";
-import { dataWarnings, volumeProblems } from "../../config/planning/appChanges";
+import { accessWarnings, dataWarnings, volumeProblems } from "../../config/planning/appChanges";
 import { portText, publicPortsOf } from "../../config/planning/appPorts";
 import { type App, featureHostnames } from "../../config/planning/apps";
+import { homeHostnames } from "../../config/planning/homeAccess";
 import { formatValue, type Problem, remedyOf } from "../../config/problem";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
@@ -90,10 +91,11 @@ async function checkApps(settings: Settings): Promise<void> {
     ...(replacedNode() === undefined ? volumeProblems(deployed, entries) : []),
   ].map((problem) => withCodeNames(problem, settings.apps.length, inCode));
   const apps = entries.map(({ app }) => app);
-  problems.push(...repeatedHostnames(settings, hostnames, apps));
+  problems.push(...repeatedHostnames(settings, [...hostnames, ...homeHostnames(all.apps)], apps));
   const resources = await deployedResources();
   const warnings = [
     ...dataWarnings(deployed, apps),
+    ...accessWarnings(deployed, apps),
     ...apps.flatMap((app) => dollarWarnings(app, textsInState(resources, app.name))),
   ];
   for (const warning of warnings) await pulumi.log.warn(warning);

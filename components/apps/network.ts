@@ -1,7 +1,10 @@
 import { privateNetworks } from "../../config/specialNetworks";
 import { type AppPort, portsOf } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
+import { type HomeAccess, isHomeOnly } from "../../config/planning/homeAccess";
 import { hybridPlacement } from "../../config/planning/placement";
+import { homePods, proxyName } from "../home/names";
+import { resolverRule } from "../home/resolver";
 import {
   gatewayName,
   gatewayNamespace,
@@ -9,6 +12,7 @@ import {
   type ProxySettings,
 } from "../platform/gateway";
 import type { Route } from "./declarations";
+import { homeOf } from "./home";
 import { routesFor } from "./routes";
 
 const podsOf = (namespace: string, labels: Readonly<Record<string, string>>) => ({
@@ -34,6 +38,10 @@ const dns = {
   ],
   toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
 };
+
+/** The cluster's CoreDNS, and the home resolver for the pods that use it. */
+export const dnsRules = (home: HomeAccess | undefined) =>
+  home?.resolver === undefined ? [dns] : [dns, resolverRule];
 
 /** The Gateway listens on the addresses of nodes. Rules for networks and host names never match nodes. */
 const gateway = { toEntities: ["host", "remote-node"], toPorts: [tcp(443)] };
@@ -65,21 +73,21 @@ const internet = [
 ];
 
 function egressRules(
-  { egress, calls, site, extension, placement = hybridPlacement }: App,
+  { egress, calls, site, extension, home, placement = hybridPlacement }: App,
   routes: readonly Route[],
 ) {
   const targets = [egress].flat();
   const networks = targets.filter((target) => target.includes("/"));
   const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
   // Cilium learns the addresses of host names only from queries that a DNS rule matches.
-  const observed = dns.toPorts.map((rule) => ({
+  const observed = dnsRules(home).map((rule) => ({
     ...rule,
-    rules: { dns: [{ matchPattern: "*" }] },
+    toPorts: rule.toPorts.map((ports) => ({ ...ports, rules: { dns: [{ matchPattern: "*" }] } })),
   }));
   const hasInternet = targets.includes("internet");
   const called = hasInternet ? routes : routesFor(hosts, routes);
   return [
-    hosts.length > 0 ? { ...dns, toPorts: observed } : dns,
+    ...(hosts.length > 0 ? observed : dnsRules(home)),
     ...(hasInternet ? internet : []),
     ...(!hasInternet && called.length > 0 ? [gateway] : []),
     ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
@@ -101,6 +109,20 @@ export function callerRule(app: App, callers: readonly string[]) {
   return { fromEndpoints: callers.map(namespaced), ...(toPorts.length > 0 && { toPorts }) };
 }
 
+/** The clients of the host names, and those of the published ports. */
+const sourcesOf = (app: App) =>
+  isHomeOnly(app)
+    ? {
+        http: { fromEndpoints: [homePods(proxyName)] },
+        ports: { fromCIDR: homeOf(app).clientCidrs },
+      }
+    : {
+        // Traffic from the Gateway has this identity.
+        http: { fromEntities: ["ingress"] },
+        // Not `world`: a connection that another node forwards has the address of that node.
+        ports: { fromEntities: ["all"] },
+      };
+
 /**
  * Network policy of the namespace of an application.
  *
@@ -111,14 +133,13 @@ export function policySpec(app: App, callers: readonly string[], routes: readonl
   const { hostnames } = app;
   const port = frontPort(app);
   const published = portsOf(app).filter(({ publicPort }) => publicPort !== undefined);
+  const sources = sourcesOf(app);
   const ingress = [
-    // Traffic from the Gateway has this identity.
     ...(hostnames.length > 0 && port !== undefined
-      ? [{ fromEntities: ["ingress"], toPorts: [tcp(port)] }]
+      ? [{ ...sources.http, toPorts: [tcp(port)] }]
       : []),
     ...(callers.length > 0 ? [callerRule(app, callers)] : []),
-    // Not `world`: a connection that another node forwards has the address of that node.
-    ...published.map((one) => ({ fromEntities: ["all"], toPorts: [portRule(one)] })),
+    ...published.map((one) => ({ ...sources.ports, toPorts: [portRule(one)] })),
   ];
   return {
     endpointSelector: {},

@@ -3,7 +3,8 @@ import type { AppExtension, AppProxy } from "../../config/features/plan";
 import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { hybridPlacement } from "../../config/planning/placement";
-import { atHome, onVps, onWorkloadNodes } from "../platform/placement";
+import { resolvedAtHome } from "../home/resolver";
+import { atHome, noEvictionTolerations, onVps, onWorkloadNodes } from "../platform/placement";
 import { deploymentStrategy } from "./deployment";
 import { escapeDollars } from "./expansion";
 import { fileKey, filesName, labelsOf, programSecret, pullSecret, volumeName } from "./names";
@@ -156,6 +157,8 @@ function podSpec(app: App): PodSpec {
   };
   return {
     affinity: affinityOf(app),
+    ...(app.home && resolvedAtHome(name, app.home)),
+    ...(app.home?.staysOnNode && { tolerations: [...noEvictionTolerations] }),
     ...(replicas > 1 && { topologySpreadConstraints: [spread] }),
     automountServiceAccountToken: false,
     // A Service 'paperless' would set PAPERLESS_PORT to an URL, which the program of that name rejects.

@@ -2,8 +2,11 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type AppPort, portsOf } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
+import { isHomeOnly } from "../../config/planning/homeAccess";
+import { onHomeAddresses } from "../home/proxy";
 import { type PublicRouteArgs, publicRoute } from "../publicRoute";
 import { allDeclared } from "./declarations";
+import { homeOf } from "./home";
 import { labelsOf } from "./names";
 
 const servicePort = ({ port: targetPort, protocol }: AppPort, port: number) => ({
@@ -48,6 +51,15 @@ export function appServices(
   const published = portsOf(app).flatMap((one) =>
     one.publicPort === undefined ? [] : [servicePort(one, one.publicPort)],
   );
+  if (isHomeOnly(app)) {
+    // The home proxy serves its host names.
+    if (published.length === 0) return;
+    createService("home", `${app.name}-home`, {
+      ports: published,
+      ...onHomeAddresses(homeOf(app)),
+    });
+    return;
+  }
   if (published.length > 0) {
     // Cilium forwards these from each address of the entry to the pods, at any site. A host port would need a privileged
     // namespace and a pod on each node. A Gateway on the host network takes no TCPRoute or UDPRoute.

@@ -1,5 +1,7 @@
-import { portsOf, portText, publicPortsOf } from "../planning/appPorts";
+import { portsOf, portText, publishedPortsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
+import { isHomeOnly } from "../planning/homeAccess";
+import { topologyOf } from "../planning/topology";
 import type { Problem } from "../problem";
 import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
@@ -19,22 +21,28 @@ function repeatedPorts({ path, app }: AppEntry<App>): readonly Problem[] {
   });
 }
 
-/** Checks that each published port is free on the VPS. */
+/** Checks that each published port is free on the nodes that open it. */
 export const appPorts: Check = (settings) => {
   const entries = completeAppsOf(settings);
-  const users = new Map(["80/tcp", "443/tcp"].map((port) => [port, "the Gateway"]));
+  const onEntry = new Map(["80/tcp", "443/tcp"].map((port) => [port, "the Gateway"]));
   if ((settings.dns?.zones ?? []).length > 0) {
-    for (const port of ["53/tcp", "53/udp"]) users.set(port, "the name servers");
+    for (const port of ["53/tcp", "53/udp"]) onEntry.set(port, "the name servers");
   }
+  const { entry } = topologyOf(settings);
+  const atHome =
+    entry.site === "home" && entry.mode === "hostNetwork"
+      ? onEntry
+      : new Map([["443/tcp", "the home proxy"]]);
   const taken = entries.flatMap(({ path, app }) =>
-    publicPortsOf([app]).flatMap((port): readonly Problem[] => {
+    publishedPortsOf(app).flatMap((port): readonly Problem[] => {
+      const [users, nodes] = isHomeOnly(app) ? [atHome, "home nodes"] : [onEntry, "VPS"];
       const isNodePort = port.port >= 30_000 && port.port <= 32_767;
       const user = isNodePort
         ? "the node ports of Kubernetes, 30000 to 32767"
         : (clusterServiceOn(port) ?? users.get(portText(port)));
       users.set(portText(port), user ?? `hybrid:${path}`);
       if (user === undefined) return [];
-      const message = `expected a port that is free on the VPS, got ${portText(port)}, which belongs to ${user}`;
+      const message = `expected a port that is free on the ${nodes}, got ${portText(port)}, which belongs to ${user}`;
       return [appProblem(path, "ports", message, "set 'publish' to another port number")];
     }),
   );

@@ -11,8 +11,9 @@ export const appSites: Check = (settings) => {
   );
   const [available] = sites;
   if (!hasValidRoles(settings) || available === undefined) return [];
-  return appsOf(settings).flatMap(({ path: appPath, app: { site } }): Problem[] => {
-    if (site === undefined || sites.includes(site)) return [];
+  return appsOf(settings).flatMap(({ path: appPath, app: { site, access } }): Problem[] => {
+    // `homeAccess` reports the site of an application that only the LAN reaches.
+    if (site === undefined || sites.includes(site) || access === "home") return [];
     const path = `${appPath}.site`;
     const message = `expected "${available}", got "${site}", where no node runs workloads`;
     const fix = changesFix([{ path, value: available }], `add a worker on site ${site}`);

@@ -72,10 +72,6 @@ function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
       "write {vault: <key of that entry>}, or {config: <key>} for a secret of several applications,",
     );
   }
-  if (app.access === "home") {
-    const message = 'expected "public", got "home"; the cluster has no Gateway at home yet';
-    refuse("access", message, "keep it private by removing both 'access' and 'hostname'");
-  }
   return problems;
 }
 

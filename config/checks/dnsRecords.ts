@@ -1,4 +1,5 @@
 import { featureHostnames, listenerHostnames } from "../planning/apps";
+import { homeCertificateNames, homeHostnames, publicHostnames } from "../planning/homeAccess";
 import { isAddress } from "../planning/hostnames";
 import { topologyOf } from "../planning/topology";
 import { zoneProblems } from "../planning/zones/plan";
@@ -24,14 +25,19 @@ export const dnsRecords: Check = (settings) => {
   const { dns = {}, gateway, inference, features = [] } = settings;
   const hostnames = (gateway?.hostnames ?? []).flatMap((hostname) => hostname ?? []);
   const apps = appsOf(settings).map(({ app }) => app);
-  const routes = [inference, ...apps, ...featureHostnames(settings)].flatMap(
-    (service) => service?.hostname ?? [],
-  );
+  const routes = [
+    ...(inference?.hostname === undefined ? [] : [inference.hostname]),
+    ...publicHostnames(apps),
+    ...featureHostnames(settings).map(({ hostname }) => hostname),
+  ];
   return zoneProblems(dns, {
     hostnames: [...hostnames, ...routes],
     routes,
     proxied: inference?.hostname === undefined ? [] : [inference.hostname],
-    certificates: listenerHostnames({ gateway: { hostnames }, dns, apps, features }),
+    certificates: [
+      ...listenerHostnames({ gateway: { hostnames }, dns, apps, features }),
+      ...homeCertificateNames(dns, homeHostnames(apps)),
+    ],
     hasOwnAuthority: settings.certificates?.acme !== undefined,
     addresses: targetsOf(settings),
   });

@@ -1,5 +1,6 @@
 import { editFix, removalFix } from "../fix";
 import { featureHostnames, listenersFor } from "../planning/apps";
+import { publicHostnames } from "../planning/homeAccess";
 import { managedZones } from "../planning/zones/managedZones";
 import { isWithin } from "../planning/zones/names";
 import { parseZones } from "../planning/zones/parseZones";
@@ -33,7 +34,7 @@ export const gatewayHostnames: Check = (settings) => {
   });
   const routed = [
     ...appsOf(settings).flatMap(({ path, app }) =>
-      [app.hostname ?? []].flat().map((hostname) => ({ path: `${path}.hostname`, hostname })),
+      publicHostnames([app]).map((hostname) => ({ path: `${path}.hostname`, hostname })),
     ),
     ...featureHostnames(settings).map(({ key, hostname }) => ({ path: key, hostname })),
   ];

@@ -1,4 +1,6 @@
+import type { PlannedPods } from "../features/plan";
 import { editFix, settingFix } from "../fix";
+import { homeAccessPods } from "../planning/homeAccess";
 import { type InstalledPods, installedPods } from "../planning/memory";
 import { isUntainted, runsWorkloads, topologyOf } from "../planning/topology";
 import type { Problem } from "../problem";
@@ -25,16 +27,17 @@ const isOfFeature = ({ features = [] }: PartialSettings, { section }: InstalledP
 function boundPods(
   settings: PartialSettings,
   { gpu, localPathGiB }: ValidParts<HomeNodeSettings>,
-): readonly InstalledPods[] {
-  return installedPods(settings).filter((pods) => {
+): readonly PlannedPods[] {
+  const installed = installedPods(settings).filter((pods) => {
     const { placement } = pods;
     if (placement === "members") return gpu === undefined && Boolean(localPathGiB);
     if (placement === "gpu") return gpu !== undefined;
     return placement === "every" && isOfFeature(settings, pods);
   });
+  return [...installed, ...(gpu === undefined ? homeAccessPods(settings) : [])];
 }
 
-const requestOf = ({ size }: InstalledPods): number => Math.ceil(size.requestMiB);
+const requestOf = ({ size }: PlannedPods): number => Math.ceil(size.requestMiB);
 
 /** Checks that each home worker has enough memory for the pods that are bound to it. */
 export const homeMemory: Check = (settings) =>

@@ -24,6 +24,7 @@ import { gatewayEntry } from "./gatewayEntry";
 import { gatewayHostnames } from "./gatewayHostnames";
 import { gpu } from "./gpu";
 import { helmValues } from "./helmValues";
+import { homeAccess } from "./homeAccess";
 import { homeLan } from "./homeLan";
 import { homeAppMemory, homeMemory } from "./homeMemory";
 import { inference } from "./inference";
@@ -87,6 +88,7 @@ const inOrder: readonly Check[] = [
   apps,
   appSites,
   appHostnames,
+  homeAccess,
   appNames,
   appPorts,
   appServices,

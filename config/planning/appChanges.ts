@@ -2,6 +2,7 @@ import type { AppEntry } from "../checks/appEntries";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
 import { volumeName } from "./appNames";
+import { publishedPortsOf, portText } from "./appPorts";
 import type { App } from "./apps";
 
 /** An application as the last `pulumi up` left it. */
@@ -10,6 +11,8 @@ export interface DeployedApp {
   readonly volumes: readonly DeployedVolume[];
   /** Variables with a generated value. */
   readonly generatedSecrets: readonly string[];
+  /** Set if it has `access: home`. */
+  readonly isHomeOnly?: true;
 }
 
 export interface DeployedVolume {
@@ -80,6 +83,20 @@ function removal({ name, volumes, generatedSecrets }: DeployedApp, added: readon
   }
   return lines.join("\n  ");
 }
+
+/** The applications that only the LAN reaches, and that become public. They may have no login. */
+export const accessWarnings = (
+  deployed: readonly DeployedApp[],
+  apps: readonly App[],
+): readonly string[] =>
+  apps.flatMap((app) => {
+    const opened = [...app.hostnames, ...publishedPortsOf(app).map(portText)];
+    const wasHomeOnly = deployed.some(({ name, isHomeOnly }) => name === app.name && isHomeOnly);
+    if (!wasHomeOnly || app.access === "home" || opened.length === 0) return [];
+    return [
+      `Application '${app.name}' becomes public: ${opened.join(", ")}. Only the LAN has reached it so far. To keep that, set 'access: home'.`,
+    ];
+  });
 
 /** What happens to the data of the applications and volumes that the program no longer has. */
 export function dataWarnings(

@@ -1,10 +1,11 @@
 import type { AppSettings } from "../appSchema";
+import { isHomeOnly } from "./homeAccess";
 
 /** A port of an application besides its HTTP port. */
 export interface AppPort {
   readonly port: number;
   readonly protocol: "tcp" | "udp";
-  /** Port on the public addresses of the VPS. */
+  /** Port on the addresses of the entry; with `access: home`, on those of the home nodes. */
   readonly publicPort?: number;
 }
 
@@ -19,12 +20,18 @@ export const portsOf = ({ ports = [] }: Pick<AppSettings, "ports">): readonly Ap
 /** A port as messages and the policy pack write it: `22/tcp`. */
 export const portText = ({ port, protocol }: AppPort): string => `${port}/${protocol}`;
 
+/** The ports with `publish`, by the numbers that clients use. */
+export const publishedPortsOf = (app: Pick<AppSettings, "ports">): readonly AppPort[] =>
+  portsOf(app).flatMap(({ publicPort: port, protocol }) =>
+    port === undefined ? [] : [{ port, protocol }],
+  );
+
 /** The ports that the firewall of the VPS opens for applications. */
 export const publicPortsOf = (
-  apps: readonly Pick<AppSettings, "name" | "ports">[],
+  apps: readonly Pick<AppSettings, "name" | "ports" | "access">[],
 ): readonly (AppPort & { readonly description: string })[] =>
-  apps.flatMap((app) =>
-    portsOf(app).flatMap(({ publicPort: port, protocol }) =>
-      port === undefined ? [] : [{ port, protocol, description: `Application ${app.name}` }],
-    ),
-  );
+  apps
+    .filter((app) => !isHomeOnly(app))
+    .flatMap((app) =>
+      publishedPortsOf(app).map((port) => ({ ...port, description: `Application ${app.name}` })),
+    );

@@ -4,6 +4,7 @@ import type { AppExtension } from "../features/plan";
 import type { Settings } from "../schema";
 import { privateNetworks } from "../specialNetworks";
 import { extensionsOf, mergedExtension } from "./appExtensions";
+import { type HomeAccess, publicHostnames } from "./homeAccess";
 import type { ClusterPlacement } from "./placement";
 import { registryParts } from "./readyMade";
 import { isUntainted, type TopologySettings } from "./topology";
@@ -48,6 +49,8 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly sharedStorage?: Settings["sharedStorage"];
     /** Default: that of a hybrid cluster. */
     readonly placement?: ClusterPlacement;
+    /** Set if it has `access: home`, or runs at home for such an application. */
+    readonly home?: HomeAccess;
     /** What features add. Its variables are not in `env` and `secrets`. */
     readonly extension?: AppExtension;
   };
@@ -177,7 +180,7 @@ export const listenerHostnames = (
   more: readonly string[] = [],
 ): readonly string[] =>
   listenersFor(settings, [
-    ...apps.flatMap(({ hostname = [] }) => hostname),
+    ...publicHostnames(apps),
     ...featureHostnames(settings).map(({ hostname }) => hostname),
     ...more,
   ]);

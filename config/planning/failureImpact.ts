@@ -29,7 +29,7 @@ export interface FailureImpact {
   readonly writableOn: readonly string[];
   /** Nodes that receive the traffic of clients; with `gateway.address`, those that can announce it. */
   readonly ingressOn: readonly string[];
-  /** Nodes that serve applications with `access: home` beside a public entry. */
+  /** Nodes whose home proxy runs. It needs neither the API nor the internet. */
   readonly homeIngressOn: readonly string[];
   /** VPS nodes that answer DNS queries. PowerDNS reads from the Galera node on the same VPS. */
   readonly dnsOn: readonly string[];

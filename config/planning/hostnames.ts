@@ -1,6 +1,7 @@
 import { privateRoots } from "../certificates/roots";
 import type { Settings } from "../schema";
 import { featureHostnames } from "./apps";
+import { publicHostnames } from "./homeAccess";
 import { topologyOf } from "./topology";
 import { managedZones } from "./zones/managedZones";
 import { isWithin } from "./zones/names";
@@ -11,7 +12,7 @@ type HostnameSettings = Partial<Pick<Settings, "gateway" | "apps" | "features">>
 export const gatewayNames = (settings: HostnameSettings): readonly string[] => [
   ...new Set([
     ...(settings.gateway?.hostnames ?? []),
-    ...(settings.apps ?? []).flatMap(({ hostname = [] }) => hostname),
+    ...publicHostnames(settings.apps ?? []),
     ...featureHostnames(settings).map(({ hostname }) => hostname),
   ]),
 ];

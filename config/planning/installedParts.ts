@@ -3,11 +3,12 @@ import { containers } from "../../catalog/containers";
 import type { PlannedPods, PlannedRelease } from "../features/plan";
 import type { CoreSettings, Settings, Site } from "../schema";
 import type { ValidParts } from "../validParts";
+import { homeNamespace, isHomeOnly } from "./homeAccess";
 import { hasSite } from "./topology";
 
 /** The settings that decide what a stack installs. An invalid size counts as 0. */
 export type InstallationSettings = ValidParts<
-  Pick<CoreSettings, "nodes" | "dns" | "vault" | "inference">
+  Pick<CoreSettings, "nodes" | "dns" | "vault" | "inference" | "apps">
 > &
   Pick<Settings, "features">;
 
@@ -127,6 +128,9 @@ const inferencePart = ({ inference }: InstallationSettings): InstalledPart => ({
   pods: [{ name: "model server", placement: "gpu", size: configured(inference?.memoryMiB) }],
 });
 
+/** Its pods run on each home node, where `homeMemory` counts them. */
+const homeAccessPart: InstalledPart = { namespaces: [homeNamespace], releases: [], pods: [] };
+
 /** The parts that a stack installs: the core, DNS and inference if they are on, and the enabled features. */
 export function installedParts(settings: InstallationSettings): readonly InstalledPart[] {
   const { dns, inference, features = [] } = settings;
@@ -139,6 +143,7 @@ export function installedParts(settings: InstallationSettings): readonly Install
     ...(dns?.provider === undefined ? [] : [dnsProviderPart]),
     vaultPart(settings),
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
+    ...(settings.apps?.some(isHomeOnly) ? [homeAccessPart] : []),
     ...features.map(({ key, plan: { namespaces = [], releases = [], pods = [] } }) => ({
       section: key,
       namespaces,

@@ -24,7 +24,7 @@ export type TopologySettings<Node extends TopologyNode = TopologyNode> = Maybe<{
   cluster: Maybe<{ name: string; core: Site }>;
   sites: Maybe<{ home: Maybe<{ proxmox: Maybe<{ node: string; ha: boolean }> }> }>;
   gateway: Maybe<{ hostnames: unknown; address: string }>;
-  apps: readonly (Maybe<{ name: string; access: string }> | undefined)[];
+  apps: readonly (Maybe<{ name: string; access: string; hostname: unknown }> | undefined)[];
 }>;
 
 /** Where traffic from clients enters the cluster. */
@@ -61,7 +61,7 @@ export interface Topology<Node> {
   readonly api: readonly Node[];
   /** The VPS; without one, `alwaysOn`. */
   readonly entry: Entry<Node>;
-  /** The nodes that serve applications with `access: home`. Empty without one, and if `entry` is at home. */
+  /** The nodes of the home proxy. Empty unless an application with `access: home` has a host name. */
   readonly homeEntry: readonly Node[];
   /** The nodes of Vault and Galera, three or one: those of `core` first, each site sorted by name. */
   readonly quorum: readonly Node[];
@@ -154,8 +154,9 @@ export function topologyOf<Node extends TopologyNode>(
     : address === undefined
       ? { site: "home", mode: "hostNetwork", nodes: alwaysOn }
       : { site: "home", mode: "l2", nodes: alwaysOn, address };
-  const needsHomeEntry =
-    entry.site === "vps" && (settings.apps ?? []).some((app) => app?.access === "home");
+  const needsHomeEntry = (settings.apps ?? []).some(
+    (app) => app?.access === "home" && app.hostname !== undefined,
+  );
   const hosts = [...new Set(at("home").flatMap((node) => hostOf(node, settings.sites) ?? []))];
   const onHost = (host: string): Node[] =>
     at("home").filter((node) => hostOf(node, settings.sites) === host);

@@ -11,6 +11,7 @@ import { ciliumIsNotManagedByFlux } from "./network/ciliumIsNotManagedByFlux";
 import { ciliumTunnelsWithVxlan } from "./network/ciliumTunnelsWithVxlan";
 import { ciliumVersionIsSupported } from "./network/ciliumVersionIsSupported";
 import { clusterEndpointIsKubePrism } from "./network/clusterEndpointIsKubePrism";
+import { homeApplicationsStayInTheLan } from "./network/homeApplicationsStayInTheLan";
 import { kubeSpanEndpointsAreFiltered } from "./network/kubeSpanEndpointsAreFiltered";
 import { kubeSpanIsEnabled } from "./network/kubeSpanIsEnabled";
 import { kubeSpanPortIsOpen } from "./network/kubeSpanPortIsOpen";
@@ -141,6 +142,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   rejectedNetworksAreAbsent,
   metadataServiceIsDenied,
   publishedNamesHaveCertificates,
+  homeApplicationsStayInTheLan,
   loadBalancersAreServed,
   certificatesComeFromOneAuthority,
   nameServersOwnNoDatabase,

@@ -103,7 +103,6 @@ describe("applications in the stack file", () => {
     ["a GPU", [{ ...blog, gpu: 1 }], "only plain resources and charts can use the GPU"],
     ["privileges", [{ ...blog, podSecurity: "privileged" }], "can access their node"],
     ["a path in Vault", [{ ...blog, secrets: { A: { vault: "a/b#c" } } }], "only its own entry"],
-    ["access from home only", [{ ...blog, access: "home" }], "no Gateway at home"],
     ["a private domain", [{ ...blog, hostname: "nas.home.arpa" }], "no certificates below .arpa"],
     [
       "a name server's name",

@@ -46,7 +46,11 @@ export async function recordStack(
   coreKeys: readonly string[] = allSecretKeys,
 ): Promise<RecordedRun> {
   const specs = [
-    ...coreKeys.map((key) => ({ key, dummy: undefined })),
+    // A token of Cloudflare has no spaces.
+    ...coreKeys.map((key) => ({
+      key,
+      dummy: key === "dnsToken" ? "secret-of-dnsToken" : undefined,
+    })),
     ...Object.entries(features).flatMap(([key, { secrets = [] }]) =>
       key in sections ? secrets : [],
     ),

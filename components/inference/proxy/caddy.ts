@@ -4,7 +4,7 @@ import { keyTemplate } from "./caddyKeys";
 import { type CaddyEnvironment, type CaddySettings, modelRoutes } from "./caddyRoutes";
 
 /** Log format without headers and query strings, which may contain API keys. */
-const logEncoder = {
+export const logEncoder = {
   format: "filter",
   wrap: { format: "json" },
   fields: {

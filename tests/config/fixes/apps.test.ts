@@ -14,7 +14,16 @@ it.each<[object, string, object]>([
   [{ name: "a" }, "choose another 'name'", { name: "c" }],
   [{ database: "postgres" }, "remove 'database'", { database: undefined }],
   [{ login: true }, "remove 'login'", { login: undefined }],
-  [{ access: "home" }, "removing both 'access' and 'hostname'", { access: undefined }],
+  [
+    { access: "home", port: 80, hostname: "b.example.net" },
+    "a name below example.org",
+    { hostname: "b.example.org" },
+  ],
+  [
+    { access: "home", ports: [{ port: 8443, publish: 443 }] },
+    "'publish'",
+    { ports: [{ port: 8443, publish: 8443 }] },
+  ],
   [{ hostname: "b.example.org" }, "add 'port'", { port: 80 }],
   [{ port: 80, hostname: first.hostname }, "another 'hostname'", { hostname: "b.example.org" }],
   [{ port: 80, hostname: "b.lan" }, "a name below example.org", { hostname: "b.example.org" }],

@@ -93,6 +93,18 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
     property(ofType("HTTPRoute"), ["spec", "parentRefs", "*", "sectionName"], "http"),
     property(ofType("HTTPRoute"), ["spec", "hostnames"], ["other.example.org"]),
   ),
+  "home-applications-stay-in-the-lan": all(
+    ...[
+      object("gateway.networking.k8s.io/v1:HTTPRoute", {}),
+      object("cilium.io/v2:CiliumNetworkPolicy", { ingress: [{ fromEntities: ["world"] }] }),
+      object("core/v1:Service", { type: "NodePort" }),
+    ].map((opening) =>
+      added(
+        { type: "hybrid:app:App", name: "more", inputs: { app: "apps", access: "home" } },
+        opening,
+      ),
+    ),
+  ),
   "load-balancers-are-served": all(
     property(ofType("Service"), ["spec", "type"], "LoadBalancer"),
     added(release("nextcloud", { service: { type: "LoadBalancer" } })),

@@ -1,0 +1,16 @@
+import { homeNamespace } from "../../config/planning/homeAccess";
+
+export const proxyName = "home-proxy";
+/** Port of the container. Clients use 443. */
+export const proxyPort = 8_443;
+export const resolverName = "home-resolver";
+/** Port of the container. Clients use 53. */
+export const resolverPort = 5_353;
+
+/** Label of the namespace of an application with `access: home`. */
+export const homeAccessLabel = { key: "hybrid.cluster/access", value: "home" } as const;
+
+/** Selects the pods of the proxy or of the resolver in a network policy. */
+export const homePods = (name: typeof proxyName | typeof resolverName) => ({
+  matchLabels: { "k8s:io.kubernetes.pod.namespace": homeNamespace, "app.kubernetes.io/name": name },
+});

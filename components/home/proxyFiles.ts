@@ -1,0 +1,97 @@
+import type { HomeAccess } from "../../config/planning/homeAccess";
+import { logEncoder } from "../inference/proxy/caddy";
+import type { CaddyRoute } from "../inference/proxy/caddyDocument";
+import { proxyPort } from "./names";
+
+/** An application behind the home proxy. */
+export interface HomeRoute {
+  /** Name of the application, its namespace and its Service. */
+  readonly name: string;
+  readonly hostnames: readonly string[];
+  /** Port of the container, not of the Service. */
+  readonly port: number;
+}
+
+export const directories = {
+  configuration: "/etc/caddy",
+  certificate: "/etc/certificate",
+  state: "/var/lib/caddy",
+} as const;
+export const configurationName = "caddy.json";
+/** Key and certificate in one file, so that Caddy never reads half of a renewal. */
+export const certificateName = "tls-combined.pem";
+
+const respond = (status: number, body: string): CaddyRoute => ({
+  handle: [{ handler: "static_response", status_code: status, body: `${body}\n` }],
+  terminal: true,
+});
+
+const forward = ({ name, hostnames }: HomeRoute): CaddyRoute => ({
+  match: [{ host: hostnames }],
+  handle: [
+    {
+      handler: "reverse_proxy",
+      upstreams: [{ dial: `${name}.${name}.svc:80` }],
+      // Caddy replaces a client's X-Forwarded-For, -Host and -Proto itself.
+      headers: {
+        request: { set: { "X-Real-Ip": ["{http.request.remote.host}"] }, delete: ["Forwarded"] },
+      },
+    },
+  ],
+  terminal: true,
+});
+
+/** JSON configuration of Caddy. It judges a client by the source of its connection, never by a header. */
+export function proxyConfiguration(
+  routes: readonly HomeRoute[],
+  { clientCidrs, clusterCidrs }: Pick<HomeAccess, "clientCidrs" | "clusterCidrs">,
+): string {
+  const refusal: CaddyRoute = {
+    match: [
+      { not: [{ remote_ip: { ranges: clientCidrs } }] },
+      { remote_ip: { ranges: clusterCidrs } },
+    ],
+    ...respond(403, "Only clients in the home network are allowed."),
+  };
+  const config = {
+    admin: { listen: `unix/${directories.state}/admin.sock`, config: { persist: false } },
+    storage: { module: "file_system", root: directories.state },
+    logging: { logs: { default: { writer: { output: "stdout" }, encoder: logEncoder } } },
+    apps: {
+      tls: {
+        // A folder may be empty, so Caddy also starts before the first certificate exists.
+        certificates: { load_folders: [directories.certificate] },
+        // It needs the internet.
+        disable_ocsp_stapling: true,
+      },
+      http: {
+        servers: {
+          home: {
+            listen: [`:${proxyPort}`],
+            protocols: ["h1", "h2"],
+            automatic_https: { disable: true },
+            tls_connection_policies: [{}],
+            read_header_timeout: "30s",
+            routes: [
+              refusal,
+              ...routes.map(forward),
+              respond(404, "No application has this host name."),
+            ],
+          },
+        },
+      },
+    },
+  };
+  return `${JSON.stringify(config, undefined, 2)}\n`;
+}
+
+const configuration = `--config ${directories.configuration}/${configurationName}`;
+
+/** Runs Caddy, which reads its certificate only when it loads its configuration. */
+export const proxyScript = `digest() { cat ${directories.certificate}/${certificateName} 2>/dev/null | sha256sum; }
+loaded=$(digest)
+while sleep 5; do
+  found=$(digest)
+  [ "$found" = "$loaded" ] || { caddy reload --force ${configuration} && loaded=$found; }
+done &
+exec caddy run ${configuration}`;

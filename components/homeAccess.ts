@@ -1,0 +1,75 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { PlannedObject } from "../config/features/plan";
+import { completeAppIn, frontPort } from "../config/planning/apps";
+import { homeAccessOf, homeNamespace, isHomeOnly } from "../config/planning/homeAccess";
+import { placementOf } from "../config/planning/placement";
+import type { Settings } from "../config/schema";
+import { allDeclared, declarationsOf } from "./apps/declarations";
+import { PlannedResource } from "./features/plannedResource";
+import { proxyObjects } from "./home/proxy";
+import { resolverObjects } from "./home/resolver";
+
+const namespace: PlannedObject = {
+  apiVersion: "v1",
+  kind: "Namespace",
+  metadata: { name: homeNamespace, labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
+};
+
+type HomeObjects = Readonly<Record<"resolver" | "proxy", readonly PlannedObject[]>>;
+
+/** The objects that the applications with `access: home` share. None without such an application. */
+export function homeObjects(settings: Settings): HomeObjects {
+  const apps = settings.apps.filter(isHomeOnly).map((app) => completeAppIn(settings, app));
+  const home = apps.length === 0 ? undefined : homeAccessOf(settings);
+  if (home === undefined) return { resolver: [], proxy: [] };
+  const routes = apps
+    .flatMap((app) => {
+      const { name, hostnames } = app;
+      const port = frontPort(app);
+      return port === undefined || hostnames.length === 0 ? [] : [{ name, hostnames, port }];
+    })
+    // The order in the stack file restarts no pod.
+    .sort((left, right) => (left.name < right.name ? -1 : 1));
+  const { resolver } = home;
+  return {
+    resolver: resolver === undefined ? [] : resolverObjects(resolver, placementOf(settings)),
+    proxy: routes.length === 0 ? [] : proxyObjects(settings, routes, home),
+  };
+}
+
+/** The home resolver and the home proxy. */
+class HomeAccess extends pulumi.ComponentResource {
+  /** Dependencies of the pods that use the resolver. */
+  public readonly resolver: pulumi.Resource[];
+
+  public constructor(name: string, objects: HomeObjects, opts: pulumi.ComponentResourceOptions) {
+    super("hybrid:cluster:HomeAccess", name, {}, opts);
+    const inOrder = (list: readonly PlannedObject[], first: pulumi.Resource[]): pulumi.Resource[] =>
+      list.reduce(
+        (dependsOn, object) => [new PlannedResource(name, object, { parent: this, dependsOn })],
+        first,
+      );
+    this.resolver = inOrder([namespace, ...objects.resolver], []);
+    inOrder(objects.proxy, this.resolver);
+    this.registerOutputs({});
+  }
+}
+
+/**
+ * Creates what applications with `access: home` share, once the program has created all of them. Call it before
+ * the first application.
+ *
+ * @param opts those of the applications
+ */
+export function homeAccess(
+  name: string,
+  settings: Settings,
+  opts: pulumi.ComponentResourceOptions,
+): void {
+  declarationsOf(settings).homeResolver = allDeclared(settings).then(async ({ apps, accepted }) => {
+    const objects = homeObjects({ ...settings, apps: [...settings.apps, ...apps] });
+    if (objects.resolver.length + objects.proxy.length === 0) return [];
+    await accepted;
+    return new HomeAccess(name, objects, opts).resolver;
+  });
+}

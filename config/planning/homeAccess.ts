@@ -1,0 +1,109 @@
+import { containers } from "../../catalog/containers";
+import { homeSiteOf } from "../absentKeys";
+import type { AppSettings } from "../appSchema";
+import type { PlannedPods } from "../features/plan";
+import type { Settings } from "../schema";
+import { hasSite, isUntainted, type TopologySettings, topologyOf } from "./topology";
+import { managedZones } from "./zones/managedZones";
+import { isWithin } from "./zones/names";
+import type { DnsSettings } from "./zones/parseZones";
+
+/* What applications with `access: home` need of a cluster. */
+
+/** Namespace of the home proxy and the home resolver. */
+export const homeNamespace = "home-access";
+
+type Access = { readonly access?: string | undefined } | undefined;
+
+/** Whether only the LAN reaches an application. */
+export const isHomeOnly = (app: Access): boolean => app?.access === "home";
+
+/** The host names of applications that the Gateway serves. */
+export const publicHostnames = (
+  apps: readonly Pick<AppSettings, "access" | "hostname">[],
+): readonly string[] => apps.flatMap((app) => (isHomeOnly(app) ? [] : (app.hostname ?? [])));
+
+/** The host names that the home proxy serves. */
+export const homeHostnames = (
+  apps: readonly Pick<AppSettings, "access" | "hostname">[],
+): readonly string[] => apps.filter(isHomeOnly).flatMap(({ hostname = [] }) => hostname);
+
+/** The names in the proxy's certificate. Certificates are public, so wildcards stand for the host names. */
+export function homeCertificateNames(
+  dns: DnsSettings,
+  hostnames: readonly string[],
+): readonly string[] {
+  const zones = managedZones(dns);
+  const names = hostnames.map((hostname) => {
+    const parent = hostname.slice(hostname.indexOf(".") + 1);
+    return zones.some((zone) => isWithin(parent, zone)) ? `*.${parent}` : hostname;
+  });
+  return [...new Set(names)].sort();
+}
+
+/** The names of the applications with `access: home`, and of all that they call, also indirectly. */
+export function neededAtHome(
+  apps: readonly Pick<AppSettings, "name" | "access" | "calls">[],
+): ReadonlySet<string> {
+  const needed = new Set(apps.filter(isHomeOnly).map(({ name }) => name));
+  // The loop also visits the names that it adds.
+  for (const name of needed) {
+    for (const called of apps.find((app) => app.name === name)?.calls ?? []) needed.add(called);
+  }
+  return needed;
+}
+
+/** The pods on each home node that runs workloads. */
+export function homeAccessPods(
+  settings: Pick<TopologySettings, "nodes" | "apps">,
+): readonly PlannedPods[] {
+  if (!settings.apps?.some(isHomeOnly)) return [];
+  const pods = (name: string, size: PlannedPods["size"]): PlannedPods => ({
+    name,
+    placement: "home",
+    size,
+  });
+  return [
+    ...(topologyOf(settings).homeEntry.length > 0
+      ? [pods("home proxy", containers.homeProxy)]
+      : []),
+    ...(hasSite(settings, "vps") ? [pods("home resolver", containers.coreDns)] : []),
+  ];
+}
+
+/** The home network, as these applications see it. */
+export interface HomeAccess {
+  /** Networks of the clients. */
+  readonly clientCidrs: readonly string[];
+  /** Addresses of the home nodes that run workloads. Clients connect to them. */
+  readonly addresses: readonly string[];
+  /** Sources that are no clients: pods, and the home nodes, behind whose addresses pods also connect. */
+  readonly clusterCidrs: readonly string[];
+  /** Address of the home resolver. Undefined without a VPS, where the cluster's CoreDNS is at home. */
+  readonly resolver: string | undefined;
+  /** Whether the control plane can lose sight of the only node that these pods can run on. */
+  readonly staysOnNode: boolean;
+}
+
+/** The address after those of CoreDNS and Galera. Kubernetes assigns the lowest addresses only when all others are taken. */
+function resolverAddress(serviceCidr: string): string {
+  return serviceCidr.replace(/(\d+)\/\d+$/, (_, last: string) => String(Number(last) + 12));
+}
+
+/** Undefined if no node at home runs workloads, which the checks refuse beside `access: home`. */
+export function homeAccessOf(
+  settings: Partial<Pick<Settings, "cluster" | "network" | "nodes" | "sites">>,
+): HomeAccess | undefined {
+  const { cluster, network, nodes = [] } = settings;
+  const site = homeSiteOf(settings);
+  const atHome = nodes.filter((node) => node.site === "home");
+  const addresses = atHome.filter(isUntainted).map(({ address }) => address);
+  if (site === undefined || network === undefined || addresses.length === 0) return undefined;
+  return {
+    clientCidrs: site.clientCidrs ?? [site.lanCidr],
+    addresses: addresses.sort(),
+    clusterCidrs: [network.podCidr, ...atHome.map(({ address }) => `${address}/32`).sort()],
+    resolver: hasSite({ nodes }, "vps") ? resolverAddress(network.serviceCidr) : undefined,
+    staysOnNode: addresses.length === 1 && topologyOf({ cluster, nodes }).core === "vps",
+  };
+}
