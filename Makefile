@@ -117,6 +117,7 @@ DRILL_acme := $(ACME_TOOLS)
 DRILL_rfc2136 := $(ACME_TOOLS) $(BIN)/external-dns $(CHART) $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_etcd := $(addprefix $(BIN)/,talos-config etcd etcdctl etcdutl kube-apiserver)
 DRILL_proxy := $(LAB_PACKAGES)
+DRILL_home-proxy :=
 DRILL_vault := $(VAULT_TOOLS) $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_state := $(STATE_TOOLS) $(PULUMI)
 DRILL_registry :=

@@ -35,6 +35,7 @@ if [[ $group == lab ]]; then
   need bind9-dnsutils dig delv nsupdate
   need nginx nginx
   need caddy caddy
+  need curl curl
   need libnginx-mod-http-js /usr/lib/nginx/modules/ngx_http_js_module.so
   need jq jq
   need busybox busybox

@@ -56,9 +56,9 @@ export async function giveTo(user: number, ...files: readonly string[]): Promise
 }
 
 /** Creates a volume as ext4 and `fsGroup` leave it: its root and lost+found belong to root. */
-export function createVolume(directory: string, group: number): string {
+export function createVolume(directory: string, group: number, isDisk = true): string {
   mkdirSync(directory, { recursive: true });
-  mkdirSync(`${directory}/lost+found`, { recursive: true, mode: 0o700 });
+  if (isDisk) mkdirSync(`${directory}/lost+found`, { recursive: true, mode: 0o700 });
   if (hasUsers()) chownSync(directory, 0, group);
   chmodSync(directory, 0o2775);
   return directory;
@@ -85,6 +85,8 @@ export interface ContainerPlan {
   readonly objects: readonly JsonObject[];
   /** Files of the image's programs by name. It also has BusyBox, as Alpine does. */
   readonly programs: Readonly<Record<string, string>>;
+  /** Directories of the volumes that the drill fills itself, by name. */
+  readonly volumes?: Readonly<Record<string, string>>;
   readonly logFile: string;
 }
 
@@ -115,7 +117,7 @@ export function startContainer(plan: ContainerPlan): ChildProcess {
   const mounts = [
     ...Object.entries(programs).flatMap(([name, file]) => [file, `/bin/${name}`, "ro"]),
     ...objectsAt(container, "volumeMounts").flatMap((mount) => [
-      sourceOf(mount),
+      plan.volumes?.[textAt(mount, "name")] ?? sourceOf(mount),
       textAt(mount, "mountPath"),
       mount["readOnly"] === true ? "ro" : "rw",
     ]),

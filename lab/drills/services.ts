@@ -13,6 +13,8 @@ const services = {
   rfc2136: "real ExternalDNS and PowerDNS: records, foreign records, wrong keys, a private root",
   etcd: "three real etcd members and an API server: total loss, restore, corrupted snapshots, kills",
   proxy: "real nginx and Caddy as rendered: keys, rotation, limits, streams, path encodings",
+  "home-proxy":
+    "real Caddy as rendered, without the internet: served from the LAN, refused from elsewhere, renewal",
   vault:
     "three real Vault nodes: leader lost, sealed, disks lost, restore, policies, logins, audit",
   state: "the state is backed up, lost and restored: kills, corruption, wrong keys, other backends",

@@ -67,12 +67,14 @@ function keeping(id: string, outputs: JsonObject) {
   };
 }
 
-/** The API server rejects the lab's public addresses in a Service, so 127.20.0.1 becomes 10.20.0.1. */
+/** The API server rejects the lab's addresses in a Service, so 127.20.0.1 becomes 10.20.0.1. */
+export const externalIpOf = (address: string): string => address.replace(/^127\./, "10.");
+
 function withoutLoopback(object: ApiObject): ApiObject {
   const spec = objectAt(object, "spec");
   const addresses = spec["externalIPs"];
   if (object.kind !== "Service" || !isList(addresses)) return object;
-  const externalIPs = addresses.map((address) => templateText(address).replace(/^127\./, "10."));
+  const externalIPs = addresses.map((address) => externalIpOf(templateText(address)));
   return { ...object, spec: { ...spec, externalIPs } };
 }
 

@@ -69,11 +69,37 @@ async function takeAway(context: DrillContext, loss: Loss, printed = "no line"):
   await context.stage.cluster();
 }
 
+/** An example shows its applications as a comment. */
+const withApps = (text: string): string => text.replace(/^ {2}# (?=hybrid:apps:)/m, "  ");
+
+/** Makes the application of an example public, and then takes it back. */
+async function switchAccess(context: DrillContext, text: string): Promise<void> {
+  const { lab } = context.stage;
+  for (const [access, expected] of [
+    ["public", { isWarned: true, routes: 1, proxies: 0 }],
+    ["home", { isWarned: false, routes: 0, proxies: 1 }],
+  ] as const) {
+    lab.configure(lab.adopt(text.replace("access: home", `access: ${access}`)));
+    const { code, output } = await lab.up();
+    context.check(`the update to ${access} succeeds`, code === 0 || output, true);
+    const client = (await context.stage.cluster()).client();
+    const routes = await client.list("gateway.networking.k8s.io/v1", "HTTPRoute");
+    const daemons = await client.list("apps/v1", "DaemonSet");
+    const seen = {
+      isWarned: output.includes("becomes public"),
+      routes: routes.length,
+      proxies: daemons.filter(({ metadata }) => metadata.name === "home-proxy").length,
+    };
+    context.check("warning, route and proxy", seen, expected);
+  }
+}
+
 async function runShape(context: DrillContext, example: string): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
+  const text = withApps(exampleText(example));
   const cluster = await context.step("deployment with the policy pack", () =>
-    stage.cluster(lab.adopt(exampleText(example))),
+    stage.cluster(lab.adopt(text)),
   );
   const survival = await context.step("second preview", async () => {
     const { code, output } = await lab.pulumi(["preview", ...lab.forOperators.policies]);
@@ -90,6 +116,8 @@ async function runShape(context: DrillContext, example: string): Promise<void> {
   for (const loss of losses) {
     await context.step(`without ${loss.title}`, () => takeAway(context, loss, survival[loss.line]));
   }
+  if (!text.includes("access: home")) return;
+  await context.step("another access", () => switchAccess(context, text));
 }
 
 /** A drill for each stack file in `examples/`. */

@@ -1,5 +1,6 @@
 import { objectAt, objectsAt, textAt, valueAt } from "../../config/json";
 import type { Site } from "../../config/schema";
+import { toStrings } from "../../config/values";
 import { machineVendors } from "../../simulation/machineVendors";
 import { reaches } from "../../simulation/network/kubeSpan";
 import { readNetwork } from "../../simulation/network/network";
@@ -10,6 +11,7 @@ import { participantsOf } from "../../simulation/talos/updateRecords";
 import type { Cluster } from "../drills/cluster";
 import type { ApiClient } from "../kubernetes/apiClient";
 import type { ApiObject } from "../kubernetes/apiObject";
+import { externalIpOf } from "../kubernetes/provider";
 import type { ClusterView } from "../summary/clusterView";
 
 /* What the lab shows of a failure. It reads neither the stack file nor the planning of the program. */
@@ -31,14 +33,30 @@ export const probe: ApiObject = {
   },
 };
 
-/** Where Cilium is configured to receive the traffic of the Gateway. */
+/** Where Cilium is configured to receive the traffic of the Gateway, and that of the home proxy. */
 export interface Entry {
   readonly nodes: readonly string[];
   /** Announced by one of the nodes. */
   readonly address?: string;
+  /** The nodes on whose addresses the Service of the home proxy listens. */
+  readonly homeNodes: readonly string[];
 }
 
 export async function entryOf(client: ApiClient): Promise<Entry> {
+  const services = await client.list("v1", "Service");
+  const proxy = services.find(({ metadata }) => metadata.name === "home-proxy");
+  const addresses = toStrings(valueAt(proxy, "spec", "externalIPs"));
+  const homeNodes = (await client.list("v1", "Node"))
+    .filter((node) =>
+      objectsAt(node, "status", "addresses").some((one) =>
+        addresses.includes(externalIpOf(textAt(one, "address"))),
+      ),
+    )
+    .map(({ metadata }) => metadata.name);
+  return { ...(await gatewayOf(client)), homeNodes };
+}
+
+async function gatewayOf(client: ApiClient): Promise<Omit<Entry, "homeNodes">> {
   const maps = await client.list("v1", "ConfigMap", { namespace: "kube-system" });
   const config = maps.find(({ metadata }) => metadata.name === "cilium-config");
   const setting = (key: string): string => textAt(config, "data", key);
@@ -105,6 +123,12 @@ export async function observe({
   const announcing = listening.some((node) => readyOn(now, "cilium").includes(node));
   const servedOn = entry.address === undefined ? listening : announcing ? [entry.address] : [];
 
+  const hasHomeProxy = before.workloads.some(({ name }) => name === "home-proxy");
+  const inLan = cluster.named(
+    ({ name }) =>
+      entry.homeNodes.includes(name) && runningOn("home-proxy").some((one) => one.name === name),
+  );
+
   const ofMembers = before.workloads
     .filter(({ kind, name }) => kind === "StatefulSet" && /^(galera|openbao|vault)$/.test(name))
     .map(({ name, readyOn: members }) => {
@@ -128,6 +152,9 @@ export async function observe({
   return [
     `cluster ${(await cluster.writableOn()).length > 0 ? "up" : "DOWN"}`,
     `ingress ${servedOn.length > 0 ? `on ${servedOn.join(", ")}` : "DOWN"}`,
+    ...(hasHomeProxy
+      ? [`LAN ingress ${inLan.length > 0 ? `on ${inLan.join(", ")}` : "DOWN"}`]
+      : []),
     ...new Set(ofMembers),
     ...podsAt("home", "home"),
     ...podsAt("vps", "VPS"),

@@ -34,6 +34,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["", []],
   ["no-such-drill", []],
   ["galera", []],
+  ["home-proxy", []],
   ["proxy", ["lab/node_modules"]],
   ["again", [...programNames, "talos-config"]],
   ["identity", [...programNames, "talos-config", "kubectl"]],
