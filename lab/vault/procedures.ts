@@ -14,13 +14,17 @@ import { VaultClient, type VaultServer } from "./server";
 import { healthy, type VaultContext, type VaultDrill, type VaultStage } from "./stage";
 
 /** Deletes the data of all servers and starts them with these settings. */
-async function startOver({ servers }: VaultStage, settings: VaultStage["settings"]): Promise<void> {
+async function startOver(
+  { servers }: VaultStage,
+  settings: VaultStage["settings"],
+  serverCount = servers.length,
+): Promise<void> {
   await Promise.all(servers.map((server) => server.stop("SIGKILL")));
   for (const server of servers) {
     await runStep(vaultPodLost.discard, { DATA: server.data });
     server.configure(settings);
-    server.start();
   }
+  for (const server of servers.slice(0, serverCount)) server.start();
 }
 
 const becomes = (context: VaultContext, server: VaultServer, state: string): Promise<void> =>
@@ -66,6 +70,34 @@ const restoring: VaultDrill = {
     });
     await context.eventually("it returns the secret", "before", value);
     await stage.initialize();
+    await healthy(context);
+  },
+};
+
+const growing: VaultDrill = {
+  name: "growth",
+  description: "one server becomes three, which keep its secret without it",
+  run: async (context) => {
+    const { stage } = context;
+    const [first, ...others] = stage.servers;
+    if (first === undefined) throw new RangeError("the stage has no server");
+    const secret = "services/data/first-day";
+    await startOver(stage, stage.settings, 1);
+    await stage.initialize(stage.settings, 1);
+    await (await stage.admin()).request("POST", secret, { data: { key: "kept" } });
+
+    for (const server of others) server.start();
+    for (const server of others) await becomes(context, server, "standby");
+    // The rollout restarts the first pod, possibly before the others vote.
+    await first.restart();
+    await stage.initialize();
+    await healthy(context);
+    await first.stop("SIGKILL");
+    await context.eventually("the new servers return the secret", "kept", async () => {
+      const { body } = await (await stage.admin()).request("GET", secret);
+      return textAt(body, "data", "data", "key");
+    });
+    first.start();
     await healthy(context);
   },
 };
@@ -152,4 +184,4 @@ const manualUnseal: VaultDrill = {
 };
 
 /** The procedures of the runbooks. The last one changes how Vault is unsealed. */
-export const procedures = [restoring, recoveryKey, leaked, manualUnseal];
+export const procedures = [growing, restoring, recoveryKey, leaked, manualUnseal];

@@ -100,11 +100,15 @@ export class VaultStage {
   }
 
   /** Runs the initialization job as the program renders it. @returns its log */
-  public async initialize(settings = this.settings): Promise<string> {
+  public async initialize(
+    settings = this.settings,
+    serverCount = this.servers.length,
+  ): Promise<string> {
     const accountToken = at("job-token");
     writeFileSync(accountToken, await this.issueToken(accounts.configuration));
     const files = initializationFiles({
       flavor,
+      serverCount,
       steps: configurationSteps(flavor, settings),
       isUnsealedManually: settings.unseal.by === "shamir",
       directories: jobDirectories,
