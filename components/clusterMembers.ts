@@ -127,6 +127,7 @@ export function clusterMembers(
         ...heldVersionPatches(node.role, upgrade),
       ].map(serializeDocument),
       isUpgrade: upgrade !== undefined,
+      isInStackFile: true as const,
       addressDocument: (address: string) => serializeDocument(addressDocument(node, address)),
       ...order,
       hooks: hooksOf(node),

@@ -29,6 +29,8 @@ interface CommonNodeArgs {
   readonly machineAfter?: readonly pulumi.Resource[];
   /** Whether `hybrid upgrade` runs the program. Only then may the versions of a running node change. */
   readonly isUpgrade?: boolean;
+  /** Set for the nodes of `hybrid:nodes`. The state records it, also if the update fails. */
+  readonly isInStackFile?: true;
   /** Hooks that gate the changes of a control plane. */
   readonly hooks?: {
     readonly machine: pulumi.ResourceHookBinding;
@@ -138,6 +140,8 @@ export class TalosNode extends pulumi.ComponentResource {
     this.role = role;
     this.address = machine.address;
     this.machine = machine.resource;
-    this.registerOutputs({ site, role, hostname: node.name, address: machine.address });
+    const { address } = machine;
+    const { isInStackFile } = args;
+    this.registerOutputs({ site, role, hostname: node.name, address, isInStackFile });
   }
 }

@@ -4,6 +4,7 @@ import { resourceType } from "../resourceTypes";
 import { tagOf } from "../versions";
 import { type DeployedNode, deployedNodes, patchValue } from "./deployedNodes";
 import { type DeployedStack, type FixedSettings, fixedResources } from "./fixedSettings";
+import type { TopologyNode } from "./topology";
 
 type Readings = Readonly<Record<string, string | number | undefined>>;
 type Find = (urn: RegExp) => JsonObject;
@@ -73,6 +74,13 @@ function quorumMembersOf(release: JsonObject): string | undefined {
   return isList(names) ? names.map(String).join(", ") : undefined;
 }
 
+/** The nodes that the program has created from an entry of `hybrid:nodes`. */
+const stackFileNodes = (resources: JsonObject): readonly string[] =>
+  Object.values(resources)
+    .filter((resource) => textAt(resource, "type") === resourceType.talosNode)
+    .filter((resource) => valueAt(resource, "outputs", "isInStackFile") === true)
+    .map((resource) => textAt(resource, "outputs", "hostname"));
+
 /**
  * What a state says about the settings of its last update. The resources supply what the output
  * `fixedSettings` lacks. They do not replace it, because `helmValues` can override the values of a release.
@@ -104,6 +112,17 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
       fixedSettings[`nodes.${server.name}.${key}`] = server[key] ?? "";
     }
   }
-  const listedNodes = objectsAt(outputs, "nodes").map((node) => textAt(node, "name"));
-  return { fixedSettings, urns, nodes, listedNodes, vaultConfiguration };
+  // After a failed growth from one Vault pod to three, the output can be ahead of the release, or behind it.
+  const [released, stated] = [quorumMembersOf(vault), String(fixedSettings["nodes.quorumMember"])];
+  if (
+    released &&
+    (released.split(", ").includes(stated) || stated.split(", ").includes(released))
+  ) {
+    fixedSettings["nodes.quorumMember"] = released;
+  }
+  const listed = objectsAt(outputs, "nodes");
+  const listedNodes = listed.map((node) => textAt(node, "name"));
+  const listedRoles = listed.map(({ name, site, role }) => ({ name, site, role }) as TopologyNode);
+  const addedNodes = stackFileNodes(resources).filter((name) => !listedNodes.includes(name));
+  return { fixedSettings, urns, nodes, listedNodes, listedRoles, addedNodes, vaultConfiguration };
 }

@@ -13,7 +13,7 @@ import { minorDistance } from "../versions";
 import { type DeployedNode, patchValue } from "./deployedNodes";
 import { homeChanges, nodeChanges } from "./nodeChanges";
 import { type RefusedChange, refusedChange } from "./refusedChange";
-import { topologyOf } from "./topology";
+import { type TopologyNode, topologyOf } from "./topology";
 
 type Value = string | number;
 
@@ -25,8 +25,12 @@ export interface DeployedStack {
   readonly fixedSettings: FixedSettings;
   readonly urns: readonly string[];
   readonly nodes?: readonly DeployedNode[];
-  /** The names in `hybrid:nodes`. The owner's code can create further nodes. */
+  /** The names in the output `nodes`, which lists `hybrid:nodes`. The owner's code can create further nodes. */
   readonly listedNodes?: readonly string[];
+  /** Their sites and roles, also of a lost node that a refresh has removed. */
+  readonly listedRoles?: readonly TopologyNode[];
+  /** The nodes of `hybrid:nodes` that the output lacks: a failed update writes it only if all machines exist. */
+  readonly addedNodes?: readonly string[];
   /** The configuration file of the Vault servers. */
   readonly vaultConfiguration?: string;
 }

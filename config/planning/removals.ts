@@ -22,7 +22,7 @@ const nameOf = (urn: string): string => urn.slice(urn.lastIndexOf("::") + 2);
 
 function removedNodes(
   { nodes }: Settings,
-  { urns, listedNodes = [] }: DeployedStack,
+  { urns, listedNodes = [], addedNodes = [] }: DeployedStack,
 ): readonly Removal[] {
   const machines = [resourceType.server, resourceType.homeVm];
   const nodeOf = (urn: string): string | undefined => {
@@ -31,7 +31,7 @@ function removedNodes(
     }
     return machines.some((type) => urn.includes(`${belowNode}${type}::`)) ? nameOf(urn) : undefined;
   };
-  return listedNodes
+  return [...listedNodes, ...addedNodes]
     .filter((name) => !nodes.some((node) => node.name === name))
     .map((name) => ({
       key: "nodes[].name",

@@ -2,6 +2,7 @@ import { featureKeyOf } from "../features/deployedFeatures";
 import { editFix, settingFix } from "../fix";
 import { valueAt } from "../json";
 import type { Problem } from "../problem";
+import { resourceType } from "../resourceTypes";
 import type { Settings, Site } from "../schema";
 import { type DeployedNode, patchValue } from "./deployedNodes";
 import { type DeployedStack, fixedResources } from "./fixedSettings";
@@ -18,36 +19,64 @@ const has = ({ urns }: DeployedStack, resource: RegExp): boolean =>
 const isRunning = (deployed: DeployedStack): boolean =>
   has(deployed, /:ClusterNetwork\$.*:Release::/);
 
-/** The nodes of the stack file of the last update. The owner's code can create further ones. */
+/** The deployed nodes that had an entry in the stack file. The owner's code can create further ones. */
 export const listedDeployedNodes = ({
   nodes = [],
   listedNodes = [],
+  addedNodes = [],
 }: DeployedStack): readonly DeployedNode[] =>
-  nodes.filter(({ name }) => listedNodes.length === 0 || listedNodes.includes(name));
+  nodes.filter(
+    ({ name }) => listedNodes.length === 0 || [...listedNodes, ...addedNodes].includes(name),
+  );
 
-/** The deployed topology; undefined during the first deployment, and after a refresh has removed a lost node. */
-function deployedTopology(deployed: DeployedStack): Topology<TopologyNode> | undefined {
-  const listed = listedDeployedNodes(deployed);
-  if (!isRunning(deployed) || listed.length < (deployed.listedNodes?.length ?? 1)) return undefined;
-  const controlPlanes = listed.filter(({ role }) => role === "controlplane");
+/** The topology of deployed nodes, whose core is the site with the majority of the control planes. */
+function topologyOfDeployed(nodes: readonly TopologyNode[]): Topology<TopologyNode> {
+  const controlPlanes = nodes.filter(({ role }) => role === "controlplane");
   const onVps = controlPlanes.filter(({ site }) => site === "vps");
-  const nodes = listed.map((node) => ({
-    ...node,
-    gpu: node.site === "home" && node.hasGpu ? {} : undefined,
-    workloads: valueAt(patchValue(node, "cluster"), "allowSchedulingOnControlPlanes") !== false,
-  }));
   const core = onVps.length >= majorityOf(controlPlanes) ? "vps" : "home";
   return topologyOf({ nodes, cluster: { core } });
 }
 
+/** The sites of the deployed core and entry; undefined during the first deployment. */
+function deployedSites(
+  deployed: DeployedStack,
+): Readonly<Record<"core" | "entry", Site>> | undefined {
+  const { listedRoles = [], nodes = [] } = deployed;
+  const known = listedRoles.length > 0 ? listedRoles : nodes;
+  if (!isRunning(deployed) || known.length === 0) return undefined;
+  // A lost node keeps its machine config in the state. A node that has never joined has none.
+  const hasJoined = ({ name }: TopologyNode): boolean =>
+    deployed.urns.some((urn) => urn.endsWith(`${resourceType.configurationApply}::${name}`));
+  const entry = hasSite({ nodes: known.filter(hasJoined) }, "vps") ? "vps" : "home";
+  return { core: topologyOfDeployed(known).core, entry };
+}
+
 /** Changes of the shape that have no tested procedure. */
-function unsupportedChange(settings: Settings, deployed: DeployedStack): string | undefined {
-  const [before, after] = [deployedTopology(deployed), topologyOf(settings)];
+function unsupportedChange(settings: Settings, deployed: DeployedStack): Problem | undefined {
+  const [before, after] = [deployedSites(deployed), topologyOf(settings)];
+  const refused = (change: string, fix: string): Problem => ({
+    path: "nodes",
+    message: `a running cluster cannot ${change}.\n    to change it: create another cluster, and move the data there (docs/runbooks/leave.md#export)`,
+    ...editFix(fix),
+  });
   if (before === undefined) return undefined;
-  if (before.core !== after.core) return `move its core to site ${after.core}`;
-  if (before.entry.site !== after.entry.site) return "gain its first VPS, or lose its last one";
-  const isGrowing = before.api.length === 1 && after.api.length > 1;
-  return isGrowing && after.core === "home" ? "grow from one control plane at home" : undefined;
+  const hasVpsControlPlane = settings.nodes.some(
+    ({ site, role }) => site === "vps" && role === "controlplane",
+  );
+  if (before.entry === "home" && hasVpsControlPlane) {
+    return refused(
+      "get its first VPS as a control plane",
+      "keep the control planes at home, and give each VPS 'role: worker' (docs/runbooks/grow.md#add-a-vps)",
+    );
+  }
+  if (before.core !== after.core) {
+    return refused(
+      `move its core to site ${after.core}`,
+      `keep the majority of the control planes on site ${before.core}`,
+    );
+  }
+  const losesVps = before.entry === "vps" && after.entry.site === "home";
+  return losesVps ? refused("lose its last VPS", "keep a node with 'site: vps'") : undefined;
 }
 
 /** The Kubernetes provider connects once, before the new control planes have joined. */
@@ -94,10 +123,21 @@ function lostQuorum(settings: Settings, deployed: DeployedStack): readonly Refus
   ];
 }
 
-/** The deployed default site of applications, if the stack file has another one. */
+/**
+ * The deployed default site of applications, if the stack file has another one. It is unknown
+ * after a refresh has removed a lost node.
+ */
 function formerBulkSite(settings: Settings, deployed: DeployedStack): Site | undefined {
-  const site = deployedTopology(deployed)?.bulkSite;
-  return site === topologyOf(settings).bulkSite ? undefined : site;
+  const listed = listedDeployedNodes({ ...deployed, addedNodes: [] });
+  if (!isRunning(deployed) || listed.length < (deployed.listedNodes?.length ?? 1)) return undefined;
+  const { bulkSite } = topologyOfDeployed(
+    listed.map((node) => ({
+      ...node,
+      gpu: node.site === "home" && node.hasGpu ? {} : undefined,
+      workloads: valueAt(patchValue(node, "cluster"), "allowSchedulingOnControlPlanes") !== false,
+    })),
+  );
+  return bulkSite === topologyOf(settings).bulkSite ? undefined : bulkSite;
 }
 
 /** A feature with the key `site` must not follow the default away from its volumes. */
@@ -120,17 +160,24 @@ export function shapeProblems(settings: Settings, deployed: DeployedStack): read
   // The refused key of a node is the cause, and has the better fix.
   if (nodeChanges(settings, deployed.nodes ?? []).length > 0) return [];
   const change = unsupportedChange(settings, deployed);
-  if (change !== undefined) {
-    const message = `a running cluster cannot ${change}.\n    to change it: create another cluster, and move the data there (docs/runbooks/leave.md#export)`;
-    return [{ path: "nodes", message, ...editFix("restore the sites and the control planes") }];
-  }
+  if (change !== undefined) return [change];
   return [newApiEndpoint, lostQuorum, movedFeatures].flatMap((find) => find(settings, deployed));
 }
 
-/** Changes of the topology that affect new volumes. */
+/** Changes of the topology that affect clients, or new volumes. */
 export function shapeWarnings(settings: Settings, deployed: DeployedStack): readonly string[] {
-  if (formerBulkSite(settings, deployed) === undefined) return [];
-  return [
-    `hybrid:nodes: the default StorageClass and the default site of ready-made applications move to site ${topologyOf(settings).bulkSite}. Existing volumes stay where they are.`,
-  ];
+  const { entry, bulkSite } = topologyOf(settings);
+  const warnings: string[] = [];
+  if (deployedSites(deployed)?.entry === "home" && entry.site === "vps") {
+    const names = entry.nodes.map(({ name }) => name).join(", ");
+    warnings.push(
+      `hybrid:nodes: the Gateway moves to ${names}. Its addresses at home stop serving, and its applications become reachable from the internet (docs/runbooks/grow.md#add-a-vps).`,
+    );
+  }
+  if (formerBulkSite(settings, deployed) !== undefined) {
+    warnings.push(
+      `hybrid:nodes: the default StorageClass and the default site of ready-made applications move to site ${bulkSite}. Existing volumes stay where they are.`,
+    );
+  }
+  return warnings;
 }

@@ -11,7 +11,7 @@ import { again } from "./scenarios/again";
 import { changeRules } from "./scenarios/changeRules";
 import { charts } from "./scenarios/charts";
 import { faults } from "./scenarios/faults";
-import { grow, shrink } from "./scenarios/growth";
+import { grow, growHome, shrink } from "./scenarios/growth";
 import { identity } from "./scenarios/identity";
 import { interrupted, interruptedSoak } from "./scenarios/interrupted";
 import { leave } from "./scenarios/leave";
@@ -49,6 +49,7 @@ export const drills: readonly Drill[] = [
   rotateSecrets,
   leave,
   grow,
+  growHome,
   shrink,
   moreWorkers,
   scale,

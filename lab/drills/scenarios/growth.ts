@@ -1,7 +1,10 @@
-import { type JsonObject, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { Faults } from "../../../simulation/faults";
 import { networkSettings } from "../../../simulation/network/network";
 import { Outages } from "../../../simulation/outages";
 import { changeSetting } from "../../../simulation/settings";
+import { TalosFaults } from "../../../simulation/talos/faults";
+import { entryOf } from "../../shapes/observation";
 import type { Drill, DrillContext } from "../drill";
 import { app, type Config, example, nodesOf, Owner } from "./growthOwner";
 
@@ -52,6 +55,19 @@ export const grow: Drill = {
         "got the new vps-1 as the API endpoint",
         "the data of Vault is on vps-0",
       );
+    });
+    await context.step("the growth fails between the two joins", async () => {
+      const faults = new Faults(context.stage.lab.world);
+      const soldOut = { operation: "create_server", kind: "stockExhausted" } as const;
+      const fault = faults.inject({ vendor: "hetzner", ...soldOut, times: "until removed" });
+      owner.edit(withNodes(hybrid(), first, ...atHome, second));
+      await owner.fails(["home-0", "vps-0"]);
+      faults.remove(fault);
+    });
+    await context.step("the old stack file is refused", async () => {
+      owner.edit(withApps(example("one-vps"), app("notes", "vps")));
+      await owner.unprotect(await owner.isRefused("one VPS again", "restore the nodes at home"));
+      await owner.isRefused("also without the protections", "home-0 is an etcd member");
     });
     await context.step("one node becomes four", async () => {
       owner.edit(withNodes(hybrid(), first, second, ...atHome));
@@ -114,6 +130,52 @@ export const shrink: Drill = {
         );
       context.check("the volume at home is kept", phaseOf(oldVolume), "Released");
       context.check("its successor", phaseOf(await owner.volumeOf("wiki", "data")), "Bound");
+    });
+    await owner.finish();
+  },
+};
+
+export const growHome: Drill = {
+  name: "grow-home",
+  description: "one VM becomes three and gets a VPS, with the secrets and volumes of its first day",
+  run: async (context) => {
+    const { lab } = context.stage;
+    const oneVm = withApps(example("one-vm"), app("notes", "home"));
+    const withEntry = withApps(example("entry"), app("notes", "home"));
+    const vms = nodesOf(withEntry).filter(({ site }) => site === "home");
+    const gateway = { ...objectAt(oneVm, "hybrid:gateway"), address: "192.168.1.19" };
+    const threeVms = withNodes({ ...oneVm, "hybrid:gateway": gateway }, ...vms);
+    const owner = await Owner.of(context, oneVm);
+    const checkData = await remember(context, owner);
+    const update = async (config: Config, entryNodes: readonly string[]): Promise<void> => {
+      owner.edit(config);
+      await owner.update();
+      await checkVault(context, owner, "home-0 home-1 home-2");
+      await checkData();
+      const { nodes } = await entryOf(owner.cluster.client());
+      context.check("the nodes of the Gateway", nodes, entryNodes);
+    };
+    await context.step("the growth fails between the two joins", async () => {
+      const faults = new TalosFaults(lab.world);
+      const times = "until removed";
+      const fault = faults.inject({ kind: "maintenanceRefused", machine: "home-2", times });
+      owner.edit(threeVms);
+      await owner.fails(["home-0", "home-1"]);
+      faults.remove(fault);
+    });
+    await context.step("the old stack file is refused", async () => {
+      owner.edit(oneVm);
+      await owner.unprotect(await owner.isRefused("one VM again", "restore the entry of home-1"));
+      await owner.isRefused("also without the protections", "home-1 is an etcd member");
+    });
+    await context.step("one VM becomes three", () =>
+      update(threeVms, ["home-0", "home-1", "home-2"]),
+    );
+    await context.step("a VPS becomes the entry", () => update(withEntry, ["vps-0"]));
+    await context.step("the way back is refused", async () => {
+      owner.edit(threeVms);
+      await owner.isRefused("no VPS", "cannot lose its last VPS");
+      owner.edit(withEntry);
     });
     await owner.finish();
   },

@@ -91,6 +91,13 @@ export class Owner {
     return output;
   }
 
+  /** Expects that `pulumi up` fails, and leaves these etcd members. */
+  public async fails(members: readonly string[]): Promise<void> {
+    const { code } = await this.context.stage.lab.upAgain();
+    this.context.check("'pulumi up' fails", code === 0, false);
+    this.context.check("the members of etcd", this.#members(), members);
+  }
+
   /** Runs the command at the end of a refusal. */
   public async unprotect(refusal: string): Promise<void> {
     const urns = [...refusal.matchAll(/'(urn:\S+)'/g)].map(([, urn = ""]) => urn);

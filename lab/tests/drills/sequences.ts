@@ -18,6 +18,7 @@ export const sequences = {
   faults: ["faults", "identity", "more-workers"],
   // `shrink` starts with the cluster that `grow` leaves.
   growth: ["grow", "shrink"],
+  growthAtHome: ["grow-home"],
   interrupted: ["interrupted"],
   charts: ["charts"],
   // `leave` is the last, because it destroys the cluster.

@@ -7,18 +7,25 @@ import {
   serverWarnings,
   vmWarnings,
 } from "../../../components/machines/machineStatus";
+import { vaultValues } from "../../../components/vault/values";
 import { changeRules, type RefusedKey, refusalOf } from "../../../config/changeRules";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { deployedStackOf } from "../../../config/planning/deployedSettings";
 import {
   type DeployedStack,
+  fixedResources,
   fixedSettingProblems,
+  fixedSettingsOf,
   fixedSettingsAfterReplacement,
   fixedSettingWarnings,
   replacementProblems,
 } from "../../../config/planning/fixedSettings";
 import { protectedRemovals, removals } from "../../../config/planning/removals";
-import { shapeProblems, shapeWarnings } from "../../../config/planning/shapeChanges";
+import {
+  listedDeployedNodes,
+  shapeProblems,
+  shapeWarnings,
+} from "../../../config/planning/shapeChanges";
 import { changesOf, parsePath, type Problem } from "../../../config/problem";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
@@ -301,9 +308,107 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     for (const name of [...vms, "storage-proxmox"]) expect(problem?.message).toContain(`${name}'`);
   });
 
-  it("refuses another core site", () => {
-    const [problem] = shapeProblems(edited(running, { "cluster.core": "home" }), deployed);
-    expect(problem?.message).toContain("cannot move its core to site home");
+  /** The state without the server or VM of these nodes, as a refresh leaves it. */
+  const afterLossOf = (...names: readonly string[]): DeployedStack => ({
+    ...deployed,
+    nodes: deployed.nodes.filter(({ name }) => !names.includes(name)),
+  });
+  const messagesOf = (settings: Settings, stack: DeployedStack): readonly string[] =>
+    shapeProblems(settings, stack).map(({ message, fix }) => `${message} ${fix}`);
+
+  it.each([[[]], [[worker]], [["talos-vps-cp-0", "talos-vps-cp-1"]]])(
+    "refuses another core site, with the lost nodes %j",
+    (lost: readonly string[]) => {
+      expect(messagesOf(edited(running, { "cluster.core": "home" }), afterLossOf(...lost))).toEqual(
+        [expect.stringContaining("cannot move its core to site home")],
+      );
+    },
+  );
+
+  describe("with its core at home", () => {
+    const nodes = running.nodes.filter(({ site }) => site === "home");
+    const home = { ...running, nodes };
+    const vpsWorker = { ...newVps, name: "talos-vps-cp-0", role: "worker" };
+    const withVps = (node: object): Settings =>
+      edited(home, { "nodes[3]": node, "cluster.core": "home" });
+    /** The state of an update with these settings, after a refresh has removed all VPS. */
+    const stateOf = (settings: Settings): DeployedStack => ({
+      fixedSettings: {},
+      urns: deployed.urns,
+      nodes: deployed.nodes.filter(({ site }) => site === "home"),
+      listedNodes: settings.nodes.map(({ name }) => name),
+      listedRoles: settings.nodes,
+    });
+
+    it("accepts a worker as the first VPS, and warns once that the Gateway moves", () => {
+      const entry = withVps(vpsWorker);
+      expect(messagesOf(entry, stateOf(home))).toEqual([]);
+      expect(shapeWarnings(entry, stateOf(home))).toEqual([
+        expect.stringContaining("the Gateway moves to talos-vps-cp-0"),
+      ]);
+      expect(shapeWarnings(entry, stateOf(entry))).toEqual([]);
+    });
+
+    it("refuses a control plane as the first VPS", () => {
+      expect(messagesOf(withVps(newVps), stateOf(home))).toEqual([
+        expect.stringContaining("give each VPS 'role: worker'"),
+      ]);
+    });
+
+    it("refuses the removal of the last VPS, also of a lost one", () => {
+      expect(messagesOf(home, stateOf(withVps(vpsWorker)))).toEqual([
+        expect.stringContaining("cannot lose its last VPS"),
+      ]);
+    });
+
+    it("accepts the removal of a first VPS that has never joined", () => {
+      expect(messagesOf(home, stateOf(withVps({ ...vpsWorker, name: "new" })))).toEqual([]);
+    });
+  });
+
+  describe("if its growth from one node has failed", () => {
+    const [first, added] = ["talos-vps-cp-0", "talos-vps-cp-1"];
+    const reverted = { ...running, nodes: running.nodes.filter(({ name }) => name === first) };
+    const oldOutputs = {
+      nodes: [{ name: first, site: "vps", role: "controlplane" }],
+      fixedSettings: { "nodes.quorumMember": first },
+    };
+    // The other nodes stand for those of the owner's code.
+    const failed = stackOf(
+      resources.map((one) => {
+        if (one["type"] === "pulumi:pulumi:Stack") return { ...one, outputs: oldOutputs };
+        if (!one.urn.endsWith(`${resourceType.talosNode}::${added}`)) return one;
+        return { ...one, outputs: { ...objectAt(one, "outputs"), isInStackFile: true } };
+      }),
+    );
+
+    it("refuses the removal of a node that has joined, and asks etcd about it", () => {
+      const found = removals(reverted, failed).map((removal) => removal.found);
+      expect(found.filter((text) => text.includes("has the node"))).toEqual([
+        expect.stringContaining(added),
+      ]);
+      expect(listedDeployedNodes(failed).map(({ name }) => name)).toEqual([first, added]);
+    });
+
+    it("refuses one node for a Vault that already has three pods", () => {
+      expect(messagesOf(reverted, failed)).toEqual([
+        expect.stringContaining("Vault cannot go back to one node"),
+      ]);
+    });
+
+    it("accepts one node for a Vault that still has one pod", () => {
+      const values = vaultValues(reverted);
+      const ahead = { fixedSettings: fixedSettingsOf(running) };
+      const state = resources.map((one) => {
+        if (one["type"] === "pulumi:pulumi:Stack") return { ...one, outputs: ahead };
+        return fixedResources.vaultServers.test(one.urn)
+          ? { ...one, outputs: { ...objectAt(one, "outputs"), values } }
+          : one;
+      });
+      expect(
+        messagesOf(reverted, stackOf(JSON.parse(JSON.stringify(state)) as typeof resources)),
+      ).toEqual([]);
+    });
   });
 
   it("accepts the VPS that a refresh has found lost", () => {
