@@ -29,7 +29,7 @@ export interface DeployedStack {
   readonly listedNodes?: readonly string[];
   /** Their sites and roles, also of a lost node that a refresh has removed. */
   readonly listedRoles?: readonly TopologyNode[];
-  /** The nodes of `hybrid:nodes` that the output lacks: a failed update writes it only if all machines exist. */
+  /** The nodes of `hybrid:nodes` that the output lacks: a failed update may not have written it. */
   readonly addedNodes?: readonly string[];
   /** The configuration file of the Vault servers. */
   readonly vaultConfiguration?: string;

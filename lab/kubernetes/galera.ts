@@ -1,5 +1,5 @@
 import { type JsonObject, numberAt, objectAt, textAt, valueAt } from "../../config/json";
-import type { ApiObject } from "./apiObject";
+import { type ApiObject, isReady } from "./apiObject";
 import { modelledLabel } from "./models/render";
 
 /** On the objects of a cluster: the generation of the `MariaDB` object that they were made from. */
@@ -70,6 +70,7 @@ export function galeraObjects(cluster: ApiObject): readonly ApiObject[] {
         serviceName: `${name}-internal`,
         replicas: numberAt(cluster, "spec", "replicas"),
         podManagementPolicy: "Parallel",
+        updateStrategy: { type: "OnDelete" },
         selector: { matchLabels },
         template: {
           metadata: { labels: { ...matchLabels, ...modelledLabel }, annotations },
@@ -85,4 +86,23 @@ export function galeraObjects(cluster: ApiObject): readonly ApiObject[] {
       spec: { ...objectAt(cluster, "spec", "podDisruptionBudget"), selector: { matchLabels } },
     },
   ];
+}
+
+/** The state of an update. Like the operator, the lab restarts an outdated pod only while all pods are ready. */
+export function galeraUpdate(
+  statefulSet: ApiObject,
+  pods: readonly ApiObject[],
+): { readonly isComplete: boolean; readonly nextRestart?: ApiObject | undefined } {
+  const ready = pods.filter((pod) => isReady(pod) && !("deletionTimestamp" in pod.metadata));
+  const isObserved =
+    numberAt(statefulSet, "status", "observedGeneration") ===
+    numberAt(statefulSet, "metadata", "generation");
+  if (!isObserved || ready.length < numberAt(statefulSet, "spec", "replicas")) {
+    return { isComplete: false };
+  }
+  const revision = textAt(statefulSet, "status", "updateRevision");
+  const nextRestart = ready.find(
+    (pod) => textAt(pod, "metadata", "labels", "controller-revision-hash") !== revision,
+  );
+  return { isComplete: nextRestart === undefined, nextRestart };
 }

@@ -5,8 +5,7 @@ import { annotationOf, type ApiObject, referenceTo } from "./apiObject";
 import { type Controller, type ControllerOptions, runControllers } from "./controllers";
 import { definitions } from "./definitions/schema";
 import { featureOperators } from "./featureOperators";
-import { galeraObjects, generationKey } from "./galera";
-import { isRolledOut } from "./readiness";
+import { galeraObjects, galeraUpdate, generationKey } from "./galera";
 import { ownConditions, writeStatus } from "./statusConditions";
 import { volumes } from "./volumes";
 import type { WatchedClient } from "./watchedClient";
@@ -58,11 +57,16 @@ async function runGalera(client: ApiClient, cluster: ApiObject): Promise<void> {
   const statefulSets = await client.list("apps/v1", "StatefulSet", { namespace });
   const existing = statefulSets.find(({ metadata }) => metadata.name === name);
   const generation = String(numberAt(cluster, "metadata", "generation"));
-  if (existing === undefined || annotationOf(existing, generationKey) !== generation) {
+  const isCurrent = existing !== undefined && annotationOf(existing, generationKey) === generation;
+  if (!isCurrent) {
     const options = { manager: "mariadb-operator", takesOver: true };
     for (const object of galeraObjects(cluster)) await client.apply(object, options);
   }
-  const isReady = existing !== undefined && isRolledOut(existing);
+  const labelSelector = `app.kubernetes.io/name=mariadb,app.kubernetes.io/instance=${name}`;
+  const pods = await client.list("v1", "Pod", { namespace, labelSelector });
+  const update = isCurrent ? galeraUpdate(existing, pods) : undefined;
+  if (update?.nextRestart) await client.delete(referenceTo(update.nextRestart));
+  const isReady = update?.isComplete === true;
   const status = { conditions: ownConditions(cluster, [condition("Ready", isReady)]) };
   await writeStatus(client, cluster, status);
 }

@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { Faults } from "../../../simulation/faults";
 import { networkSettings } from "../../../simulation/network/network";
 import { Outages } from "../../../simulation/outages";
@@ -7,6 +7,8 @@ import { TalosFaults } from "../../../simulation/talos/faults";
 import { entryOf } from "../../shapes/observation";
 import type { Drill, DrillContext } from "../drill";
 import { app, type Config, example, nodesOf, Owner } from "./growthOwner";
+
+const hostKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINdamAGCsQq31Uv+08lkBzoO4XLz2qYjJa8CGmj3B1Ea";
 
 const withNodes = (config: Config, ...nodes: readonly JsonObject[]): Config => ({
   ...config,
@@ -37,6 +39,25 @@ async function checkVault(context: DrillContext, owner: Owner, nodes: string): P
   context.check("the nodes of Vault", (await owner.vaultNodes()).toSorted().join(" "), nodes);
 }
 
+/** The step for the second terminal: the run waits for a Galera pod that still names its old node. */
+async function replacePendingGalera(context: DrillContext, owner: Owner): Promise<void> {
+  const reference = {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    namespace: "dns",
+    name: "galera",
+  };
+  const revision = async (): Promise<string> =>
+    textAt(await owner.cluster.client().get(reference), "status", "updateRevision");
+  const old = await revision();
+  await context.eventually(
+    "Galera has a new template",
+    true,
+    async () => (await revision()) !== old,
+  );
+  await owner.run("shrink#pending-galera");
+}
+
 const hybrid = (): Config => withApps(example("hybrid"), app("notes", "vps"), app("wiki", "home"));
 
 export const grow: Drill = {
@@ -60,9 +81,16 @@ export const grow: Drill = {
       const faults = new Faults(context.stage.lab.world);
       const soldOut = { operation: "create_server", kind: "stockExhausted" } as const;
       const fault = faults.inject({ vendor: "hetzner", ...soldOut, times: "until removed" });
-      owner.edit(withNodes(hybrid(), first, ...atHome, second));
+      // The deploy key is a stack output that waits for the nodes, so the run writes no output.
+      const config = {
+        ...hybrid(),
+        "hybrid:gitops": { url: "ssh://git@127.0.0.1/cluster.git", hostKey },
+      };
+      owner.edit(withNodes(config, first, ...atHome, second));
       await owner.fails(["home-0", "vps-0"]);
       faults.remove(fault);
+      const outputs = (await context.stage.lab.outputs()) as JsonObject;
+      context.check("the output lacks the new nodes", objectsAt(outputs, "nodes").length, 1);
     });
     await context.step("the old stack file is refused", async () => {
       owner.edit(withApps(example("one-vps"), app("notes", "vps")));
@@ -112,8 +140,7 @@ export const shrink: Drill = {
       await owner.run("shrink#remove-member", { ...values, MEMBER });
     });
     await context.step("a third VPS takes its place", async () => {
-      await owner.update();
-      await owner.run("shrink#pending-galera");
+      await Promise.all([owner.update(), replacePendingGalera(context, owner)]);
       await checkVault(context, owner, "vps-0 vps-1 vps-2");
       await checkData();
       context.check(
