@@ -22,6 +22,7 @@ export interface Kinds {
   readonly network: Network;
   readonly volume: Volume;
   readonly image: Image;
+  readonly ssh_key: Named;
 }
 export type Kind = keyof Kinds;
 
@@ -33,6 +34,7 @@ const displayNames: Readonly<Record<Kind, string>> = {
   network: "network",
   volume: "volume",
   image: "image",
+  ssh_key: "SSH key",
 };
 
 /** Smaller ids are reserved for Hetzner's images. */

@@ -4,8 +4,11 @@ import { serverPrice } from "../../config/prices/lookup";
 import { regionOf } from "../../config/prices/regions";
 import { type ServerType, serverTypes } from "../../config/serverTypes";
 import { HetznerCloud } from "../hetzner/cloud";
+import type { Named } from "../hetzner/objects";
+import { deleteServer } from "../hetzner/servers";
 import { setting } from "../settings";
 import type { Store } from "../store";
+import { VendorError } from "../vendorError";
 import type { Reply, Request } from "./request";
 
 /** Permissions by token. */
@@ -63,7 +66,40 @@ function page(url: URL, key: string, all: readonly object[]): Reply {
   return { status: 200, body: { [key]: entries, meta: { pagination: { next_page: next } } } };
 }
 
-/** Answers the reading requests of `hybrid init` and `hybrid doctor`. Like Hetzner, it checks the token first. */
+/** The objects with the name and all labels of the query. */
+function list(url: URL, all: readonly Named[]): Reply {
+  const { searchParams: query, pathname } = url;
+  const terms = query.get("label_selector")?.split(",") ?? [];
+  const found = all.filter(({ name, labels }) => {
+    const own = Object.entries(labels).map((label) => label.join("="));
+    return (query.get("name") ?? name) === name && terms.every((term) => own.includes(term));
+  });
+  return page(url, pathname.replace("/v1/", ""), found);
+}
+
+const errorStatuses: Readonly<Record<string, number>> = {
+  not_found: 404,
+  conflict: 409,
+  locked: 423,
+  protected: 423,
+};
+
+function remove(cloud: HetznerCloud, kind: string, id: number): Reply {
+  try {
+    if (kind === "server") {
+      deleteServer(cloud, id);
+      return { status: 200, body: { action: { command: "delete_server", status: "running" } } };
+    }
+    cloud.delete("ssh_key", id);
+    return { status: 204, body: "" };
+  } catch (error) {
+    if (!(error instanceof VendorError)) throw error;
+    const { code = "server_error" } = error;
+    return failure(errorStatuses[code] ?? 500, code);
+  }
+}
+
+/** Answers the requests of the commands. Like Hetzner, it checks the token first. */
 export function hetznerReply(
   store: Store,
   tokens: HetznerTokens,
@@ -73,9 +109,21 @@ export function hetznerReply(
   if (rights === undefined) return failure(401, "unauthorized");
   if (method !== "GET" && rights === "read") return failure(403, "token_readonly");
   const cloud = new HetznerCloud(store);
+  const [, kind, id] = /^\/v1\/(server|ssh_key)s\/(\d+)$/.exec(url.pathname) ?? [];
+  if (method === "DELETE" && kind !== undefined) return remove(cloud, kind, Number(id));
   switch (`${method} ${url.pathname}`) {
     case "GET /v1/servers":
-      return page(url, "servers", cloud.all("server"));
+      return list(url, cloud.all("server"));
+    case "GET /v1/firewalls":
+      return list(url, cloud.all("firewall"));
+    case "GET /v1/images":
+      return list(url, cloud.all("image"));
+    case "GET /v1/placement_groups":
+      return list(url, cloud.all("placement_group"));
+    case "GET /v1/primary_ips":
+      return list(url, cloud.all("primary_ip"));
+    case "GET /v1/ssh_keys":
+      return list(url, cloud.all("ssh_key"));
     case "GET /v1/volumes": {
       const volumes = cloud.all("volume").map((volume) => ({ ...volume, size: volume.sizeGb }));
       return page(url, "volumes", volumes);
