@@ -27,6 +27,7 @@ import {
   secretSetCommand,
 } from "../secret/definition";
 import { toolsCommand } from "../tools/definition";
+import { upCommand } from "../up/definition";
 import { upgradeCommand } from "../upgrade/definition";
 import type { CommandDefinition, GroupDefinition } from "./definition";
 
@@ -34,6 +35,7 @@ import type { CommandDefinition, GroupDefinition } from "./definition";
 export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   // The first cluster: init, then up.
   initCommand,
+  upCommand,
 
   // Operation.
   previewCommand,

@@ -1,6 +1,7 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { administratorValidity } from "../../components/certificates/validity";
+import type { Settings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import type { Invocation } from "../commandLine/definition";
@@ -13,8 +14,11 @@ function writePrivateFile(file: string, text: string): void {
 }
 
 /** Writes kubeconfig and talosconfig into a project. @returns the last day of their client certificates */
-export async function writeCredentials(directory: string, stack: string): Promise<string> {
-  const settings = loadSettings(directory, stack, features);
+export async function writeCredentials(
+  directory: string,
+  stack: string,
+  settings: Settings = loadSettings(directory, stack, features),
+): Promise<string> {
   const now = new Date();
   const files = await filesFromState(stack, settings, await exportState(stack), now);
   writePrivateFile(path.join(directory, "kubeconfig"), files.kubeconfig);

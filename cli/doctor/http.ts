@@ -12,10 +12,12 @@ export class UntrustedCertificateError extends UnavailableError {}
 const certificateErrors = /CERT|SIGNATURE/;
 
 interface RequestOptions {
-  readonly method?: "GET" | "POST" | "PUT";
+  readonly method?: "GET" | "POST" | "PUT" | "DELETE";
   /** Header value, including the secret. */
   readonly authorization?: string;
   readonly body?: string;
+  /** Of the body; JSON by default. */
+  readonly contentType?: string;
   /** Accept any certificate. */
   readonly insecure?: boolean;
   /** Connect with this version of IP only. */
@@ -44,7 +46,15 @@ export const curlCommand = (address: string | URL): string =>
  */
 export function sendRequest(
   address: string | URL,
-  { method = "GET", authorization, body, insecure = false, family, signal }: RequestOptions = {},
+  {
+    method = "GET",
+    authorization,
+    body,
+    contentType,
+    insecure = false,
+    family,
+    signal,
+  }: RequestOptions = {},
 ): Promise<HttpResponse> {
   const url = new URL(address);
   const options = {
@@ -59,7 +69,7 @@ export function sendRequest(
     headers: {
       ...(authorization !== undefined && { authorization }),
       ...(body !== undefined && {
-        "content-type": "application/json",
+        "content-type": contentType ?? "application/json",
         "content-length": String(Buffer.byteLength(body)),
       }),
     },

@@ -53,7 +53,7 @@ function costLines(plan: Plan, { before, after, staleness, missing }: PlanCost):
   ];
 }
 
-function outageLines(clusters: readonly ClusterOutages[]): readonly string[] {
+export function outageLines(clusters: readonly ClusterOutages[]): readonly string[] {
   return clusters.flatMap(({ name, voters, outages }) =>
     outages.map(({ voter, cause, isGated, ends, isAtEnd }) => {
       const gated =
@@ -93,15 +93,18 @@ const shortName = (urn: string): string => {
   return [types.slice(types.lastIndexOf("$") + 1), ...name].join("::");
 };
 
-/** Overrides for all refused changes, without their reasons. */
-function suggestedOverrides({ refused }: Verdict, today: string): readonly string[] {
-  if (refused.length === 0) return [];
-  const entries = refused.flatMap(({ rule, resource }) => [
+/** Overrides for all refused changes in YAML, without their reasons. */
+export const overrideEntries = ({ refused }: Verdict, today: string): readonly string[] =>
+  refused.flatMap(({ rule, resource }) => [
     `- resource: ${JSON.stringify(shortName(resource))}`,
     `  rule: ${rule}`,
     '  reason: ""',
     `  expires: "${today.slice(0, 10)}"`,
   ]);
+
+function suggestedOverrides(verdict: Verdict, today: string): readonly string[] {
+  const entries = overrideEntries(verdict, today);
+  if (entries.length === 0) return [];
   return [
     "Add these entries to the file of `--overrides`, with a reason for each:",
     "",

@@ -39,7 +39,7 @@ async function loggedInStack(stack: string): Promise<RecoverableStack> {
     engine,
     unlock: () => unlock(engine, url),
     findNumber: await hetznerOf(stack),
-    nextCommand: `pulumi up --stack ${stack} --policy-pack policies`,
+    nextCommand: `hybrid up --stack ${stack}`,
   };
 }
 

@@ -1,0 +1,20 @@
+import type { Settings } from "../../config/schema";
+import type { Progress } from "../shared/progress";
+
+/** What the steps of one `hybrid up` share. */
+export interface UpContext {
+  /** Directory of Pulumi.yaml, and the working directory. */
+  readonly directory: string;
+  readonly stack: string;
+  readonly settings: Settings;
+  readonly progress: Progress;
+  readonly interruption: AbortSignal;
+  /** Receives the output of Pulumi and of the uploader. */
+  readonly logFile: string;
+  /** @throws Error unless the owner agrees */
+  readonly requireConsent: (question: string) => Promise<void>;
+}
+
+export const policyPack = ["--policy-pack", "policies"] as const;
+
+export const indented = (text: string): string => text.replaceAll(/^(?=.)/gm, "  ");

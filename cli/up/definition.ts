@@ -1,0 +1,27 @@
+import { defineCommand } from "../commandLine/definition";
+import { verboseOption, yesOption } from "../commandLine/options";
+
+export const upCommand = defineCommand({
+  name: "up",
+  summary: "check, preview and deploy the stack, then write its credentials and back up its state",
+  details:
+    "It creates a missing Talos snapshot at Hetzner, and asks before each step that costs money or changes the cluster. " +
+    "The policy pack and the plan guard check the preview. It ends with the steps that are left to you.",
+  stack: true,
+  options: {
+    yes: yesOption,
+    skipCheck: {
+      value: "check",
+      repeats: true,
+      description: "deploy although this check fails: hetzner, proxmox, hosts or clock",
+    },
+    verbose: verboseOption,
+  },
+  needs: () => ({
+    tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "rclone"],
+    passphrase: "required",
+  }),
+  onLab: () => ["lab/makeLab.ts"],
+  examples: ["hybrid up", "hybrid up --stack mine --yes"],
+  load: () => import("./run"),
+});

@@ -1,0 +1,157 @@
+import { mkdirSync } from "node:fs";
+import path from "node:path";
+import { placeholderProblems } from "../../config/checks/placeholders";
+import { ConfigError } from "../../config/configError";
+import { decryptSettings } from "../../config/encryptedSettings";
+import { type Json, objectsAt } from "../../config/json";
+import { resourceType } from "../../config/resourceTypes";
+import { refuseMisreadValues } from "../../config/rewriteGuard";
+import type { Settings } from "../../config/schema";
+import { readStackFile } from "../../config/stackFile";
+import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
+import { UnavailableError } from "../doctor/checkContext";
+import { createContext } from "../doctor/createContext";
+import { pulumiJson } from "../doctor/pulumi";
+import type { CheckResult } from "../doctor/runChecks";
+import { runProgram } from "../doctor/runProgram";
+import { requireSecret } from "../doctor/secrets";
+import type { Plan } from "../planGuard/plan";
+import { validateMachineConfigs } from "../render/machineConfigs";
+import { checkRequirements } from "./checks";
+import type { UpContext } from "./context";
+import { guardPlan } from "./guard";
+import { changedInputs, type Inputs, projectInputs } from "./inputs";
+import { livePreview, refreshMovedVms } from "./preview";
+import { isMissingBucket } from "./result";
+import { ensureSnapshot, needsSnapshot } from "./snapshot";
+
+/* The steps before a deployment. They change no node and nothing in the cluster. */
+
+/** The state, with encrypted secrets. */
+export async function exportedState(stack: string): Promise<Json> {
+  try {
+    return (await pulumiJson(
+      { run: runProgram, stack },
+      "stack",
+      "export",
+      "--stack",
+      stack,
+    )) as Json;
+  } catch (error) {
+    if (!(error instanceof UnavailableError)) throw error;
+    const fix = /no stack named|PULUMI_ACCESS_TOKEN/.test(error.message)
+      ? "for a running cluster, 'pulumi login <URL of its state backend>'. For a new one, 'hybrid init' without --trial, or docs/production.md#deploy-with-pulumi"
+      : error.fix;
+    throw new Error(`${error.message}. Fix: ${fix}`, { cause: error });
+  }
+}
+
+/** The settings of a stack. The preview reports their warnings. @throws ConfigError */
+export function settingsOf(directory: string, stack: string): Settings {
+  const written = readStackFile(directory, stack);
+  const ignore = (): void => undefined;
+  refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
+  const text = decryptSettings(directory, stack, written, features);
+  return parseSettings(text, stack, ignore, directory, features);
+}
+
+/** The program refuses them too, but only after the snapshot was created. */
+function refusePlaceholders({ settings, stack }: UpContext, state: Json): void {
+  const isDeployed = (): boolean =>
+    objectsAt(state, "deployment", "resources").some(
+      ({ type }) => type === resourceType.machineSecrets,
+    );
+  const problems = placeholderProblems(settings, isDeployed).filter(({ isWarning }) => !isWarning);
+  if (problems.length > 0) throw new ConfigError(problems, stack);
+}
+
+/** @throws Error if the deployment would not be the one that was shown */
+async function requireSameInputs(
+  { directory, stack }: UpContext,
+  inputs: Inputs,
+  state: Json,
+): Promise<void> {
+  const isSameState = JSON.stringify(await exportedState(stack)) === JSON.stringify(state);
+  const changed = [
+    ...changedInputs(inputs, projectInputs(directory, stack)),
+    ...(isSameState ? [] : ["the state"]),
+  ];
+  if (changed.length === 0) return;
+  const names = changed.slice(0, 3).join(", ") + (changed.length > 3 ? ", …" : "");
+  throw new Error(
+    `${names}: changed during this run. Nothing was deployed. Fix: run the command again`,
+  );
+}
+
+/** After an incomplete run, the outputs list nodes that do not exist yet. */
+const isOfNewNode = ({ check, subject }: CheckResult, plan: Plan | undefined): boolean =>
+  check === "nodes" &&
+  (plan?.resources ?? []).some(
+    ({ type, action, name }) =>
+      type === resourceType.configurationApply &&
+      action === "create" &&
+      subject.startsWith(`${name} `),
+  );
+
+export interface Prepared {
+  readonly hasChanges: boolean;
+  readonly report: string;
+  /** The doctor's findings that do not stop a deployment. */
+  readonly findings: readonly CheckResult[];
+}
+
+/**
+ * Checks the requirements, creates the snapshot, shows the preview and asks.
+ *
+ * @throws Error unless the stack has no changes, or the owner has agreed to them
+ */
+export async function prepare(context: UpContext, skipped: readonly string[]): Promise<Prepared> {
+  const { directory, stack, settings, progress, interruption } = context;
+  mkdirSync(path.dirname(context.logFile), { recursive: true });
+  const inputs = projectInputs(directory, stack);
+  const doctor = createContext(directory, stack, settings);
+  let state: Json = null;
+  const findings = await progress.phase("checking", async () => {
+    state = await exportedState(stack);
+    refusePlaceholders(context, state);
+    const note = await validateMachineConfigs(settings, stack);
+    if (note !== undefined) progress.say(`note: ${note}`);
+    return checkRequirements(doctor, skipped, interruption);
+  });
+  if (needsSnapshot(settings)) {
+    const token = await requireSecret(doctor, "hcloudToken");
+    await ensureSnapshot(context, { endpoint: doctor.endpoints.hetzner, token });
+  }
+
+  let preview = await livePreview(context);
+  if (await refreshMovedVms(context, preview)) {
+    state = await exportedState(stack);
+    preview = await livePreview(context);
+  }
+  const { report, plan, changedOutputs, warnings } = preview;
+  const doctorLines = findings
+    .filter((finding) => !isMissingBucket(finding) && !isOfNewNode(finding, plan))
+    .map(({ check, subject, seen, fix }) => `warning: ${check}: ${subject}: ${seen}. Fix: ${fix}`);
+  if (plan === undefined) {
+    progress.say(["", ...doctorLines, report].join("\n"));
+    throw new Error("\nThe preview failed. Nothing was deployed.");
+  }
+  const changesResources = plan.resources.some(({ action }) => action !== "same");
+  if (!changesResources && changedOutputs.length === 0) {
+    progress.say([...doctorLines, ...warnings, `${stack}: no changes`].join("\n"));
+    return { hasChanges: false, report, findings };
+  }
+  const guard = guardPlan(directory, plan, new Date().toISOString());
+  const outputs = changesResources
+    ? []
+    : [`These stack outputs change: ${changedOutputs.join(", ")}`];
+  progress.say(["", report, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
+  if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
+  // The report can be longer than the screen.
+  const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];
+  await context.requireConsent(`Deploy this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`);
+  await requireSameInputs(context, inputs, state);
+  interruption.throwIfAborted();
+  return { hasChanges: true, report, findings };
+}

@@ -1,0 +1,127 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { type Json, objectAt, objectsAt, templateText, textAt } from "../../config/json";
+import { gatewayNames } from "../../config/planning/hostnames";
+import type { CheckResult } from "../doctor/runChecks";
+import { recordLines } from "../preview/records";
+import { identityFile, passphraseFile } from "../shared/passphrase";
+import { table } from "../shared/table";
+import type { BackupResult } from "./backup";
+import type { ClusterStatus } from "./cluster";
+import { indented, type UpContext } from "./context";
+
+export interface Result extends Pick<UpContext, "directory" | "stack" | "settings"> {
+  readonly outputs: Json;
+  readonly status: ClusterStatus | undefined;
+  readonly backup: BackupResult;
+  /** The doctor's findings about the backups of the cluster's data. */
+  readonly findings: readonly CheckResult[];
+}
+
+const maximumPods = 3;
+
+function clusterLines({ outputs, status, backup }: Result): readonly string[] {
+  const nodes = objectsAt(outputs, "nodes").map((node) => [
+    ...["name", "role", "site", "address"].map((key) => textAt(node, key)),
+    status === undefined
+      ? "unknown"
+      : status.readyNodes.includes(textAt(node, "name"))
+        ? "Ready"
+        : "NOT READY",
+  ]);
+  const { podCount = 0, unreadyPods = [] } = status ?? {};
+  const more = unreadyPods.length > maximumPods ? ", …" : "";
+  const unready =
+    unreadyPods.length > 0
+      ? `; not yet ${unreadyPods.slice(0, maximumPods).join(", ")}${more}`
+      : "";
+  const urls = [
+    ...Object.values(objectAt(outputs, "appUrls")).flat(),
+    textAt(outputs, "inferenceUrl"),
+  ];
+  return [
+    table(nodes),
+    status === undefined
+      ? "  The Kubernetes API does not respond. Fix: hybrid doctor"
+      : `  ${podCount - unreadyPods.length} of ${podCount} pods are ready${unready}`,
+    ...urls.filter(Boolean).map((url) => `  ${templateText(url)}`),
+    ...(backup.remote === undefined ? [] : [`  The state is backed up in ${backup.remote}`]),
+  ];
+}
+
+const withLines = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : [[title, ...lines.map(indented)].join("\n")];
+
+/** An issued certificate proves that the records or the delegation exist. */
+function dnsTasks({ settings, stack, outputs, status }: Result): readonly string[] {
+  const textsOf = (name: string): readonly (readonly [string, string])[] =>
+    Object.entries(objectAt(outputs, name)).map(([key, value]) => [key, templateText(value)]);
+  const zones = settings.dns.zones.map(({ name }) => name).join(", ");
+  const records = [
+    ...withLines(
+      `At the registrar, delegate ${zones} to these name servers, with their addresses as glue records:`,
+      textsOf("nameServers").map((row) => row.join("  ")),
+    ),
+    ...withLines("Create these DNS records:", recordLines(settings, outputs)),
+  ];
+  const signed = withLines(
+    "After the delegation, give the registrar the DS records that this prints:",
+    textsOf("dsCommands").map(([, command]) => command),
+  );
+  const { certificates, gateway } = settings;
+  const hasTls = gatewayNames(settings).length > 0 && gateway.proxy?.tls !== false;
+  const isStaging = hasTls && certificates.environment === "staging" && !certificates.acme;
+  const restart = withLines(
+    "Once the names resolve, restart cert-manager, which may otherwise wait half an hour or longer:",
+    hasTls && records.length > 0
+      ? ["kubectl --namespace cert-manager rollout restart deployment cert-manager"]
+      : [],
+  );
+  const production = `Browsers do not trust staging certificates. Once they are issued, set hybrid:certificates.environment\nto production in Pulumi.${stack}.yaml, and run 'hybrid up' again.`;
+  return [
+    ...(status?.hasCertificates === true ? signed : [...records, ...signed, ...restart]),
+    ...(isStaging ? [production] : []),
+  ];
+}
+
+function keyTasks({ directory, stack }: Result): readonly string[] {
+  const files = [passphraseFile(directory, stack), identityFile(directory)]
+    .filter((file) => existsSync(file))
+    .map((file) => path.relative(directory, file));
+  if (files.length === 0) return [];
+  return [
+    `Copy ${files.join(" and ")} to a password manager. A restore needs ${files.length > 1 ? "both" : "it"}.`,
+  ];
+}
+
+function bucketTasks({ findings }: Result): readonly string[] {
+  if (findings.length === 0) return [];
+  const keys = findings.map(({ subject }) => `hybrid:${subject}`).join(", ");
+  return [
+    `The cluster's data has no backups. Set a bucket (docs/production.md#backups) in\n${keys}.`,
+  ];
+}
+
+/** Whether a finding of the doctor is that the stack file configures no backups of something. */
+export const isMissingBucket = ({ check, seen }: CheckResult): boolean =>
+  ["copies", "app-backups"].includes(check) && seen.startsWith("is not set");
+
+/** What runs, and what only the owner can do. */
+export function resultScreen(result: Result): string {
+  const { task } = result.backup;
+  const tasks = [
+    ...dnsTasks(result),
+    ...keyTasks(result),
+    ...(task ? [task] : []),
+    ...bucketTasks(result),
+  ];
+  return [
+    `Cluster ${result.settings.cluster.name}`,
+    ...clusterLines(result),
+    "",
+    "To use kubectl and talosctl, run this in the project's folder:",
+    '  export PATH="$PWD/.tools/bin:$PATH" KUBECONFIG="$PWD/kubeconfig" TALOSCONFIG="$PWD/talosconfig"',
+    ...(tasks.length > 0 ? ["", "Left to you"] : []),
+    ...tasks.map((text, index) => `  ${index + 1}. ${text.replaceAll("\n", "\n     ")}`),
+  ].join("\n");
+}

@@ -1,0 +1,79 @@
+import path from "node:path";
+import { type Json, textAt } from "../../config/json";
+import type { Invocation } from "../commandLine/definition";
+import { exitCodes } from "../commandLine/exitCodes";
+import { writeCredentials } from "../credentials/run";
+import { createContext } from "../doctor/createContext";
+import { confirm } from "../maintenance/confirm";
+import { Progress } from "../shared/progress";
+import { backUpState } from "./backup";
+import { requireSkippable } from "./checks";
+import { clusterStatus } from "./cluster";
+import type { UpContext } from "./context";
+import { deploy } from "./deploy";
+import { prepare, type Prepared, settingsOf } from "./prepare";
+import { isMissingBucket, resultScreen } from "./result";
+import { LeftoverError } from "./temporaryServers";
+
+type UpInvocation = Invocation<{
+  readonly yes: boolean;
+  readonly skipCheck: readonly string[];
+  readonly verbose: boolean;
+}>;
+
+function contextOf({ directory, stack, options, interruption }: UpInvocation): UpContext {
+  const progress = new Progress({ isVerbose: options.verbose });
+  return {
+    directory,
+    stack,
+    settings: settingsOf(directory, stack),
+    progress,
+    interruption,
+    logFile: path.join(directory, ".tools", "log", `up-${stack}.log`),
+    requireConsent: async (question) => {
+      if (options.yes) progress.say(`${question} yes`);
+      else if (!(await confirm(question, interruption))) {
+        const fix = process.stdin.isTTY ? "" : ". Fix: answer yes, or add --yes";
+        throw new Error(`not confirmed: nothing was deployed${fix}`);
+      }
+    },
+  };
+}
+
+/** The backup comes first: it alone cannot be repeated after the state is lost. */
+async function finish(context: UpContext, { hasChanges, findings }: Prepared): Promise<number> {
+  const { directory, stack, settings, progress, interruption } = context;
+  const backup = await backUpState(context, hasChanges);
+  try {
+    interruption.throwIfAborted();
+    const screen = await progress.phase("writing the credentials", async () => {
+      await writeCredentials(directory, stack, settings);
+      const outputs = (await createContext(directory, stack, settings).outputs()) as Json;
+      const status = await clusterStatus(textAt(outputs, "kubeconfig"));
+      const buckets = findings.filter(isMissingBucket);
+      return resultScreen({ ...context, outputs, status, backup, findings: buckets });
+    });
+    progress.say(`\n${screen}`);
+  } catch (error) {
+    if (backup.remote === undefined) progress.say(backup.task ?? "");
+    if (!interruption.aborted) throw error;
+    throw new Error(
+      `interrupted: the stack is deployed. Fix: 'hybrid up --stack ${stack}' does the rest`,
+      { cause: error },
+    );
+  }
+  return backup.hasFailed ? exitCodes.failure : exitCodes.success;
+}
+
+export async function run(invocation: UpInvocation): Promise<number> {
+  const { options, interruption } = invocation;
+  requireSkippable(options.skipCheck);
+  const beforeDeployment = (error: unknown): never => {
+    if (!interruption.aborted || error instanceof LeftoverError) throw error;
+    throw new Error("interrupted: nothing was deployed", { cause: error });
+  };
+  const context = contextOf(invocation);
+  const prepared = await prepare(context, options.skipCheck).catch(beforeDeployment);
+  if (prepared.hasChanges) await deploy(context, prepared.report);
+  return finish(context, prepared);
+}

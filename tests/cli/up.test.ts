@@ -1,0 +1,129 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { CheckResult } from "../../cli/doctor/runChecks";
+import { readPlan } from "../../cli/planGuard/readPlan";
+import { requireSkippable, stopsDeployment } from "../../cli/up/checks";
+import { guardPlan } from "../../cli/up/guard";
+import { changedInputs, projectInputs } from "../../cli/up/inputs";
+import { type Result, resultScreen } from "../../cli/up/result";
+import { parseSettings } from "../../config/stackSettings";
+import { exampleText } from "../support/examples";
+import { planText } from "./planGuard/plans";
+
+/* `make drill NAME=first-cluster` runs the whole command. */
+
+let directory: string;
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), "hybrid-up-test-"));
+});
+afterEach(() => {
+  rmSync(directory, { recursive: true });
+});
+
+function write(name: string, text: string): void {
+  mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+  writeFileSync(path.join(directory, name), text);
+}
+
+describe("the doctor's checks", () => {
+  it.each<[string, CheckResult["outcome"], boolean]>([
+    ["hetzner", "problem", true],
+    ["proxmox", "unknown", true],
+    ["lock", "problem", true],
+    ["lock", "unknown", false],
+    ["nodes", "problem", false],
+    ["copies", "problem", false],
+  ])("%s with the outcome %s stops a deployment: %s", (check, outcome, stops) => {
+    expect(stopsDeployment({ check, outcome, subject: "", seen: "" })).toBe(stops);
+  });
+
+  it("can be skipped, but not that of the lock", () => {
+    expect(() => {
+      requireSkippable(["hosts", "lock"]);
+    }).toThrow('--skip-check: expected a check that can be skipped, got "lock"');
+  });
+});
+
+describe("the plan guard", () => {
+  const today = "2027-01-01T00:00:00Z";
+  const plan = readPlan(
+    planText([{ type: "hcloud:index/volume:Volume", name: "data", action: "delete" }]),
+  );
+
+  it("refuses a lost volume, and accepts it with the entry that it prints", () => {
+    const { isRefused, text } = guardPlan(directory, plan, today);
+    expect(isRefused).toBe(true);
+    const entry = text.slice(text.indexOf("  - resource"));
+    write("plan-guard.yaml", entry.replace('""', "nobody needs the data"));
+    expect(guardPlan(directory, plan, today)).toEqual({
+      isRefused: false,
+      text: expect.stringContaining("volume, overridden until 2027-01-01: data") as string,
+    });
+    expect(guardPlan(directory, plan, "2027-01-02T00:00:00Z").text).toContain("expired after");
+  });
+
+  it("names a faulty file of overrides", () => {
+    write("plan-guard.yaml", "- rule: volume\n");
+    expect(() => guardPlan(directory, plan, today)).toThrow(/^plan-guard\.yaml: 3 problems/);
+  });
+});
+
+it("notices changes of the program's inputs, and no other file", () => {
+  const acme = "    acme: { directory: 'https://ca.test/', caFile: root.crt }\n";
+  write("Pulumi.main.yaml", exampleText("one-vps").replace("    email:", `${acme}$&`));
+  write("root.crt", "one");
+  const before = projectInputs(directory, "main");
+  const inputs = ["custom/page.html", "index.ts", "package-lock.json", "root.crt"];
+  const others = ["up.log", "kubeconfig", ".tools/a.yaml", "dist/a.yaml", "node_modules/a.js"];
+  for (const name of [...inputs, ...others]) write(name, "two");
+  expect(changedInputs(before, projectInputs(directory, "main")).toSorted()).toEqual(inputs);
+});
+
+describe("the result", () => {
+  const status = { readyNodes: ["vps-0"], podCount: 2, unreadyPods: [], hasCertificates: false };
+  const screen = (stackFile: string, more: Partial<Result> = {}): string =>
+    resultScreen({
+      directory,
+      stack: "main",
+      settings: parseSettings(stackFile),
+      outputs: {
+        nodes: [{ name: "vps-0", role: "controlplane", site: "vps", address: "192.0.2.1" }],
+      },
+      status,
+      backup: { remote: "s3:state" },
+      findings: [],
+      ...more,
+    });
+
+  it("lists the records, the certificates and the keys of a new cluster", () => {
+    write("keys/main.passphrase", "");
+    const text = screen(exampleText("one-vps"));
+    expect(text).toMatch(
+      /1\. Create these DNS records:\n +www\.example\.org\. {2}A {2}192\.0\.2\.1\n/,
+    );
+    expect(text).toMatch(
+      /2\. .*cert-manager[^]*3\. .*staging[^]*4\. Copy keys\/main\.passphrase to/,
+    );
+  });
+
+  it("leaves nothing to the owner once production certificates are issued", () => {
+    const stackFile = exampleText("one-vps").replace(
+      "    email:",
+      "    environment: production\n$&",
+    );
+    expect(screen(stackFile, { status: { ...status, hasCertificates: true } })).not.toContain(
+      "Left to you",
+    );
+  });
+
+  it("does not call a node ready that the API server does not", () => {
+    const unready = { ...status, readyNodes: [], unreadyPods: ["vault/vault-0"] };
+    expect(screen(exampleText("one-vps"), { status: unready })).toContain(
+      "NOT READY\n  1 of 2 pods are ready; not yet vault/vault-0",
+    );
+    expect(screen(exampleText("one-vps"), { status: undefined })).toContain(
+      "unknown\n  The Kubernetes API does not",
+    );
+  });
+});
