@@ -133,6 +133,10 @@ export class Lab {
     return path.join(this.directory, "log", "pulumi.log");
   }
 
+  public get networks(): LabNetworks {
+    return this.#networks;
+  }
+
   /** The program's secrets by configuration key. */
   public get secrets(): Readonly<Record<string, string>> {
     return this.#options.secrets ?? dummySecrets;

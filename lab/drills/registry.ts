@@ -1,4 +1,5 @@
 import { nearest } from "../../config/nearest";
+import { firstCluster } from "../firstCluster/drill";
 import { replaceSwitches } from "../replaceNode/drill";
 import { shapeDrills, shapes } from "../shapes/drill";
 import { upgrade } from "../upgrade/drill";
@@ -27,6 +28,7 @@ import { serviceDrills } from "./services";
 
 /** Every drill, in the order of the list that `make drill` prints. */
 export const drills: readonly Drill[] = [
+  firstCluster,
   again,
   updates,
   release,

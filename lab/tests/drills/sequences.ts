@@ -26,6 +26,7 @@ export const sequences = {
   // `upgrade` is the first, because it deploys older versions. `upgrade-faults` leaves newer ones.
   upgrade: ["upgrade", "upgrade-extensions", "replace-switches", "upgrade-faults"],
   // Each of these deploys a stack file of its own.
+  firstCluster: ["first-cluster"],
   updates: ["updates"],
   upgradeOneNode: ["upgrade-one-node"],
   release: ["release"],

@@ -1,0 +1,339 @@
+import type { ChildProcess } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { defaultVersions } from "../../catalog/images";
+import { decrypt, readIdentities } from "../../cli/backup/encryption";
+import { loadSettings as loadBackupSettings } from "../../cli/backup/settings";
+import { identityFile, passphraseFile } from "../../cli/shared/passphrase";
+import { Faults } from "../../simulation/faults";
+import { HetznerCloud } from "../../simulation/hetzner/cloud";
+import { hostNetworkSetting } from "../../simulation/http/proxmox";
+import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
+import { networkSettings } from "../../simulation/network/network";
+import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
+import { atlas, hostsSetting } from "../../simulation/proxmox/home";
+import { migrateVm } from "../../simulation/proxmox/migration";
+import { ownerPrivileges, ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
+import { changeSetting } from "../../simulation/settings";
+import type { Drill, DrillContext } from "../drills/drill";
+import type { Finished } from "../lab";
+import { startSupervisor } from "../supervisor/control";
+import { enginesOf } from "../supervisor/labProcesses";
+import { serveImageFactory } from "./imageFactory";
+import { type Conversation, Owner, stack } from "./owner";
+
+/** Neither is contacted. A deployment refuses the domains and addresses of the documentation. */
+const domain = "first-cluster.test";
+const publicAddress = "5.6.7.8";
+
+const hetznerToken = "FirstClusterDrill".padEnd(64, "0");
+const proxmoxToken = "hybrid@pve!pulumi=00000000-0000-4000-8000-00000000f1c1";
+
+const snapshotQuestion = "Create it? [yes/no]";
+const deploymentQuestion = "EUR a month? [yes/no]";
+
+interface FirstCluster {
+  readonly context: DrillContext;
+  readonly owner: Owner;
+  readonly cloud: HetznerCloud;
+  readonly vendors: ServedVendors;
+  /** The tokens that Hetzner knows. */
+  readonly tokens: Record<string, "read" | "read and write">;
+}
+
+function checkEnd(context: DrillContext, end: Finished, code: number, ...texts: string[]): void {
+  const isExpected = end.code === code && texts.every((text) => end.output.includes(text));
+  context.check(`exit code ${code}, "${texts.join('", "')}"`, isExpected || end, true);
+}
+
+/** The kinds of all objects at Hetzner. */
+const kindsAt = (cloud: HetznerCloud): readonly string[] =>
+  cloud.allObjects().map(({ kind }) => kind);
+
+const yes = (command: ChildProcess): unknown => command.stdin?.write("yes\n");
+const ctrlC = (command: ChildProcess): unknown => command.kill("SIGINT");
+
+/** The content of each state backup, the oldest first. */
+async function backups({ project }: Owner): Promise<readonly string[]> {
+  const { remote } = await loadBackupSettings(project, {}, "list");
+  const identities = await readIdentities(readFileSync(identityFile(project), "utf8"));
+  const files = existsSync(remote)
+    ? readdirSync(remote, { recursive: true, encoding: "utf8" })
+    : [];
+  const archives = files.filter((file) => file.endsWith(".age")).sort();
+  return Promise.all(
+    archives.map((file) => decrypt(readFileSync(path.join(remote, file)), identities)),
+  );
+}
+
+/** Runs a command with a token that Hetzner does not know, one that is read-only, and a Proxmox role with a gap. */
+async function refusals(
+  { context, cloud, tokens }: FirstCluster,
+  command: () => Promise<Finished>,
+  texts: readonly [string, string],
+  code: number,
+): Promise<void> {
+  Reflect.deleteProperty(tokens, hetznerToken);
+  checkEnd(context, await command(), code, texts[0]);
+  tokens[hetznerToken] = "read";
+  checkEnd(context, await command(), code, texts[1]);
+  tokens[hetznerToken] = "read and write";
+  const privileges = ownerPrivileges.filter((privilege) => privilege !== "VM.PowerMgmt");
+  changeSetting(cloud.store, ownerPrivilegesSetting, privileges);
+  checkEnd(context, await command(), 1, '--privs "VM.PowerMgmt"');
+  changeSetting(cloud.store, ownerPrivilegesSetting, ownerPrivileges);
+  context.check("Hetzner has no object", kindsAt(cloud), []);
+}
+
+async function init(first: FirstCluster): Promise<void> {
+  const { context, owner, vendors } = first;
+  const args = [
+    ["init", "--defaults", "--shape", "hybrid", "--dns", "cluster", "--domain", domain],
+    ["--email", `ops@${domain}`, "--proxmox", vendors.proxmox],
+  ].flat();
+  const env = { HCLOUD_TOKEN: hetznerToken, PROXMOX_VE_API_TOKEN: proxmoxToken };
+  const command = (at?: Conversation["at"]): Promise<Finished> =>
+    owner.hybrid(args, { env, ...(at && { at }) });
+  await refusals(first, command, ["Hetzner does not know the token", "the token is read-only"], 2);
+  checkEnd(context, await command({ "Going on with": ctrlC }), 130, "Interrupted");
+  checkEnd(context, await command(), 0, "hybrid up");
+  // The simulated public network is on loopback, and simulated nodes do not reboot.
+  const privateCidrs = [`${context.stage.lab.networks.homePrefix}.0/24`];
+  owner.edit((file) => {
+    const rules = {
+      "only-vps-nodes-are-public": { privateCidrs },
+      "kubeconfig-leads-to-vps": { privateCidrs },
+    };
+    file.setIn(["config", "hybrid:policy", "rules"], structuredClone(rules));
+    file.setIn(["config", "hybrid:cluster", "gate"], { pollSeconds: 0.2, settleSeconds: 0.2 });
+  });
+}
+
+async function snapshot({ context, owner, cloud }: FirstCluster): Promise<void> {
+  checkEnd(context, await owner.hybrid(["up"]), 1, snapshotQuestion, "add --yes");
+  context.check("without an answer, Hetzner has no object", kindsAt(cloud), []);
+
+  const faults = new Faults(cloud.store);
+  const duringDownload = (act: (command: ChildProcess) => unknown): Promise<Finished> =>
+    owner.hybrid(["up", "--yes", "--verbose"], {
+      env: { SLOW_DOWNLOAD: "true" },
+      at: { "# Step 7": act },
+    });
+  faults.inject({ vendor: "hetzner", operation: "delete_server", kind: "locked", times: 1 });
+  checkEnd(
+    context,
+    await duringDownload(ctrlC),
+    130,
+    "deleting the temporary server",
+    "nothing was deployed",
+  );
+  context.check(
+    "Ctrl-C leaves no server, although it was locked",
+    [kindsAt(cloud), faults.pending()],
+    [[], []],
+  );
+
+  const refusal = faults.inject({
+    vendor: "hetzner",
+    operation: "delete_server",
+    kind: "serverError",
+    times: "until removed",
+  });
+  checkEnd(
+    context,
+    await duringDownload(ctrlC),
+    130,
+    "may still exist at Hetzner, and costs money",
+  );
+  context.check("the server exists", kindsAt(cloud).includes("server"), true);
+  faults.remove(refusal);
+
+  const labels = { "apricote.de/created-by": "hcloud-upload-image" };
+  const foreign = cloud.add("ssh_key", { name: "hcloud-upload-image-other", labels });
+  faults.inject({
+    vendor: "hetzner",
+    operation: "create_server",
+    kind: "stockExhausted",
+    times: 1,
+  });
+  const editAndAgree = (command: ChildProcess): void => {
+    owner.edit((file) => {
+      file.setIn(["config", "hybrid:certificates", "email"], `admin@${domain}`);
+    });
+    yes(command);
+  };
+  const at = { [snapshotQuestion]: yes, [deploymentQuestion]: editAndAgree };
+  checkEnd(
+    context,
+    await owner.hybrid(["up"], { at }),
+    1,
+    "\nCost\n",
+    "Plan guard: accepted",
+    `Pulumi.${stack}.yaml: changed during this run`,
+  );
+  context.check("only the snapshot and the key of another upload exist", kindsAt(cloud), [
+    "image",
+    "ssh_key",
+  ]);
+  cloud.delete("ssh_key", foreign.id);
+}
+
+async function incompleteRuns({ context, owner, cloud }: FirstCluster): Promise<void> {
+  const up = (at: NonNullable<Conversation["at"]>): Promise<Finished> =>
+    owner.hybrid(["up", "--yes", "--verbose"], { at });
+  checkEnd(context, await up({ "previewing …": ctrlC }), 130, "interrupted: nothing was deployed");
+
+  const interrupted = await up({ [`Secrets ${stack}-auth created`]: ctrlC });
+  checkEnd(context, interrupted, 130, "the deployment is incomplete", "the state is backed up");
+  const [first = ""] = await backups(owner);
+  context.check(
+    "the backup has the machine secrets",
+    first.includes("talos:machine/secrets:Secrets"),
+    true,
+  );
+
+  const faults = new Faults(cloud.store);
+  const soldOut = faults.inject({
+    vendor: "hetzner",
+    operation: "create_server",
+    kind: "stockExhausted",
+    times: "until removed",
+  });
+  checkEnd(
+    context,
+    await owner.hybrid(["up", "--yes"]),
+    1,
+    "resource_unavailable",
+    "the state is backed up",
+  );
+  context.check("the failed run has its backup", (await backups(owner)).length, 2);
+  faults.remove(soldOut);
+
+  const killEngine = (): void => {
+    for (const { pid } of enginesOf(context.stage.lab.directory)) process.kill(pid, "SIGKILL");
+  };
+  const recover = `hybrid recover --stack ${stack}`;
+  checkEnd(context, await up({ "creating (0s)": killEngine }), 1, recover);
+  checkEnd(context, await owner.hybrid(["up", "--yes"]), 1, "PROBLEM  lock", "hybrid recover");
+  checkEnd(context, await owner.hybrid(recover.split(" ").slice(1)), 0);
+}
+
+async function deployment({ context, owner, cloud }: FirstCluster): Promise<void> {
+  const end = await owner.hybrid(["up"], { at: { [deploymentQuestion]: yes } });
+  const glue = cloud.all("primary_ip").map(({ ip }) => `.${domain}  ${ip}\n`);
+  checkEnd(context, end, 0, `delegate ${domain}`, ...glue, `keys/${stack}.passphrase`);
+  context.check(
+    "nodes that the result shows as ready",
+    end.output.match(/ {2}Ready$/gm)?.length,
+    4,
+  );
+  context.check("snapshots", cloud.all("image").length, 1);
+  context.measure("its output", `\n${end.output}`);
+  const written = ["kubeconfig", "talosconfig"].map((file) =>
+    existsSync(path.join(owner.project, file)),
+  );
+  context.check("kubeconfig and talosconfig exist", written, [true, true]);
+
+  const before = await backups(owner);
+  context.check(
+    "the last backup has the whole state",
+    before.at(-1)?.includes("hybrid:dns:GaleraDns"),
+    true,
+  );
+  const again = await owner.hybrid(["up"]);
+  checkEnd(context, again, 0, `${stack}: no changes`);
+  context.check("the second run asks nothing", again.output.includes("[yes/no]"), false);
+  context.check("it adds no backup", (await backups(owner)).length, before.length);
+}
+
+async function changes({ context, owner, cloud }: FirstCluster): Promise<void> {
+  const undo = owner.edit((file) => {
+    file.setIn(["config", "hybrid:nodes", 3, "cores"], 6);
+  });
+  const overrides = path.join(owner.project, "plan-guard.yaml");
+  writeFileSync(
+    overrides,
+    "- { resource: a, rule: volume, reason: it is not used, expires: 2026-01-01 }",
+  );
+  checkEnd(
+    context,
+    await owner.hybrid(["up", "--yes"]),
+    1,
+    "Plan guard: REFUSED",
+    "Nothing was deployed",
+  );
+  rmSync(overrides);
+  undo();
+
+  const proxmox = new ProxmoxCluster(cloud.store);
+  changeSetting(cloud.store, hostsSetting, [atlas, { ...atlas, name: "boreas" }]);
+  migrateVm(proxmox, Math.max(...proxmox.all("vm").map(({ vmId }) => vmId)), "boreas");
+  checkEnd(context, await owner.hybrid(["up"]), 0, "stored the new Proxmox host of", "no changes");
+
+  owner.edit((file) => {
+    const next = defaultVersions.talos.replace(/\d+$/, (patch) => `${Number(patch) + 1}`);
+    file.setIn(["config", "hybrid:cluster", "talosVersion"], next);
+  });
+  checkEnd(
+    context,
+    await owner.hybrid(["up", "--yes"]),
+    1,
+    "created the snapshot",
+    "hybrid upgrade",
+  );
+}
+
+async function run(context: DrillContext): Promise<void> {
+  const { directory, world, networks } = context.stage.lab;
+  const home = (host: number): string => `${networks.homePrefix}.${host}`;
+  const lan = { addresses: [`${home(253)}/24`], gateway: home(254), nameservers: [home(254)] };
+  changeSetting(world, hostNetworkSetting, lan);
+  changeSetting(world, networkSettings.homeAddress, publicAddress);
+  await startSupervisor(directory, "fast");
+  const tokens: FirstCluster["tokens"] = { [hetznerToken]: "read and write" };
+  const accounts = { hetznerTokens: tokens, proxmoxTokens: [proxmoxToken], publicAddress };
+  const [vendors, factory] = await Promise.all([
+    serveVendors(world, accounts),
+    serveImageFactory(world),
+  ]);
+  try {
+    const owner = new Owner(context.stage, {
+      HCLOUD_ENDPOINT: vendors.hetzner,
+      HYBRID_IMAGE_FACTORY: factory.url,
+      HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
+    });
+    const first = { context, owner, vendors, tokens, cloud: new HetznerCloud(world) };
+    await context.step("'hybrid init' refuses wrong tokens, and continues after Ctrl-C", () =>
+      init(first),
+    );
+    await context.step("'hybrid up' refuses wrong tokens", () =>
+      refusals(first, () => owner.hybrid(["up", "--yes"]), ["is invalid", "is read-only"], 1),
+    );
+    await context.step("it creates the snapshot, and leaves no server", () => snapshot(first));
+    await context.step("it is interrupted, fails, and is killed", () => incompleteRuns(first));
+    await context.step("it deploys, then finds no change", () => deployment(first));
+    await context.step(
+      "it obeys the plan guard, follows a moved VM, and leaves a new Talos to 'hybrid upgrade'",
+      () => changes(first),
+    );
+    const passphrase = readFileSync(passphraseFile(owner.project, stack), "utf8").trim();
+    const printed =
+      owner.transcript +
+      readFileSync(path.join(owner.project, ".tools", "log", `up-${stack}.log`), "utf8");
+    const leaked = [hetznerToken, proxmoxToken, passphrase].filter((secret) =>
+      printed.includes(secret),
+    );
+    context.check("secrets in the output or the log", leaked.length, 0);
+    context.check("stack traces", printed.match(/^ +at .*:\d+:\d+\)?$/gm), null);
+  } finally {
+    vendors.close();
+    factory.close();
+  }
+}
+
+export const firstCluster: Drill = {
+  name: "first-cluster",
+  description:
+    "'hybrid init' and 'hybrid up', with wrong tokens, Ctrl-C and a killed run: a cluster runs",
+  run,
+};

@@ -1,0 +1,99 @@
+import type { ChildProcess } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { type Document, parseDocument } from "yaml";
+import { shellWord } from "../../cli/shared/shell";
+import { run } from "../../config/processes";
+import { program } from "../../config/root";
+import { fillToolCache } from "../../tests/support/toolCache";
+import type { Stage } from "../drills/stage";
+import type { Finished } from "../lab";
+
+export const stack = "main";
+
+/** The package's entry points lead to the sources, so the drill needs no build. */
+const entryPoints = {
+  "index.js": "api.ts",
+  "start.js": "start.js",
+  "policies.js": "policies/start.js",
+};
+
+export interface Conversation {
+  /** Variables beside those of the owner's shell. */
+  readonly env?: NodeJS.ProcessEnv;
+  /** What the owner does, once, when the output contains a text. Without it, the input is empty. */
+  readonly at?: Readonly<Record<string, (command: ChildProcess) => unknown>>;
+}
+
+/** An empty folder in which the package is installed, and a shell without a passphrase or a token. */
+export class Owner {
+  public readonly project: string;
+  /** Everything that the commands have printed. */
+  public transcript = "";
+  readonly #env: NodeJS.ProcessEnv;
+
+  /** @param endpoints the variables that lead to the simulated vendors */
+  public constructor(
+    private readonly stage: Stage,
+    endpoints: NodeJS.ProcessEnv,
+  ) {
+    const { directory, forOperators } = stage.lab;
+    const folder = (name: string): string => {
+      mkdirSync(path.join(directory, name), { recursive: true });
+      return path.join(directory, name);
+    };
+    this.project = folder("project");
+    for (const [name, file] of Object.entries(entryPoints)) {
+      const source = JSON.stringify(path.join(stage.options.root, file));
+      const entry = path.join(folder("project/node_modules/hybrid"), name);
+      writeFileSync(entry, `module.exports = require(${source});\n`);
+    }
+    writeFileSync(path.join(this.project, "package.json"), "{}\n");
+    const uploader = [process.execPath, ...program("lab/firstCluster/uploader.ts"), directory];
+    const script = `#!/bin/sh\nexec ${uploader.map(shellWord).join(" ")} "$@"\n`;
+    writeFileSync(path.join(folder("bin"), "hcloud-upload-image"), script, { mode: 0o700 });
+    fillToolCache(folder("cache"));
+    const { PULUMI_CONFIG_PASSPHRASE: _passphrase, ...env } = forOperators.env;
+    this.#env = {
+      ...env,
+      ...endpoints,
+      HOME: folder("owner"),
+      HYBRID_CACHE: folder("cache"),
+      PATH: `${folder("bin")}${path.delimiter}${env["PATH"] ?? ""}`,
+    };
+  }
+
+  /** Runs `hybrid` in the project. */
+  public async hybrid(args: readonly string[], { env, at }: Conversation = {}): Promise<Finished> {
+    const waiting = new Map(Object.entries(at ?? {}));
+    let [command, printed]: [ChildProcess | undefined, string] = [undefined, ""];
+    const { code, output } = await run(process.execPath, [...program("cli/main.ts"), ...args], {
+      cwd: this.project,
+      env: { ...this.#env, ...env },
+      stdio: [at === undefined ? "ignore" : "pipe", "pipe", "pipe"],
+      signal: this.stage.signal,
+      onStart: (child) => (command = child),
+      onOutput: (text) => {
+        printed += text;
+        for (const [awaited, act] of waiting) {
+          if (command && printed.includes(awaited) && waiting.delete(awaited)) act(command);
+        }
+      },
+    });
+    this.transcript += `$ hybrid ${args.join(" ")}\n${output}\n`;
+    writeFileSync(path.join(this.stage.lab.directory, "log", "commands.log"), this.transcript);
+    return { code, output };
+  }
+
+  /** Edits the section `config` of the stack file. @returns the function that undoes it */
+  public edit(change: (file: Document) => void): () => void {
+    const name = path.join(this.project, `Pulumi.${stack}.yaml`);
+    const text = readFileSync(name, "utf8");
+    const file = parseDocument(text);
+    change(file);
+    writeFileSync(name, file.toString());
+    return () => {
+      writeFileSync(name, text);
+    };
+  }
+}
