@@ -1,5 +1,6 @@
 import { nearest } from "../../config/nearest";
 import { firstCluster } from "../firstCluster/drill";
+import { packageDrill } from "../package/drill";
 import { replaceSwitches } from "../replaceNode/drill";
 import { shapeDrills, shapes } from "../shapes/drill";
 import { upgrade } from "../upgrade/drill";
@@ -32,6 +33,7 @@ export const drills: readonly Drill[] = [
   again,
   updates,
   release,
+  packageDrill,
   changeRules,
   ...losses,
   shapes,

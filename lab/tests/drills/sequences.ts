@@ -30,5 +30,6 @@ export const sequences = {
   updates: ["updates"],
   upgradeOneNode: ["upgrade-one-node"],
   release: ["release"],
+  package: ["package"],
   changeRules: ["change-rules"],
 } as const;
