@@ -194,6 +194,12 @@ const entry = z.strictObject({
         image: imageReference.describe("Image with its tag."),
         ...containerFields,
         memoryMiB: memory.default(64).describe("Memory request. The limit is twice as high."),
+        sidecar: z
+          .boolean()
+          .optional()
+          .describe(
+            "`true` starts it before the main container and stops it afterwards. A job needs it for a container that does not end by itself. Default: false.",
+          ),
       }),
     )
     .optional()

@@ -442,6 +442,7 @@ const rules = {
   "apps[].containers[].args": inPlace,
   "apps[].containers[].env": inPlace,
   "apps[].containers[].memoryMiB": inPlace,
+  "apps[].containers[].sidecar": inPlace,
   "apps[].access": {
     ...inPlace,
     note: "Restarts its pods. Change the names in your router too. The preview warns before an application becomes public.",

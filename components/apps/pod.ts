@@ -71,22 +71,31 @@ const containerSecurity = ({ podSecurity }: App): Container["securityContext"] =
 /** Requests still arrive for a moment after the pod has left the Service. */
 const drainDelay = { preStop: { sleep: { seconds: 5 } } };
 
+/** Other containers serve the main one until it has finished short requests. `stopSeconds` is at least 10. */
+const helperDrainDelay = { preStop: { sleep: { seconds: 8 } } };
+
+const probedPort = (app: App): number | undefined =>
+  app.port ?? portsOf(app).find(({ protocol }) => protocol === "tcp")?.port;
+
 /** No liveness probe: a path that also checks a database would restart pods that work. */
 function probes(app: App): Partial<Container> {
   const { health, startSeconds } = app;
-  const port = app.port ?? portsOf(app).find(({ protocol }) => protocol === "tcp")?.port;
+  const port = probedPort(app);
   if (port === undefined) return {};
   const check =
     health === undefined ? { tcpSocket: { port } } : { httpGet: { path: health, port } };
   const periodSeconds = 5;
+  const timeoutSeconds = 5;
   return {
     ports: [{ containerPort: port }],
     startupProbe: {
       ...check,
       periodSeconds,
+      // The default of one second is enough for a connection, but not for every health path.
+      ...(health !== undefined && { timeoutSeconds }),
       failureThreshold: Math.ceil(startSeconds / periodSeconds),
     },
-    readinessProbe: { ...check, periodSeconds: 10, timeoutSeconds: 5 },
+    readinessProbe: { ...check, periodSeconds: 10, timeoutSeconds },
     lifecycle: drainDelay,
   };
 }
@@ -106,8 +115,9 @@ function mainContainer(app: App): Container {
   };
 }
 
-const sidecars = (app: App): Container[] =>
-  app.containers.map(({ name, image, command, args, env = {}, memoryMiB }) => ({
+function otherContainer(app: App, container: App["containers"][number]): Container {
+  const { name, image, command, args, env = {}, memoryMiB, sidecar } = container;
+  return {
     name,
     image,
     ...commandLine({ command, args }),
@@ -115,7 +125,16 @@ const sidecars = (app: App): Container[] =>
     resources: memory(memoryMiB, 2 * memoryMiB),
     securityContext: containerSecurity(app),
     volumeMounts: mounts(app),
-  }));
+    ...(sidecar === true
+      ? { restartPolicy: "Always" }
+      : probedPort(app) !== undefined && { lifecycle: helperDrainDelay }),
+  };
+}
+
+const otherContainers = (app: App, areSidecars: boolean): Container[] =>
+  app.containers
+    .filter(({ sidecar = false }) => sidecar === areSidecars)
+    .map((container) => otherContainer(app, container));
 
 /** It has neither the volumes nor the variables of the application. */
 const proxyContainer = (app: App, proxy: AppProxy): Container => ({
@@ -155,6 +174,10 @@ function podSpec(app: App): PodSpec {
     whenUnsatisfiable: "ScheduleAnyway",
     labelSelector: { matchLabels: labelsOf(name) },
   };
+  const initContainers = [
+    ...(app.setupScript === undefined ? [] : [setupContainer(app, app.setupScript)]),
+    ...otherContainers(app, true),
+  ];
   return {
     affinity: affinityOf(app),
     ...(app.home && resolvedAtHome(name, app.home)),
@@ -170,12 +193,10 @@ function podSpec(app: App): PodSpec {
       seccompProfile: { type: "RuntimeDefault" },
       ...runsAs(app),
     },
-    ...(app.setupScript !== undefined && {
-      initContainers: [setupContainer(app, app.setupScript)],
-    }),
+    ...(initContainers.length > 0 && { initContainers }),
     containers: [
       mainContainer(app),
-      ...sidecars(app),
+      ...otherContainers(app, false),
       ...(proxy ? [proxyContainer(app, proxy)] : []),
     ],
     volumes: [

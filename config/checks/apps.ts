@@ -105,14 +105,14 @@ function contradictions(
       "expected no schedule beside a port or replicas, got one; a job serves no requests";
     refuse("schedule", message, "remove 'schedule', or 'port', 'ports', 'hostname' and 'replicas'");
   }
-  if (schedule !== undefined && app.containers.length > 0) {
+  if (schedule !== undefined && app.containers.some(({ sidecar }) => sidecar === undefined)) {
     const message =
       "a job ends only when all of its containers have exited, and no further run starts until then";
     const problem = appProblem(
       path,
       "containers",
       message,
-      "remove each container that keeps running",
+      "set 'sidecar: true' on each container that keeps running, and 'sidecar: false' on the others",
     );
     problems.push({ ...problem, isWarning: true });
   }

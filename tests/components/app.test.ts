@@ -193,6 +193,30 @@ describe("an application with secrets and files", () => {
   });
 });
 
+it("stops other containers after the main one, and starts a sidecar before it", async () => {
+  const containers = [
+    { name: "cache", image: "a:1", memoryMiB: 64, sidecar: true },
+    { name: "worker", image: "a:1", memoryMiB: 64 },
+  ];
+  const pod = podOf((await objectsOf({ ...blog, containers })).one("Deployment"));
+  expect(pod["initContainers"]).toMatchObject([{ name: "cache", restartPolicy: "Always" }]);
+  const delays = objectsAt(pod, "containers").map((container) => [
+    container["name"],
+    valueAt(container, "lifecycle", "preStop", "sleep", "seconds"),
+  ]);
+  expect(delays).toEqual([
+    ["blog", 5],
+    ["worker", 8],
+  ]);
+});
+
+it("gives a health path as much time at the start as later", async () => {
+  const { one } = await objectsOf({ ...blog, health: "/up" });
+  expect(objectsAt(podOf(one("Deployment")), "containers")).toMatchObject([
+    { startupProbe: { timeoutSeconds: 5 }, readinessProbe: { timeoutSeconds: 5 } },
+  ]);
+});
+
 it("runs a schedule as a CronJob, without Service and route", async () => {
   const { of, one } = await objectsOf({
     ...blog,

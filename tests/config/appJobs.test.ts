@@ -11,6 +11,11 @@ describe("an application with a schedule", () => {
     ]);
   });
 
+  it.each([true, false])("gets no warning for a container with sidecar: %s", (sidecar) => {
+    const containers = [{ name: "b", image: "b:1", sidecar }];
+    expect(apps({ apps: [{ ...job, containers }] })).toEqual([]);
+  });
+
   it.each(["backup", "restore"])("can be named %s only without volume backups", (name) => {
     const app = { ...job, name, volumes: { "/data": 1 } };
     expect(appNames({ apps: [app], appBackups: {} })).toMatchObject([{ path: "apps[0].name" }]);
