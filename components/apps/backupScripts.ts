@@ -76,8 +76,19 @@ done
 /** Saves what a restore is about to replace. */
 export const saveScript = `restic unlock && ${takeSnapshot(snapshotHosts.beforeRestore)}`;
 
+/**
+ * For a file of `files` within a volume, the runtime creates missing directories as root. No other user can delete
+ * them, so those that are newer than the snapshot stay. Their names have no spaces.
+ */
+const keepMountPoints = `[ "$OVERWRITE" = never ] || [ "$(id -u)" = 0 ] ||
+    for directory in $(find "$volume" -mindepth 1 -type d -user 0 ! -perm -020 -prune ! -name lost+found -print); do
+      listed=$(restic ls --no-lock "$SNAPSHOT" "$directory")
+      echo "$listed" | grep -qxF "$directory" || set -- "$@" --exclude "\${directory#"$volume"}"
+    done`;
+
 /** Keeps existing files. With OVERWRITE=always, makes the volumes identical to the snapshot. */
 export const restoreScript = forEachVolume(`set -- --overwrite "$OVERWRITE"
   [ "$OVERWRITE" = never ] || set -- "$@" --delete
+  ${keepMountPoints}
   [ "$SNAPSHOT" != latest ] || set -- "$@" --host ${snapshotHosts.backup}
   ${restore} "$@"`);
