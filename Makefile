@@ -124,6 +124,7 @@ DRILL_registry :=
 DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
 REAL_NODE_TOOLS := $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_real-node := $(REAL_NODE_TOOLS)
+DRILL_pods := $(REAL_NODE_TOOLS) $(STATE_TOOLS)
 
 # $(call controller,<program>,<package in tools/controllers>,<directory of the CRDs in its module>) adds the rules for
 # a controller and its CRDs, and returns both files.

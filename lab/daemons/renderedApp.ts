@@ -2,8 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
 import { registryCredentials } from "../../components/apps/registry";
 import { isObject, type Json, type JsonObject } from "../../config/json";
+import { appSecretKeys } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
-import { record } from "../../tests/support/record";
+import { record, type Recorded } from "../../tests/support/record";
 
 /** Every secret of a drill. */
 export const password = "drill";
@@ -12,12 +13,21 @@ const bcryptHash = "$2a$10$abcdefghijklmnopqrstuuhotN0dRUYbHuX0nn8JfqHUUTf/JqE1e
 const unwrapSecret = (_key: string, value: Json): Json | undefined =>
   isObject(value) && pulumi.runtime.specialSigKey in value ? value["value"] : value;
 
+/** The inputs of the Kubernetes resources, with secrets in clear. */
+export const objectsOf = (recorded: readonly Recorded[]): readonly JsonObject[] =>
+  recorded
+    .filter(({ type }) => type.startsWith("kubernetes:"))
+    .map(({ inputs }) => JSON.parse(JSON.stringify(inputs), unwrapSecret) as JsonObject);
+
 /** The Kubernetes objects that the program creates for the applications, with secrets in clear. */
 export async function renderApps(settings: Settings): Promise<readonly JsonObject[]> {
   const recorded = await record(
     (opts) => {
-      const { configSecrets = {} } = registryCredentials("login", settings, opts) ?? {};
       const secret = pulumi.secret(password);
+      const configSecrets = {
+        ...Object.fromEntries(appSecretKeys(settings.apps).map((key) => [key, secret])),
+        ...registryCredentials("login", settings, opts)?.configSecrets,
+      };
       const backupSecrets = {
         password: secret,
         backupAccessKeyId: secret,
@@ -29,7 +39,5 @@ export async function renderApps(settings: Settings): Promise<readonly JsonObjec
     },
     { outputs: () => ({ result: password, bcryptHash }) },
   );
-  return recorded
-    .filter(({ type }) => type.startsWith("kubernetes:"))
-    .map(({ inputs }) => JSON.parse(JSON.stringify(inputs), unwrapSecret) as JsonObject);
+  return objectsOf(recorded);
 }

@@ -20,6 +20,7 @@ const services = {
   state: "the state is backed up, lost and restored: kills, corruption, wrong keys, other backends",
   registry: "the real registry as rendered, and containerd: caches, fallback, login, pushes",
   volumes: "volume backups with real restic and S3: retention, damage, newer data, Ctrl-C",
+  pods: "real pods on a real node: applications, jobs, backups, the name servers, Vault",
 };
 
 /** A drill that is a program with namespaces of its own. @param file its path in the project */

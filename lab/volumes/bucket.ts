@@ -12,13 +12,13 @@ export const appBackups = { bucket: "drill", endpoint: `https://${bucketHost}/` 
 const port = 9440;
 const url = `http://127.0.0.1:${port}/drill`;
 
-/** Starts an S3 server, with TLS for the pods. */
-export async function startBucket(tls: TlsOptions): Promise<void> {
+/** Starts an S3 server, with TLS for the pods at `address`. */
+export async function startBucket(tls: TlsOptions, address = "127.0.0.1"): Promise<void> {
   const args = ["-host", `127.0.0.1:${port}`, "-initialbucket", "drill", "-backend", "memory"];
   spawn(programOf("gofakes3"), args, { stdio: "ignore" });
   createServer(tls, (client) => {
     pipeline(client, connect(port, "127.0.0.1"), client, () => undefined);
-  }).listen(443, "127.0.0.1");
+  }).listen(443, address);
   await waitFor(
     async () => (await fetch(url)).ok,
     () => "the S3 server does not start",

@@ -7,6 +7,7 @@ import { drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
 import { etcdNeeds } from "../../etcd/drills";
 import { meshNeeds } from "../../mesh/drills";
+import { podNeeds } from "../../pods/drills";
 import { realNodeNeeds } from "../../realNode/prerequisites";
 import { stepOf, stepsLeftTo } from "../../runbooks/page";
 import { stateNeeds } from "../../state/drills";
@@ -41,6 +42,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["acme", acmeNeeds.programs],
   ["etcd", etcdNeeds.programs],
   ["mesh", meshNeeds.programs],
+  ["pods", [...realNodeNeeds.programs, ...podNeeds.programs]],
   ["real-node", realNodeNeeds.programs],
   ["rfc2136", rfc2136Needs.programs],
   ["state", stateNeeds.programs],

@@ -1,0 +1,74 @@
+import { images } from "../../catalog/images";
+import { run } from "../../config/processes";
+import { program } from "../../config/root";
+import type { Image } from "../realNode/images";
+import { drillAddress } from "../realNode/network";
+import { appBackups, bucketHost, startBucket } from "../volumes/bucket";
+import { becomesReady, type Context, type PodDrill, shellOf } from "./podDrill";
+import { appImage, deploy, remove, type SampleApp } from "./sampleApp";
+
+const resticImage: Image = { name: images.restic, conda: ["restic>=0.18"] };
+
+/** Schedules must not start a Job during the drill. */
+const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
+
+/** The runtime creates a mount point within a volume as root, which the user of a restore is not. */
+const wiki: SampleApp = {
+  name: "wiki",
+  user: 1_000,
+  volumes: { "/data": 1, "/data/cache": 1 },
+  skipBackup: ["/data/cache"],
+  files: { "/data/conf/app.ini": "settings" },
+};
+const legacy: SampleApp = {
+  name: "legacy",
+  user: 0,
+  podSecurity: "baseline",
+  volumes: { "/data": 1 },
+};
+
+const deployWithBackups = (context: Context, app: SampleApp): Promise<void> =>
+  deploy(context, [app], { appBackups: { ...appBackups, cron } });
+
+/** Runs `hybrid app …`, and checks that it succeeds. */
+async function command(context: Context, ...args: readonly string[]): Promise<void> {
+  const env = { ...process.env, KUBECONFIG: context.stage.kubeconfigFile };
+  const { code, output } = await run(process.execPath, [...program("cli/main.ts"), ...args], {
+    env,
+  });
+  context.check(`hybrid ${args.join(" ")}`, code === 0 ? 0 : output, 0);
+}
+
+async function losesAndRestores(context: Context, app: SampleApp, owner: number): Promise<void> {
+  const { name } = app;
+  await deployWithBackups(context, app);
+  await becomesReady(context, name);
+  const shell = shellOf(context, name, `deployment/${name}`);
+  const files = () => shell("cd /data/pages && stat -c '%n %u %a %Y' . * && cat *");
+  const write = "mkdir -m 700 /data/pages && cd /data/pages && echo one >a && echo two >'b c'";
+  context.check("writes", await shell(`${write} && chmod 600 a && chown -R ${owner} .`), "");
+  const before = await files();
+  await command(context, "app", "backup", name);
+  await shell("cd /data/pages && rm a && echo changed >'b c' && echo new >d");
+  await deployWithBackups(context, { ...app, files: { ...app.files, "/data/later/file": "new" } });
+  await context.eventually("a mount point after the backup", "new", () =>
+    shell("cat /data/later/file"),
+  );
+  await command(context, "app", "restore", name, "--replace");
+  await becomesReady(context, name);
+  context.check(`files of ${name} with owners, modes and times`, await files(), before);
+}
+
+export const backups: PodDrill = {
+  name: "backups",
+  description: "the rendered Jobs back up the volumes of a running application, and restore them",
+  images: [appImage, resticImage],
+  run: async (context) => {
+    const server = { subject: "CN=bucket", names: [bucketHost] };
+    const { certificatePem, privateKeyPem } = await context.stage.authority.sign(server);
+    await startBucket({ cert: certificatePem, key: privateKeyPem }, drillAddress);
+    await losesAndRestores(context, wiki, 1_000);
+    await losesAndRestores(context, legacy, 33);
+    await remove(context, "wiki", "legacy");
+  },
+};

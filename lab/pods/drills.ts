@@ -1,0 +1,21 @@
+import type { Needs } from "../daemons/prerequisites";
+import { container, jobs, probes, stop } from "./apps";
+import { backups } from "./backups";
+import { nameServers } from "./nameServers";
+import type { PodDrill } from "./podDrill";
+import { vault } from "./vault";
+
+export const podNeeds = {
+  commands: { dig: "bind9-dnsutils" },
+  programs: ["gofakes3"],
+} as const satisfies Needs;
+
+export const drills: readonly PodDrill[] = [
+  container,
+  probes,
+  stop,
+  jobs,
+  backups,
+  nameServers,
+  vault,
+];
