@@ -22,9 +22,13 @@ export function recordLines(settings: Settings, outputs: Json): readonly string[
   );
 }
 
-/** The records that the resolver of the LAN needs for applications with `access: home`, and who can use them. */
-export function homeLines(settings: Settings): readonly string[] {
-  const hostnames = homeHostnames(settings.apps);
+/**
+ * The records that the resolver of the LAN needs for applications with `access: home`, and who can use them.
+ *
+ * @param declared host names of such applications in the run, which also has those of the owner's code
+ */
+export function homeLines(settings: Settings, declared: readonly string[] = []): readonly string[] {
+  const hostnames = [...new Set([...homeHostnames(settings.apps), ...declared])];
   const home = homeAccessOf(settings);
   if (home === undefined || hostnames.length === 0) return [];
   const width = Math.max(...hostnames.map(({ length }) => length + 1));

@@ -1,6 +1,8 @@
 import type { PlannedFeature } from "../../config/features/plan";
 import { type Json, type JsonObject, objectAt, templateText, textAt } from "../../config/json";
+import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
+import { toStrings } from "../../config/values";
 import { splitOffer } from "../../policies/engine/stackFileLine";
 import { fixesIn, offeredSection } from "./fixes";
 import { homeLines, recordLines } from "./records";
@@ -50,6 +52,8 @@ interface Preview {
   readonly outputs: Json;
   /** Whether the stack has the DNS database after the run. */
   readonly hasGalera: boolean;
+  /** Of the applications with `access: home` after the run. */
+  readonly homeHostnames: readonly string[];
 }
 
 const lastPart = (text: string, separator: string): string =>
@@ -148,6 +152,10 @@ function readPreview(log: string): Preview {
       (step) =>
         /^hybrid:.*:GaleraDns$/.test(textAt(step, "type")) && textAt(step, "op") !== "delete",
     ),
+    homeHostnames: steps
+      .filter((step) => textAt(step, "type") === resourceType.app)
+      .map((step) => objectAt(step, "new", "inputs"))
+      .flatMap((app) => (textAt(app, "access") === "home" ? toStrings(app["hostnames"]) : [])),
   };
 }
 
@@ -211,7 +219,7 @@ export function previewReport(
   features: readonly PlannedFeature[] = [],
   settings?: Settings,
 ): string {
-  const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera } =
+  const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera, homeHostnames } =
     readPreview(log);
   if (changes.length + unchangedCount + findings.length + errors.length === 0) return "";
   const groups = [...new Set(changes.map(({ group }) => group))].sort();
@@ -258,7 +266,10 @@ export function previewReport(
       "DNS records to create",
       settings ? recordLines(settings, outputs).map(indented) : [],
     ),
-    ...section("Names to create in your router", settings ? homeLines(settings).map(indented) : []),
+    ...section(
+      "Names to create in your router",
+      settings ? homeLines(settings, homeHostnames).map(indented) : [],
+    ),
     ...section("Cost", cost?.map(indented) ?? []),
     ...section(
       "Failure impact",

@@ -19,6 +19,21 @@ const reportOf = (...events: readonly object[]): string =>
   previewReport("prod", events.map((event) => JSON.stringify(event)).join("\n"));
 
 describe("the report of a preview", () => {
+  it("lists the router's records for an application that only TypeScript declares", () => {
+    const app = (op: string, side: string, name: string, access?: string) =>
+      step(op, "hybrid:app:App", name, {
+        [side]: { inputs: { access, hostnames: [`${name}.example.org`] } },
+      });
+    const log = [
+      app("same", "new", "wiki", "home"),
+      app("create", "new", "blog"),
+      app("delete", "old", "gone", "home"),
+    ].map((event) => JSON.stringify(event));
+    const report = previewReport("prod", log.join("\n"), {}, [], settings());
+    expect(report).toMatch(/in your router\n {2}wiki\.example\.org\. {2}A {2}\d/);
+    expect(report).not.toMatch(/blog|gone/);
+  });
+
   it("groups changes by site and component", () => {
     const report = reportOf(
       step("same", nodeType, "cp-0", { new: { inputs: { site: "vps" } } }),
