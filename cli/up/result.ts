@@ -3,7 +3,7 @@ import path from "node:path";
 import { type Json, objectAt, objectsAt, templateText, textAt } from "../../config/json";
 import { gatewayNames } from "../../config/planning/hostnames";
 import type { CheckResult } from "../doctor/runChecks";
-import { recordLines } from "../preview/records";
+import { homeLines, recordLines } from "../preview/records";
 import { identityFile, passphraseFile } from "../shared/passphrase";
 import { table } from "../shared/table";
 import type { BackupResult } from "./backup";
@@ -70,7 +70,9 @@ function dnsTasks({ settings, stack, outputs, status }: Result): readonly string
   );
   const { certificates, gateway } = settings;
   const hasTls = gatewayNames(settings).length > 0 && gateway.proxy?.tls !== false;
-  const isStaging = hasTls && certificates.environment === "staging" && !certificates.acme;
+  const router = withLines("Create these names in your router:", homeLines(settings));
+  const isStaging =
+    (hasTls || router.length > 0) && certificates.environment === "staging" && !certificates.acme;
   const restart = withLines(
     "Once the names resolve, restart cert-manager, which may otherwise wait half an hour or longer:",
     hasTls && records.length > 0
@@ -79,7 +81,7 @@ function dnsTasks({ settings, stack, outputs, status }: Result): readonly string
   );
   const production = `Browsers do not trust staging certificates. Once they are issued, set hybrid:certificates.environment\nto production in Pulumi.${stack}.yaml, and run 'hybrid up' again.`;
   return [
-    ...(status?.hasCertificates === true ? signed : [...records, ...signed, ...restart]),
+    ...(status?.hasCertificates === true ? signed : [...records, ...signed, ...restart, ...router]),
     ...(isStaging ? [production] : []),
   ];
 }

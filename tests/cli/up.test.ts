@@ -107,6 +107,18 @@ describe("the result", () => {
     );
   });
 
+  it("lists the router's names and the staging certificate of a cluster without public names", () => {
+    const stackFile = exampleText("home")
+      .replace(/ {4}hostnames: .*\n/, "")
+      .concat(
+        "  hybrid:dns: { provider: { name: cloudflare, zones: [example.org] } }\n",
+        "  hybrid:apps: [{ use: jellyfin, hostname: media.example.org, access: home }]\n",
+      );
+    expect(screen(stackFile)).toMatch(
+      /1\. Create these names in your router:\n +media\.example\.org\. {2}A {2}10\.0\.3\.16\n[^]*2\. .*staging/,
+    );
+  });
+
   it("leaves nothing to the owner once production certificates are issued", () => {
     const stackFile = exampleText("one-vps").replace(
       "    email:",
