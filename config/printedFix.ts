@@ -38,7 +38,8 @@ export const printsCommand = (remedy: Remedy, file?: ParsedStackFile): boolean =
     ? file === undefined || remedy.changes.every((change) => commandWorks(change, file))
     : remedy.kind === "secret";
 
-const editFor = ({ path, value, isPlaceholder }: Change): string =>
+/** A change as an edit in words. */
+export const editFor = ({ path, value, isPlaceholder }: Change): string =>
   value === undefined
     ? `remove hybrid:${path}`
     : `set hybrid:${path} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;

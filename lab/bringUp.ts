@@ -8,6 +8,7 @@ import { WatchedClient } from "./kubernetes/watchedClient";
 import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
 import { labTools } from "./labTools";
 import { recoverKilled } from "./recover/recoverLab";
+import { forSourceFile } from "./stackFile/messages";
 import { makeLab, readSource, type Source, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
 import { type ClusterView, awaited, clusterView, isSettled } from "./summary/clusterView";
@@ -75,7 +76,7 @@ async function deploy(
     const { logFile } = lab;
     if (deployment.code !== 0) {
       throw new LabError(
-        `${engineFailure("up", deployment, { logFile, progress })}. ` +
+        `${forSourceFile(engineFailure("up", deployment, { logFile, progress }), record)}. ` +
           `Fix: correct the cause and run '${makeLab(file)}' again, or 'hybrid lab down' to start from the beginning`,
       );
     }
@@ -87,7 +88,7 @@ async function deploy(
     progress.say(
       summary(view, {
         changes: changesOf(deployment.output),
-        warnings: warningsOf(deployment.output),
+        warnings: warningsOf(deployment.output).map((one) => forSourceFile(one, record)),
         logFile: path.relative(root, logFile),
         kubeconfigFile: path.relative(root, kubeconfigFile),
         stackFile: file,

@@ -11,7 +11,7 @@ import { LabError } from "../labError";
 import { type AddressTable, type LabNetworks, onLoopback } from "./loopback";
 
 /** What a lab keeps of the stack file that it runs. */
-interface SourceRecord {
+export interface SourceRecord {
   /** Absent for `Pulumi.lab.yaml`. */
   readonly file?: string | undefined;
   readonly cluster?: string;

@@ -2,12 +2,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, stringify } from "yaml";
+import { ConfigError } from "../../config/configError";
+import { changesFix, editFix, type Fix, settingFix, textFix } from "../../config/fix";
 import { type JsonObject, mergeJson } from "../../config/json";
 import { root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { features } from "../../features";
 import { withHosts } from "../stackFile/endpoints";
 import { onLoopback, refuseRemoteHosts } from "../stackFile/loopback";
+import { forSourceFile } from "../stackFile/messages";
 import { readSource, writeSourceRecord } from "../stackFile/source";
 
 const networks = { publicPrefix: "127.30.0", homePrefix: "127.30.1" };
@@ -124,5 +127,35 @@ describe("the stack file of 'hybrid lab'", () => {
     expect(() => readSource(options)).toThrow(
       "run 'hybrid lab --file Pulumi.prod.yaml' to keep it",
     );
+  });
+});
+
+describe("a refusal of the copy", () => {
+  const record = { file: "examples/mine.yaml", addresses: { "192.168.1.10": "127.30.1.10" } };
+  const refusal = (fix: Fix): string =>
+    new ConfigError([{ path: "nodes", message: "refused", ...fix }], "lab").message;
+  const inLab = "pulumi refresh --stack lab && talosctl -n 127.30.1.10 etcd members";
+
+  it.each([
+    [
+      settingFix("nodes[0].address", "127.30.1.10"),
+      'in examples/mine.yaml, set hybrid:nodes[0].address to "192.168.1.10"',
+    ],
+    [
+      changesFix([{ path: "dns.target" }, { path: "cluster.name", value: "1" }], "wait"),
+      'wait, or in examples/mine.yaml, remove hybrid:dns.target; in examples/mine.yaml, set hybrid:cluster.name to "1"',
+    ],
+    [editFix("restore 127.30.1.10"), "in examples/mine.yaml, restore 192.168.1.10"],
+    [textFix("in line 7 of Pulumi.lab.yaml, remove it"), "in examples/mine.yaml, remove it"],
+    [textFix(inLab), inLab],
+  ])("names the owner's file and addresses in edits only (%#)", (fix, expected) => {
+    expect(forSourceFile(refusal(fix), record)).toBe(
+      `examples/mine.yaml has 1 problem:\n  hybrid:nodes: refused\n    fix: ${expected}`,
+    );
+  });
+
+  it("is unchanged for Pulumi.lab.yaml", () => {
+    const message = refusal(settingFix("cluster.name", "lab"));
+    expect(forSourceFile(message, {})).toBe(message);
   });
 });
