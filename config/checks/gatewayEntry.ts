@@ -1,4 +1,4 @@
-import { removalFix, settingFix } from "../fix";
+import { changesFix, removalFix } from "../fix";
 import { hasSite } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
 import type { Check } from "./check";
@@ -17,7 +17,12 @@ export const gatewayEntry: Check = (settings) => {
     const path = "gateway.proxy.tls";
     const message =
       "expected true in a cluster with a VPS, got false; requests would cross the internet unencrypted";
-    problems.push({ path, message, ...settingFix(path, true) });
+    // Without a proxy in front of the VPS, every client could forge its address in X-Forwarded-For.
+    const fix = changesFix(
+      [{ path: "gateway.proxy" }],
+      "set it to true if your proxy is in front of the VPS",
+    );
+    problems.push({ path, message, ...fix });
   }
   return problems;
 };

@@ -1,7 +1,7 @@
 import { featureKeyOf } from "../features/deployedFeatures";
 import { editFix, settingFix } from "../fix";
 import { valueAt } from "../json";
-import type { Problem } from "../problem";
+import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings, Site } from "../schema";
 import { type DeployedNode, patchValue } from "./deployedNodes";
@@ -171,8 +171,18 @@ export function shapeWarnings(settings: Settings, deployed: DeployedStack): read
   if (deployedSites(deployed)?.entry === "home" && entry.site === "vps") {
     const names = entry.nodes.map(({ name }) => name).join(", ");
     warnings.push(
-      `hybrid:nodes: the Gateway moves to ${names}. Its addresses at home stop serving, and its applications become reachable from the internet (docs/runbooks/grow.md#add-a-vps).`,
+      `hybrid:nodes: the Gateway moves to ${names}. It stops serving at home, and each application without 'access: home' becomes reachable from the internet (docs/runbooks/grow.md#add-a-vps).`,
     );
+    if (settings.dns.target !== undefined) {
+      warnings.push(
+        `hybrid:dns.target: the records still point to ${formatValue(settings.dns.target)}. Fix: remove it, unless it leads to ${names}`,
+      );
+    }
+    if (settings.gateway.proxy !== undefined) {
+      warnings.push(
+        `hybrid:gateway.proxy: clients in the internet can forge their address in X-Forwarded-For. Fix: remove it, unless your proxy is in front of ${names}`,
+      );
+    }
   }
   if (formerBulkSite(settings, deployed) !== undefined) {
     warnings.push(

@@ -209,7 +209,7 @@ describe("validate", () => {
       "plain HTTP to a VPS",
       "vps",
       { gateway: { proxy: { tls: false } }, dns: { target: "192.0.2.80" } },
-      /unencrypted/,
+      /unencrypted.*config rm --path hybrid:gateway.proxy$/,
     ],
     ["an application at a site without nodes", "home", { apps: [app("vps")] }, /^apps\[0\].site/],
     ["the same at home", "vps", { apps: [app("home")] }, /^apps\[0\].site: expected "vps"/],

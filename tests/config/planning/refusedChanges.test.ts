@@ -349,6 +349,20 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
       expect(shapeWarnings(entry, stateOf(entry))).toEqual([]);
     });
 
+    it("warns of the keys that still describe the entry at home", () => {
+      const { dns, gateway, ...others } = withVps(vpsWorker);
+      const entry = {
+        ...others,
+        dns: { ...dns, target: "203.0.113.9" },
+        gateway: { ...gateway, proxy: { hops: 1, tls: true } },
+      };
+      expect(shapeWarnings(entry, stateOf(home)).slice(1)).toEqual([
+        expect.stringContaining('hybrid:dns.target: the records still point to "203.0.113.9"'),
+        expect.stringContaining("hybrid:gateway.proxy: clients in the internet can forge"),
+      ]);
+      expect(shapeWarnings(entry, stateOf(entry))).toEqual([]);
+    });
+
     it("refuses a control plane as the first VPS", () => {
       expect(messagesOf(withVps(newVps), stateOf(home))).toEqual([
         expect.stringContaining("give each VPS 'role: worker'"),
