@@ -107,6 +107,12 @@ function compiled(file) {
 function moduleOf(file) {
   const name = path.relative(root, file);
   if (!isPackage || name.startsWith("..") || !name.endsWith(".ts")) return file;
+  if (!existsSync(path.join(root, "lib"))) {
+    stop(
+      `${path.join(root, "lib")}: does not exist, because npm did not run the build script of the package. ` +
+        "Fix: for a Git URL, run 'npm ci --ignore-scripts=false'. Otherwise install a tarball of 'npm pack --ignore-scripts=false'",
+    );
+  }
   return path.join(root, "lib", name.replace(/\.ts$/, ".js"));
 }
 
