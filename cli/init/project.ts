@@ -55,6 +55,7 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
       ? []
       : [`.gitignore was kept. Add these lines: ${lacking.join(" ")}`];
   }
+  if (name === "plan-guard.yaml") return [];
   // Owners edit these files. Without the package's name, one belongs to something else.
   if (text.includes("hybrid")) return [];
   return [`${name} was kept, but does not use hybrid. Move it away, and run 'hybrid init' again.`];

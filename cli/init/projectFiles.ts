@@ -44,6 +44,11 @@ export const projectFiles: Readonly<Record<string, string>> = {
     '{ "name": "hybrid-cluster-policies", "version": "1.0.0", "private": true, "main": "start.js" }',
   ),
   "policies/start.js": lines('require("hybrid/policies");'),
+  // The pipelines of docs/ci name this file.
+  "plan-guard.yaml": lines(
+    "# Accepted violations of the plan guard. A refused plan prints the entries to add.",
+    "# See node_modules/hybrid/docs/plan-guard.md.",
+  ),
   ".gitignore": lines(
     "node_modules/",
     ".tools/",
@@ -53,6 +58,7 @@ export const projectFiles: Readonly<Record<string, string>> = {
     "# Secrets that commands write here.",
     "/etcd-snapshots/",
     "/export/",
+    "/keys/",
     "identity.txt",
     "kubeconfig",
     "talosconfig",
