@@ -1,4 +1,6 @@
+import path from "node:path";
 import { Command, type CommanderError, InvalidArgumentError, Option } from "commander";
+import { packageDirectory } from "../../config/root";
 import type { CommandDefinition, GroupDefinition, OptionDefinition } from "./definition";
 import { stackOption } from "./options";
 
@@ -92,7 +94,11 @@ export function parseCommandLine(
     })
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .showHelpAfterError("Fix: 'hybrid --help' lists the commands")
-    .addHelpText("after", examplesText(firstExamples("")));
+    .addHelpText("after", examplesText(firstExamples("")))
+    .addHelpText(
+      "after",
+      `\nThe pages that messages name are in ${path.join(packageDirectory, "docs")}`,
+    );
   const byName = new Map([["", program]]);
   for (const entry of table) {
     const names = entry.name.split(" ");

@@ -11,7 +11,7 @@ export const labCommand = defineCommand({
     file: { value: "file", isPath: true, description: "any stack file, in place of --stack" },
     verbose: verboseOption,
   },
-  examples: ["hybrid lab", "hybrid lab --file examples/Pulumi.home.yaml"],
+  examples: ["hybrid lab", "hybrid lab --file ../Pulumi.next.yaml"],
   load: () => import("./run"),
 });
 

@@ -44,7 +44,7 @@ function costLines(plan: Plan, { before, after, staleness, missing }: PlanCost):
       `(${sign}${Math.abs(difference).toFixed(2)} EUR).`,
     ...(staleness === undefined
       ? []
-      : [`\nThe price table is outdated: ${staleness}. Update config/prices/hetzner.ts.`]),
+      : [`\nThe price table is outdated: ${staleness}. Take the newest release of hybrid.`]),
     ...missing.map((item) => `\nNot included in the cost: ${item}.`),
     ...outdatedOrderDates(plan).map(
       (name) =>

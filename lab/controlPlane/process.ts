@@ -50,7 +50,7 @@ export class ControlPlaneProcess {
     this.#child = child;
     this.#startedAt = performance.now();
     child.on("error", ({ message }) => {
-      this.#exited(`${message}. Fix: make setup`);
+      this.#exited(`${message}. Fix: hybrid lab down, then hybrid lab`);
     });
     child.on("exit", (code, signal) => {
       this.#exited(`exited: ${signal ?? `code ${code ?? "unknown"}`}`);

@@ -73,6 +73,9 @@ async function pack(context: DrillContext, owner: Owner, clone: string): Promise
   const publint = path.join(root, "node_modules", ".bin", "publint");
   const { code, output } = await owner.run(clone, publint, "run", tarball, "--strict");
   context.check("publint passes", code === 0 || output, true);
+  const compiled = await owner.outputOf(clone, "tar", "-xzOf", tarball, "package/lib");
+  const forClones = /Fix: (run ')?make (setup|build|lab)\b.*|[uU]pdate config\/.*/g;
+  context.check("fixes that need a clone", compiled.match(forClones) ?? [], []);
   return tarball;
 }
 

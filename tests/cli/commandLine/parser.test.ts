@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
@@ -42,6 +43,11 @@ it.each(["hybrid", "hybrid --help", "hybrid secret --help", "hybrid help state"]
     expect(stdout).toMatch(/Commands:\n {2}\w[^]*Examples:\n {2}hybrid /);
   },
 );
+
+it("names the folder of the manual in its help", () => {
+  const [, folder = ""] = /messages name are in (.+)\n$/.exec(parse("hybrid --help").stdout) ?? [];
+  expect(readdirSync(folder)).toContain("commands.md");
+});
 
 it.each([
   ["hybrid previw", "Did you mean preview?"],
