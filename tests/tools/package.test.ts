@@ -3,7 +3,10 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } fr
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { writeProject } from "../../cli/init/project";
 import { projectFiles } from "../../cli/init/projectFiles";
+import { readOverrides } from "../../cli/planGuard/overrides";
+import { toolsCommand } from "../../cli/tools/definition";
 import { packageDirectory, projectDirectory, root } from "../../config/root";
 import manifest from "../../package.json";
 
@@ -77,6 +80,17 @@ describe("package.json", () => {
     expect(Object.keys(manifest.exports)).toEqual(expect.arrayContaining(entries));
   });
 
+  it("denies the install script of every dependency but Node", () => {
+    const { packages } = JSON.parse(readFileSync(path.join(root, "package-lock.json"), "utf8")) as {
+      readonly packages: Record<string, { readonly hasInstallScript?: true }>;
+    };
+    const expected = Object.entries(packages)
+      .filter(([place, { hasInstallScript }]) => place !== "" && hasInstallScript)
+      .map(([place]) => place.replace(/.*node_modules\//, ""))
+      .map((name) => [name, name === "node"]);
+    expect(manifest.allowScripts).toEqual(Object.fromEntries(expected));
+  });
+
   it("cannot be published under the name, which belongs to another package", () => {
     expect(manifest.private).toBe(true);
   });
@@ -117,7 +131,41 @@ describe("the command of the package", () => {
   });
 });
 
+it("a package that npm has not built names the fix, without a stack trace", () => {
+  for (const name of [
+    "start.js",
+    "tools/typescript.js",
+    "tools/compileCache.js",
+    "tools/quickStart.js",
+  ]) {
+    cpSync(path.join(root, name), path.join(directory, name));
+  }
+  const options = { cwd: directory, encoding: "utf8" } as const;
+  const { status, stderr } = spawnSync(process.execPath, ["start.js", "cli/main.ts"], options);
+  expect(stderr).toMatch(/^.*lib: does not exist.* Fix: .*npm ci --ignore-scripts=false.*\n$/);
+  expect(status).toBe(1);
+});
+
 describe("the project", () => {
+  it("has the overrides that the pipelines of docs/ci name", () => {
+    writeProject(directory);
+    const pipeline = readFileSync(path.join(root, "docs/ci/github-online.yml"), "utf8");
+    const [, name = ""] = /--overrides (\S+)/.exec(pipeline) ?? [];
+    expect(readOverrides(readFileSync(path.join(directory, name)))).toEqual([]);
+  });
+
+  it("hides from Git the secrets that a clone hides", () => {
+    const secrets = (text = ""): string | undefined => /^# Secrets.*\n([^]*)/m.exec(text)?.[1];
+    const ofClone = secrets(readFileSync(path.join(root, ".gitignore"), "utf8"))?.split("\n");
+    expect(ofClone).toContain("/keys/");
+    expect(projectFiles[".gitignore"]?.split("\n")).toEqual(expect.arrayContaining(ofClone ?? []));
+  });
+
+  it("keeps the overrides of a clone without a remark", () => {
+    cpSync(path.join(root, "plan-guard.yaml"), path.join(directory, "plan-guard.yaml"));
+    expect(writeProject(directory).todos).toEqual([]);
+  });
+
   const from = (cwd: string): string => {
     jest.spyOn(process, "cwd").mockReturnValue(path.join(directory, cwd));
     return projectDirectory();
@@ -139,4 +187,10 @@ describe("the project", () => {
     expect(name(projectFiles["Pulumi.yaml"])).toBe("hybrid");
     expect(name(readFileSync(path.join(root, "Pulumi.yaml"), "utf8"))).toBe("hybrid");
   });
+});
+
+it("installs the etcdutl of the runbook without make", () => {
+  const toolsFor = (etcd: boolean) => toolsCommand.needs?.({ etcd } as never).tools;
+  expect(toolsFor(true)).toContain("etcdutl");
+  expect(toolsFor(false)).not.toContain("etcdutl");
 });
