@@ -30,7 +30,7 @@ const legacy: SampleApp = {
 const deployWithBackups = (context: Context, app: SampleApp): Promise<void> =>
   deploy(context, [app], { appBackups: { ...appBackups, cron } });
 
-/** Runs `hybrid app …`, and checks that it succeeds. */
+/** Runs a command of `hybrid app`, and checks that it succeeds. */
 async function command(context: Context, ...args: readonly string[]): Promise<void> {
   const env = { ...process.env, KUBECONFIG: context.stage.kubeconfigFile };
   const { code, output } = await run(process.execPath, [...program("cli/main.ts"), ...args], {
