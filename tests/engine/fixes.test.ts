@@ -30,6 +30,7 @@ let selectedStack = "";
 beforeAll(async () => {
   for (const name of Object.values(directories)) mkdirSync(name);
   writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\nruntime: nodejs\n");
+  writeFileSync(path.join(directory, "package.json"), "{}\n");
   await run("pulumi stack init mine && pulumi stack init selected");
   [salt, selectedStack] = [read("Pulumi.mine.yaml"), read("Pulumi.selected.yaml")];
 });
@@ -77,7 +78,8 @@ it("the printed commands replace secrets in clear", async () => {
   writeFileSync(file, `${text}  hybrid:hcloudToken: hunter2\n  apps:a: hunter2\n${salt}`);
   const problems = printedProblems(read("Pulumi.mine.yaml"));
   expect(problems).toHaveLength(2);
-  for (const { fix } of problems) await run(`echo new | ${fix.slice(fix.indexOf("pulumi "))}`);
+  for (const { fix } of problems)
+    await run(`echo new | ${fix.slice(fix.indexOf("hybrid secret "))}`);
   expect(printedProblems(read("Pulumi.mine.yaml"))).toEqual([]);
   expect(parse(read("Pulumi.mine.yaml"))).toMatchObject(parse(text) as object);
 });
