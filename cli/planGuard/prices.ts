@@ -22,8 +22,16 @@ const valueAt = (value: unknown, path: readonly (string | number)[]): unknown =>
     value,
   );
 
-function hetznerResource({ name, type }: PlannedResource, state: ResourceState): HetznerResource {
-  const sources = state.propertyDependencies["publicNets"] ?? [];
+const addressOf = (state: ResourceState | undefined): unknown =>
+  valueAt(state?.inputs, ["publicNets", 0, "ipv4"]);
+
+function hetznerResource(
+  { name, type, after }: PlannedResource,
+  state: ResourceState,
+): HetznerResource {
+  // An imported server has no dependencies until the next deployment.
+  const keepsAddress = addressOf(state) !== undefined && addressOf(state) === addressOf(after);
+  const sources = (keepsAddress ? after : state)?.propertyDependencies["publicNets"] ?? [];
   return {
     type,
     name,

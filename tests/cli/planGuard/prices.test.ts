@@ -1,0 +1,24 @@
+import { planCost } from "../../../cli/planGuard/prices";
+import { readPlan } from "../../../cli/planGuard/readPlan";
+import { planText, serverType, step, urnOf } from "./plans";
+
+const address = { type: "hcloud:index/primaryIp:PrimaryIp", name: "a", inputs: { type: "ipv4" } };
+const inputsWith = (publicNet: object): Record<string, unknown> => ({
+  serverType: "cpx31",
+  location: "hil",
+  publicNets: [{ ipv4Enabled: true, ...publicNet }],
+});
+
+it.each([
+  ["keeps its address", { ipv4: 7 }, "0.00"],
+  ["had an address of its own", {}, "-0.50"],
+])("prices an imported server that %s", (_, publicNet, difference) => {
+  const server = { type: serverType, name: "cp-0", inputs: inputsWith({ ipv4: 7 }) };
+  // An import records no dependencies.
+  const { oldState } = step({ ...server, inputs: inputsWith(publicNet) });
+  const planned = step({ ...server, propertyDependencies: { publicNets: [urnOf(address)] } });
+  const steps = [step(address), { ...planned, oldState }];
+  const plan = readPlan(planText([address, server], { steps }));
+  const { before, after } = planCost(plan, "2026-11-21");
+  expect((after - before).toFixed(2)).toBe(difference);
+});
