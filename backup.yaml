@@ -1,5 +1,6 @@
 # Remote and recipients of the encrypted state backups. See docs/state-backup.md.
-# cli/backup/settings.ts lists all keys and defaults.
+# cli/backup/settings.ts lists all keys and defaults. After `hybrid init`, the remote is the folder backups/ and the
+# recipient is keys/age-identity.txt, unless you set others here.
 
 # Where the backups are stored: a remote of `rclone config` with a path, or an absolute path.
 # --remote <remote> overrides it for one run. rclone stores the credentials, so add none here.

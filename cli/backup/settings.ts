@@ -3,9 +3,11 @@ import path from "node:path";
 import { z } from "zod";
 import { expectedValue } from "../../config/expectedValue";
 import { isRecord } from "../../config/values";
+import { identityFile } from "../shared/passphrase";
 import { readYaml, schemaProblems, type YamlFile } from "../shared/yamlFile";
 import { BackupSettingsError } from "./backupError";
 import { isRecipient } from "./encryption";
+import { recipientOf } from "./identity";
 
 /** The file beside Pulumi.yaml with the remote and the recipients of the backups. */
 const settingsFile = "backup.yaml";
@@ -52,6 +54,8 @@ const settingsSchema = z.strictObject({
 
 export type Settings = z.output<typeof settingsSchema>;
 
+type Command = "backup" | "list" | "restore";
+
 const fixes = {
   remote: `create a remote with 'rclone config', then set remote in ${settingsFile}, or use --remote <name>:<path> for one run`,
   recipients: "use the public key that this command prints: age-keygen -y identity.txt",
@@ -69,6 +73,22 @@ const withoutEmptyKeys = (value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).filter(([, entry]) => entry !== null))
     : (value ?? {});
 
+/** The folder of a project for its backups, until the owner sets a remote. */
+export const localRemote = (directory: string): string => path.join(directory, "backups");
+
+/** `hybrid init` does not edit the `backup.yaml` of a clone. Its identity fills the keys that the file lacks. */
+async function withDefaults(
+  directory: string,
+  content: unknown,
+  command: Command,
+): Promise<unknown> {
+  const file = identityFile(directory);
+  if (!isRecord(content) || !existsSync(file)) return content;
+  const recipients =
+    content["recipients"] ?? (command === "backup" ? [await recipientOf(directory)] : []);
+  return { remote: localRemote(directory), ...content, recipients };
+}
+
 /**
  * @param options of the command line, which override the file
  * @param command only `backup` needs recipients
@@ -78,12 +98,12 @@ const withoutEmptyKeys = (value: unknown): unknown =>
 export async function loadSettings(
   directory: string,
   options: { readonly remote?: string | undefined },
-  command: "backup" | "list" | "restore",
+  command: Command,
   otherProblems: readonly string[] = [],
 ): Promise<Settings> {
   const file = path.join(directory, settingsFile);
   const yaml = existsSync(file) ? readYaml(readFileSync(file)) : emptyFile;
-  const content = withoutEmptyKeys(yaml.value);
+  const content = await withDefaults(directory, withoutEmptyKeys(yaml.value), command);
   const override = options.remote === undefined || options.remote === "" ? [] : [options.remote];
   const value =
     isRecord(content) && override.length > 0 ? { ...content, remote: override[0] } : content;

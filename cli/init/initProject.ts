@@ -180,11 +180,11 @@ async function writeStack(
       `${stackFileOf(stack)}: exists, and no file is overwritten. Fix: move it away, or keep it and run 'rm ${draft.name}'`,
     );
   }
-  const backups = await writeBackupSettings(directory);
+  await writeBackupSettings(directory);
   await stacks.create(stack, passphrase.text);
   draft.remove();
   const result = { directory, stack, backend: stacks.backend, passphraseSource: passphrase.source };
-  dialog.show(summaryOf({ ...result, todos: [...todos, ...backups.todos] }));
+  dialog.show(summaryOf({ ...result, todos }));
 }
 
 async function start(request: InitRequest): Promise<void> {

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { decodeText } from "../../config/yamlText";
-import { readIdentities } from "../backup/encryption";
+import { recipientOf } from "../backup/identity";
 import { UsageError } from "../commandLine/exitCodes";
 import { identityFile, keysFolder, passphraseFile } from "../shared/passphrase";
 import { createFile } from "./newFile";
@@ -67,10 +67,5 @@ export async function ensureIdentity(directory: string): Promise<string> {
   const file = identityFile(directory);
   const fresh = await generateX25519Identity();
   createFile(file, `# public key: ${await identityToRecipient(fresh)}\n${fresh}\n`, privateMode);
-  const [identity = ""] = await readIdentities(decodeText(readFileSync(file))).catch(
-    (error: unknown) => {
-      throw new Error(`${path.relative(directory, file)}: ${(error as Error).message}`);
-    },
-  );
-  return identityToRecipient(identity);
+  return recipientOf(directory);
 }

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory, projectDirectory } from "../../config/root";
 import { decodeText, parseYaml } from "../../config/yamlText";
+import { localRemote } from "../backup/settings";
 import { UsageError } from "../commandLine/exitCodes";
 import { ensureIdentity } from "./keys";
 import { createFile, isTaken } from "./newFile";
@@ -72,12 +73,12 @@ export function writeProject(directory: string): Written {
   };
 }
 
-/** Generates the age identity and writes `backup.yaml`, unless the backups have a recipient. */
-export async function writeBackupSettings(directory: string): Promise<Written> {
+/** Generates the age identity, unless the backups have a recipient, and writes `backup.yaml`, unless it exists. */
+export async function writeBackupSettings(directory: string): Promise<void> {
   const file = path.join(directory, "backup.yaml");
-  if (existsSync(file) && /^[^#\n]*age1/m.test(textOf(file))) return { created: [], todos: [] };
+  if (existsSync(file) && /^[^#\n]*age1/m.test(textOf(file))) return;
   const recipient = await ensureIdentity(directory);
-  const remote = `remote: ${JSON.stringify(path.join(directory, "backups"))}`;
+  const remote = `remote: ${JSON.stringify(localRemote(directory))}`;
   const lines = [
     "# Where 'hybrid up' stores encrypted backups of the state. A folder is lost with this machine:",
     "# replace it by a remote of 'rclone config', such as gdrive:hybrid-state.",
@@ -86,13 +87,5 @@ export async function writeBackupSettings(directory: string): Promise<Written> {
     "recipients:",
     `  - ${recipient}`,
   ];
-  if (createFile(file, `${lines.join("\n")}\n`)) return { created: ["backup.yaml"], todos: [] };
-  const additions = [
-    `'  - ${recipient}' below 'recipients:'`,
-    ...(valueIn(file, "remote") ? [] : [`the line '${remote}'`]),
-  ];
-  return {
-    created: [],
-    todos: [`backup.yaml was kept. For backups of the state, add ${additions.join(", and ")}.`],
-  };
+  createFile(file, `${lines.join("\n")}\n`);
 }

@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backup/encryption";
 import { loadSettings } from "../../../cli/backup/settings";
 import { Stacks } from "../../../cli/init/backend";
@@ -176,20 +177,20 @@ it("adds only the files of a project to a stack file that was copied", async () 
   expect([read("Pulumi.prod.yaml"), existsSync(at("keys"))]).toEqual(["config: {}\n", false]);
 });
 
-it("keeps the backup.yaml of a clone, and prints the lines that complete it", async () => {
+it("keeps the backup.yaml of a clone, whose backups work without an edit", async () => {
   const { directory } = world();
   const template = readFileSync(path.join(root, "backup.yaml"), "utf8");
   writeFileSync(at("backup.yaml"), template);
-  const { todos } = await writeBackupSettings(directory);
+  await expect(loadSettings(directory, {}, "backup")).rejects.toThrow("2 problems");
+  await writeBackupSettings(directory);
   expect(read("backup.yaml")).toBe(template);
-  const [, recipient = "", remote = ""] =
-    /'( {2}- age1\w+)'.*the line '(.*)'/.exec(todos.join()) ?? [];
-  writeFileSync(
-    at("backup.yaml"),
-    template.replace(/^recipients:$/m, `${remote}\n$&\n${recipient}`),
-  );
-  expect((await loadSettings(directory, {}, "backup")).recipients).toHaveLength(1);
-  expect((await writeBackupSettings(directory)).todos).toEqual([]);
+  const recipients = /age1\w+/.exec(read("keys/age-identity.txt"))?.slice(0, 1);
+  const load = (): Promise<unknown> => loadSettings(directory, {}, "backup");
+  expect(await load()).toMatchObject({ remote: at("backups"), recipients });
+
+  const own = await identityToRecipient(await generateX25519Identity());
+  writeFileSync(at("backup.yaml"), `remote: gdrive:state\nrecipients: [${own}]\n`);
+  expect(await load()).toMatchObject({ remote: "gdrive:state", recipients: [own] });
 });
 
 it("refuses an empty passphrase", () => {
