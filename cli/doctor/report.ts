@@ -17,7 +17,10 @@ export function maskSecrets(text: string, secrets: Iterable<string>): string {
 }
 
 /** The report for a terminal: one line for each result, and the fix below it. */
-export function formatText(results: readonly CheckResult[]): string {
+export function formatText(
+  results: readonly CheckResult[],
+  conclusion: string = conclusions[exitCode(results)],
+): string {
   const rows = results.map(({ check, subject, outcome, seen }) => [
     labels[outcome],
     check,
@@ -30,7 +33,7 @@ export function formatText(results: readonly CheckResult[]): string {
     const isLast = fix !== results[index + 1]?.fix;
     return [lines[index] ?? "", ...(fix !== undefined && isLast ? [`           fix: ${fix}`] : [])];
   });
-  return [...body, "", conclusions[exitCode(results)], ""].join("\n");
+  return [...body, "", conclusion, ""].join("\n");
 }
 
 /** The report for `--json`. */

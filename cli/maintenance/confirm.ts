@@ -6,6 +6,11 @@ export async function confirm(question: string, signal: AbortSignal): Promise<bo
   if (!process.stdin.readableEnded) {
     const lines = createInterface({ input: process.stdin, signal });
     for await (const line of lines) {
+      // Enter during a long phase is no answer.
+      if (process.stdin.isTTY && line.trim() === "") {
+        process.stdout.write("[yes/no] ");
+        continue;
+      }
       lines.close();
       return /^y(es)?$/i.test(line.trim());
     }

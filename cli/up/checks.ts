@@ -1,28 +1,16 @@
 import { once } from "node:events";
-import { formatValue } from "../../config/problem";
-import { UsageError } from "../commandLine/exitCodes";
 import type { CheckContext } from "../doctor/checkContext";
 import { checksFor } from "../doctor/checks";
 import { formatText, maskSecrets } from "../doctor/report";
 import { type CheckResult, runChecks } from "../doctor/runChecks";
+import { skippable } from "./definition";
 
-/** A deployment can succeed without them, such as while a Proxmox host is down. */
-const skippable = ["hetzner", "proxmox", "hosts", "clock"];
 /** The checks that can pass before a first deployment. */
 const required = ["secrets", "lock", ...skippable];
 /** Pulumi Cloud has no lock files, and not every server sends its time. */
 const mayBeUnknown = ["lock", "clock"];
 /** `hybrid up` installs the tools, refuses placeholders, renews the certificates and backs up the state. */
 const covered = ["versions", "placeholders", "certificates", "state-backup"];
-
-/** @throws UsageError for a check that `--skip-check` does not take */
-export function requireSkippable(names: readonly string[]): void {
-  const other = names.find((name) => !skippable.includes(name));
-  if (other === undefined) return;
-  throw new UsageError(
-    `--skip-check: expected a check that can be skipped, got ${formatValue(other)}. Fix: use one of ${skippable.join(", ")}`,
-  );
-}
 
 export const stopsDeployment = ({ check, outcome }: CheckResult): boolean =>
   required.includes(check) &&
@@ -64,5 +52,6 @@ export async function checkRequirements(
   // Without the secrets, every check of a vendor repeats their error.
   const ofSecrets = stopping.filter(({ check }) => check === "secrets");
   const shown = ofSecrets.length > 0 ? ofSecrets : stopping;
-  throw new Error(maskSecrets(formatText(shown), secrets).trimEnd());
+  const text = formatText(shown, "These checks must pass first. Nothing was deployed.");
+  throw new Error(maskSecrets(text, secrets).trimEnd());
 }

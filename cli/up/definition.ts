@@ -1,6 +1,9 @@
 import { defineCommand } from "../commandLine/definition";
 import { verboseOption, yesOption } from "../commandLine/options";
 
+/** A deployment can succeed without these checks, such as while a Proxmox host is down. */
+export const skippable = ["hetzner", "proxmox", "hosts", "clock"];
+
 export const upCommand = defineCommand({
   name: "up",
   summary: "check, preview and deploy the stack, then write its credentials and back up its state",
@@ -13,7 +16,8 @@ export const upCommand = defineCommand({
     skipCheck: {
       value: "check",
       repeats: true,
-      description: "deploy although this check fails: hetzner, proxmox, hosts or clock",
+      choices: skippable,
+      description: "deploy although this check fails",
     },
     verbose: verboseOption,
   },

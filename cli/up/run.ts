@@ -7,7 +7,6 @@ import { createContext } from "../doctor/createContext";
 import { confirm } from "../maintenance/confirm";
 import { Progress } from "../shared/progress";
 import { backUpState } from "./backup";
-import { requireSkippable } from "./checks";
 import { clusterStatus } from "./cluster";
 import type { UpContext } from "./context";
 import { deploy } from "./deploy";
@@ -67,7 +66,6 @@ async function finish(context: UpContext, { hasChanges, findings }: Prepared): P
 
 export async function run(invocation: UpInvocation): Promise<number> {
   const { options, interruption } = invocation;
-  requireSkippable(options.skipCheck);
   const beforeDeployment = (error: unknown): never => {
     if (!interruption.aborted || error instanceof LeftoverError) throw error;
     throw new Error("interrupted: nothing was deployed", { cause: error });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { CheckResult } from "../../cli/doctor/runChecks";
 import { readPlan } from "../../cli/planGuard/readPlan";
-import { requireSkippable, stopsDeployment } from "../../cli/up/checks";
+import { stopsDeployment } from "../../cli/up/checks";
 import { guardPlan } from "../../cli/up/guard";
 import { changedInputs, projectInputs } from "../../cli/up/inputs";
 import { type Result, resultScreen } from "../../cli/up/result";
@@ -36,12 +36,6 @@ describe("the doctor's checks", () => {
     ["copies", "problem", false],
   ])("%s with the outcome %s stops a deployment: %s", (check, outcome, stops) => {
     expect(stopsDeployment({ check, outcome, subject: "", seen: "" })).toBe(stops);
-  });
-
-  it("can be skipped, but not that of the lock", () => {
-    expect(() => {
-      requireSkippable(["hosts", "lock"]);
-    }).toThrow('--skip-check: expected a check that can be skipped, got "lock"');
   });
 });
 
