@@ -2,6 +2,7 @@ import { parseArgs } from "node:util";
 import { messageOf } from "../../config/messageOf";
 import { exitCodes } from "../commandLine/exitCodes";
 import { runMain } from "../shared/command";
+import { useStoredPassphrase } from "../shared/passphrase";
 import { BackupError } from "./backupError";
 import { runBackup, runList, runRestore } from "./run";
 
@@ -41,6 +42,7 @@ runMain(async () => {
   const { command = "", stack = "", ...values } = parseArguments(process.argv.slice(2));
   const run = Object.entries(commands).find(([name]) => name === command)?.[1];
   if (run === undefined) throw new BackupError(`unknown command, got '${command}'\n${usage}`);
+  useStoredPassphrase(stack);
   const options = { ...values, forgetPending: values["forget-pending"] ?? false };
   const code = await run({ directory: process.cwd(), stack, options });
   return code === exitCodes.incomplete ? 2 : code;

@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import { exitCodes } from "../commandLine/exitCodes";
 import { runMain } from "../shared/command";
+import { useStoredPassphrase } from "../shared/passphrase";
 import { run } from "./run";
 
 /*
@@ -16,6 +17,7 @@ async function main(): Promise<number> {
       only: { type: "string", multiple: true, default: [] },
     },
   });
+  useStoredPassphrase(values.stack);
   const code = await run({ directory: process.cwd(), stack: values.stack, options: values });
   return code === exitCodes.incomplete ? 2 : code;
 }

@@ -1,6 +1,7 @@
 import { projectDirectory } from "../../config/root";
 import { StackFileError, stackNames } from "../../config/stackFile";
 import { runMain } from "../shared/command";
+import { useStoredPassphrase } from "../shared/passphrase";
 import { timedPreview } from "./run";
 
 /*
@@ -15,6 +16,7 @@ function main([stack, ...words]: readonly string[]): Promise<number> {
       `stack: missing. Fix: hybrid preview --stack <name>, with one of ${stackNames(root).join(", ")}`,
     );
   }
+  useStoredPassphrase(stack);
   const options = words.filter((word) => word !== "--live");
   return timedPreview({ root, stack, options }, words.includes("--live"));
 }

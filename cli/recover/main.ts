@@ -1,4 +1,5 @@
 import { runMain } from "../shared/command";
+import { useStoredPassphrase } from "../shared/passphrase";
 import { run } from "./run";
 
 /* Alias of `hybrid recover`: `node start.js cli/recover/main.ts <stack>`. */
@@ -6,5 +7,6 @@ import { run } from "./run";
 runMain(() => {
   const [stack] = process.argv.slice(2);
   if (stack === undefined) throw new Error("stack: missing. Fix: hybrid recover --stack <name>");
+  useStoredPassphrase(stack);
   return run({ stack });
 });

@@ -1,4 +1,5 @@
 import { command } from "../shared/command";
+import { useStoredPassphrase } from "../shared/passphrase";
 import { run } from "./run";
 import { type Options, switches } from "./switches";
 
@@ -22,5 +23,6 @@ command((interruption) => {
     throw new Error(`NODE: missing. Fix: hybrid replace-node <node> --stack ${stack}`);
   }
   const options = Object.fromEntries(switches.map(({ name, variable }) => [name, isSet(variable)]));
+  useStoredPassphrase(stack);
   return run({ stack, args: [node], options: options as Options, interruption });
 });

@@ -56,7 +56,7 @@ In a clone, \`make help\` lists targets that are aliases of these commands. \`ma
 \`hybrid state restore --stack mine --replace\`. They differ in these points:
 
 - The default stack is \`prod\`. \`make lab\` deploys \`Pulumi.lab.yaml\`, and \`make state-backup\` backs up all stacks.
-- They read no file in \`keys/\`, and make replaces their exit codes by its own.
+- They do not ask for the passphrase, and make replaces their exit codes by its own.
 - A switch, such as \`YES\`, \`LIVE\` or \`REPLACE\`, is on with \`1\`, \`yes\` or \`true\`, and off with \`0\`, \`no\` or \`false\`, in any letter
   case. An empty switch has its default. Any other value stops make before it runs anything. \`TYPES=0\` is \`--skip-types\`.
 - A switch counts only after the target. make reports and ignores a switch in the environment.

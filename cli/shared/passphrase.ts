@@ -1,7 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { PassphraseCipher } from "../../config/passphraseCipher";
+import { projectDirectory } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
+import { stackNames } from "../../config/stackNames";
 import { decodeText, parseYaml } from "../../config/yamlText";
 
 /** The folder of a project with the keys that `hybrid init` generates. Git ignores it. */
@@ -16,6 +18,8 @@ export const identityFile = (directory: string): string =>
 
 const variable = "PULUMI_CONFIG_PASSPHRASE";
 
+const textOf = (file: string): string => decodeText(readFileSync(file)).trim();
+
 /** Whether a passphrase belongs to the `encryptionsalt` of a stack file. */
 export const isPassphraseOf = (encryptionSalt: string, passphrase: string): boolean =>
   new PassphraseCipher(passphrase, encryptionSalt).isCorrect;
@@ -26,6 +30,7 @@ async function ask(stack: string, salt: string, signal: AbortSignal): Promise<st
     message: `Passphrase of the stack ${stack}`,
     output: process.stderr,
     signal,
+    clearOnError: true,
     validate: (text = "") => (isPassphraseOf(salt, text) ? undefined : "Incorrect passphrase."),
   });
   if (typeof answer === "string") return answer;
@@ -35,8 +40,38 @@ async function ask(stack: string, salt: string, signal: AbortSignal): Promise<st
 }
 
 /**
- * Gives the passphrase of a stack to the Pulumi commands of this process. Its sources, in this order: Pulumi's
- * variables, the file in `keys/`, a question on a terminal. A stack with another secrets provider needs none.
+ * Gives the passphrase in `keys/` to the Pulumi commands of this process, unless one of Pulumi's variables is set.
+ *
+ * @returns whether they have a passphrase
+ */
+export function useStoredPassphrase(stack: string, directory = projectDirectory()): boolean {
+  if (process.env[variable] !== undefined || process.env[`${variable}_FILE`]) return true;
+  const file = passphraseFile(directory, stack);
+  if (!existsSync(file)) return false;
+  process.env[variable] = textOf(file);
+  return true;
+}
+
+function saltOf(directory: string, stack: string): string | undefined {
+  const salt = parseYaml(readStackFile(directory, stack)).document.get("encryptionsalt");
+  return typeof salt === "string" ? salt : undefined;
+}
+
+/** The variables of a shell can belong to another stack. They are dropped if the file in `keys/` is correct. */
+function dropOtherPassphrase(directory: string, stack: string): void {
+  const { env } = process;
+  const file = passphraseFile(directory, stack);
+  const isSet = env[variable] !== undefined || Boolean(env[`${variable}_FILE`]);
+  if (!isSet || !existsSync(file) || !stackNames(directory).includes(stack)) return;
+  if (env[variable] === textOf(file)) return;
+  const salt = saltOf(directory, stack);
+  if (salt === undefined || !isPassphraseOf(salt, textOf(file))) return;
+  for (const name of [variable, `${variable}_FILE`]) Reflect.deleteProperty(env, name);
+}
+
+/**
+ * Gives the passphrase of a stack to the Pulumi commands of this process. Its sources, in this order: the
+ * file in `keys/` if it is correct, Pulumi's variables, a question on a terminal. A stack with another secrets provider needs none.
  *
  * @throws Error if there is no source
  */
@@ -45,14 +80,11 @@ export async function ensurePassphrase(
   stack: string,
   interruption: AbortSignal,
 ): Promise<void> {
-  if (process.env[variable] !== undefined || process.env[`${variable}_FILE`]) return;
+  dropOtherPassphrase(directory, stack);
+  if (useStoredPassphrase(stack, directory)) return;
   const file = passphraseFile(directory, stack);
-  if (existsSync(file)) {
-    process.env[variable] = decodeText(readFileSync(file)).trim();
-    return;
-  }
-  const salt = parseYaml(readStackFile(directory, stack)).document.get("encryptionsalt");
-  if (typeof salt !== "string") return;
+  const salt = saltOf(directory, stack);
+  if (salt === undefined) return;
   if (!process.stdin.isTTY) {
     throw new Error(
       `${variable}: is not set, and ${path.relative(directory, file)} does not exist. ` +

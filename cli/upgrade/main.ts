@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { command } from "../shared/command";
+import { useStoredPassphrase } from "../shared/passphrase";
 import { run } from "./run";
 
 /* Alias of `hybrid upgrade`: `node start.js cli/upgrade/main.ts [option…] [stack]`. */
@@ -9,5 +10,7 @@ const flag = { type: "boolean", default: false } as const;
 command((interruption) => {
   const options = { yes: flag, gpu: flag, abandon: flag, verbose: flag };
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  return run({ stack: positionals[0] ?? "prod", options: values, interruption });
+  const [stack = "prod"] = positionals;
+  useStoredPassphrase(stack);
+  return run({ stack, options: values, interruption });
 });

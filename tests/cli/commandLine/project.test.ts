@@ -76,6 +76,7 @@ it("gives the lab a copy of the stack, but its own stack as it is written", () =
 
 it.each([
   ["doctor --jsno", "Did you mean --json?"],
+  ["up --skip-check hosts --skip-check lock", "Fix: use one of hetzner, proxmox, hosts, clock"],
   ["secret list --stack mien", "Pulumi.mien.yaml does not exist"],
   ["plan-guard missing.json", "missing.json: cannot be read"],
   ["state backups", "backup.yaml: remote"],
@@ -84,6 +85,13 @@ it.each([
   const { status, stderr } = hybrid(line);
   expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);
   expect(stderr).not.toMatch(/^ +at /m);
+});
+
+it("the alias of a make target reads the passphrase in keys/", () => {
+  pulumi("stack", "select", "--create", "mine");
+  const args = [...program("cli/credentials/main.ts"), "mine"];
+  const { stderr } = spawnSync(process.execPath, args, { cwd: project, env, encoding: "utf8" });
+  expect(stderr).toContain("Fix: hybrid up --stack mine");
 });
 
 describe("hybrid secret", () => {

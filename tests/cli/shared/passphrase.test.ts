@@ -40,8 +40,18 @@ describe("the passphrase without a terminal", () => {
     expect(await ensure()).toBe("recorded");
   });
 
-  it("comes from the variable first, also if that is empty", async () => {
-    save("recorded");
+  it.each(["PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"])(
+    "comes from its file if %s belongs to another stack",
+    async (name) => {
+      save("recorded");
+      process.env[name] = "other";
+      await ensure();
+      expect(process.env).toEqual({ PULUMI_CONFIG_PASSPHRASE: "recorded" });
+    },
+  );
+
+  it("comes from the variable if the file is outdated, also if that is empty", async () => {
+    save("earlier");
     process.env["PULUMI_CONFIG_PASSPHRASE"] = "";
     expect(await ensure()).toBe("");
   });
