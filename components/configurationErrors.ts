@@ -34,7 +34,7 @@ export const foreignMachineHook = (
       "Fix: talosctl --talosconfig <file of the other cluster> " +
       `-e ${ip} -n ${ip} reset --graceful=false --reboot ` +
       "--system-labels-to-wipe STATE --system-labels-to-wipe EPHEMERAL, " +
-      "then run 'pulumi up' again. Without that talosconfig: docs/runbooks/replace-nodes.md.",
+      "then run 'hybrid up' again. Without that talosconfig: docs/runbooks/replace-nodes.md.",
   );
 
 /** Reports a change that needs a reboot, for a node that may not reboot automatically. */
@@ -49,5 +49,5 @@ export const rejectedRebootHook = (
     (ip) =>
       `${nodeName} (${ip}): this change needs a reboot and was not applied, because the GPU may not ` +
       "work after a reboot. Fix: when the node may reboot, set 'gpu.allowReboot: true' for it in the " +
-      "stack file, run 'pulumi up' again, and remove the setting.",
+      "stack file, run 'hybrid up' again, and remove the setting.",
   );

@@ -114,7 +114,7 @@ const rules = {
   "cluster.talosVersion": upgrade,
   "cluster.kubernetesVersion": {
     ...upgrade,
-    note: "`pulumi up` applies a patch release node by node.",
+    note: "`hybrid up` applies a patch release node by node.",
   },
   "cluster.core": {
     ...inPlace,

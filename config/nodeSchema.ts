@@ -96,7 +96,7 @@ const gpu = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      "Whether `pulumi up` can reboot this node. Otherwise a change that needs a reboot fails, because the GPU may not work after a reset.",
+      "Whether `hybrid up` can reboot this node. Otherwise a change that needs a reboot fails, because the GPU may not work after a reset.",
     ),
 });
 

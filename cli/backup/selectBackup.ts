@@ -104,7 +104,7 @@ export function requireRestorable(
     [
       "the backup contains pending operations of an interrupted run:",
       ...pending.map((operation) => `  ${operation}`),
-      "'pulumi stack import' drops them. 'hybrid recover' then finds resources that exist, so run it before 'pulumi up'. Fix:",
+      "'pulumi stack import' drops them. 'hybrid recover' then finds resources that exist, so run it before 'hybrid up'. Fix:",
       `  hybrid state restore --stack ${stack} --forget-pending && hybrid recover --stack ${stack}`,
     ].join("\n"),
   );

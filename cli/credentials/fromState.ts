@@ -51,7 +51,7 @@ const nodeSchema = z.object({ hostname: z.string(), address: z.string() });
 
 const notDeployed = (stack: string, missing: string): Error =>
   new Error(
-    `${stack}: the state has ${missing}. Fix: pulumi up --stack ${stack} --policy-pack policies. ` +
+    `${stack}: the state has ${missing}. Fix: hybrid up --stack ${stack}. ` +
       "If the stack was deployed before: docs/runbooks/lost-state.md",
   );
 

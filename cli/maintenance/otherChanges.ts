@@ -32,7 +32,7 @@ export function otherChanges(
       : [
           `Pulumi.${name}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a run for one node cannot apply. ` +
             `Fix: undo that edit until '${command}' has ended, or first apply it alone: ` +
-            `pulumi up --stack ${name} --policy-pack policies`,
+            `hybrid up --stack ${name}`,
         ];
   return [...refusal("removes", outermost), ...refusal("adds", urnsIn(output, addition))];
 }

@@ -4,7 +4,7 @@ import { kubernetesApi } from "./kubernetesApi";
 import type { FindNumber } from "./vendors";
 
 const foreignCluster = (node: string): string =>
-  `${node}: a cluster is running whose machine secrets are not those of the state. Do not run 'pulumi up'. ` +
+  `${node}: a cluster is running whose machine secrets are not those of the state. Do not run 'hybrid up'. ` +
   "Fix: restore a backup of the state, or the machine secrets from a control plane: docs/runbooks/lost-state.md";
 
 const unresponsiveApi = (node: string): string =>

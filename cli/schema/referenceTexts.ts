@@ -65,7 +65,7 @@ export const ruleDescriptions = `The column \`change\` gives the rule of each ke
 
 | rule | meaning |
 | --- | --- |
-| In place | \`pulumi up\` applies the change. No node restarts. Pods that use the key may restart. |
-| Node by node | \`pulumi up\` changes one node, or one pod of Galera, Vault or PowerDNS, at a time. It stops if that one does not become ready. |
+| In place | \`hybrid up\` applies the change. No node restarts. Pods that use the key may restart. |
+| Node by node | \`hybrid up\` changes one node, or one pod of Galera, Vault or PowerDNS, at a time. It stops if that one does not become ready. |
 | By \`hybrid upgrade\` | Only [the upgrade command](upgrades.md) installs the change on running nodes. |
-| Refused | The preview and \`pulumi up\` stop before they change a resource. They print the steps, and the command that restores the value. |`;
+| Refused | The preview and \`hybrid up\` stop before they change a resource. They print the steps, and the command that restores the value. |`;

@@ -24,7 +24,7 @@ export async function rejectUnfinishedRestore(api: Connection, app: string): Pro
   if (valueAt(await read(api, deploymentPath(app)), "spec", "replicas") !== 0) return;
   throw new Error(
     `application '${app}': its restore is running or was interrupted, so its files may be incomplete. ` +
-      `Fix: complete 'hybrid app restore ${app}', then run 'pulumi up' again`,
+      `Fix: complete 'hybrid app restore ${app}', then run 'hybrid up' again`,
   );
 }
 

@@ -25,18 +25,18 @@ const consequences: Readonly<Record<GatePhase, string>> = {
   bootstrap: "The cluster is bootstrapped; no other control plane was configured",
   "before-join": "It was not configured",
   "after-join":
-    "It is configured but has not joined; the next 'pulumi up' does not configure it again",
+    "It is configured but has not joined; the next 'hybrid up' does not configure it again",
   "before-change": "It was not changed",
   "after-change":
     "It was changed, and the control planes did not become ready again; " +
-    "the next 'pulumi up' does not repeat the change",
+    "the next 'hybrid up' does not repeat the change",
 };
 
 const sentences = (parts: readonly (string | false)[]): string =>
   parts.filter((part) => part !== false).join(". ");
 
 function fixes(
-  { phase, nodeName, updateCommand, command = "pulumi up" }: GateRequest,
+  { phase, nodeName, updateCommand, command = "hybrid up" }: GateRequest,
   blockers: GateBlockers,
 ): string {
   const { notReady, membersUnknown, withoutEtcd } = blockers;

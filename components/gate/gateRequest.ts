@@ -37,7 +37,7 @@ export interface GateRequest extends GateSettings {
   readonly clients: StatusClients;
   /** Returns the command that updates one control plane alone. */
   readonly updateCommand: (name: string) => string;
-  /** The command to repeat after a failure; default: `pulumi up`. */
+  /** The command to repeat after a failure; default: `hybrid up`. */
   readonly command?: string;
   /** Ends the wait. */
   readonly signal?: AbortSignal;

@@ -50,6 +50,6 @@ export async function rejectSecondBootstrap(
   throw new Error(
     "this cluster was bootstrapped before, but the Pulumi state does not contain the bootstrap: etcd runs on " +
       `${running.join(", ")}. Nothing was changed. Fix: run 'hybrid recover --stack ${stack}', ` +
-      "then 'pulumi up' again.",
+      "then 'hybrid up' again.",
   );
 }

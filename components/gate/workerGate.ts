@@ -68,7 +68,7 @@ export async function awaitWorker(request: WorkerRequest): Promise<void> {
       throw new Error(
         `${nodeName}: not ready within ${timeoutSeconds} s after its change: ${problem}. This run changes no other node. ` +
           `Fix: check 'talosctl -n ${address} service kubelet'. If the change is the cause, revert it in the stack file ` +
-          "before you run 'pulumi up' again, which would continue with the next worker.",
+          "before you run 'hybrid up' again, which would continue with the next worker.",
       );
     }
     if (elapsed - loggedAt >= progressSeconds) {

@@ -36,7 +36,7 @@ function hetznerImage(
   if (image.source === "iso" && image.attached) {
     void pulumi.log.warn(
       `hybrid:${isoSetting}: the ISO ${image.name} is attached to new VPS. An installed node that boots ` +
-        `the ISO halts. Fix: after the nodes have joined, ${changeCommand({ path: isoSetting, value: false })}, then 'pulumi up'.`,
+        `the ISO halts. Fix: after the nodes have joined, ${changeCommand({ path: isoSetting, value: false })}, then 'hybrid up'.`,
       opts.parent,
     );
     return { image: placeholderImage, iso: image.name };
@@ -46,7 +46,7 @@ function hetznerImage(
       image: placeholderImage,
       creationError:
         `hybrid:${isoSetting}: a new VPS needs the ISO, got false. Fix: ` +
-        `${changeCommand({ path: isoSetting, value: true })}, then 'pulumi up' again. Existing VPS do not change.`,
+        `${changeCommand({ path: isoSetting, value: true })}, then 'hybrid up' again. Existing VPS do not change.`,
     };
   }
   if (image.id !== undefined) return { image: String(image.id) };

@@ -18,7 +18,7 @@ export const awaitImageBuild = (name: string): pulumi.ErrorHook =>
     if (errors.length >= maxAttempts) {
       console.error(
         `${name}: the Image Factory has not built this image within ${maxAttempts} attempts. ` +
-          "Fix: run 'pulumi up' again later; the factory keeps finished images.",
+          "Fix: run 'hybrid up' again later; the factory keeps finished images.",
       );
       return false;
     }

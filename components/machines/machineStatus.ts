@@ -19,7 +19,7 @@ export const serverWarnings = (
     .filter(({ name, status }) => status === "off" && nodes.some((node) => node.name === name))
     .map(
       ({ name }) =>
-        `${name}: the server is switched off, and 'pulumi up' does not start it. Fix: hcloud server poweron ${name}`,
+        `${name}: the server is switched off, and 'hybrid up' does not start it. Fix: hcloud server poweron ${name}`,
     );
 
 interface VmContext {

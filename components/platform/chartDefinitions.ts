@@ -19,7 +19,7 @@ async function download(entry: InstalledChart, directory: string): Promise<void>
   );
   const failure = (reason: string): Error =>
     new Error(
-      `${name} ${version}: cannot download its CRDs: ${reason}, then run 'pulumi up' again`,
+      `${name} ${version}: cannot download its CRDs: ${reason}, then run 'hybrid up' again`,
     );
   const { code, stderr } = await run(
     "helm",
@@ -69,7 +69,7 @@ export async function applyDefinitions(api: Connection, chart: InstalledChart): 
       } catch (error) {
         throw new Error(
           `${chart.name} ${chart.version}: cannot apply the CRD ${name}: ${messageOf(error)}. ` +
-            "Fix: follow the chart's upgrade notes, then run 'pulumi up' again",
+            "Fix: follow the chart's upgrade notes, then run 'hybrid up' again",
           { cause: error },
         );
       }

@@ -53,7 +53,7 @@ export function versionChange(
     const upgrade = `hybrid upgrade --stack ${stack}`;
     const obstacle = versionObstacle(old, wanted);
     return obstacle === undefined
-      ? `hybrid:${key}: 'pulumi up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`
+      ? `hybrid:${key}: 'hybrid up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`
       : `hybrid:${key}: ${obstacle}, ${got}. Fix: ${changeCommand({ path: key, value: old }, stack)}, or set the next minor version and run '${upgrade}'`;
   }
   return undefined;

@@ -89,7 +89,7 @@ export async function restartOutdatedPods(api: Connection, flavor: Flavor): Prom
     } else if (waiting.length > 0 && seconds >= timeoutSeconds) {
       throw new Error(
         `Vault: ${waiting.join(", ")} not ready after ${timeoutSeconds} s, so no other pod restarts. ` +
-          `Fix: find the cause with 'kubectl -n ${vaultNamespace} describe pod ${waiting.join(" ")}', then run 'pulumi up' again`,
+          `Fix: find the cause with 'kubectl -n ${vaultNamespace} describe pod ${waiting.join(" ")}', then run 'hybrid up' again`,
       );
     } else if (waiting.length > 0 && seconds % 20 === 19) {
       console.error(`Vault: waiting for ${waiting.join(", ")}`);

@@ -35,7 +35,7 @@ export function namespaceHandovers(settings: Settings, resources: JsonObject): r
       if (path === undefined) return [];
       const message = `needs the namespace ${formatValue(name)}, which the deployed application of that name still has`;
       const fix = textFix(
-        `leave hybrid:${path} off until 'pulumi up' has removed or renamed the application`,
+        `leave hybrid:${path} off until 'hybrid up' has removed or renamed the application`,
       );
       return [{ path, message, ...fix }];
     }

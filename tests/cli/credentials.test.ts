@@ -67,7 +67,7 @@ describe("hybrid credentials", () => {
     };
     const resources = nodes.length === 0 ? [] : [secrets, ...nodes];
     const create = () => filesFromState("prod", settings(), { deployment: { resources } }, now);
-    expect(create).toThrow(`prod: the state has ${missing}. Fix: pulumi up --stack prod`);
+    expect(create).toThrow(`prod: the state has ${missing}. Fix: hybrid up --stack prod`);
   });
 });
 

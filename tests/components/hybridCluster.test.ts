@@ -452,7 +452,7 @@ describe("the boot image of a VPS", () => {
     if (!pulumi.ResourceHook.isInstance(hook)) throw new Error("no hook before the creation");
     expect(hook.opts).toEqual({ onDryRun: true });
     expect(() => hook.callback({} as pulumi.ResourceHookArgs)).toThrow(
-      "Fix: pulumi config set --path hybrid:sites.vps.image.attached true, then 'pulumi up' again.",
+      "Fix: pulumi config set --path hybrid:sites.vps.image.attached true, then 'hybrid up' again.",
     );
   });
 

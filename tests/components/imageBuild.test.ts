@@ -31,7 +31,7 @@ describe("the download of a disk image", () => {
 
   it("fails with a fix after eight attempts", () => {
     expect(isRetried(...Array.from({ length: 8 }, () => timeoutError))).toBe(false);
-    expect(printed).toEqual([expect.stringContaining("Fix: run 'pulumi up' again later")]);
+    expect(printed).toEqual([expect.stringContaining("Fix: run 'hybrid up' again later")]);
   });
 
   it("is not retried after other errors", () => {

@@ -69,7 +69,7 @@ async function run({ directory, outputs, now, stack }: CheckContext): Promise<re
     return [
       checkExpiry(`${name} of the stack`, client, {
         ...limit,
-        fix: `pulumi up --stack ${stack} --policy-pack policies`,
+        fix: `hybrid up --stack ${stack}`,
       }),
       // The saved file can be invalid, belong to another cluster, or have a token instead.
       ...(saved?.authority === authority && saved.client !== ""

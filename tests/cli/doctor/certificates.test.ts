@@ -51,7 +51,7 @@ describe("the check of certificates", () => {
     const [client] = await check(after(276));
     expect(client).toMatchObject({
       outcome: "problem",
-      fix: "pulumi up --stack test --policy-pack policies",
+      fix: "hybrid up --stack test",
     });
     expect((await check(after(400)))[0]?.seen).toBe(`expired on ${day(after(365))}`);
   });

@@ -313,16 +313,16 @@ describe("the error of a gate", () => {
         "If wrong settings broke a node, correct them and update that node alone: update c. " +
         "If a machine is lost, remove its etcd member: " +
         "c: 'talosctl -n <a ready control plane> etcd remove-member cc'. " +
-        "Then run 'pulumi up' again.",
+        "Then run 'hybrid up' again.",
     );
   });
 
   it.each<{ phase: GatePhase; consequence: string }>([
     { phase: "bootstrap", consequence: "no other control plane was configured" },
     { phase: "before-join", consequence: "It was not configured" },
-    { phase: "after-join", consequence: "'pulumi up' does not configure it again" },
+    { phase: "after-join", consequence: "'hybrid up' does not configure it again" },
     { phase: "before-change", consequence: "It was not changed" },
-    { phase: "after-change", consequence: "'pulumi up' does not repeat the change" },
+    { phase: "after-change", consequence: "'hybrid up' does not repeat the change" },
   ])("contains the state of the control plane $phase", async ({ phase, consequence }) => {
     const clients = cluster({ ready: [] });
     await expect(gateErrorOf({ phase, clients })).resolves.toContain(consequence);

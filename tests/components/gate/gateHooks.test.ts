@@ -184,7 +184,7 @@ describe("GateHooks", () => {
     await serve(["cp-1"], ["cp-1"]);
     const message = await run("cp-0", "second bootstrap");
     expect(message).toContain("etcd runs on cp-1 (127.62.0.2). Nothing was changed");
-    expect(message).toMatch(/Fix: run 'hybrid recover --stack \S+', then 'pulumi up' again/);
+    expect(message).toMatch(/Fix: run 'hybrid recover --stack \S+', then 'hybrid up' again/);
     for (const { answers } of running) answers.members = undefined;
     await expect(run("cp-0", "second bootstrap")).resolves.toBe("open");
   });
