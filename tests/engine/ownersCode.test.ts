@@ -23,9 +23,10 @@ const publicApi = readFileSync(path.join(root, "tests/compatibility/api.txt"), "
   .split("\n")
   .map((line) => line.split(" "))
   .flatMap(([kind, name = "", ...properties]) => {
-    if (kind === "value") return [`typeof api.${name}`];
+    // In a type, `typeof` would also accept a class that is exported as a type only.
+    if (kind === "value") return [`void api.${name};`];
     const picked = properties.map((property) => `Pick<api.${name}, "${property}">`);
-    return kind === "type" ? [`api.${name}`, ...picked] : [];
+    return kind === "type" ? [`export type ${name} = [api.${name}, ${picked.join(", ")}];`] : [];
   });
 
 /** The new places in the table of moved exports. */
@@ -69,14 +70,14 @@ async function typeErrors(files: Readonly<Record<string, string>>): Promise<stri
 it("compiles the public API, the index.ts and the exports of earlier releases, and the examples of the manual", async () => {
   expect(releasedExports.length).toBeGreaterThan(200);
   expect(movedExports.length).toBeGreaterThan(50);
-  expect(publicApi.length).toBeGreaterThan(100);
+  expect(publicApi.length).toBeGreaterThan(40);
   const programs = releasesWith("index.ts.txt").map(
     (release) => [`index-${release}.ts`, recordedText(release, "index.ts.txt")] as const,
   );
   const files = {
     ...Object.fromEntries(programs),
     ...documentedCustomFolder(),
-    "publicApi.ts": `import * as api from "hybrid";\nexport type Used = [${publicApi.join(",\n")}];`,
+    "publicApi.ts": `import * as api from "hybrid";\n${publicApi.join("\n")}`,
     "releasedExports.ts": importsOf(releasedExports).join(""),
     "movedExports.ts": importsOf(movedExports).join(""),
   };
