@@ -65,7 +65,7 @@ const missingRecipients =
   "recipients: expected at least one age public key, got none. Fix: run 'age-keygen -o identity.txt', " +
   "store this file on another machine, and add the printed public key below 'recipients:'";
 
-const emptyFile: YamlFile = { value: {}, problems: [], lineOf: () => 1 };
+const emptyFile: YamlFile = { value: {}, problems: [], lineOf: () => undefined };
 
 /** Empty keys, such as `recipients:` without a list, count as absent. */
 const withoutEmptyKeys = (value: unknown): unknown =>
