@@ -35,8 +35,17 @@ function pulumiVersion(): string {
 const pathCommand = (directory: string): string =>
   `export PATH=${shellWord(path.join(projectDirectory(), directory))}:"$PATH"`;
 
+/** Only the restore of an etcd snapshot needs the program. State backups use a library. */
+const age: Tool = {
+  name: "age",
+  args: ["--version"],
+  required: "1.0 or newer",
+  isSupported: atLeast,
+  fix: "apt-get install -y age",
+};
+
 function requiredTools({ settings }: CheckContext): readonly Tool[] {
-  const { kubernetesVersion } = settings.cluster;
+  const { kubernetesVersion, etcd } = settings.cluster;
   const installTools = `hybrid tools && ${pathCommand(".tools/bin")}`;
   return [
     {
@@ -82,13 +91,7 @@ function requiredTools({ settings }: CheckContext): readonly Tool[] {
       isSupported: atLeast,
       fix: installTools,
     },
-    {
-      name: "age",
-      args: ["--version"],
-      required: "1.0 or newer",
-      isSupported: atLeast,
-      fix: "apt-get install -y age",
-    },
+    ...(etcd.snapshots === undefined ? [] : [age]),
   ];
 }
 

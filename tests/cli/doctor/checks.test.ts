@@ -289,8 +289,13 @@ describe("the check of the tools", () => {
     ["Client Version: v1.35.9", Array(7).fill("problem").fill("ok", 3, 4).fill("ok", 6, 7)],
     ["no number", Array(7).fill("problem")],
   ])("compares each version with the supported ones: %s", async (output, outcomes) => {
-    const found = await check("versions", printing(output));
+    const found = await check("versions", { ...printing(output), settings: backupSettings });
     expect(found.map(({ outcome }) => outcome)).toEqual(outcomes);
+  });
+
+  it("does not require age without etcd snapshots", async () => {
+    const found = await check("versions", printing("v99.0.0"));
+    expect(found.map(({ subject }) => subject)).not.toContain("age");
   });
 
   it.each([
