@@ -177,7 +177,7 @@ func TestPluginsThatCannotStartSaySo(t *testing.T) {
 	}{
 		{
 			"a pack without packages", policyPack(info(bare)), codes.FailedPrecondition,
-			"@pulumi/pulumi is not installed in or above " + bare + "; run 'make setup' first",
+			"@pulumi/pulumi is not installed in or above " + bare + "; run 'npm install' first",
 		},
 		{
 			"a provider", provider, codes.Unimplemented,

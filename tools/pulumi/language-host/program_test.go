@@ -169,21 +169,21 @@ func TestRunSaysWhatIsMissing(t *testing.T) {
 	}{
 		{
 			name: "packages", tree: map[string]string{"package.json": "{}"}, entry: ".", path: os.Getenv("PATH"),
-			message: "@pulumi/pulumi is not installed in or above DIR; run 'make setup' first",
+			message: "@pulumi/pulumi is not installed in or above DIR; run 'npm install' first",
 		},
 		{
 			name: "the compiled program", entry: ".", path: os.Getenv("PATH"),
 			tree:    map[string]string{script: "", "package.json": `{"main": "bin/index.js"}`},
-			message: "DIR/bin/index.js (main in DIR/package.json): no such file; run 'make setup' first",
+			message: "DIR/bin/index.js (main in DIR/package.json): no such file; run 'npm install' first",
 		},
 		{
 			name: "the entry named by Pulumi.yaml", entry: "out.js", path: os.Getenv("PATH"),
 			tree:    map[string]string{script: ""},
-			message: "DIR/out.js (main in Pulumi.yaml): no such file; run 'make setup' first",
+			message: "DIR/out.js (main in Pulumi.yaml): no such file; run 'npm install' first",
 		},
 		{
 			name: "node", tree: map[string]string{script: ""}, entry: ".", path: "/nowhere",
-			message: "node is neither on PATH nor installed in or above DIR; run 'make setup' first",
+			message: "node is neither on PATH nor installed in or above DIR; run 'npm install' first",
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// missing returns the error for a file that the project's setup installs.
+// missing returns the error for a file that npm installs.
 func missing(what string) error {
-	return status.Errorf(codes.FailedPrecondition, "%s; run 'make setup' first", what)
+	return status.Errorf(codes.FailedPrecondition, "%s; run 'npm install' first", what)
 }
 
 // nearest searches a directory and then its ancestors for a path, as Node does for packages.
