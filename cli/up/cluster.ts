@@ -1,5 +1,6 @@
 import { Connection } from "../../components/kubernetes/connection";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../config/json";
+import { isReady, nameOf, qualifiedName } from "../maintenance/objects";
 
 /** What the API server reports. */
 export interface ClusterStatus {
@@ -10,13 +11,6 @@ export interface ClusterStatus {
   /** Whether the Gateway has certificates, and all of them are issued. */
   readonly hasCertificates: boolean;
 }
-
-const isReady = (object: Json): boolean =>
-  objectsAt(object, "status", "conditions").some(
-    ({ type, status }) => type === "Ready" && status === "True",
-  );
-
-const nameOf = (object: Json): string => textAt(object, "metadata", "name");
 
 /** @returns undefined if the API server does not respond */
 export async function clusterStatus(kubeconfig: string): Promise<ClusterStatus | undefined> {
@@ -38,9 +32,7 @@ export async function clusterStatus(kubeconfig: string): Promise<ClusterStatus |
     return {
       readyNodes: nodes.filter(isReady).map(nameOf),
       podCount: pods.length,
-      unreadyPods: pods
-        .filter((pod) => !isReady(pod))
-        .map((pod) => `${textAt(pod, "metadata", "namespace")}/${nameOf(pod)}`),
+      unreadyPods: pods.filter((pod) => !isReady(pod)).map(qualifiedName),
       hasCertificates: certificates.length > 0 && certificates.every(isReady),
     };
   } catch {
