@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# packages.sh program|lab
+# packages.sh program|lab|clusters
 #
 # Installs the Debian packages that a group of tests needs. Without root, it prints the command. Drills without
 # their packages are skipped with a message.
@@ -19,7 +19,7 @@ need() { # need <package> <command or file …>: adds the package if one of them
 }
 need age age age-keygen
 need rclone rclone
-if [[ $group == lab ]]; then
+if [[ $group != program ]]; then
   need iproute2 ip
   need nftables nft
   need iputils-ping ping
@@ -41,6 +41,9 @@ if [[ $group == lab ]]; then
   need busybox busybox
   need docker-registry docker-registry
   need containerd containerd ctr
+fi
+if [[ $group == clusters ]]; then
+  need chromium chromium
 fi
 ((${#missing[@]} == 0)) && exit 0
 

@@ -41,7 +41,7 @@ lab)
   projects=(simulation lab mesh drills)
   ;;
 clusters)
-  tools/packages.sh lab
+  tools/packages.sh clusters
   projects=(clusters)
   ;;
 *)
