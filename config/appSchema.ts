@@ -32,9 +32,12 @@ const secret = z.union(
     z.strictObject({ generate: z.int().min(16).max(128) }),
     z.strictObject({ config: configKey }),
     z.strictObject({ vault: z.string().regex(/^(?!\.\.|\.$)[A-Za-z0-9._/#-]{1,253}$/) }),
+    z.strictObject({ app: dnsLabel, secret: variableName }),
+    z.strictObject({ bcrypt: variableName }),
   ],
-  "{generate: <length from 16 to 128>}, {config: <key>} or {vault: <key>}",
+  "{generate: <length from 16 to 128>}, {config: <key>}, {vault: <key>}, {app: <name>, secret: <variable>} or {bcrypt: <variable>}",
 );
+const secrets = z.record(variableName.max(253), secret);
 
 // Loading replaces `{file: …}` by the text of the file, so components and TypeScript programs have texts only.
 const fileContent = z.union(
@@ -44,13 +47,119 @@ const fileContent = z.union(
 
 const variableValue = z.union([z.string(), z.number(), z.boolean()], "a string");
 
+const variables = spelt(z.record(variableName, variableValue), variableLists);
+const urlPath = z.string().regex(/^\/\S*$/, "a path such as '/healthz'");
+const commandLine = z.array(z.string()).min(1);
+
 const containerFields = {
   command: z.array(z.string()).min(1).optional().describe("Entry point. Default: the image's."),
   args: z.array(z.string()).min(1).optional().describe("Arguments. Default: the image's."),
-  env: spelt(z.record(variableName, variableValue), variableLists)
+  env: variables
     .optional()
-    .describe("Environment variables. Quote values such as `1.10`."),
+    .describe(
+      "Environment variables. Quote values such as `1.10`. `$(NAME)` inserts another variable or a secret of the application, and `$(HYBRID_URL)` its URL (docs/apps.md#references).",
+    ),
 };
+
+const mounts = z
+  .union(
+    [z.array(directoryPath), z.record(directoryPath, directoryPath)],
+    "a list of paths such as [/data], or a map such as {/var/lib/redis: /data/redis}",
+  )
+  .optional()
+  .describe(
+    "What the container mounts of `volumes`, `shared`, `scratch`, `files` and `templates`: a list of their paths, or a map from a path in the container to such a path or a directory below it. Default: all of them.",
+  );
+
+const capabilities = z
+  .array(
+    spelt(
+      z.string().regex(/^(?!CAP_|ALL$)[A-Z][A-Z_]+$/, "a capability such as 'NET_ADMIN'"),
+      texts(/^[A-Za-z_]+$/, (name) => name.toUpperCase().replace(/^CAP_/, "")),
+    ),
+  )
+  .optional()
+  .describe(
+    "More Linux capabilities, for a process that runs as root. Those beyond the standard `baseline` need `podSecurity: privileged`.",
+  );
+
+const healthCommand = commandLine
+  .optional()
+  .describe("Command that succeeds when the container is ready, in place of `health`.");
+
+/** The keys of further containers and of setup steps. */
+const helperFields = {
+  image: imageReference.optional().describe("Image with its tag. Default: the application's."),
+  ...containerFields,
+  secrets: secrets
+    .optional()
+    .describe(
+      "Its own secret variables. Generated secrets of the same name have the same value in all containers.",
+    ),
+  user: userId.optional().describe("User and group id. Default: the application's `user`."),
+  mounts,
+};
+
+const container = z.strictObject({
+  name: dnsLabel.describe("Name of the container."),
+  ...helperFields,
+  inheritEnv: z
+    .boolean()
+    .optional()
+    .describe(
+      "`true` gives it all variables and secrets of the application, as a worker needs them. Default: only those that it refers to.",
+    ),
+  capabilities,
+  memoryMiB: memory.default(64).describe("Memory request."),
+  memoryLimitMiB: memory.optional().describe("Memory limit. Default: twice the request."),
+  port: port.optional().describe("TCP port that it opens when it is ready. Default: no probe."),
+  health: urlPath.optional().describe("HTTP path of the probe of `port`. Default: a TCP probe."),
+  healthCommand,
+  sidecar: z
+    .boolean()
+    .optional()
+    .describe(
+      "`true` starts it before the main container and stops it afterwards. Sidecars start in their order, each when the probe of the previous one has succeeded. A job needs it for a container that does not end by itself. Default: false.",
+    ),
+});
+
+const setupStep = z.strictObject({
+  name: dnsLabel.describe("Name of the step and of its container."),
+  when: z
+    .enum(["beforeStart", "beforeRoute"])
+    .optional()
+    .describe(
+      "`beforeStart` runs after the sidecars have started, and before the main container. `beforeRoute` runs against the started application on 127.0.0.1, and is repeated until it succeeds; until then, the pod gets no requests. Default: `beforeStart`.",
+    ),
+  script: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "Script for `/bin/sh -e`, in place of `command` and `args`. It reads variables as `$NAME`. Required with `beforeRoute`.",
+    ),
+  ...helperFields,
+  memoryLimitMiB: memory.optional().describe("Memory limit. Default: the application's."),
+});
+
+const vpn = z.strictObject({
+  provider: z
+    .string()
+    .regex(/^[a-z][a-z ]*$/, "a provider of Gluetun such as 'mullvad', or 'custom'")
+    .describe("`VPN_SERVICE_PROVIDER` of Gluetun, such as `mullvad` or `custom`."),
+  env: variables
+    .optional()
+    .describe("More variables of Gluetun, such as `WIREGUARD_ADDRESSES` and `SERVER_COUNTRIES`."),
+  secrets: secrets
+    .optional()
+    .describe("Its secret variables. Default: `{WIREGUARD_PRIVATE_KEY: {config: vpnPrivateKey}}`."),
+  port: port
+    .optional()
+    .describe(
+      "Port of the provider's servers, the only one on the internet that the pod can reach. Default: the provider's port for WireGuard.",
+    ),
+  protocol: z.enum(["udp", "tcp"]).optional().describe("Protocol of that port. Default: `udp`."),
+});
 
 const entry = z.strictObject({
   // The type is that of a key with a default, which `appSchema` supplies.
@@ -75,6 +184,9 @@ const entry = z.strictObject({
       spelt(
         z.strictObject({
           port: port.describe("Port of the container. Other applications use the same number."),
+          to: port
+            .optional()
+            .describe("Last port of a range that starts at `port`, of at most 1000 ports."),
           protocol: z.enum(["tcp", "udp"]).optional().describe("Default: `tcp`."),
           publish: z
             .union([z.boolean(), port], "true, false or a port from 1 to 65535")
@@ -94,12 +206,17 @@ const entry = z.strictObject({
     .describe(
       "Host names. Each gets a route with a certificate. A public one in a zone of `hybrid:dns` also gets its DNS records.",
     ),
-  ...containerFields,
-  secrets: z
-    .record(variableName.max(253), secret)
+  routes: z
+    .record(z.string().regex(/^(\/(?!\.\.?(\/|$))[\w.~-]+)+\/?$/, "a path such as '/static'"), port)
     .optional()
     .describe(
-      "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `hybrid secret set apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault.",
+      "Paths of its host names that another port of the pod serves, such as `{/static: 8081}`. A path includes all below it, and reaches that port unchanged.",
+    ),
+  ...containerFields,
+  secrets: secrets
+    .optional()
+    .describe(
+      "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `hybrid secret set apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault. `{app: db, secret: PASSWORD}` is a secret of another application. `{bcrypt: PASSWORD}` is the hash of a generated secret.",
     ),
   files: z
     .record(containerPath, fileContent)
@@ -107,12 +224,31 @@ const entry = z.strictObject({
     .describe(
       "Configuration files by path: the text, or `{file: files/app.conf}` for a file beside the stack file. At most 1 MiB together. A change restarts the pods.",
     ),
+  templates: z
+    .record(containerPath, fileContent)
+    .optional()
+    .describe(
+      "As `files`, but the pod replaces each `$(NAME)` by that variable or secret when it starts. `$(NAME|json)` escapes the value for a text in double quotes.",
+    ),
   volumes: z
     .record(directoryPath, spelt(z.int().min(1).max(10_000), numbers("GiB")))
     .optional()
     .describe(
       "Volumes, size in GiB by path. They can grow but not shrink, and stay when the application is removed.",
     ),
+  datastores: z
+    .record(directoryPath, dnsLabel)
+    .optional()
+    .describe(
+      "For paths of `volumes` at home, a name in `sites.home.proxmox.moreVolumeDatastores`, such as `{/data: bulk}`. Default: `volumeDatastore`.",
+    ),
+  scratch: z
+    .array(directoryPath)
+    .optional()
+    .describe("Writable directories on the disk of the node, which are empty in each new pod."),
+  shmMiB: memory
+    .optional()
+    .describe("Size of `/dev/shm`. Its content counts against the memory limit. Default: 64."),
   skipBackup: z
     .array(directoryPath)
     .optional()
@@ -123,6 +259,7 @@ const entry = z.strictObject({
     .describe(
       "Directories of `hybrid:sharedStorage` by path, such as `{/media: media}`. Several pods and applications at home can write to them.",
     ),
+  mounts,
   user: userId
     .optional()
     .describe(
@@ -132,8 +269,20 @@ const entry = z.strictObject({
     .enum(["restricted", "baseline", "privileged"])
     .optional()
     .describe(
-      "Pod Security Standard. `baseline` allows images that start as root. `privileged` is reserved. Default: `restricted`.",
+      "Pod Security Standard. `baseline` allows images that start as root. `privileged` also allows `devices` and all `capabilities`; the policy pack accepts it for this application. Default: `restricted`.",
     ),
+  capabilities,
+  devices: z
+    .array(
+      z.string().regex(/^\/dev(\/(?!\.\.?(\/|$))[\w.:+@-]+)+$/, "a device such as '/dev/ttyUSB0'"),
+    )
+    .optional()
+    .describe(
+      "Devices of its `node`, such as `/dev/ttyUSB0`. They make the main container privileged, and need `podSecurity: privileged`.",
+    ),
+  node: dnsLabel
+    .optional()
+    .describe("Name of the node in `hybrid:nodes` that runs it. Default: any node of its site."),
   replicas: z
     .int()
     .min(1)
@@ -146,11 +295,16 @@ const entry = z.strictObject({
   memoryMiB: memory.optional().describe("Memory request. Default: 256."),
   memoryLimitMiB: memory.optional().describe("Memory limit. Default: twice the request."),
   cpuCores: z.number().min(0.001).max(64).optional().describe("CPU request. Default: 0.05."),
-  health: z
-    .string()
-    .regex(/^\/\S*$/, "a path such as '/healthz'")
+  health: urlPath
     .optional()
     .describe("HTTP path of the readiness probe. Default: a TCP probe of the port."),
+  healthHost: z
+    .union([z.boolean(), z.literal("localhost"), dnsName], "true, false or a host name")
+    .optional()
+    .describe(
+      "Host header of the probe of `health`, for a program that rejects unknown hosts. `true`: its first host name. Default: the address of the pod.",
+    ),
+  healthCommand,
   startSeconds: z
     .int()
     .min(10)
@@ -188,22 +342,26 @@ const entry = z.strictObject({
     .optional()
     .describe("Credentials for a private image."),
   containers: z
-    .array(
-      z.strictObject({
-        name: dnsLabel.describe("Name of the container."),
-        image: imageReference.describe("Image with its tag."),
-        ...containerFields,
-        memoryMiB: memory.default(64).describe("Memory request. The limit is twice as high."),
-        sidecar: z
-          .boolean()
-          .optional()
-          .describe(
-            "`true` starts it before the main container and stops it afterwards. A job needs it for a container that does not end by itself. Default: false.",
-          ),
-      }),
-    )
+    .array(container)
     .optional()
-    .describe("More containers in the same pod, with the same volumes and files."),
+    .describe("More containers in the same pod. They reach each other on 127.0.0.1."),
+  setup: z
+    .array(setupStep)
+    .optional()
+    .describe(
+      "Steps that run in this order in each new pod, with all variables and secrets of the application. Each must be repeatable.",
+    ),
+  cache: z
+    .enum(["valkey"])
+    .optional()
+    .describe(
+      "Runs Valkey, which replaces Redis, in the pod, and sets `REDIS_URL`, `REDIS_HOST` and `REDIS_PORT`. It is empty in each new pod.",
+    ),
+  vpn: vpn
+    .optional()
+    .describe(
+      "Sends all its traffic to the internet through a VPN, with Gluetun. Without the tunnel, nothing leaves the pod. The policy pack accepts the privileges of that container.",
+    ),
   access: z
     .enum(["public", "home"])
     .optional()
@@ -211,9 +369,11 @@ const entry = z.strictObject({
       "Who reaches its host names and published ports. `home`: only the LAN, also while the internet is down (docs/home-access.md). Default: `public`.",
     ),
   gpu: z
-    .unknown()
+    .boolean()
     .optional()
-    .describe("Reserved. Only plain resources and charts can use the GPU."),
+    .describe(
+      "`true` runs it on a node with a GPU, which it shares with the model server and other applications. Default: false.",
+    ),
   database: z.unknown().optional().describe("Reserved for a database service. Not available yet."),
   login: z.unknown().optional().describe("Reserved for a login service. Not available yet."),
 });

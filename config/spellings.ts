@@ -145,14 +145,16 @@ export const variableLists: Spelling = {
   },
 };
 
-const portPattern = /^([1-9]\d*)(?:\/(tcp|udp|TCP|UDP))?$/;
+const portPattern = /^([1-9]\d*)(?:-([1-9]\d*))?(?:\/(tcp|udp|TCP|UDP))?$/;
 
-/** `22` or `53/udp` for an entry of `ports`. */
+/** `22`, `53/udp` or `10000-10100/udp` for an entry of `ports`. */
 export const portEntries: Spelling = {
   read: (value) => {
     if (typeof value !== "string" && typeof value !== "number") return undefined;
-    const [, port, protocol] = portPattern.exec(String(value)) ?? [];
-    return port === undefined ? undefined : { port, ...(protocol !== undefined && { protocol }) };
+    const [, port, to, protocol] = portPattern.exec(String(value)) ?? [];
+    return port === undefined
+      ? undefined
+      : { port, ...(to !== undefined && { to }), ...(protocol !== undefined && { protocol }) };
   },
   forms: { anyOf: [{ type: "integer" }, { type: "string", pattern: portPattern.source }] },
 };

@@ -116,7 +116,7 @@ function mainContainer(app: App): Container {
 }
 
 function otherContainer(app: App, container: App["containers"][number]): Container {
-  const { name, image, command, args, env = {}, memoryMiB, sidecar } = container;
+  const { name, image = app.image, command, args, env = {}, memoryMiB, sidecar } = container;
   return {
     name,
     image,
