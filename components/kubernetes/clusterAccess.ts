@@ -2,9 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { createSecureContext } from "node:tls";
 import { parseDocument } from "yaml";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { isList, type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import { decodeText } from "../../config/yamlText";
+import type { ExecPlugin } from "./execPlugin";
 
 /* Reads from kubeconfigs how to reach an API server. Messages never contain a key or a token. */
 
@@ -14,6 +15,8 @@ export interface ClientCredentials {
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
   readonly token?: string | undefined;
+  /** Provides the token or the certificate. */
+  readonly exec?: ExecPlugin | undefined;
   /** The name that the server's certificate must have, instead of the host of the URL. */
   readonly servername?: string | undefined;
   readonly rejectUnauthorized?: boolean;
@@ -44,7 +47,7 @@ const newFile = "run 'hybrid credentials', and set KUBECONFIG to the file that i
 const unsupportedKeys = {
   context: [],
   cluster: ["proxy-url"],
-  user: ["exec", "auth-provider", "username", "password", "as", "as-uid", "as-groups"],
+  user: ["auth-provider", "username", "password", "as", "as-uid", "as-groups"],
 } as const;
 
 function parseKubeconfig(file: string, text: string): Kubeconfig {
@@ -78,7 +81,7 @@ function findEntry(
   const unsupported = unsupportedKeys[kind].find((key) => (values[key] ?? "") !== "");
   if (unsupported !== undefined) {
     throw new Error(
-      `${place}.${unsupported}: not supported; this command connects directly, with a client certificate or a token. Fix: ${newFile}`,
+      `${place}.${unsupported}: not supported; this command connects directly, with a client certificate, a token or an exec plugin. Fix: ${newFile}`,
     );
   }
   return { file: found.file, place, values };
@@ -110,6 +113,34 @@ function pemAt(entry: Entry, key: string): string | undefined {
   return data === "" ? fileAt(entry, key) : Buffer.from(data, "base64").toString();
 }
 
+function execPluginOf({ file, place, values }: Entry): ExecPlugin | undefined {
+  if ((values["exec"] ?? "") === "") return undefined;
+  const exec = objectAt(values, "exec");
+  const [command, apiVersion] = [textAt(exec, "command"), textAt(exec, "apiVersion")];
+  if (command === "" || apiVersion === "") {
+    const missing = command === "" ? "command" : "apiVersion";
+    throw new Error(`${place}.exec.${missing}: missing. Fix: add it, or ${newFile}`);
+  }
+  if (exec["provideClusterInfo"] === true) {
+    throw new Error(`${place}.exec.provideClusterInfo: not supported. Fix: ${newFile}`);
+  }
+  const { args } = exec;
+  return {
+    place: `${place}.exec`,
+    apiVersion,
+    // A name without a slash is looked up on PATH.
+    command: command.includes("/") ? path.resolve(path.dirname(file), command) : command,
+    args: isList(args)
+      ? args.map((arg) => (typeof arg === "string" ? arg : JSON.stringify(arg)))
+      : [],
+    env: Object.fromEntries(
+      objectsAt(exec, "env").map((one) => [textAt(one, "name"), textAt(one, "value")]),
+    ),
+    installHint: textAt(exec, "installHint").trim(),
+    mayInteract: exec["interactiveMode"] !== "Never",
+  };
+}
+
 function userCredentials(user: Entry): ClientCredentials {
   const [cert, key] = [pemAt(user, "client-certificate"), pemAt(user, "client-key")];
   if ((cert === undefined) !== (key === undefined)) {
@@ -117,7 +148,9 @@ function userCredentials(user: Entry): ClientCredentials {
     throw new Error(`${user.place}.${missing}: missing. Fix: add it, or ${newFile}`);
   }
   const token = (fileAt(user, "tokenFile") ?? textAt(user.values, "token")).trim();
-  return { cert, key, token: token || undefined };
+  // As in kubectl, the plugin runs only for a user without other credentials.
+  const exec = token === "" && cert === undefined ? execPluginOf(user) : undefined;
+  return { cert, key, token: token || undefined, ...(exec && { exec }) };
 }
 
 function accessOf(configs: readonly Kubeconfig[], contextName?: string): ClusterAccess {

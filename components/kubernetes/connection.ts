@@ -5,6 +5,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, textAt } from "../../config/json";
 import { accessOfFiles, accessOfText, type ClientCredentials } from "./clusterAccess";
+import { ExecCredentials, type IssuedCredentials } from "./execPlugin";
 
 /** The API server does not respond. */
 export class UnreachableError extends Error {
@@ -51,16 +52,17 @@ function apiError(status: number, text: string): ApiError {
   }
 }
 
-/** A connection to an API server with a client certificate or a token. */
+/** A connection to an API server with a client certificate, a token or an exec plugin. */
 export class Connection {
   readonly #agent: https.Agent;
   /** For streamed responses. Each of them occupies a connection. */
   readonly #streamAgent: https.Agent;
-  readonly #authorization: Readonly<Record<string, string>>;
+  readonly #token: string | undefined;
+  readonly #exec: ExecCredentials | undefined;
 
   public constructor(
     public readonly server: string,
-    { token, ...tls }: ClientCredentials,
+    { token, exec, ...tls }: ClientCredentials,
   ) {
     // An undefined option of the agent would replace the value that Node derives from the URL.
     const options = Object.fromEntries(
@@ -68,7 +70,8 @@ export class Connection {
     );
     this.#agent = new https.Agent({ ...options, keepAlive: true, maxSockets: 8 });
     this.#streamAgent = new https.Agent(options);
-    this.#authorization = token === undefined ? {} : { authorization: `Bearer ${token}` };
+    this.#token = token;
+    this.#exec = exec && new ExecCredentials(exec);
   }
 
   /** Connects with a context of a kubeconfig, by default the current one. */
@@ -100,11 +103,16 @@ export class Connection {
       const { status, text } = await this.#exchange(call);
       if (status < 400) return text;
       if (status === 401) {
+        // The token may have expired on its way.
+        this.#exec?.discard();
+        if (this.#exec !== undefined && attempt === 1) continue;
+        const fix = this.#exec
+          ? "if the provider of the login is down, use the administrator's kubeconfig, which 'hybrid credentials' writes"
+          : "renew the token, or write a new kubeconfig with: hybrid credentials";
         throw new ApiError(
           status,
           "Unauthorized",
-          `the Kubernetes API at ${this.server} rejects the credentials (Unauthorized). ` +
-            "Fix: renew the token, or write a new kubeconfig with: hybrid credentials",
+          `the Kubernetes API at ${this.server} rejects the credentials (Unauthorized). Fix: ${fix}`,
         );
       }
       // The server is overloaded or still registers a new kind. It has not processed the request.
@@ -122,8 +130,8 @@ export class Connection {
     const url = this.#url(path);
     url.search = new URLSearchParams(query).toString();
     const request = https.get(url, {
+      ...(await this.#authentication()),
       agent: this.#streamAgent,
-      headers: this.#authorization,
       signal,
     });
     const [response] = (await once(request, "response")) as [IncomingMessage];
@@ -147,6 +155,15 @@ export class Connection {
   public close(): void {
     this.#agent.destroy();
     this.#streamAgent.destroy();
+    this.#exec?.close();
+  }
+
+  /** The options of a request that authenticate it, in addition to the certificate of the agents. */
+  async #authentication() {
+    const issued: IssuedCredentials = (await this.#exec?.current()) ?? {};
+    const { token = this.#token, ...certificate } = issued;
+    const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+    return { ...certificate, headers };
   }
 
   /** Behind a proxy, the URL of the server has a path of its own. */
@@ -154,7 +171,7 @@ export class Connection {
     return new URL(this.server.replace(/\/+$/, "") + path);
   }
 
-  #exchange({ method, path, query = {}, body, contentType }: Call): Promise<{
+  async #exchange({ method, path, query = {}, body, contentType }: Call): Promise<{
     status: number;
     text: string;
   }> {
@@ -163,9 +180,10 @@ export class Connection {
       if (value !== undefined) url.searchParams.set(key, value);
     }
     const payload = body === undefined ? undefined : JSON.stringify(body);
+    const authentication = await this.#authentication();
     const headers = {
       accept: "application/json",
-      ...this.#authorization,
+      ...authentication.headers,
       ...(payload !== undefined && {
         "content-type": contentType ?? "application/json",
         "content-length": Buffer.byteLength(payload),
@@ -177,7 +195,7 @@ export class Connection {
       };
       const request = https.request(
         url,
-        { method, headers, agent: this.#agent, timeout: timeoutMilliseconds },
+        { ...authentication, method, headers, agent: this.#agent, timeout: timeoutMilliseconds },
         (response) => {
           const chunks: Buffer[] = [];
           response.on("data", (chunk: Buffer) => chunks.push(chunk));

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -137,8 +137,72 @@ describe("the Kubernetes client connects with", () => {
   });
 });
 
+const apiVersion = "client.authentication.k8s.io/v1";
+
+/** A user whose plugin prints the next of these statuses at each run, and then repeats the last. */
+function pluginUser(...statuses: readonly object[]): object {
+  write("runs", "");
+  write("statuses", statuses.map((status) => `${JSON.stringify({ status })}\n`).join(""));
+  const script = `#!/bin/sh
+echo "$KUBERNETES_EXEC_INFO" >>"$RUNS"
+head -n "$(wc -l <"$RUNS")" "$1" | tail -n 1`;
+  chmodSync(write("bin/plugin", script), 0o700);
+  const env = [{ name: "RUNS", value: `${directory}/runs` }];
+  return { exec: { apiVersion, command: "bin/plugin", args: [`${directory}/statuses`], env } };
+}
+
+describe("an exec plugin", () => {
+  const runs = (): readonly string[] =>
+    readFileSync(`${directory}/runs`, "utf8").split("\n").filter(Boolean);
+
+  async function askInTwoRounds(user: object): Promise<void> {
+    const connection = Connection.fromKubeconfigFiles(write("config", kubeconfig(user)));
+    const get = (): Promise<Json> => connection.ask({ method: "GET", path: "/api" });
+    try {
+      await Promise.all([get(), get(), get()]);
+      await get();
+    } finally {
+      connection.close();
+    }
+  }
+
+  it("runs once for parallel and later requests", async () => {
+    await askInTwoRounds(pluginUser({ token, expirationTimestamp: "2999-01-01T00:00:00Z" }));
+    expect(runs().map((line) => JSON.parse(line) as Json)).toMatchObject([
+      { apiVersion, kind: "ExecCredential" },
+    ]);
+  });
+
+  it("runs again when its token has expired", async () => {
+    await askInTwoRounds(pluginUser({ token, expirationTimestamp: "2001-01-01T00:00:00Z" }));
+    expect(runs()).toHaveLength(2);
+  });
+
+  it("runs again when the server rejects its token", async () => {
+    const text = kubeconfig(pluginUser({ token: "old" }, { token }));
+    expect(await askWith(text)).toMatchObject({ by: "token" });
+  });
+
+  it("can issue a certificate", async () => {
+    const user = pluginUser({ clientCertificateData: pem.cert, clientKeyData: pem.key });
+    expect(await askWith(kubeconfig(user))).toMatchObject({ by: "certificate" });
+  });
+
+  it("does not run for a user with a token", async () => {
+    await askWith(kubeconfig({ ...pluginUser({ token: "old" }), token }));
+    expect(runs()).toEqual([]);
+  });
+});
+
+const withPlugin = (exec: object) => (): string => kubeconfig({ exec: { apiVersion, ...exec } });
+
 it.each<[string, () => string]>([
-  ["users[bob].exec: not supported", () => kubeconfig({ exec: { command: "kubelogin" } })],
+  ["users[bob].exec.apiVersion: missing", () => kubeconfig({ exec: { command: "kubelogin" } })],
+  ["start no-plugin. Fix: get it", withPlugin({ command: "no-plugin", installHint: "get it" })],
+  ["false ended with exit code 1", withPlugin({ command: "false" })],
+  ["expected an ExecCredential", withPlugin({ command: "echo", args: [token] })],
+  ["provideClusterInfo: not supported", withPlugin({ command: "true", provideClusterInfo: true })],
+  ["if the provider of the login is down", () => kubeconfig(pluginUser({ token: "expired" }))],
   ["users[bob].auth-provider: not supported", () => kubeconfig({ "auth-provider": {} })],
   ["users[bob].username: not supported", () => kubeconfig({ username: "bob", password: token })],
   ["users[bob].as: not supported", () => kubeconfig({ token, as: "viewer" })],
