@@ -30,8 +30,11 @@ const pathMtuRule = {
  * allowed.
  */
 export function firewallRules(
-  network: Pick<Settings["network"], "adminCidrs" | "publishedPorts">,
+  network: Pick<Settings["network"], "adminCidrs" | "publishedPorts"> &
+    Partial<Pick<Settings["network"], "kubernetesCidrs">>,
 ): FirewallRule[] {
+  const { adminCidrs, kubernetesCidrs = [] } = network;
+  const kubernetesClients = [...new Set([...adminCidrs, ...kubernetesCidrs])];
   const inbound = (
     protocol: FirewallRule["protocol"],
     port: number,
@@ -46,8 +49,8 @@ export function firewallRules(
   });
   return [
     inbound("udp", 51_820, anyAddress, "KubeSpan"),
-    inbound("tcp", 6_443, network.adminCidrs, "Kubernetes API, administrators"),
-    inbound("tcp", 50_000, network.adminCidrs, "Talos API, administrators"),
+    inbound("tcp", 6_443, kubernetesClients, "Kubernetes API, administrators"),
+    inbound("tcp", 50_000, adminCidrs, "Talos API, administrators"),
     ...network.publishedPorts.map(({ protocol, port, description }) =>
       inbound(protocol, port, anyAddress, description),
     ),

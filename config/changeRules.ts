@@ -149,6 +149,7 @@ const rules = {
   "network.podCidr": refused("nodes keep their pod ranges", otherCluster),
   "network.serviceCidr": refused("Services keep their addresses", otherCluster),
   "network.adminCidrs": { ...inPlace, note: "Keep the address from which you run Pulumi." },
+  "network.kubernetesCidrs": inPlace,
   "network.publishedPorts[].protocol": inPlace,
   "network.publishedPorts[].port": inPlace,
   "network.publishedPorts[].description": inPlace,

@@ -142,6 +142,12 @@ const network = z.strictObject({
     .describe(
       "Networks that can reach the Kubernetes API (6443) and the Talos API (50000) of a VPS: the public address of your connection, at least one in IPv4. Required with a VPS.",
     ),
+  kubernetesCidrs: z
+    .array(hostOrNetwork)
+    .default([])
+    .describe(
+      "Further networks that can reach the Kubernetes API (6443) of a VPS, but not the Talos API. `0.0.0.0/0` opens it to the internet.",
+    ),
   publishedPorts: z
     .array(
       z.strictObject({

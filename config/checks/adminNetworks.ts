@@ -1,5 +1,5 @@
 import { contains, prefixLengthOf } from "../cidr";
-import { settingFix } from "../fix";
+import { removalFix, settingFix } from "../fix";
 import { formatValue, type Problem } from "../problem";
 import { privateNetworks, unusableNetworks } from "../specialNetworks";
 import type { Check } from "./check";
@@ -20,7 +20,16 @@ function missingIpv4(cidrs: readonly (string | undefined)[]): readonly Problem[]
   ];
 }
 
-/** Rejects admin networks that are too large, or that are not public and so never reach a VPS. */
+/** One message for each special network that contains a network, whose clients thus never reach a VPS. */
+const notPublic = (cidr: string): readonly string[] =>
+  [...privateNetworks, ...unusableNetworks]
+    .filter((special) => contains(special.cidr, cidr))
+    .map(
+      (special) =>
+        `expected a public network, got ${formatValue(cidr)}, which is in ${special.cidr} (${special.purpose})`,
+    );
+
+/** Rejects admin networks that are too large, and networks of clients that are not public. */
 export const adminNetworks: Check = ({ network }) => [
   ...missingIpv4(network?.adminCidrs ?? []),
   ...(network?.adminCidrs ?? []).flatMap((cidr, index): Problem[] => {
@@ -35,12 +44,11 @@ export const adminNetworks: Check = ({ network }) => [
       const message = `expected /${minimumPrefixLength[family]} or smaller, got ${formatValue(cidr)}; the Kubernetes and Talos APIs must not be open to the internet`;
       return [{ path, message, ...fix }];
     }
-    return [...privateNetworks, ...unusableNetworks]
-      .filter((special) => contains(special.cidr, cidr))
-      .map((special) => ({
-        path,
-        message: `expected a public network, got ${formatValue(cidr)}, which is in ${special.cidr} (${special.purpose})`,
-        ...fix,
-      }));
+    return notPublic(cidr).map((message) => ({ path, message, ...fix }));
+  }),
+  ...(network?.kubernetesCidrs ?? []).flatMap((cidr, index): Problem[] => {
+    const path = `network.kubernetesCidrs[${index}]`;
+    const messages = cidr === undefined ? [] : notPublic(cidr);
+    return messages.map((message) => ({ path, message, ...removalFix(path) }));
   }),
 ];

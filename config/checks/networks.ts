@@ -31,10 +31,12 @@ function networksOf({ network, sites }: PartialSettings): NetworkAt[] {
 
 /** Rejects networks with host bits, because programs interpret them differently. */
 export const hostBits: Check = (settings) => {
-  const adminNetworks = (settings.network?.adminCidrs ?? []).flatMap((cidr, index) =>
-    cidr === undefined ? [] : [{ path: `network.adminCidrs[${index}]`, cidr }],
+  const clientNetworks = (["adminCidrs", "kubernetesCidrs"] as const).flatMap((key) =>
+    (settings.network?.[key] ?? []).flatMap((cidr, index) =>
+      cidr === undefined ? [] : [{ path: `network.${key}[${index}]`, cidr }],
+    ),
   );
-  return [...networksOf(settings), ...adminNetworks]
+  return [...networksOf(settings), ...clientNetworks]
     .filter(({ cidr }) => !isNetwork(cidr))
     .map(({ path, cidr }) => ({
       path,

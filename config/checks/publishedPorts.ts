@@ -56,7 +56,7 @@ const dnsProtocols = ["udp", "tcp"] as const;
 /** Checks that all rules fit into one Hetzner firewall. */
 const firewallLimits: Check = (settings) => {
   const { network, dns } = settings;
-  const { publishedPorts: listed = [], adminCidrs = [] } = network ?? {};
+  const { publishedPorts: listed = [], adminCidrs = [], kubernetesCidrs = [] } = network ?? {};
   const ofApps = publicPortsOf(appsOf(settings).map(({ app }) => app)).filter(
     ({ port, protocol }) =>
       !listed.some((entry) => entry?.port === port && entry.protocol === protocol),
@@ -78,11 +78,18 @@ const firewallLimits: Check = (settings) => {
       ),
     });
   }
+  const kubernetesClients = new Set([...adminCidrs, ...kubernetesCidrs]).size;
   if (adminCidrs.length > maximumNetworksPerRule) {
     problems.push({
       path: "network.adminCidrs",
       message: `expected at most ${maximumNetworksPerRule} networks, got ${adminCidrs.length}; a rule of a Hetzner firewall has a limit of ${maximumNetworksPerRule} networks`,
       ...editFix("merge entries of hybrid:network.adminCidrs"),
+    });
+  } else if (kubernetesClients > maximumNetworksPerRule) {
+    problems.push({
+      path: "network.kubernetesCidrs",
+      message: `expected at most ${maximumNetworksPerRule} networks together with adminCidrs, got ${kubernetesClients}; a rule of a Hetzner firewall has a limit of ${maximumNetworksPerRule} networks`,
+      ...editFix("merge entries of hybrid:network.kubernetesCidrs"),
     });
   }
   return problems;

@@ -44,8 +44,9 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
     const apps = shape.apps.safeParse(section("apps")).data ?? [];
     const published = [...network.publishedPorts, ...publicPortsOf(apps)].map(portText);
     const publicPorts = [...clusterPorts, ...published];
-    const { adminCidrs } = network;
+    const { adminCidrs, kubernetesCidrs } = network;
     set("open-ports-are-allowlisted", { publicPorts, adminCidrs });
+    if (kubernetesCidrs.length > 0) set("open-ports-are-allowlisted", { kubernetesCidrs });
   }
 
   if (nodes !== undefined) {

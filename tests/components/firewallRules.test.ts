@@ -17,6 +17,15 @@ describe("firewallRules", () => {
     expect(openTo(settings().network.adminCidrs)).toEqual(["6443/tcp", "50000/tcp"]);
   });
 
+  it("opens only the Kubernetes API to its further networks, each once", () => {
+    const [admin = ""] = settings().network.adminCidrs;
+    const { network } = settings({ network: { kubernetesCidrs: ["198.51.100.0/24", admin] } });
+    const sourcesOf = (port: string) =>
+      firewallRules(network).find((rule) => rule.port === port)?.sourceIps;
+    expect(sourcesOf("6443")).toEqual([admin, "198.51.100.0/24"]);
+    expect(sourcesOf("50000")).toEqual([admin]);
+  });
+
   it("opens no ports for etcd, kubelet, trustd and VXLAN", () => {
     const ports = firewallRules(settings().network).map(({ port }) => port);
     expect(ports).toEqual(["51820", "6443", "50000", "80", "443"]);

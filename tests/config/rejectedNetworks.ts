@@ -132,6 +132,25 @@ export const rejectedNetworks: readonly Rejection[] = [
     ],
   ],
   [
+    "a private network and one with host bits for the Kubernetes API",
+    { network: { kubernetesCidrs: ["0.0.0.0/0", "192.168.1.0/24", "198.51.100.7/24"] } },
+    [
+      'network.kubernetesCidrs[2]: expected a network without host bits, got "198.51.100.7/24"',
+      'network.kubernetesCidrs[1]: expected a public network, got "192.168.1.0/24", which is in 192.168.0.0/16 (private)',
+    ],
+  ],
+  [
+    "more than 100 networks for the Kubernetes API",
+    {
+      network: {
+        kubernetesCidrs: Array.from({ length: 100 }, (_, index) => `203.1.${index}.0/24`),
+      },
+    },
+    [
+      "network.kubernetesCidrs: expected at most 100 networks together with adminCidrs, got 101; a rule of a Hetzner firewall has a limit of 100 networks",
+    ],
+  ],
+  [
     "a duplicate admin network",
     { network: { adminCidrs: ["203.0.113.7/32", "203.0.113.7/32"] } },
     [

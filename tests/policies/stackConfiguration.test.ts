@@ -26,6 +26,7 @@ describe("the settings of the rules", () => {
       config: {
         "hybrid:network": JSON.stringify({
           adminCidrs: ["203.0.113.7/32"],
+          kubernetesCidrs: ["198.51.100.9"],
           publishedPorts: [{ protocol: "tcp", port: 25, description: "SMTP" }],
         }),
       },
@@ -33,6 +34,7 @@ describe("the settings of the rules", () => {
         "open-ports-are-allowlisted": {
           publicPorts: ["51820/udp", "53/udp", "53/tcp", "25/tcp"],
           adminCidrs: ["203.0.113.7/32"],
+          kubernetesCidrs: ["198.51.100.9/32"],
           openPorts: [],
         },
       },

@@ -27,6 +27,7 @@ const thresholds = {
     "Further ports, such as `25/tcp`, or `22/tcp from 203.0.113.7/32` for one client.",
   ),
   adminCidrs: nameList("Networks of `hybrid:network.adminCidrs`."),
+  kubernetesCidrs: nameList("Networks of `hybrid:network.kubernetesCidrs`, for port 6443 only."),
   adminPorts: nameList(
     "Ports that may be open to administrators' networks only: Kubernetes and Talos.",
     "6443/tcp",
@@ -119,8 +120,9 @@ function checkRule(
   }
   // Path MTU discovery needs ICMP, which reaches no service.
   if (span.protocol === "icmp") return;
-  const { publicPorts, openPorts, adminPorts } = settings;
-  const entries = [...publicPorts, ...openPorts].map((text) => {
+  const { publicPorts, openPorts, adminPorts, kubernetesCidrs } = settings;
+  const kubernetesClients = kubernetesCidrs.map((cidr) => `6443/tcp from ${cidr}`);
+  const entries = [...publicPorts, ...openPorts, ...kubernetesClients].map((text) => {
     const [port = "", client] = text.split(" from ");
     return { span: portSpan(port), client };
   });

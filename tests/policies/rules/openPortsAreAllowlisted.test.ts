@@ -50,8 +50,22 @@ describeRule(openPortsAreAllowlisted, {
       resources: [firewall("edge", [opening("22", "tcp", ["203.0.113.7/32"])])],
       config: { adminCidrs },
     },
+    {
+      of: "the Kubernetes API for its further networks",
+      resources: beside(opening("6443", "tcp", ["203.0.113.15", "0.0.0.0/0"])),
+      config: { kubernetesCidrs: ["0.0.0.0/0"] },
+    },
   ],
   reports: [
+    {
+      of: "the Talos API for a network of the Kubernetes API, and that API for another network",
+      resources: beside(
+        opening("50000", "tcp", ["198.51.100.0/25"]),
+        opening("6443", "tcp", ["198.51.100.0/24"]),
+      ),
+      config: { kubernetesCidrs: ["198.51.100.0/25"] },
+      findings: [open("50000/tcp", "198.51.100.0/25"), open("6443/tcp", "198.51.100.0/24")],
+    },
     ...[
       { port: "8472", protocol: "udp", shown: "8472/udp" },
       { port: "2379-2380", protocol: "tcp", shown: "2379-2380/tcp" },
