@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { readyMadeApps } from "../catalog/apps";
+import { readyMadeEntries, type ReadyMadeName } from "../catalog/apps/entries";
 import { cleanArguments } from "./cleanForm";
 import { cronSchedule, dnsLabel, dnsName, imageReference, ipv4HostOrNetwork } from "./formats";
 import { sharedDirectory } from "./sharedStorageSchema";
@@ -170,7 +170,7 @@ const entry = z.strictObject({
       "Name of the application, its namespace and its Service. A new name is a new application with empty volumes. Default: the value of `use`; required without it.",
     ) as unknown as z.ZodDefault<z.ZodString>,
   use: z
-    .enum(Object.keys(readyMadeApps) as (keyof typeof readyMadeApps)[])
+    .enum(Object.keys(readyMadeEntries) as ReadyMadeName[])
     .optional()
     .describe("A ready-made application. The other keys override its settings."),
   image: imageReference.optional().describe("Image with its tag. Required without `use`."),

@@ -12,6 +12,7 @@ import {
 } from "./features/enabled";
 import type { Features } from "./features/feature";
 import { plansOf } from "./features/plans";
+import { withReadyMadeKeys } from "./features/readyMadeKeys";
 import { stackSchemaOf } from "./features/stackSchema";
 import { hasSite } from "./planning/topology";
 import type { Problem } from "./problem";
@@ -46,9 +47,10 @@ function withShapeDefaults(core: CoreSettings, written: Sections): CoreSettings 
 
 /** All problems of the sections, and their settings if those of the core match the schema. */
 function evaluate(
-  input: Sections,
+  written: Sections,
   features: Features | undefined,
 ): { readonly found: readonly Problem[]; readonly settings: Settings | undefined } {
+  const input = withReadyMadeKeys(written, features);
   const { core: schema } = stackSchemaOf(features);
   const ofCore = coreSections(input);
   const parsed = schema.safeParse(cleanForm(schema, ofCore)).data;

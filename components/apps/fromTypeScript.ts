@@ -7,6 +7,7 @@ import {
   type WrittenApp,
 } from "../../config/appSchema";
 import { apps as checkApps } from "../../config/checks/apps";
+import { withSharedKeys } from "../../config/features/readyMadeKeys";
 import { type App, completeAppIn } from "../../config/planning/apps";
 import type { Problem } from "../../config/problem";
 import type { Settings } from "../../config/schema";
@@ -40,7 +41,7 @@ function invalidApp(
  * @throws RunError if no objects can be rendered from it
  */
 export function declareApp(written: WrittenApp, settings: ClusterSettings): AppSettings {
-  const input = cleanApp(written);
+  const input = withSharedKeys(cleanApp(written), settings);
   const { data: app } = appSchema.safeParse(input);
   if (app === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }));
   if (app.use === undefined && (app.image === undefined || app.site === undefined)) {

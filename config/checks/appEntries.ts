@@ -25,8 +25,16 @@ export const appsOf = ({ apps = [] }: PartialSettings): readonly AppEntry[] =>
       schema.safeParse(withoutGaps(entry?.[key as keyof AppSettings])).data,
     ]);
     const { data } = appSchema.safeParse(Object.fromEntries(valid));
-    return data === undefined ? [] : [{ path: `apps[${index}]`, app: data }];
+    const ofFeatures = Object.entries(entry ?? {}).filter(([key]) => !(key in appSchema.shape));
+    if (data === undefined) return [];
+    return [{ path: `apps[${index}]`, app: { ...Object.fromEntries(ofFeatures), ...data } }];
   });
+
+/** The valid parts of a stack file, as `completeAppIn` reads them. */
+export const clusterOf = (settings: PartialSettings): Parameters<typeof completeAppIn>[0] => {
+  const { network: _network, features = [], ...sections } = settings;
+  return { ...sections, features };
+};
 
 /** The applications whose site is known, with their defaults. No check needs the image. */
 export const completeAppsOf = (settings: PartialSettings): readonly AppEntry<App>[] =>
@@ -34,10 +42,7 @@ export const completeAppsOf = (settings: PartialSettings): readonly AppEntry<App
     .filter(({ app }) => app.use !== undefined || app.site !== undefined)
     .map(({ path, app }) => ({
       path,
-      app: completeAppIn(
-        { features: settings.features ?? [], nodes: settings.nodes },
-        { ...app, image: app.image ?? "" },
-      ),
+      app: completeAppIn(clusterOf(settings), { ...app, image: app.image ?? "" }),
     }));
 
 /** A problem of one key of an application, which an edit of its entry solves. */

@@ -2,6 +2,7 @@ import { registry } from "../../catalog/registry";
 import { editFix } from "../fix";
 import { completeAppIn } from "../planning/apps";
 import { type Problem, formatValue } from "../problem";
+import { clusterOf } from "./appEntries";
 import { appsOf } from "./apps";
 import type { Check } from "./check";
 
@@ -9,7 +10,7 @@ import type { Check } from "./check";
 export const appServices: Check = (settings) => {
   const problems: Problem[] = [];
   const entries = appsOf(settings);
-  const cluster = { features: [], nodes: settings.nodes };
+  const cluster = { ...clusterOf(settings), features: [] };
   const firstRegistry = entries.find(({ app }) => app.use === "registry");
   for (const { path, app } of entries) {
     if (app.use === undefined && (app.image === undefined || app.site === undefined)) continue;

@@ -36,6 +36,7 @@ import { proxmoxHa } from "./proxmoxHa";
 import { publicAddresses } from "./publicAddresses";
 import { publishedPorts } from "./publishedPorts";
 import { quorumMembers } from "./quorumMembers";
+import { readyMade } from "./readyMade";
 import { serverLocations } from "./serverLocations";
 import { siteSettings } from "./siteSettings";
 import { talosPatches } from "./talosPatches";
@@ -86,6 +87,7 @@ const inOrder: readonly Check[] = [
   vault,
   inference,
   apps,
+  readyMade,
   appSites,
   appHostnames,
   homeAccess,

@@ -6,6 +6,7 @@ import type { SecretSpec } from "../secrets";
 import { type ValidParts, validParts } from "../validParts";
 import { valueAt } from "../values";
 import type { Feature, Features } from "./feature";
+import { withReadyMadeKeys } from "./readyMadeKeys";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -44,7 +45,7 @@ export function enabledFeatures(
   input: Sections,
   features: Features = {},
 ): readonly EnabledFeature[] {
-  const sections = withRequestedSections(input, features);
+  const sections = withRequestedSections(withReadyMadeKeys(input, features), features);
   const withNeeds = (feature: Feature): readonly Feature[] => [
     ...(feature.needs ?? []).flatMap(withNeeds),
     feature,

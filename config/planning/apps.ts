@@ -1,12 +1,10 @@
-import { readyMadeApp } from "../../catalog/apps";
 import type { AppSettings } from "../appSchema";
 import type { AppExtension } from "../features/plan";
 import type { Settings } from "../schema";
-import { privateNetworks } from "../specialNetworks";
 import { extensionsOf, mergedExtension } from "./appExtensions";
 import { type HomeAccess, publicHostnames } from "./homeAccess";
 import type { ClusterPlacement } from "./placement";
-import { registryParts } from "./readyMade";
+import { withReadyMade } from "./readyMadeSettings";
 import { isUntainted, type TopologySettings } from "./topology";
 import type { DnsSettings } from "./zones/parseZones";
 import { managedZones } from "./zones/managedZones";
@@ -58,12 +56,6 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
 type ClusterFacts = Partial<Pick<Settings, "network" | "features">> &
   Pick<TopologySettings, "nodes">;
 
-/** The Gateway connects from the pod network, which is always within a private network. */
-const gatewayNetworks = ({ network }: ClusterFacts): readonly string[] =>
-  network === undefined
-    ? privateNetworks.map(({ cidr }) => cidr).filter((cidr) => !cidr.includes(":"))
-    : [network.podCidr];
-
 /** The preferred site of a ready-made application, or the other one if only that runs workloads. */
 function defaultSite({ nodes = [] }: ClusterFacts, preferred: App["site"]): App["site"] {
   const sites = nodes.flatMap((node) =>
@@ -73,36 +65,18 @@ function defaultSite({ nodes = [] }: ClusterFacts, preferred: App["site"]): App[
 }
 
 /** Settings of the ready-made application, under those of the owner. */
-function withReadyMade(
-  { use, ...settings }: Given<AppSettings>,
+function resolved(
+  own: Given<AppSettings>,
   cluster: ClusterFacts,
 ): Given<AppSettings> & Pick<App, "setupScript"> {
-  if (use === undefined) return settings;
-  const { hostname = [], files = {}, env = {}, secrets = {} } = settings;
-  const readyMade = readyMadeApp(use, {
-    hostname: [hostname].flat()[0],
-    files: Object.keys(files),
-    gatewayNetworks: gatewayNetworks(cluster),
-  });
-  // The owner can set a variable as a secret. Some programs accept its name in any case.
-  const own = Object.keys({ ...env, ...secrets }).map((name) => name.toLowerCase());
-  const kept = Object.entries(readyMade.env ?? {}).filter(
-    ([name]) => !own.includes(name.toLowerCase()) || Object.hasOwn(env, name),
-  );
-  const parts = use === "registry" && registryParts(settings);
-  const site = defaultSite(cluster, readyMade.site);
-  return {
-    ...readyMade,
-    site,
-    ...settings,
-    ...parts,
-    env: { ...Object.fromEntries(kept), ...env },
-  };
+  const { use, ...settings } = withReadyMade(own, cluster);
+  if (use === undefined || settings.site === undefined) return settings;
+  return { ...settings, site: own.site ?? defaultSite(cluster, settings.site) };
 }
 
 /** @throws RangeError without an image or a site, which the checks of the stack file refuse */
 export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App {
-  const { hostname = [], image, site, ...app } = withReadyMade(given(settings), cluster);
+  const { hostname = [], image, site, ...app } = resolved(given(settings), cluster);
   if (image === undefined || site === undefined) {
     throw new RangeError(`apps: ${settings.name}: expected an image and a site`);
   }
@@ -139,10 +113,12 @@ export const completeApp = (settings: AppSettings): App => completeAppIn({}, set
 /** Keys below `apps:` of the secrets that applications read from the configuration of the stack. */
 export const appSecretKeys = (apps: readonly AppSettings[]): readonly string[] => [
   ...new Set(
-    apps.flatMap(({ secrets = {}, pullSecret }) => [
-      ...Object.values(secrets).flatMap((source) => ("config" in source ? [source.config] : [])),
-      ...(pullSecret === undefined ? [] : [pullSecret.config]),
-    ]),
+    apps
+      .map((app) => (app.use === "registry" ? app : withReadyMade(app, { apps })))
+      .flatMap(({ secrets = {}, pullSecret }) => [
+        ...Object.values(secrets).flatMap((source) => ("config" in source ? [source.config] : [])),
+        ...(pullSecret === undefined ? [] : [pullSecret.config]),
+      ]),
   ),
 ];
 

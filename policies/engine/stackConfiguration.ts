@@ -4,6 +4,7 @@ import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
 import { cleanForm } from "../../config/cleanForm";
 import { enabledFeatures } from "../../config/features/enabled";
 import type { Features } from "../../config/features/feature";
+import { withReadyMadeKeys } from "../../config/features/readyMadeKeys";
 import { stackSchemaOf } from "../../config/features/stackSchema";
 import { portText, publicPortsOf } from "../../config/planning/appPorts";
 import { policySchema } from "../../config/policySettings";
@@ -23,6 +24,13 @@ type Section = Readonly<Record<string, unknown>>;
 const isPositiveInteger = (value: unknown): value is number =>
   Number.isInteger(value) && Number(value) > 0;
 
+/** The sections of the stack, with the keys that ready-made applications bring. */
+function sectionsOf(config: Config, features?: Features): Section {
+  const keys = Object.keys(stackSchemaOf(features).sections.shape);
+  const sections = keys.map((key) => [key, parseSection(config[`hybrid:${key}`])] as const);
+  return withReadyMadeKeys(Object.fromEntries(sections), features);
+}
+
 /**
  * Settings of the rules from the configuration of the stack. A section with errors is skipped: the
  * program reports them.
@@ -34,8 +42,8 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
     settings[rule] = { ...settings[rule], ...values };
   };
 
-  const section = (name: keyof typeof shape): unknown =>
-    cleanForm(shape[name], parseSection(config[`hybrid:${name}`]));
+  const written = sectionsOf(config, features);
+  const section = (name: keyof typeof shape): unknown => cleanForm(shape[name], written[name]);
 
   const nodes = shape.nodes.safeParse(section("nodes")).data;
   const network = shape.network.safeParse(section("network")).data;

@@ -1,6 +1,6 @@
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { completeApp } from "../../../config/planning/apps";
+import { completeAppIn } from "../../../config/planning/apps";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { maximumAgeHours } from "../backupAge";
@@ -42,7 +42,7 @@ export const appBackups: Check = {
   name: "app-backups",
   run: async ({ settings, outputs, now }) => {
     const names = settings.apps
-      .map((app) => completeApp(app))
+      .map((app) => completeAppIn(settings, app))
       .filter((app) => backedUpPaths(app).length > 0)
       .map(({ name }) => name);
     if (names.length === 0) return [];

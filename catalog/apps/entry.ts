@@ -1,0 +1,115 @@
+type Values<Value> = Readonly<Record<string, Value>>;
+
+/** Settings of a ready-made application. The owner's own settings override them key by key. */
+export interface ReadyMadeApp {
+  readonly image: string;
+  readonly site: "vps" | "home";
+  readonly port: number;
+  readonly env?: Values<string>;
+  /** Size in GiB by path. */
+  readonly volumes?: Values<number>;
+  /** Paths of volumes that need no backup. */
+  readonly skipBackup?: string[];
+  readonly user: number;
+  readonly memoryMiB: number;
+  readonly memoryLimitMiB: number;
+  readonly health: string;
+  /** Shell script that runs before each start, with the image, variables and volumes of the application. */
+  readonly setupScript?: string;
+}
+
+/** Any keys of an entry of `hybrid:apps`, in their clean form. A shared test holds them to the schema. */
+export type EntrySettings = Omit<ReadyMadeApp, "port" | "health" | "volumes"> & Values<unknown>;
+
+/** What the settings of a ready-made application depend on. */
+export interface AppFacts {
+  /** The first of its host names. */
+  readonly hostname: string | undefined;
+  /** Paths of the owner's `files`, which are read-only. */
+  readonly files: readonly string[];
+  /** Networks that contain the source addresses of the Gateway. */
+  readonly gatewayNetworks: readonly string[];
+}
+
+/** Another ready-made application of the stack file. With its name in `calls`, it is `http://<name>.<name>`. */
+export interface Sibling {
+  readonly name: string;
+  readonly use: string;
+  readonly hostname: string | undefined;
+  /** Its entry in the stack file. */
+  readonly own: Values<unknown>;
+}
+
+export interface EntryFacts extends AppFacts {
+  readonly name: string;
+  /** The owner's entry. */
+  readonly own: Values<unknown>;
+  /** Names of the owner's `env` and `secrets`. */
+  readonly variables: readonly string[];
+  /** Whether it has a database, and so its variables. */
+  readonly database: boolean;
+  /** Whether it has the login of its entry, and so its variables. */
+  readonly login: boolean;
+  /** Whether the stack has `hybrid:smtp`. */
+  readonly smtp: boolean;
+  /** Whether the stack has `hybrid:sharedStorage`. */
+  readonly sharedStorage: boolean;
+  /** `hybrid:inference.hostname`. */
+  readonly inferenceHostname: string | undefined;
+  readonly siblings: readonly Sibling[];
+}
+
+/** A value that only the owner knows. A secret needs none: the preview names each `{config: <key>}`. */
+export interface MissingValue {
+  /** Path in the owner's entry, such as `env.UPS_HOST`. */
+  readonly key: string;
+  /** Completes "is missing, expected …". */
+  readonly expected: string;
+  /** Completes "Fix: … at hybrid:apps[0]". */
+  readonly edit: string;
+}
+
+/** A ready-made application: the content of one file in this folder. */
+export interface ReadyMade {
+  readonly title: string;
+  /** What it is, in a few words. */
+  readonly purpose: string;
+  /** The images that it stands for in a compose file, with registry and without tag: `docker.io/gitea/gitea`. */
+  readonly repositories: readonly string[];
+  /** What a test ran with these settings, such as "started, pushed a commit". Absent: it was never started. */
+  readonly tested?: string;
+  /** Its key `database`. It switches PostgreSQL on. */
+  readonly database?: "postgres" | Values<unknown>;
+  /** Whether it also works without: with `database: false`, and in TypeScript. */
+  readonly isDatabaseOptional?: boolean;
+  /** Whether the owner's settings name another database. It then gets none. */
+  hasOwnDatabase?(facts: EntryFacts): boolean;
+  /** Its key `login`. It applies with `hybrid:login` and a host name, unless the owner writes `login: false`. */
+  readonly login?: "oidc" | "proxy" | Values<unknown>;
+  /** Its key `metrics`. It applies with `hybrid:monitoring`. */
+  readonly metrics?: unknown;
+  /** Whether it needs its own URL. */
+  readonly needsHostname?: boolean;
+  /** Completes "anyone could …". A public host name is then refused, unless the proxy of the login is in front. */
+  readonly openToStrangers?: string;
+  /** For `hybrid app password`. `secret` is a key of `secrets`. A token has no `user`. */
+  readonly firstLogin?: {
+    readonly user?: string;
+    readonly secret: string;
+    /** Path of the login page. Default: `/`. */
+    readonly path?: string;
+    /** The next step, as a sentence. `<name>` stands for the name of the application. */
+    readonly note?: string;
+  };
+  missing?(facts: EntryFacts): readonly MissingValue[];
+  /**
+   * The owner's `env`, `secrets`, `files`, `templates`, `calls`, `containers` and `setup` add to these settings.
+   * So do `volumes`, unless `volumesAreReplaced`. Each other key of the owner replaces that of the entry.
+   */
+  settings(facts: EntryFacts): EntrySettings;
+  readonly volumesAreReplaced?: boolean;
+}
+
+/** The first other application of the stack file with this `use`. */
+export const siblingOf = ({ siblings }: EntryFacts, use: string): Sibling | undefined =>
+  siblings.find((sibling) => sibling.use === use);

@@ -1,0 +1,9 @@
+import { registry as settings } from "../registry";
+import type { ReadyMade } from "./entry";
+
+export const registry: ReadyMade = {
+  title: "CNCF Distribution",
+  purpose: "container images, and a cache for the nodes",
+  repositories: ["docker.io/library/registry"],
+  settings: () => settings,
+};

@@ -1,0 +1,59 @@
+import { editFix } from "../fix";
+import { isHomeOnly } from "../planning/homeAccess";
+import { entryOf, factsOf, loginModeOf } from "../planning/readyMadeSettings";
+import { formatValue, type Problem } from "../problem";
+import { valueAt } from "../values";
+import { type AppEntry, appProblem, appsOf } from "./appEntries";
+import type { Check, PartialSettings } from "./check";
+
+function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonly Problem[] {
+  const entry = entryOf(app);
+  if (entry === undefined) return [];
+  const { title, openToStrangers } = entry;
+  const facts = factsOf(app, settings);
+  const missing = [...(entry.missing?.(facts) ?? [])];
+  if (entry.needsHostname && facts.hostname === undefined) {
+    missing.push({
+      key: "hostname",
+      expected: `the host name of ${title}, which needs its own URL`,
+      edit: `add 'hostname', such as ${app.name}.example.org,`,
+    });
+  }
+  const problems = missing.map(({ key, expected, edit }): Problem => ({
+    ...appProblem(path, key, `is missing, expected ${expected}`, edit),
+    cause: "missing",
+  }));
+  if (entry.database !== undefined && !entry.isDatabaseOptional && !facts.database) {
+    const isOff = valueAt(app, "database") === false;
+    problems.push(
+      isOff
+        ? appProblem(
+            path,
+            "database",
+            `expected PostgreSQL, which ${title} needs, got false`,
+            "remove 'database'",
+          )
+        : {
+            path: `${path}.use`,
+            message: `expected an application without a database, got ${formatValue(app.use)}; only an entry of hybrid:apps in a program with the features gets one`,
+            ...editFix("move the entry to hybrid:apps, and export hybridStack() from index.ts"),
+          },
+    );
+  }
+  const isProtected = isHomeOnly(app) || loginModeOf(valueAt(app, "login")) === "proxy";
+  if (openToStrangers !== undefined && facts.hostname !== undefined && !isProtected) {
+    const isLoginOff = valueAt(app, "login") === false;
+    const withLogin = isLoginOff ? "remove 'login: false'" : "add hybrid:login (docs/login.md)";
+    const other = loginModeOf(entry.login) === "proxy" ? withLogin : "remove 'hostname'";
+    problems.push({
+      path: `${path}.hostname`,
+      message: `expected no public host name, got ${formatValue(facts.hostname)}; anyone could ${openToStrangers}`,
+      ...editFix(`add 'access: home' at hybrid:${path}, or ${other}`),
+    });
+  }
+  return problems;
+}
+
+/** Ready-made applications have the values that only their owner knows, and are closed to strangers. */
+export const readyMade: Check = (settings) =>
+  appsOf(settings).flatMap((entry) => problemsOf(entry, settings));

@@ -1,0 +1,110 @@
+import { readyMadeEntries } from "../../catalog/apps/entries";
+import type { EntryFacts, ReadyMade, Sibling } from "../../catalog/apps/entry";
+import type { AppSettings } from "../appSchema";
+import { privateNetworks } from "../specialNetworks";
+import { isRecord, valueAt } from "../values";
+
+/* Resolves `use`. These functions also read stack files with invalid values. */
+
+type Keys = Readonly<Record<string, unknown>>;
+
+const mapOf = (value: unknown): Keys => (isRecord(value) ? value : {});
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const textOf = (value: unknown): string | undefined =>
+  typeof value === "string" ? value : undefined;
+
+/** Whether a key of a feature is set, and not to `false`. */
+export const isOn = (value: unknown): boolean => (value ?? false) !== false;
+
+/** The catalogue's entry for an application with a valid `use`. */
+export function entryOf(app: unknown): ReadyMade | undefined {
+  const use = textOf(valueAt(app, "use")) ?? "";
+  return Object.hasOwn(readyMadeEntries, use)
+    ? (readyMadeEntries as Readonly<Record<string, ReadyMade>>)[use]
+    : undefined;
+}
+
+/** `oidc` or `proxy`, from either form of the key `login`. */
+export const loginModeOf = (login: unknown): string | undefined =>
+  textOf(login) ?? textOf(valueAt(login, "mode"));
+
+function identityOf(own: Keys): Sibling {
+  const use = textOf(own["use"]) ?? "";
+  const hostname = textOf([own["hostname"]].flat()[0]);
+  return { name: textOf(own["name"]) ?? use, use, hostname, own };
+}
+
+/** The Gateway connects from the pod network, which is always within a private network. */
+function gatewayNetworks(cluster: object): readonly string[] {
+  const podCidr = textOf(valueAt(cluster, "network", "podCidr"));
+  return podCidr === undefined
+    ? privateNetworks.map(({ cidr }) => cidr).filter((cidr) => !cidr.includes(":"))
+    : [podCidr];
+}
+
+/** @param cluster the sections of the stack file, or its settings */
+export function factsOf(own: Keys, cluster: object): EntryFacts {
+  const { name, hostname } = identityOf(own);
+  const mode = loginModeOf(own["login"]);
+  return {
+    name,
+    hostname,
+    own,
+    files: Object.keys({ ...mapOf(own["files"]), ...mapOf(own["templates"]) }),
+    variables: Object.keys({ ...mapOf(own["env"]), ...mapOf(own["secrets"]) }),
+    gatewayNetworks: gatewayNetworks(cluster),
+    database: isOn(own["database"]),
+    login: mode !== undefined && mode === loginModeOf(entryOf(own)?.login),
+    smtp: valueAt(cluster, "smtp") !== undefined,
+    sharedStorage: valueAt(cluster, "sharedStorage") !== undefined,
+    inferenceHostname: textOf(valueAt(cluster, "inference", "hostname")),
+    siblings: listOf(valueAt(cluster, "apps"))
+      .filter((other) => entryOf(other) !== undefined)
+      .map((other) => identityOf(mapOf(other)))
+      .filter((other) => other.name !== name),
+  };
+}
+
+/**
+ * The variables of an entry that the owner does not set in another way. He can turn a variable into a secret,
+ * and the reverse. Some programs accept a name in any case.
+ */
+function keptVariables(ofEntry: unknown, own: unknown, { variables }: EntryFacts): Keys {
+  const taken = variables.map((name) => name.toLowerCase());
+  const kept = Object.entries(mapOf(ofEntry)).filter(
+    ([name]) => !taken.includes(name.toLowerCase()) || Object.hasOwn(mapOf(own), name),
+  );
+  return { ...Object.fromEntries(kept), ...mapOf(own) };
+}
+
+/** The settings of a ready-made application under those of its owner. Other applications stay as they are. */
+export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluster: object): Own {
+  const entry = entryOf(own);
+  if (entry === undefined) return own;
+  const facts = factsOf(own, cluster);
+  const settings = entry.settings(facts);
+  const mine: Keys = own;
+  const maps = ["files", "templates", ...(entry.volumesAreReplaced ? [] : ["volumes"])];
+  // A file of the owner replaces one of the entry, also of the other kind.
+  const ownFiles = { ...mapOf(mine["files"]), ...mapOf(mine["templates"]) };
+  const addedMap = (key: string): Keys => ({
+    ...Object.fromEntries(
+      Object.entries(mapOf(settings[key])).filter(([path]) => !(path in ownFiles)),
+    ),
+    ...mapOf(mine[key]),
+  });
+  const addedList = (key: string): readonly unknown[] => {
+    const nameOf = (one: unknown): unknown => valueAt(one, "name") ?? one;
+    const all = [...listOf(settings[key]), ...listOf(mine[key])];
+    return [...new Map(all.map((one) => [nameOf(one), one])).values()];
+  };
+  const added = (keys: readonly string[], join: (key: string) => unknown): Keys =>
+    Object.fromEntries(keys.filter((key) => key in settings).map((key) => [key, join(key)]));
+  return {
+    ...settings,
+    ...own,
+    ...added(["env", "secrets"], (key) => keptVariables(settings[key], mine[key], facts)),
+    ...added(maps, addedMap),
+    ...added(["calls", "containers", "setup"], addedList),
+  };
+}
