@@ -20,6 +20,7 @@ import { openRegistryCaches } from "./apps/registry";
 import { allRoutes } from "./apps/routes";
 import { appServices } from "./apps/services";
 import { sharedClaim, sharedMounts } from "./apps/sharedVolume";
+import type { SharedSecret } from "./features/context";
 import { homeAccessLabel } from "./home/names";
 import { hcloudStorageClass } from "./platform/hcloudCsiValues";
 import { operatorObject } from "./platform/operatorObject";
@@ -38,6 +39,8 @@ export interface AppArgs {
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
   /** Keys of the bucket in `hybrid:appBackups`, and the password of the backups. */
   readonly backupSecrets?: BackupSecrets | undefined;
+  /** What the features have generated for the applications of the stack file. */
+  readonly featureSecrets?: readonly SharedSecret[];
 }
 
 /**
@@ -145,6 +148,11 @@ export class App extends pulumi.ComponentResource {
       opts: inNamespace,
     });
     needs.push(...configuration.resources);
+    for (const { namespace: owner, name: secret, stringData } of args.featureSecrets ?? []) {
+      if (owner !== app.name) continue;
+      const content = { metadata: metadata(secret), stringData };
+      needs.push(new k8s.core.v1.Secret(`${name}-${secret}`, content, inNamespace));
+    }
 
     const workload = {
       metadata: {

@@ -111,6 +111,7 @@ export function createProgram(features: Features): StackOutputs {
   const appArgs = {
     settings,
     configSecrets: { ...secrets.apps, ...registry?.configSecrets },
+    featureSecrets: enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets),
     backupSecrets: secrets.backup && { ...secrets.backup, password: auth.appBackupPassword },
   };
   const appOptions = {

@@ -374,7 +374,6 @@ const entry = z.strictObject({
     .describe(
       "`true` runs it on a node with a GPU, which it shares with the model server and other applications. Default: false.",
     ),
-  database: z.unknown().optional().describe("Reserved for a database service. Not available yet."),
   login: z.unknown().optional().describe("Reserved for a login service. Not available yet."),
 });
 

@@ -494,7 +494,6 @@ const rules = {
     note: "Restarts its pods. Change the names in your router too. The preview warns before an application becomes public.",
   },
   "apps[].gpu": inPlace,
-  "apps[].database": inPlace,
   "apps[].login": inPlace,
   ...bucket("appBackups"),
   "sharedStorage.server": { ...inPlace, note: "Copy the files first." },

@@ -46,9 +46,11 @@ function unionOption(union: Union, value: unknown): SchemaNode | undefined {
 /** The schema that validates a value, without wrappers and unions. */
 export function resolveSchema(schema: z.ZodType, value: unknown): SchemaNode | undefined {
   const inner = unwrapSchema(schema);
-  return inner instanceof z.ZodDiscriminatedUnion
-    ? unionOption(inner as Union, value)
-    : { schema: inner, value };
+  if (inner instanceof z.ZodDiscriminatedUnion) return unionOption(inner as Union, value);
+  // A key such as `database` has words as its short forms, and one map.
+  const options = inner instanceof z.ZodUnion && isRecord(value) ? inner.options : [];
+  const maps = options.filter((one) => !(one instanceof z.ZodLiteral || one instanceof z.ZodEnum));
+  return { schema: maps.length === 1 ? (maps[0] as z.ZodType) : inner, value };
 }
 
 /** The schema at a path, which may be a union, and the value. */

@@ -1,5 +1,6 @@
 import type { Features } from "../config/features/feature";
 import { gitops } from "./gitops";
+import { postgres } from "./postgres";
 
 /** Every optional feature, by the name of its folder and of its section in the stack file. */
-export const features: Features = { gitops };
+export const features: Features = { gitops, postgres };

@@ -1,8 +1,10 @@
+import { movePrimaries } from "./postgres";
 import { kubectl } from "./programs";
 import type { Stack } from "./stack";
 
-/** Cordons a node and evicts its pods, as their disruption budgets allow. */
+/** Moves PostgreSQL primaries off a node, cordons it, and evicts its pods as their disruption budgets allow. */
 export async function drain(stack: Stack, nodeName: string): Promise<void> {
+  await movePrimaries(stack, nodeName);
   stack.log(`  draining ${nodeName} …`);
   const timeout = `--timeout=${stack.settings.cluster.gate.timeoutSeconds}s`;
   await kubectl(stack, [

@@ -75,7 +75,8 @@ export const talosctl = (
 /** Runs `kubectl` through a control plane that is ready. */
 export async function kubectl(stack: Stack, args: readonly string[]): Promise<string> {
   const { server } = await stack.api.readyConnection();
-  return outputOf(stack, "kubectl", [...args, "--server", server], {
+  // The last arguments can be those of a command in a pod.
+  return outputOf(stack, "kubectl", args.toSpliced(1, 0, "--server", server), {
     variables: stack.credentialFiles,
   });
 }

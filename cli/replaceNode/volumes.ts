@@ -19,10 +19,10 @@ export interface LocalVolume {
 }
 
 const replicaName = new RegExp(
-  `^(${dnsNamespace}/(storage-)?${galeraName}|${vaultNamespace}/(data-)?(openbao|vault))-\\d+$`,
+  `^(${dnsNamespace}/(storage-)?${galeraName}|${vaultNamespace}/(data-)?(openbao|vault)|databases/postgres)-\\d+$`,
 );
 
-/** Whether a pod belongs to Galera or Vault, which copy their data to a new pod. */
+/** Whether a pod belongs to Galera, Vault or the shared PostgreSQL cluster, which copy their data to a new pod. */
 export const isReplica = (pod: Json): boolean => replicaName.test(qualifiedName(pod));
 
 const isOnDisk = (volume: Json, nodeName: string): boolean => {

@@ -71,7 +71,8 @@ const variantsOf = (schema: JsonObject): readonly JsonObject[] => {
 /** The key that selects a variant, with its value. */
 const selectorOf = (variant: JsonObject) =>
   Object.entries(objectAt(variant, "properties")).find(
-    ([, below]) => isObject(below) && below["const"] !== undefined,
+    ([key, below]) =>
+      isObject(below) && below["const"] !== undefined && [variant["required"]].flat().includes(key),
   );
 
 /** The key that selects between variants, with all its values. */

@@ -8,6 +8,7 @@ import {
   nodeNameOf,
   qualifiedName,
 } from "../maintenance/objects";
+import { isMovablePrimary } from "../maintenance/postgres";
 import type { Stack } from "../maintenance/stack";
 import { mayRunOn, requestOf, selects, shortages } from "./podFit";
 
@@ -84,7 +85,9 @@ export function forecastDrain(
 
   // The only node is not drained, so no budget applies.
   const applying = others.length === 0 ? [] : budgets;
-  for (const budget of applying.filter((one) => evicted.some((pod) => covers(one, pod)))) {
+  // The budget of a PostgreSQL primary allows no eviction, but the pod is a standby by then.
+  const budgeted = evicted.filter((pod) => !isMovablePrimary(pod, pods));
+  for (const budget of applying.filter((one) => budgeted.some((pod) => covers(one, pod)))) {
     const needed = Math.max(1, waiting.filter((pod) => covers(budget, pod)).length);
     const allowed = numberAt(budget, "status", "disruptionsAllowed");
     if (allowed >= needed) continue;

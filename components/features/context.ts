@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { FeatureRequest } from "../../config/features/plan";
 import type { Settings } from "../../config/schema";
 
 /** The argument of the function in a feature's `component.ts`. */
@@ -8,13 +9,26 @@ export interface FeatureContext<Own = unknown> {
   /** The validated section of the feature. */
   readonly own: Own;
   readonly settings: Settings;
+  /** What the other features ask of it. */
+  readonly requests: readonly FeatureRequest[];
   /** The secrets that enabled features declare, by key. */
   readonly secrets: Readonly<Record<string, pulumi.Output<string>>>;
   /** Options of a resource of the feature: it is created after the namespaces of the plan. */
   readonly opts: { readonly parent: pulumi.Resource; readonly dependsOn: pulumi.Resource[] };
 }
 
+/**
+ * A Secret in the namespace of an application of the stack file, or of a feature that follows this one. The owner
+ * of the namespace creates it before its pods.
+ */
+export interface SharedSecret {
+  readonly namespace: string;
+  readonly name: string;
+  readonly stringData: Readonly<Record<string, pulumi.Input<string>>>;
+}
+
 export interface FeatureAdditions {
+  readonly sharedSecrets?: readonly SharedSecret[];
   /** Resources that the prerequisites, releases and objects of the plan wait for. */
   readonly dependencies?: readonly pulumi.Resource[];
   /** Added to the stack output of the feature. */

@@ -33,11 +33,12 @@ export function createFeatures(
     const { key, needs = [] } = feature;
     const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
     const needed = needs.flatMap((other) => created.get(other) ?? []);
+    const offered = needed.flatMap(({ sharedSecrets }) => sharedSecrets);
     created.set(
       key,
       new FeatureResources(
         `${settings.cluster.name}-${key}`,
-        { feature, component, settings, secrets: secrets.features ?? {} },
+        { feature, component, settings, secrets: secrets.features ?? {}, offered },
         { ...opts, dependsOn: [...opts.dependsOn, ...needed] },
       ),
     );

@@ -4,13 +4,15 @@ import { featureType, keptText } from "../../config/features/deployedFeatures";
 import type { PlannedFeature, PlannedObject, PlannedSecret } from "../../config/features/plan";
 import { namespacesOf, qualifiedName } from "../../config/features/planObjects";
 import { installChart, withHelmValues } from "../platform/charts";
-import type { FeatureComponent, FeatureContext } from "./context";
+import type { FeatureComponent, FeatureContext, SharedSecret } from "./context";
 import { PlannedResource } from "./plannedResource";
 
 export interface FeatureResourcesArgs extends Pick<FeatureContext, "settings" | "secrets"> {
   readonly feature: PlannedFeature;
   /** The default export of the feature's `component.ts`, if it has one. */
   readonly component: FeatureComponent | undefined;
+  /** Of the features that it follows. */
+  readonly offered?: readonly SharedSecret[];
 }
 
 function createSecret(
@@ -39,15 +41,16 @@ function createSecret(
 export class FeatureResources extends pulumi.ComponentResource {
   /** The value of the feature's stack output. */
   public readonly outputs: pulumi.Inputs;
+  public readonly sharedSecrets: readonly SharedSecret[];
 
   public constructor(
     name: string,
-    { feature, component, settings, secrets }: FeatureResourcesArgs,
+    { feature, component, settings, secrets, offered = [] }: FeatureResourcesArgs,
     opts: Omit<pulumi.ComponentResourceOptions, "dependsOn"> & {
       readonly dependsOn: pulumi.Resource[];
     },
   ) {
-    const { key, title, own, plan } = feature;
+    const { key, title, own, plan, received: requests = [] } = feature;
     super(featureType(key), name, { title }, opts);
 
     // Each step depends on the one before it, so Pulumi deletes them in reverse order.
@@ -61,9 +64,14 @@ export class FeatureResources extends pulumi.ComponentResource {
     };
 
     createInOrder(namespacesOf(plan));
-    const context: FeatureContext = { name, own, settings, secrets, opts: child() };
-    const { dependencies = [], outputs } = component?.(context) ?? {};
+    const context: FeatureContext = { name, own, settings, requests, secrets, opts: child() };
+    const { dependencies = [], outputs, sharedSecrets = [] } = component?.(context) ?? {};
     const created = (plan.secrets ?? []).map((one) => createSecret(one, context));
+    for (const { stringData, ...metadata } of offered) {
+      if (!plan.namespaces?.includes(metadata.namespace)) continue;
+      const id = `${name}-${qualifiedName(metadata)}`;
+      created.push(new k8s.core.v1.Secret(id, { metadata, stringData }, context.opts));
+    }
     // A resource of `component.ts` need not depend on the namespaces.
     append(...dependsOn, ...dependencies, ...created);
     createInOrder(plan.prerequisites);
@@ -78,6 +86,7 @@ export class FeatureResources extends pulumi.ComponentResource {
     }
     createInOrder(plan.objects);
 
+    this.sharedSecrets = sharedSecrets;
     this.outputs = { ...plan.outputs, ...outputs };
     this.registerOutputs({ kept: keptText(plan) });
   }

@@ -26,11 +26,6 @@ function takenNames(settings: PartialSettings): readonly Problem[] {
 
 const hostAccessGuide = "docs/apps.md#gpu-and-privileged-pods";
 
-const alternatives = {
-  database: "run the database as a second application, list it in 'calls', and remove 'database'",
-  login: "use the application's own login, and remove 'login'",
-} as const;
-
 const missingKey = (path: string, key: string, expected: string, edit: string): Problem => ({
   ...appProblem(path, key, `is missing, expected ${expected}`, edit),
   cause: "missing",
@@ -47,13 +42,9 @@ function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
       problems.push(missingKey(path, key, "it in an application without 'use'", `add '${key}'`));
     }
   }
-  for (const key of ["database", "login"] as const) {
-    if (app[key] === undefined) continue;
-    refuse(
-      key,
-      `is reserved, got ${formatValue(app[key])}; the cluster has no ${key} service for applications yet`,
-      alternatives[key],
-    );
+  if (app.login !== undefined) {
+    const message = `is reserved, got ${formatValue(app.login)}; the cluster has no login service for applications yet`;
+    refuse("login", message, "use the application's own login, and remove 'login'");
   }
   if (app.gpu !== undefined) {
     const message = `is reserved, got ${formatValue(app.gpu)}; only plain resources and charts can use the GPU (${hostAccessGuide})`;

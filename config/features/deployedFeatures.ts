@@ -1,5 +1,5 @@
 import { type JsonObject, textAt } from "../json";
-import { settingFix } from "../fix";
+import { settingFix, textFix } from "../fix";
 import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
 import type { Plan, PlannedFeature, PlannedFixedSetting } from "./plan";
@@ -32,13 +32,15 @@ export function fixedFeatureProblems(
   }: { readonly fixedSettings: FixedSettings; readonly urns: readonly string[] },
 ): readonly Problem[] {
   const running = features.filter(({ key }) => urns.some((urn) => featureKeyOf(urn) === key));
-  return fixedSettingsOf(running).flatMap(({ path, value, reason, steps, mayGrow }) => {
+  return fixedSettingsOf(running).flatMap((setting) => {
+    const { path, writtenAt, value, reason, steps, mayGrow } = setting;
     const deployed = fixedSettings[path];
     if (deployed === undefined || deployed === value) return [];
     if (mayGrow && Number(value) > Number(deployed)) return [];
     const found = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}`;
     const message = `${found}; ${reason}.\n    to change it: ${steps}`;
-    return [{ path, message, ...settingFix(path, deployed) }];
+    if (writtenAt === undefined) return [{ path, message, ...settingFix(path, deployed) }];
+    return [{ path: writtenAt, message, ...textFix(`undo the change of hybrid:${writtenAt}`) }];
   });
 }
 

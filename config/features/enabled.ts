@@ -29,13 +29,23 @@ function keyOf(needed: Feature, features: Features): string {
   );
 }
 
-/** The sections, with an empty one for each feature that only the keys of an application enable. */
+/** All that a feature needs, each after its own needs. */
+const needsOf = ({ needs = [] }: Feature): readonly Feature[] =>
+  needs.flatMap((needed) => [...needsOf(needed), needed]);
+
+/** The sections, with an empty one for each feature that only an application or another feature enables. */
 export function withRequestedSections(sections: Sections, features: Features = {}): Sections {
   const apps: readonly unknown[] = Array.isArray(sections["apps"]) ? sections["apps"] : [];
   const isRequested = ({ appKeys = {} }: Feature): boolean =>
     Object.keys(appKeys).some((key) => apps.some((app) => (valueAt(app, key) ?? false) !== false));
-  const added = Object.entries(features)
-    .filter(([key, feature]) => sections[key] === undefined && isRequested(feature))
+  const entries = Object.entries(features);
+  const needed = entries
+    .filter(([key, feature]) => sections[key] !== undefined || isRequested(feature))
+    .flatMap(([, feature]) => needsOf(feature));
+  const isImplied = (feature: Feature): boolean =>
+    feature.isImplied === true && needed.includes(feature);
+  const added = entries
+    .filter(([key, one]) => sections[key] === undefined && (isRequested(one) || isImplied(one)))
     .map(([key]) => [key, {}] as const);
   return { ...sections, ...Object.fromEntries(added) };
 }
@@ -46,11 +56,7 @@ export function enabledFeatures(
   features: Features = {},
 ): readonly EnabledFeature[] {
   const sections = withRequestedSections(withReadyMadeKeys(input, features), features);
-  const withNeeds = (feature: Feature): readonly Feature[] => [
-    ...(feature.needs ?? []).flatMap(withNeeds),
-    feature,
-  ];
-  return [...new Set(Object.values(features).flatMap(withNeeds))]
+  return [...new Set(Object.values(features).flatMap((one) => [...needsOf(one), one]))]
     .map((feature) => {
       const key = keyOf(feature, features);
       return {
@@ -101,8 +107,6 @@ export function missingNeeds(
   enabled: readonly EnabledFeature[],
   features: Features = {},
 ): readonly Problem[] {
-  const needsOf = ({ needs = [] }: Feature): readonly Feature[] =>
-    needs.flatMap((needed) => [...needsOf(needed), needed]);
   return [...new Set(enabled.flatMap(({ feature }) => needsOf(feature)))]
     .filter((needed) => !enabled.some(({ feature }) => feature === needed))
     .map((needed): Problem => {

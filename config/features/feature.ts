@@ -6,7 +6,9 @@ import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
 import type { SecretSpec } from "../secrets";
 import type { ValidParts } from "../validParts";
-import type { AppExtension, Plan } from "./plan";
+import type { AppExtension, FeatureRequest, Plan } from "./plan";
+
+export type { FeatureRequest };
 
 /** A secret of a feature. Its key begins with that of the section: `gitopsToken`. */
 export interface FeatureSecret<Own = unknown> extends SecretSpec {
@@ -26,13 +28,6 @@ export interface Privileges {
   readonly privileged?: readonly string[];
 }
 
-/** An entry of `Plan.requests`, as its provider gets it. The provider exports the type of the content. */
-export interface FeatureRequest<Content = unknown> {
-  /** The key of the feature that asks. */
-  readonly from: string;
-  readonly content: Content;
-}
-
 /** One optional capability. `Own` is its section of the stack file. */
 export interface Feature<Own = unknown> {
   readonly title: string;
@@ -45,6 +40,10 @@ export interface Feature<Own = unknown> {
   readonly privileges?: Privileges;
   /** Features that must be on too. */
   readonly needs?: readonly Feature[];
+  /** A feature that needs this one switches it on, as if its section were empty. */
+  readonly isImplied?: true;
+  /** Features that send it a request are created after it, so its `sharedSecrets` can be in their namespaces. */
+  readonly precedesRequesters?: true;
   readonly secrets?: readonly FeatureSecret<Own>[];
   /** Optional keys of each entry of `hybrid:apps`. An application that sets one enables the feature. */
   readonly appKeys?: z.ZodRawShape;

@@ -54,7 +54,7 @@ export interface PlannedBackup {
   readonly path: string;
   /** Undefined if the stack file names no bucket, which the doctor reports. */
   readonly bucket: BucketSettings | undefined;
-  /** Matches the names of the backups in the folder of the bucket; a filter of rclone. */
+  /** Matches the names of the backups in the folder of the bucket; a filter of rclone. With a slash, also in subfolders. */
   readonly pattern: string;
   /** The command that creates a backup now, or shows why there is none. */
   readonly command: string;
@@ -73,6 +73,8 @@ export interface PlannedSecret {
 export interface PlannedFixedSetting {
   /** Path below the section of the feature. */
   readonly path: string;
+  /** Its place in the stack file, if it follows from a key of an application: `apps[0].database`. */
+  readonly writtenAt?: string;
   readonly value: string | number;
   /** Why a change is refused: a clause without a full stop. */
   readonly reason: string;
@@ -113,8 +115,8 @@ export interface Plan {
   >;
   readonly backups?: readonly PlannedBackup[];
   /**
-   * What it asks of other features, by their keys: a database, a login client, alerts. A request enables no
-   * feature and has no effect while its provider is off; list a provider in `needs` to require it.
+   * What it asks of other features, by their keys: a database, a login client, alerts. A request has no
+   * effect while its provider is off. List a provider in `needs` to require it, or to switch an implied one on.
    */
   readonly requests?: Readonly<Record<string, readonly unknown[]>>;
   /** Lines for the summary of a preview. */
@@ -154,6 +156,13 @@ export interface AppExtension extends Variables {
   readonly proxy?: AppProxy;
 }
 
+/** An entry of `Plan.requests`, as its provider gets it. The provider exports the type of the content. */
+export interface FeatureRequest<Content = unknown> {
+  /** The key of the feature that asks. */
+  readonly from: string;
+  readonly content: Content;
+}
+
 /** The plan of an enabled feature. */
 export interface PlannedFeature {
   /** The section of the stack file: `hybrid:<key>`. */
@@ -161,9 +170,11 @@ export interface PlannedFeature {
   readonly title: string;
   /** The validated section. */
   readonly own: unknown;
-  /** The keys of the features that it needs. */
+  /** The keys of the features that it follows: those that it needs, and providers that precede it. */
   readonly needs?: readonly string[];
   readonly plan: Plan;
+  /** What the other features ask of it. */
+  readonly received?: readonly FeatureRequest[];
   /** The results of `extendApp`, each with the name of its application. */
   readonly appExtensions?: readonly { readonly app: string; readonly extension: AppExtension }[];
 }

@@ -17,6 +17,20 @@ const appExtensionsOf = (feature: Feature, own: unknown, core: CoreSettings) =>
       return extension === undefined ? [] : [{ app: app.name, extension }];
     });
 
+/** Each feature after those that it follows. @throws Error for a circle */
+function inOrder(planned: readonly PlannedFeature[]): readonly PlannedFeature[] {
+  const withNeeds = (one: PlannedFeature, trail: readonly string[]): readonly PlannedFeature[] => {
+    if (trail.includes(one.key)) {
+      throw new Error(
+        `features/${one.key}: follows itself: ${[...trail, one.key].join(", ")}. Fix: remove one of these needs or requests`,
+      );
+    }
+    const earlier = planned.filter(({ key }) => one.needs?.includes(key));
+    return [...earlier.flatMap((other) => withNeeds(other, [...trail, one.key])), one];
+  };
+  return [...new Set(planned.flatMap((one) => withNeeds(one, [])))];
+}
+
 /**
  * The plans of the features with a valid section. Features can ask each other for things in a circle, such as
  * for a database and for alerts. So each one plans without requests first, and again if it has received some.
@@ -42,7 +56,7 @@ export function plansOf(
       );
     }),
   );
-  return drafts.map(({ key, feature, needs, own, draft }) => {
+  const planned = drafts.map(({ key, feature, needs, own, draft }) => {
     const received = requests.flatMap(({ to, ...request }) => (to === key ? [request] : []));
     const plan = received.length === 0 ? draft : feature.plan(own, core, received);
     if (!isDeepStrictEqual(plan.requests, draft.requests)) {
@@ -51,13 +65,19 @@ export function plansOf(
       );
     }
     const appExtensions = appExtensionsOf(feature, own, core);
+    const providers = drafts
+      .filter((one) => one.feature.precedesRequesters && one.key !== key)
+      .map((one) => one.key)
+      .filter((provider) => requests.some(({ from, to }) => from === key && to === provider));
     return {
       key,
       title: feature.title,
-      needs,
+      needs: [...new Set([...needs, ...providers])],
       own,
       plan,
+      ...(received.length > 0 && { received }),
       ...(appExtensions.length > 0 && { appExtensions }),
     };
   });
+  return inOrder(planned);
 }

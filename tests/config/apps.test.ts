@@ -86,7 +86,6 @@ describe("applications in the stack file", () => {
       [{ ...blog, volumes: { "/data": 10 } }],
       "apps[0].user: is missing",
     ],
-    ["a database", [{ ...blog, database: "postgres" }], "apps[0].database: is reserved"],
     [
       "more memory than home has",
       [{ ...blog, site: "home", memoryMiB: 65_536 }],

@@ -2,6 +2,7 @@ import { charts as coreCharts } from "../../catalog";
 import type { Feature } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
 import { objectsOf, qualifiedName } from "../../config/features/planObjects";
+import { backupSecretKeys } from "../../config/secrets";
 
 const repeated = (names: readonly string[]): readonly string[] =>
   names.filter((name, index) => names.indexOf(name) !== index);
@@ -13,6 +14,7 @@ export function planFaults(
 ): readonly string[] {
   const installed = (plan.releases ?? []).map(({ chart }) => chart.name);
   const objects = objectsOf(plan).map(({ kind, metadata }) => `${kind} ${qualifiedName(metadata)}`);
+  const hasBucket = (plan.backups ?? []).some(({ bucket }) => bucket !== undefined);
   return [
     ...installed
       .filter((name) => !charts.some((chart) => chart.name === name))
@@ -30,6 +32,7 @@ export function planFaults(
     ...(plan.secrets ?? [])
       .flatMap(({ keys }) => Object.values(keys))
       .filter((key) => !secrets.some((secret) => secret.key === key))
+      .filter((key) => !(hasBucket && backupSecretKeys.some((one) => one === key)))
       .map((key) => `secret ${key}: is not in 'secrets'`),
   ];
 }

@@ -22,7 +22,13 @@ async function listBackups(
   const args = ["lsjson", "--files-only", "--use-server-modtime", "--include", pattern, folder];
   const { code, stdout, stderr } = await context.run(
     "rclone",
-    [...args, "--retries=1", "--low-level-retries=2", "--log-level=ERROR"],
+    [
+      ...args,
+      ...(pattern.includes("/") ? ["--recursive"] : []),
+      "--retries=1",
+      "--low-level-retries=2",
+      "--log-level=ERROR",
+    ],
     variables,
   );
   if (code === rcloneCodes.directoryNotFound) return [];
@@ -69,7 +75,7 @@ function missingJobs({ settings }: CheckContext): readonly Finding[] {
       .flatMap(({ plan }) => plan.backups ?? [])
       .flatMap(({ path, bucket }) => (bucket === undefined ? [path] : [])),
   ];
-  return missing.map((key) =>
+  return [...new Set(missing)].map((key) =>
     problem(key, "is not set, so there are no backups", `set a bucket in hybrid:${key}`),
   );
 }

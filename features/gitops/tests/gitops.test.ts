@@ -202,7 +202,7 @@ describe("the credentials", () => {
         const parent = new pulumi.ComponentResource("test:index:Parent", "x", {}, opts);
         const secrets = { gitopsToken: pulumi.secret("t0ken\n") };
         const context = { name: "x", own: section(input), settings: core, secrets };
-        ({ outputs } = component({ ...context, opts: { parent, dependsOn: [] } }));
+        ({ outputs } = component({ requests: [], ...context, opts: { parent, dependsOn: [] } }));
       },
       { outputs: ({ type }) => (type.startsWith("random:") ? { base64: seed } : {}) },
     );

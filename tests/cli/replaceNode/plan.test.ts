@@ -29,11 +29,13 @@ const volumes = localVolumes(
     volume("dns", "storage-galera-0", "a"),
     volume("dns", "storage-galera-1", "b"),
     volume("vault", "data-openbao-0", "a"),
+    volume("databases", "postgres-1", "a"),
     volume("wiki", "storage-galera-0", "a"),
     volume("wiki", "on-proxmox", "a", "topology.kubernetes.io/zone"),
   ],
   ["a", "b", "c"].flatMap((node, index) => [
     pod("dns", `galera-${index}`, node),
+    pod("databases", `postgres-${index + 1}`, node),
     pod("vault", `openbao-${index}`, node, node === "c" ? "False" : "True"),
   ]),
 );
@@ -42,6 +44,7 @@ it("lists the volumes on a node's disk with their ready replicas", () => {
   expect(volumes.map(describeVolume)).toEqual([
     "dns/storage-galera-0 (2 of 2 other replicas ready)",
     "vault/data-openbao-0 (1 of 2 other replicas ready)",
+    "databases/postgres-1 (2 of 2 other replicas ready)",
     "wiki/storage-galera-0 (not replicated)",
   ]);
 });

@@ -143,3 +143,20 @@ it.each([
       ?.trim(),
   ).toBe(downtime);
 });
+
+it("accepts the budget of a PostgreSQL primary only if it has a standby", () => {
+  const instance = (role: string, nodeName: string): Json => ({
+    metadata: {
+      name: role,
+      namespace: "apps",
+      labels: { app: role === "primary" ? "wiki" : "", "cnpg.io/instanceRole": role },
+      ownerReferences: [{ kind: "Cluster", name: "postgres", controller: true }],
+    },
+    spec: { nodeName },
+  });
+  const refusals = (...pods: Json[]) => forecast({ pods, budgets: [budget(0)] }).refusals;
+  expect(refusals(instance("primary", "a"), instance("replica", "b"))).toEqual([]);
+  expect(refusals(instance("primary", "a"))).toEqual([
+    expect.stringContaining("allows 0 of the 1"),
+  ]);
+});

@@ -1,0 +1,164 @@
+import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
+import type { JsonObject } from "../../config/json";
+import { topologyOf } from "../../config/planning/topology";
+import type { CoreSettings, Settings } from "../../config/schema";
+import { onSite, siteLabelKey } from "../../config/siteLabel";
+import { archiver } from "./backups";
+import { cloudNativePg, images } from "./chart";
+import {
+  cnpgApi,
+  type Database,
+  databasesOf,
+  namespace,
+  podLabels,
+  port,
+  sharedCluster,
+} from "./databases";
+import type { Postgres } from "./schema";
+
+/** A primary with its standbys. */
+export interface Cluster {
+  readonly name: string;
+  readonly instances: number;
+  readonly image: string;
+  readonly memoryMiB: number;
+  readonly libraries?: readonly string[] | undefined;
+  readonly storage: { readonly storageClass: string; readonly sizeGiB: number };
+  /** Selects its nodes, as a part of `affinity`. */
+  readonly nodes: JsonObject;
+  readonly databases: readonly Database[];
+}
+
+const term = (key: string, values: readonly string[]) => ({
+  matchExpressions: [{ key, operator: "In", values }],
+});
+
+function shared({ memoryMiB }: Postgres, settings: CoreSettings, databases: Database[]): Cluster {
+  const { quorum, core } = topologyOf(settings);
+  const names = quorum.map(({ name }) => name);
+  return {
+    name: sharedCluster,
+    instances: quorum.length,
+    image: images.postgres,
+    memoryMiB,
+    // This class neither enforces a size nor can change it.
+    storage: { storageClass: "local-path", sizeGiB: 1 },
+    nodes: {
+      nodeAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: {
+          nodeSelectorTerms: [term("kubernetes.io/hostname", names)],
+        },
+        // The first instance becomes the primary.
+        preferredDuringSchedulingIgnoredDuringExecution: [
+          { weight: 100, preference: term(siteLabelKey, [core]) },
+        ],
+      },
+    },
+    databases,
+  };
+}
+
+const dedicated = (database: Database): Cluster => ({
+  name: database.cluster,
+  instances: 1,
+  image: database.image ?? images.postgres,
+  memoryMiB: database.memoryMiB ?? 512,
+  libraries: database.libraries,
+  storage: { storageClass: "proxmox", sizeGiB: database.sizeGiB ?? 10 },
+  nodes: { nodeSelector: onSite("home") },
+  databases: [database],
+});
+
+/** The shared cluster is omitted if each database has an instance of its own. */
+export function clustersOf(
+  own: Postgres,
+  core: Settings,
+  databases = databasesOf(core),
+): readonly Cluster[] {
+  const inShared = databases.filter(({ site }) => site === undefined);
+  const others = databases.filter(({ site }) => site !== undefined).map(dedicated);
+  const hasShared = inShared.length > 0 || others.length === 0;
+  return [...(hasShared ? [shared(own, core, inShared)] : []), ...others];
+}
+
+/** A commit waits for one standby. A failover happens only if the new primary has every such commit. */
+const synchronous = { method: "any", number: 1, dataDurability: "required", failoverQuorum: true };
+
+/** An instance keeps running while its node is disconnected. */
+const tolerations = ["not-ready", "unreachable"].map((reason) => ({
+  key: `node.kubernetes.io/${reason}`,
+  operator: "Exists",
+  effect: "NoExecute",
+}));
+
+export function clusterObject(cluster: Cluster, own: Postgres): PlannedObject {
+  const { name, instances, memoryMiB, libraries = [], storage } = cluster;
+  const memory = `${memoryMiB}Mi`;
+  const isReplicated = instances > 1;
+  return {
+    apiVersion: cnpgApi,
+    kind: "Cluster",
+    metadata: {
+      name,
+      namespace,
+      annotations: { ...keepAnnotation, "pulumi.com/waitFor": "condition=Ready" },
+    },
+    spec: {
+      instances,
+      imageName: cluster.image,
+      // The budget of a single instance would block every drain.
+      enablePDB: isReplicated,
+      // A switchover by the operator can lose acknowledged writes.
+      primaryUpdateMethod: "restart",
+      // Connection pools never disconnect, and no new connection is accepted meanwhile.
+      smartShutdownTimeout: 5,
+      resources: { requests: { cpu: "100m", memory }, limits: { memory } },
+      storage: { storageClass: storage.storageClass, size: `${storage.sizeGiB}Gi` },
+      affinity: { ...cluster.nodes, podAntiAffinityType: "required", tolerations },
+      ...(own.backup && { plugins: [archiver] }),
+      postgresql: {
+        parameters: {
+          max_connections: String(own.maxConnections),
+          shared_buffers: `${Math.floor(memoryMiB / 4)}MB`,
+          effective_cache_size: `${Math.floor(memoryMiB / 2)}MB`,
+          // Without a limit, an absent standby fills the disks of the others.
+          max_slot_wal_keep_size: "4GB",
+        },
+        // Each user reaches only the database of its name. The operator's default rule comes last, and allows all.
+        pg_hba: ["host sameuser all all scram-sha-256", "host all all all reject"],
+        ...(libraries.length > 0 && { shared_preload_libraries: libraries }),
+        ...(isReplicated && { synchronous }),
+      },
+    },
+  };
+}
+
+const inNamespaces = (...names: readonly string[]) => ({
+  namespaceSelector: term("kubernetes.io/metadata.name", names),
+});
+
+/**
+ * Only its applications, its own instances and the operator reach a cluster.
+ *
+ * @param peer another cluster, whose instances replace its own
+ */
+export function networkPolicy({ name, databases }: Cluster, peer = name): PlannedObject {
+  const podSelector = { matchLabels: podLabels(name) };
+  const sql = { protocol: "TCP", port };
+  const status = { protocol: "TCP", port: 8_000 };
+  const apps = databases.map(({ app }) => app);
+  return {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "NetworkPolicy",
+    metadata: { name, namespace, annotations: keepAnnotation },
+    spec: {
+      podSelector,
+      policyTypes: ["Ingress"],
+      ingress: [
+        { from: [{ podSelector: { matchLabels: podLabels(peer) } }], ports: [sql, status] },
+        { from: [inNamespaces(cloudNativePg.namespace)], ports: [status] },
+        ...(apps.length === 0 ? [] : [{ from: [inNamespaces(...apps)], ports: [sql] }]),
+      ],
+    },
+  };
+}

@@ -1,0 +1,127 @@
+import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
+import type { FeatureCommand } from "../../cli/feature/featureCommand";
+import { confirm } from "../../cli/maintenance/confirm";
+import { ensureTools } from "../../cli/tools/ensureTools";
+import type { BucketSettings } from "../../config/bucketSchema";
+import { dnsLabel } from "../../config/formats";
+import { formatValue } from "../../config/problem";
+import { baseBackup } from "./backups";
+import { type Cluster, clustersOf } from "./clusters";
+import { archiveNow } from "./recovery";
+import { restore } from "./restore";
+import type { Postgres } from "./schema";
+import { Session } from "./session";
+
+const usage =
+  "hybrid feature postgres backup, or hybrid feature postgres restore <moment>|latest [<app>…] [from=<prefix>]";
+
+/** @returns undefined for `latest` */
+function momentOf(text = ""): Date | undefined {
+  if (text === "latest") return undefined;
+  const form = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d(:\d\d(\.\d+)?)? ?(Z|UTC|[+-]\d\d(:?\d\d)?)$/i;
+  const day = form.exec(text)?.[1];
+  const time = new Date(text.replace(/t(?=\d)/i, " "));
+  // Date reads 30 February as a day in March.
+  if (
+    day === undefined ||
+    Number.isNaN(time.getTime()) ||
+    !new Date(day).toISOString().startsWith(day)
+  ) {
+    throw new UsageError(
+      `moment: expected 'latest', or a time with its zone, got ${formatValue(text)}. Fix: write it like 2026-11-21T14:30+01:00 or 2026-11-21T13:30Z`,
+    );
+  }
+  if (time.getTime() <= Date.now()) return time;
+  throw new UsageError(
+    `moment: expected one in the past, got ${time.toISOString()}. Fix: check the zone, or write 'latest'`,
+  );
+}
+
+/** The clusters with only the databases of these applications; of all, if none is named. */
+function selected(clusters: readonly Cluster[], apps: readonly string[]): readonly Cluster[] {
+  const known = clusters.flatMap(({ databases }) => databases.map(({ app }) => app));
+  const other = apps.find((app) => !known.includes(app));
+  if (other !== undefined || known.length === 0) {
+    throw new UsageError(
+      `app: expected one with a database (${known.join(", ") || "none"}), got ${formatValue(other)}. Fix: correct the name, or deploy it with 'database' first`,
+    );
+  }
+  const isChosen = ({ app }: { readonly app: string }) => apps.length === 0 || apps.includes(app);
+  return clusters
+    .map((cluster) => ({ ...cluster, databases: cluster.databases.filter(isChosen) }))
+    .filter(({ databases }) => databases.length > 0);
+}
+
+function restoreRequest(
+  args: readonly string[],
+  clusters: readonly Cluster[],
+  bucket: BucketSettings,
+) {
+  const [moment, ...apps] = args.filter((one) => !one.startsWith("from="));
+  const prefix = args.find((one) => one.startsWith("from="))?.slice(5) ?? bucket.prefix;
+  if (!dnsLabel.safeParse(prefix).success) {
+    throw new UsageError(
+      `from: expected a folder of the bucket, got ${formatValue(prefix)}. Fix: name the former hybrid:postgres.backup.prefix`,
+    );
+  }
+  return {
+    source: { bucket: { ...bucket, prefix }, time: momentOf(moment) },
+    chosen: selected(clusters, apps),
+  };
+}
+
+async function backUp(session: Session, { name }: Cluster): Promise<void> {
+  const object = `${name}-${String(Date.now())}`;
+  console.log(`backing up ${name} …`);
+  await session.create(baseBackup(name, object));
+  await session.waitFor(`the backup ${object}`, async () => {
+    const get = ["get", `backups.postgresql.cnpg.io/${object}`];
+    const status = await session.kubectl([...get, "-o=jsonpath={.status.phase} {.status.error}"]);
+    if (!/^(failed|walArchivingFailing)/.test(status)) return status === "completed";
+    throw new Error(
+      `${name}: the backup ${status}. Fix: run 'hybrid doctor', which checks the bucket`,
+    );
+  });
+  console.log(`${name} is backed up`);
+}
+
+const command: FeatureCommand<Postgres> = async ({ own, settings, args, interruption }) => {
+  const [verb, ...rest] = args;
+  if (verb !== "restore" && (verb !== "backup" || rest.length > 0)) {
+    throw new UsageError(
+      `postgres: expected a command, got ${formatValue(args.join(" "))}. Fix: ${usage}`,
+    );
+  }
+  const { backup } = own;
+  if (backup === undefined) {
+    throw new UsageError(
+      "postgres.backup: is not set. Fix: set a bucket there, and run 'hybrid up'",
+    );
+  }
+  const clusters = clustersOf(own, settings);
+  const request = verb === "restore" ? restoreRequest(rest, clusters, backup) : undefined;
+  await ensureTools(["kubectl"], interruption);
+  const { KUBECONFIG = "" } = process.env;
+  const kubeconfig = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
+  console.log(`using the cluster of ${kubeconfig}`);
+  const session = new Session(kubeconfig, interruption);
+  if (request === undefined) {
+    for (const cluster of clusters) await backUp(session, cluster);
+    return exitCodes.success;
+  }
+  const { source, chosen } = request;
+  const apps = chosen.flatMap(({ databases }) => databases.map(({ app }) => app)).join(", ");
+  const moment = source.time?.toISOString() ?? "the end of the backups";
+  const question = `Set the data of ${apps} back to ${moment}? The current databases stay under other names.`;
+  if (!(await confirm(question, interruption))) {
+    console.log("nothing was changed");
+    return exitCodes.failure;
+  }
+  for (const cluster of chosen) {
+    if (source.bucket.prefix === backup.prefix) await archiveNow(session, cluster);
+    await restore(session, cluster, own, source);
+  }
+  return exitCodes.success;
+};
+
+export default command;

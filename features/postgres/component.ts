@@ -1,0 +1,39 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
+import type { FeatureComponent } from "../../components/features/context";
+import { connectionOf, databasesOf, namespace, passwordSecret } from "./databases";
+import { databaseSecret } from "./requests";
+import type { Postgres } from "./schema";
+
+/** Generates the password of each database, for the operator and for its user. */
+const component: FeatureComponent<Postgres> = ({ name, settings, opts }) => {
+  const created = databasesOf(settings).map((database) => {
+    const { app, name: user } = database;
+    // Without special characters, a URL needs no escapes.
+    const generated = { length: 40, special: false };
+    const password = pulumi.secret(
+      new random.RandomPassword(`${name}-${app}`, generated, opts).result,
+    );
+    const labels = { "cnpg.io/reload": "true" };
+    const secret = new k8s.core.v1.Secret(
+      `${name}-${passwordSecret(database)}`,
+      {
+        metadata: { name: passwordSecret(database), namespace, labels },
+        type: "kubernetes.io/basic-auth",
+        stringData: { username: user, password },
+      },
+      opts,
+    );
+    const { host, port } = connectionOf({ ...database, namespace: app });
+    const url = pulumi.interpolate`postgresql://${user}:${password}@${host}:${port}/${user}`;
+    const stringData = { host, port: String(port), database: user, username: user, password, url };
+    return { secret, copy: { namespace: app, name: databaseSecret, stringData } };
+  });
+  return {
+    dependencies: created.map(({ secret }) => secret),
+    sharedSecrets: created.map(({ copy }) => copy),
+  };
+};
+
+export default component;

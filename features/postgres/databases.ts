@@ -1,0 +1,72 @@
+import type { CoreSettings, Settings } from "../../config/schema";
+import type { ValidParts } from "../../config/validParts";
+import { valueAt } from "../../config/values";
+import { type DatabaseOptions, type DatabaseRequest, databaseSchema } from "./schema";
+
+/** Has the clusters, and the objects and passwords of all databases. */
+export const namespace = "databases";
+export const sharedCluster = "postgres";
+export const port = 5_432;
+export const cnpgApi = "postgresql.cnpg.io/v1";
+
+/** The database of an application or a feature. */
+export interface Database extends DatabaseOptions {
+  /** The namespace of its user, which is the name of an application. */
+  readonly app: string;
+  /** Of the key `database` in the stack file, or the section of the feature that asks. */
+  readonly path: string;
+  /** Of the database and its user. The prefix avoids the names that PostgreSQL reserves. */
+  readonly name: string;
+  /** The name of its `Cluster`. */
+  readonly cluster: string;
+}
+
+const databaseOf = (app: string, path: string, options: DatabaseOptions): Database => ({
+  ...options,
+  app,
+  path,
+  name: `app_${app.replaceAll("-", "_")}`,
+  // The operator appends `-1`, `-rw` and so on, which must not give a name of another cluster's objects.
+  cluster: options.site === undefined ? sharedCluster : `${app}-db`,
+});
+
+/** The databases of the applications with a valid name and a valid key `database`. */
+export const appDatabases = ({
+  apps = [],
+}: ValidParts<Pick<CoreSettings, "apps">>): readonly Database[] =>
+  apps.flatMap((entry, index) => {
+    const app = entry?.name ?? entry?.use;
+    const { data } = databaseSchema.safeParse(valueAt(entry, "database"));
+    if (app === undefined || data === undefined || data === false) return [];
+    return databaseOf(app, `apps[${index}].database`, data === "postgres" ? {} : data);
+  });
+
+/** The databases of the features that ask for one, and those of the applications. */
+export const databasesOf = (
+  settings: Pick<Settings, "apps" | "features">,
+  requests = settings.features?.find(({ key }) => key === "postgres")?.received ?? [],
+): readonly Database[] => [
+  ...requests.map(({ from, content }) => {
+    const { namespace: app, ...options } = content as DatabaseRequest;
+    return databaseOf(app, from, options);
+  }),
+  ...appDatabases(settings),
+];
+
+export const podLabels = (cluster: string) => ({ "cnpg.io/cluster": cluster });
+
+/** The Secret with a user's password, in `namespace`. */
+export const passwordSecret = ({ app }: Database): string => `${app}-password`;
+
+/** What a client needs besides the password. Pods with `podLabels` in `namespace` serve it. */
+export function connectionOf({ namespace: app, ...options }: DatabaseRequest) {
+  const { name, cluster } = databaseOf(app, "", options);
+  const host = `${cluster}-rw.${namespace}.svc`;
+  return { host, port, database: name, username: name, namespace, podLabels: podLabels(cluster) };
+}
+
+/** The operator reads the major version from the tag of an image. */
+export function majorVersionOf(image: string): number | undefined {
+  const major = /^[^@]*:(\d+)[^/:@]*(@|$)/.exec(image)?.[1];
+  return major === undefined ? undefined : Number(major);
+}

@@ -1,0 +1,18 @@
+CNPG_MODULES := github.com/cloudnative-pg
+BARMAN := .tools/postgres/barman-3.19.1-py3-none-any.whl
+
+DRILL_postgres := $(REAL_NODE_TOOLS) $(STATE_TOOLS) $(BARMAN) \
+	.tools/postgres/cloudnative-pg.yaml .tools/postgres/plugin-barman-cloud.yaml \
+	$(call controller,cloudnative-pg,$(CNPG_MODULES)/cloudnative-pg/cmd/manager,config/crd/bases) \
+	$(call controller,plugin-barman-cloud,$(CNPG_MODULES)/plugin-barman-cloud/cmd/manager,config/crd/bases)
+
+# Each module has the manifest of its release.
+MANIFEST_cloudnative-pg := releases/cnpg-{{slice .Version 1}}.yaml
+MANIFEST_plugin-barman-cloud := manifest.yaml
+.tools/postgres/%.yaml: $(BIN)/%
+	@mkdir -p $(@D) && cat "$$(go -C tools/controllers list -m -f '{{.Dir}}/$(MANIFEST_$*)' $(CNPG_MODULES)/$*)" >$@
+
+# The version in the plugin's image.
+$(BARMAN):
+	@$(STEP) barman "downloading Barman" "install python3-pip, then $(AGAIN)" \
+		python3 -m pip download --no-deps --only-binary :all: --dest $(@D) barman==$(word 2,$(subst -, ,$(@F)))

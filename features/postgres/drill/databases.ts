@@ -1,0 +1,108 @@
+import { type JsonObject, textAt } from "../../../config/json";
+import type { Drill } from "../../../lab/drills/drill";
+import { becomesReady, type Context } from "../../../lab/pods/podDrill";
+import { drillAddress } from "../../../lab/realNode/network";
+import type { RealNodeStage } from "../../../lab/realNode/stage";
+import { bucketHost, startBucket } from "../../../lab/volumes/bucket";
+import { cloudNativePg } from "../chart";
+import { namespace } from "../databases";
+import {
+  apps,
+  becomesHealthy,
+  manifestOf,
+  nodesOf,
+  rendered,
+  settingsWith,
+  sqlOf,
+} from "./deployment";
+
+/** Waits for what the annotation `pulumi.com/waitFor` of the users and databases names. */
+const areApplied = (context: Context): Promise<void> =>
+  context.eventually("users and databases", "true ".repeat(2 * Object.keys(apps).length), () =>
+    context.stage.kubectl(
+      "get",
+      "databaseroles,databases",
+      "-n",
+      namespace,
+      "-o=jsonpath={range .items[*]}{.status.applied}{.status.message} {end}",
+    ),
+  );
+
+async function deploy(context: Context): Promise<void> {
+  const { stage } = context;
+  const server = await stage.authority.sign({ subject: "CN=bucket", names: [bucketHost] });
+  await startBucket({ cert: server.certificatePem, key: server.privateKeyPem }, drillAddress);
+  const settings = settingsWith();
+  const objects = await rendered(settings);
+  const releases = settings.features?.flatMap(({ plan }) => plan.releases ?? []) ?? [];
+  await stage.apply(objects.filter(({ kind }) => kind === "Namespace"));
+  await stage.apply(releases.flatMap(manifestOf));
+  await becomesReady(context, cloudNativePg.namespace, 2 * releases.length);
+  await context.eventually("the webhooks accept the objects", undefined, () =>
+    stage.apply(objects),
+  );
+  await becomesHealthy(context, "postgres", 3);
+  await becomesHealthy(context, "photos-db", 1);
+  await areApplied(context);
+  for (const app of Object.keys(apps)) await becomesReady(context, app);
+  context.check("shared cluster", await nodesOf(context, "postgres"), ["home-1", "vps-0", "vps-1"]);
+  context.check("own instance", await nodesOf(context, "photos-db"), ["home-1"]);
+}
+
+async function use(context: Context): Promise<void> {
+  const [wiki, bot] = [sqlOf(context, "wiki"), sqlOf(context, "chat-bot")];
+  const page = "CREATE TABLE pages AS SELECT 'Ärger' AS title; SELECT lower(title) FROM pages";
+  context.check("by the variables of libpq", await wiki(page), "ärger");
+  const byUrl = await wiki("SELECT current_user", '"$DATABASE_URL"');
+  context.check("by the URL", byUrl, "app_wiki");
+  context.check("pgvector", await bot("SELECT '[0,3]'::vector <-> '[4,0]'"), "5");
+  const locale = "SELECT datcollate FROM pg_database WHERE datname = current_database()";
+  context.check("a locale of its own", await bot(locale), "C");
+  const photos = sqlOf(context, "photos");
+  const library = "SELECT count(*) FROM pg_settings WHERE name = 'auto_explain.log_analyze'";
+  context.check("a library in its own instance", await photos(library), "1");
+
+  const refusal = async (sql: string, options?: string): Promise<string> => {
+    const output = await bot(sql, options);
+    return /rejects connection|authentication failed|permission denied/.exec(output)?.[0] ?? output;
+  };
+  for (const database of ["app_wiki", "postgres", "template1"]) {
+    const seen = await refusal("SELECT 1", `-d ${database}`);
+    context.check(`chat-bot connects to ${database}`, seen, "rejects connection");
+  }
+  const asWiki = await refusal("SELECT 1", "-U app_wiki -d app_wiki");
+  context.check("chat-bot logs in as wiki", asWiki, "authentication failed");
+  for (const sql of ["SET ROLE app_wiki", "SELECT pg_ls_dir('base')", "CREATE DATABASE more"]) {
+    context.check(`chat-bot: ${sql}`, await refusal(sql), "permission denied");
+  }
+}
+
+/** An application that returns gets a new password. */
+async function removeAndAdd(context: Context): Promise<void> {
+  const { stage } = context;
+  const objects = ["databases/wiki", "databaseroles/wiki", "secrets/wiki-password"];
+  await stage.kubectl("delete", "-n", namespace, ...objects);
+  const isOfWiki = (object: JsonObject): boolean =>
+    ["name", "namespace"].some((key) => textAt(object, "metadata", key).startsWith("wiki"));
+  await stage.apply((await rendered(settingsWith(), "second")).filter(isOfWiki));
+  await areApplied(context);
+  const wiki = sqlOf(context, "wiki");
+  context.check(
+    "the old password",
+    (await wiki("SELECT 1")).includes("authentication failed"),
+    true,
+  );
+  await stage.kubectl("delete", "pods", "-n", "wiki", "--all", "--grace-period=1");
+  await becomesReady(context, "wiki");
+  context.check("its data", await wiki("SELECT title FROM pages"), "Ärger");
+}
+
+export const databases: Drill<RealNodeStage> = {
+  name: "databases",
+  description: "each application reaches its own database and no other, and finds it again",
+  run: async (context) => {
+    await context.step("deployment", () => deploy(context));
+    await context.step("access", () => use(context));
+    await context.step("a removed application returns", () => removeAndAdd(context));
+  },
+};

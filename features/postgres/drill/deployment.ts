@@ -1,0 +1,204 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import { parseAllDocuments } from "yaml";
+import { releaseValues } from "../../../catalog/values";
+import { App } from "../../../components/app";
+import { createFeatures } from "../../../components/features/createFeatures";
+import type { PlannedRelease } from "../../../config/features/plan";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { root } from "../../../config/root";
+import type { Settings } from "../../../config/schema";
+import { onSite } from "../../../config/siteLabel";
+import { validate } from "../../../config/validate";
+import { programOf } from "../../../lab/daemons/prerequisites";
+import { objectsOf } from "../../../lab/daemons/renderedApp";
+import { type Context, shellOf } from "../../../lab/pods/podDrill";
+import type { Image } from "../../../lab/realNode/images";
+import { appBackups, bucketHost } from "../../../lab/volumes/bucket";
+import { exampleInput } from "../../../tests/support/examples";
+import { record } from "../../../tests/support/record";
+import { postgres } from "..";
+import { images } from "../chart";
+import { namespace } from "../databases";
+
+const files = path.join(root, ".tools", "postgres");
+
+const postgresImage: Image = {
+  name: images.postgres,
+  conda: ["postgresql=18", "pgvector"],
+  // The first has the locale C.UTF-8.
+  debian: ["libc-bin", "bash"],
+  texts: { "/etc/passwd": "postgres:x:26:26::/var/lib/postgresql:/bin/sh\n" },
+  user: "26",
+};
+
+const operatorImage = (name: string): Image => ({
+  name: `lab.hybrid.cluster/${name}:1`,
+  files: { "/manager": programOf(name) },
+  links: { "/operator/manager_amd64": "/manager" },
+  entrypoint: ["/manager"],
+});
+
+const barmanModules = {
+  backup: "backup",
+  "backup-delete": "backup_delete",
+  "backup-list": "backup_list",
+  "backup-show": "backup_show",
+  "check-wal-archive": "check_wal_archive",
+  restore: "restore",
+  "wal-archive": "walarchive",
+  "wal-restore": "walrestore",
+};
+
+const archiverImage: Image = {
+  ...operatorImage("plugin-barman-cloud"),
+  name: "lab.hybrid.cluster/plugin-barman-cloud-sidecar:1",
+  debian: ["python3-boto3", "python3-psycopg2"],
+  files: {
+    "/manager": programOf("plugin-barman-cloud"),
+    "/barman.whl": path.join(files, "barman-3.19.1-py3-none-any.whl"),
+  },
+  texts: {
+    ...postgresImage.texts,
+    ...Object.fromEntries(
+      Object.entries(barmanModules).map(([name, module]) => [
+        `/usr/local/bin/barman-cloud-${name}`,
+        `#!/usr/bin/python3\nfrom barman.clients.cloud_${module} import main\nmain()\n`,
+      ]),
+    ),
+  },
+  env: {
+    PYTHONPATH: "/barman.whl",
+    // The packages have no compiled files.
+    PYTHONPYCACHEPREFIX: "/controller/python",
+    AWS_CA_BUNDLE: "/etc/ssl/certs/ca-certificates.crt",
+    AWS_EC2_METADATA_DISABLED: "true",
+  },
+  user: "26",
+};
+
+const operators = ["cloudnative-pg", "plugin-barman-cloud"];
+
+/** The nodes of the example `hybrid` that run workloads. */
+export const options = {
+  images: [postgresImage, archiverImage, ...operators.map(operatorImage)],
+  hostnames: [bucketHost],
+  nodes: [
+    { name: "vps-0", labels: onSite("vps") },
+    { name: "vps-1", labels: onSite("vps") },
+    { name: "home-1", labels: onSite("home") },
+  ],
+  needs: { programs: [...operators, "gofakes3"] },
+};
+
+/** The keys `database` of the applications, each of which has `psql`. */
+export const apps = {
+  wiki: "postgres",
+  "chat-bot": { extensions: ["pgvector"], locale: "C" },
+  photos: { site: "home", libraries: ["auto_explain"], memoryMiB: 256 },
+} as const;
+
+export function settingsWith(databases: Readonly<Record<string, unknown>> = apps): Settings {
+  const client = { image: images.postgres, site: "home", user: 26, command: ["sleep", "99999"] };
+  const sections = {
+    ...exampleInput("hybrid"),
+    postgres: { backup: appBackups },
+    apps: Object.entries(databases).map(([name, database]) => ({ ...client, name, database })),
+  };
+  const { settings, problems } = validate(sections, { postgres });
+  if (settings === undefined) throw new Error(JSON.stringify(problems));
+  return settings;
+}
+
+/** What the program creates for the feature and the applications, but for the releases. */
+export async function rendered(settings: Settings, seed = "first"): Promise<readonly JsonObject[]> {
+  const recorded = await record(
+    (opts) => {
+      const secret = pulumi.secret("drill");
+      const secrets = { features: { backupAccessKeyId: secret, backupSecretKey: secret } };
+      const provider = new k8s.Provider("cluster", {}, opts);
+      const { components } = createFeatures(
+        { settings, secrets },
+        { ...opts, provider, dependsOn: [] },
+      );
+      const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
+      for (const app of settings.apps) new App(app.name, { app, settings, featureSecrets }, opts);
+    },
+    { outputs: ({ name }) => ({ result: `${seed}-${name}` }) },
+  );
+  return objectsOf(recorded).filter((object) => "kind" in object);
+}
+
+/** The release manifest of an operator's Go module, with the values that its chart would get. */
+export function manifestOf({ chart, values }: PlannedRelease): readonly JsonObject[] {
+  const own = releaseValues(chart, values) as JsonObject;
+  const { name: image } = operatorImage(chart.name);
+  const text = readFileSync(path.join(files, `${chart.name}.yaml`), "utf8");
+  const objects = parseAllDocuments(text).map((document) => document.toJS() as JsonObject);
+  return objects.flatMap((object) => {
+    if (object["kind"] !== "Deployment") return object["kind"] === "Namespace" ? [] : [object];
+    const template = objectAt(object, "spec", "template");
+    const containers = objectsAt(template, "spec", "containers").map((container) => ({
+      ...container,
+      image,
+      args: [container["args"] ?? [], own["additionalArgs"] ?? []].flat(),
+      env: objectsAt(container, "env").map((variable) => {
+        const name = textAt(variable, "name");
+        const value = { OPERATOR_IMAGE_NAME: image, SIDECAR_IMAGE: archiverImage.name }[name];
+        return value === undefined ? variable : { name, value };
+      }),
+      resources: objectAt(own, "resources"),
+    }));
+    const labels = {
+      ...objectAt(template, "metadata", "labels"),
+      "app.kubernetes.io/name": chart.name,
+    };
+    const pod = {
+      ...objectAt(template, "spec"),
+      containers,
+      affinity: objectAt(own, "affinity"),
+      nodeSelector: objectAt(own, "nodeSelector"),
+    };
+    const replicas = valueAt(own, "replicaCount") ?? 1;
+    const spec = {
+      ...objectAt(object, "spec"),
+      replicas,
+      template: { metadata: { labels }, spec: pod },
+    };
+    return [{ ...object, spec }];
+  });
+}
+
+/** Runs SQL in the pod of an application, with nothing but its variables. @returns the rows, or the error */
+export const sqlOf =
+  (context: Context, app: string) =>
+  (sql: string, options = ""): Promise<string> =>
+    shellOf(
+      context,
+      app,
+      `deployment/${app}`,
+    )(`PGCONNECT_TIMEOUT=10 psql -qAt ${options} <<'SQL'\n${sql}\nSQL`);
+
+/** The nodes of the instances of a cluster, sorted. */
+export async function nodesOf({ stage }: Context, cluster: string): Promise<string[]> {
+  const pods = await stage.pods(namespace, `cnpg.io/cluster=${cluster},cnpg.io/podRole=instance`);
+  return pods.map((pod) => textAt(pod, "spec", "nodeName")).sort();
+}
+
+/** Waits as Pulumi does for a `Cluster`. */
+export const becomesHealthy = (context: Context, cluster: string, count: number): Promise<void> =>
+  context.eventually(
+    `instances of ${cluster}`,
+    `${count} True`,
+    () =>
+      context.stage.kubectl(
+        "get",
+        "-n",
+        namespace,
+        `clusters.postgresql.cnpg.io/${cluster}`,
+        '-o=jsonpath={.status.readyInstances} {.status.conditions[?(@.type=="Ready")].status}',
+      ),
+    900,
+  );

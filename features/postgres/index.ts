@@ -1,0 +1,40 @@
+import type { Feature } from "../../config/features/feature";
+import { barmanCloud, cloudNativePg } from "./chart";
+import { checkPostgres } from "./check";
+import { connectApp, planPostgres, refusals } from "./plan";
+import { databaseSchema, type Postgres, postgresSchema } from "./schema";
+
+const inPlace = { kind: "in place" } as const;
+const restarts = { ...inPlace, note: "The instances restart." };
+const newArchive = { ...inPlace, note: "Afterwards, run `hybrid feature postgres backup`." };
+
+/** CloudNativePG, with a database for each application or feature that asks for one. */
+export const postgres: Feature<Postgres> = {
+  title: "PostgreSQL",
+  schema: postgresSchema,
+  example: "backup:\n  bucket: hybrid-backups\n  endpoint: https://s3.example.net\n",
+  charts: [cloudNativePg, barmanCloud],
+  isImplied: true,
+  precedesRequesters: true,
+  appKeys: { database: databaseSchema },
+  changes: {
+    "postgres.memoryMiB": restarts,
+    "postgres.maxConnections": restarts,
+    "postgres.backup.bucket": newArchive,
+    "postgres.backup.endpoint": newArchive,
+    "postgres.backup.prefix": newArchive,
+    "postgres.backup.region": restarts,
+    "postgres.backup.cron": inPlace,
+    "postgres.backup.retentionDays": inPlace,
+    "apps[].database.extensions": { kind: "in place", note: "A removed extension stays." },
+    "apps[].database.libraries": restarts,
+    "apps[].database.memoryMiB": restarts,
+    "apps[].database.site": { kind: "refused", refusal: refusals.site },
+    "apps[].database.locale": { kind: "refused", refusal: refusals.locale },
+    "apps[].database.image": { ...restarts, refusal: refusals.image },
+    "apps[].database.sizeGiB": { kind: "in place", refusal: refusals.sizeGiB },
+  },
+  check: checkPostgres,
+  plan: planPostgres,
+  extendApp: connectApp,
+};

@@ -1,0 +1,206 @@
+import type { InstalledChart } from "../../catalog/chart";
+import type {
+  AppExtension,
+  FeatureRequest,
+  Plan,
+  PlannedFixedSetting,
+  PlannedObject,
+  PlannedPods,
+  PlannedRelease,
+} from "../../config/features/plan";
+import type { App } from "../../config/planning/apps";
+import { placementOf, withReplicas } from "../../config/planning/placement";
+import { topologyOf } from "../../config/planning/topology";
+import type { CoreSettings } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import { bucketSecret, objectStore, plannedBackup, scheduledBackup } from "./backups";
+import { archiverSize, barmanCloud, cloudNativePg } from "./chart";
+import { type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
+import {
+  appDatabases,
+  cnpgApi,
+  connectionOf,
+  type Database,
+  databasesOf,
+  majorVersionOf,
+  namespace,
+  passwordSecret,
+  sharedCluster,
+} from "./databases";
+import { databaseSecret } from "./requests";
+import type { Postgres } from "./schema";
+
+const localeOf = ({ locale = "C.UTF-8" }: Database): string => locale;
+
+function release(chart: InstalledChart, core: CoreSettings, values: object = {}): PlannedRelease {
+  const placement = placementOf(core);
+  const spread = {
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels: { "app.kubernetes.io/name": chart.name } },
+    // Otherwise a rolling update with one pod on each node could never start.
+    matchLabelKeys: ["pod-template-hash"],
+  };
+  return {
+    chart,
+    values: withReplicas(chart, placement, {
+      ...values,
+      nodeSelector: onSite(placement.core),
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [spread] } },
+    }),
+  };
+}
+
+/** The operator starts no failover without the plugin, of which only a leader would answer and become ready. */
+const withoutLeader = { additionalArgs: ["--leader-elect=false"] };
+
+/** Deleting these objects drops neither the user nor the database. */
+function databaseObjects(database: Database): readonly PlannedObject[] {
+  const { app, name, cluster, extensions = [] } = database;
+  const annotations = {
+    "pulumi.com/waitFor": "jsonpath={.status.applied}=true",
+    "pulumi.com/timeoutSeconds": "180",
+  };
+  const head = { apiVersion: cnpgApi, metadata: { name: app, namespace, annotations } };
+  const inCluster = { name, cluster: { name: cluster } };
+  const names = new Set(extensions.map((one) => (one === "pgvector" ? "vector" : one)));
+  return [
+    {
+      ...head,
+      kind: "DatabaseRole",
+      spec: {
+        ...inCluster,
+        login: true,
+        passwordSecret: { name: passwordSecret(database) },
+        databaseRoleReclaimPolicy: "retain",
+      },
+    },
+    {
+      ...head,
+      kind: "Database",
+      spec: {
+        ...inCluster,
+        owner: name,
+        // Only this template allows another locale.
+        template: "template0",
+        encoding: "UTF8",
+        locale: localeOf(database),
+        extensions: [...names].map((one) => ({ name: one, ensure: "present" })),
+        databaseReclaimPolicy: "retain",
+      },
+    },
+  ];
+}
+
+const steps = "copy the data into a new database (docs/postgres.md#move-a-database)";
+
+/** The keys of `database` that a deployed database cannot follow. */
+export const refusals = {
+  site: { reason: "the database would be empty", steps },
+  locale: { reason: "a database keeps the locale of its creation", steps },
+  image: {
+    when: "another major version",
+    reason: "no earlier backup could restore a moment after the upgrade",
+    steps,
+  },
+  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;
+
+function fixedSettingsOf(cluster: Cluster): readonly PlannedFixedSetting[] {
+  return cluster.databases.flatMap((database) => {
+    const fixed = (key: keyof typeof refusals, value: string | number) => ({
+      path: `${database.app}.${key}`,
+      writtenAt: database.path.endsWith(".database") ? `${database.path}.${key}` : database.path,
+      value,
+      reason: refusals[key].reason,
+      steps,
+    });
+    const version = `PostgreSQL ${String(majorVersionOf(cluster.image))}`;
+    const ofInstance = [
+      fixed("image", version),
+      {
+        ...fixed("sizeGiB", cluster.storage.sizeGiB),
+        mayGrow: true as const,
+      },
+    ];
+    return [
+      fixed("site", database.site ?? "the shared cluster"),
+      fixed("locale", localeOf(database)),
+      ...(database.site === undefined ? [] : ofInstance),
+    ];
+  });
+}
+
+const podsOf = ({ name, memoryMiB }: Cluster, { backup }: Postgres): PlannedPods => ({
+  name: name === sharedCluster ? "PostgreSQL" : `PostgreSQL ${name}`,
+  placement: name === sharedCluster ? "members" : "home",
+  size: {
+    requestMiB: memoryMiB + (backup ? archiverSize.requestMiB : 0),
+    limitMiB: memoryMiB + (backup ? archiverSize.limitMiB : 0),
+  },
+});
+
+function summaryOf({ name, databases }: Cluster, settings: CoreSettings): readonly string[] {
+  const apps = databases.map(({ app }) => app);
+  if (name !== sharedCluster) return [`${apps.join(", ")}: one instance of its own, at home`];
+  const { quorum, core } = topologyOf(settings);
+  const nodes = quorum.map((node) => node.name).join(", ");
+  const dependent = settings.apps.filter(
+    (app) => core === "vps" && app.access === "home" && apps.includes(app.name),
+  );
+  return [
+    `${apps.join(", ") || "no database yet"}: the shared cluster on ${nodes}`,
+    ...dependent.map(
+      (app) =>
+        `${app.name} has 'access: home', but its database is on a VPS: it fails while the internet is down. 'database: {site: home}' avoids that`,
+    ),
+  ];
+}
+
+export function planPostgres(
+  own: Postgres,
+  core: CoreSettings,
+  requests: readonly FeatureRequest[],
+): Plan {
+  const clusters = clustersOf(own, core, databasesOf(core, requests));
+  const { backup } = own;
+  const namespaces = [cloudNativePg.namespace, namespace];
+  const restricted = { "pod-security.kubernetes.io/enforce": "restricted" };
+  return {
+    namespaces,
+    namespaceLabels: Object.fromEntries(namespaces.map((name) => [name, restricted])),
+    secrets: backup ? [bucketSecret] : [],
+    prerequisites: clusters.map((cluster) => networkPolicy(cluster)),
+    releases: [
+      release(cloudNativePg, core),
+      ...(backup ? [release(barmanCloud, core, withoutLeader)] : []),
+    ],
+    objects: [
+      ...(backup ? [objectStore(backup)] : []),
+      ...clusters.flatMap((cluster) => [
+        clusterObject(cluster, own),
+        ...cluster.databases.flatMap(databaseObjects),
+        ...(backup ? [scheduledBackup(cluster.name, backup)] : []),
+      ]),
+    ],
+    backups: clusters.map(({ name }) => plannedBackup(name, backup)),
+    pods: clusters.map((cluster) => podsOf(cluster, own)),
+    fixedSettings: clusters.flatMap(fixedSettingsOf),
+    summary: clusters.flatMap((cluster) => summaryOf(cluster, core)),
+    kept: "PostgreSQL keeps running with all databases, without failover and backups (docs/postgres.md#remove-a-database).",
+  };
+}
+
+/** The variables of libpq, a URL, and the way to the cluster. */
+export function connectApp(app: App, _: Postgres, core: CoreSettings): AppExtension | undefined {
+  const database = appDatabases(core).find((one) => one.app === app.name);
+  if (database === undefined) return undefined;
+  const { host, port, username, podLabels } = connectionOf({ ...database, namespace: app.name });
+  return {
+    env: { PGHOST: host, PGPORT: String(port), PGDATABASE: username, PGUSER: username },
+    secrets: {
+      PGPASSWORD: { name: databaseSecret, key: "password" },
+      DATABASE_URL: { name: databaseSecret, key: "url" },
+    },
+    egress: [{ namespace, labels: podLabels, port }],
+  };
+}

@@ -1,0 +1,95 @@
+import type { BucketSettings } from "../../config/bucketSchema";
+import type { PlannedObject } from "../../config/features/plan";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { barmanApi, closeSegment, pluginName, storeSpec } from "./backups";
+import { type Cluster, clusterObject, networkPolicy } from "./clusters";
+import { namespace } from "./databases";
+import type { Postgres } from "./schema";
+import type { Session } from "./session";
+
+/* A temporary cluster with the data of an earlier moment. It only reads the bucket. */
+
+export interface Source {
+  readonly bucket: BucketSettings;
+  /** Undefined for the end of the archive. */
+  readonly time: Date | undefined;
+}
+
+export const recoveryName = ({ name }: Pick<Cluster, "name">): string => `${name}-past`;
+
+function recoveryObjects(
+  cluster: Cluster,
+  own: Postgres,
+  source: Source,
+): readonly PlannedObject[] {
+  const name = recoveryName(cluster);
+  const metadata = { name, namespace };
+  const single = { ...cluster, name, instances: 1, databases: [] };
+  const object = clusterObject(single, { ...own, backup: undefined });
+  const target = source.time && { recoveryTarget: { targetTime: source.time.toISOString() } };
+  const parameters = { barmanObjectName: name, serverName: cluster.name };
+  const spec = objectAt(object as JsonObject, "spec");
+  return [
+    { ...networkPolicy(single, cluster.name), metadata },
+    { apiVersion: barmanApi, kind: "ObjectStore", metadata, spec: storeSpec(source.bucket) },
+    {
+      ...object,
+      metadata,
+      spec: {
+        ...spec,
+        enableSuperuserAccess: true,
+        postgresql: { ...objectAt(spec, "postgresql"), pg_hba: [] },
+        bootstrap: { recovery: { source: "backup", ...target } },
+        externalClusters: [{ name: "backup", plugin: { name: pluginName, parameters } }],
+      },
+    },
+  ];
+}
+
+/** PostgreSQL reaches a moment only if the archive has a later commit. */
+export async function archiveNow(session: Session, { name }: Cluster): Promise<void> {
+  const segment = (await session.sql(name, closeSegment)).at(-1) ?? "";
+  const query = `SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name = '${segment}.ready'`;
+  const isArchived = async () => (await session.sql(name, [query])).join() === "0";
+  if (await session.waitFor("the upload of the newest WAL", isArchived, 120)) return;
+  console.log(`  warning: the bucket lacks the newest WAL of ${name}; see 'hybrid doctor'`);
+}
+
+/** The errors in the JSON logs of a pod. */
+async function errorsOf(session: Session, pod: string): Promise<string> {
+  const log = await session.kubectl(["logs", pod, "--all-containers", "--tail=200"]);
+  const errors = log.match(/(?<="error":"|"error_severity":"FATAL".*"message":")(\\.|[^"])+/g);
+  return [...new Set(errors ?? [log])].join("; ");
+}
+
+/** @throws Error with the reason for which the recovery has failed */
+export async function recover(session: Session, cluster: Cluster, own: Postgres, source: Source) {
+  const name = recoveryName(cluster);
+  await session.create(...recoveryObjects(cluster, own, source));
+  await session.waitFor(`the pods of ${name} in the namespace ${namespace}`, async () => {
+    const pods = await session.list("pods", `cnpg.io/cluster=${name}`);
+    const failed = pods.find((pod) => textAt(pod, "status", "phase") === "Failed");
+    if (failed !== undefined) {
+      const reason = await errorsOf(session, textAt(failed, "metadata", "name"));
+      throw new Error(
+        `${cluster.name}: the recovery failed: ${reason}. Fix: choose a moment that 'kubectl -n ${namespace} describe objectstore backups' covers`,
+      );
+    }
+    const object = await session.kubectl(["get", `clusters.postgresql.cnpg.io/${name}`, "-o=json"]);
+    return objectsAt(JSON.parse(object) as JsonObject, "status", "conditions").some(
+      ({ type, status }) => type === "Ready" && status === "True",
+    );
+  });
+}
+
+/** Deletes the temporary cluster with its volume, which the storage class would retain. */
+export async function removeRecovery(session: Session, cluster: Cluster): Promise<void> {
+  const name = recoveryName(cluster);
+  const deletable = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Delete" } });
+  for (const claim of await session.list("pvc", `cnpg.io/cluster=${name}`)) {
+    const volume = textAt(claim, "spec", "volumeName");
+    if (volume !== "") await session.kubectl(["patch", "pv", volume, "-p", deletable]);
+  }
+  const kinds = "clusters.postgresql.cnpg.io,objectstores.barmancloud.cnpg.io,networkpolicies";
+  await session.kubectl(["delete", kinds, name, "--ignore-not-found", "--cascade=foreground"]);
+}

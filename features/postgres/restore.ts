@@ -1,0 +1,98 @@
+import { randomBytes } from "node:crypto";
+import { inPrimary } from "./backups";
+import type { Cluster } from "./clusters";
+import type { Database } from "./databases";
+import { recover, recoveryName, removeRecovery, type Source } from "./recovery";
+import type { Postgres } from "./schema";
+import type { Session } from "./session";
+
+/*
+ * A restore copies databases from a temporary cluster into the running one. That keeps its name, its backups and its
+ * other databases, and the applications run until their copies are complete.
+ */
+
+/** The copy of a database, and the user that loads it. A superuser would run the application's functions. */
+const copyOf = ({ name }: Database): string => `copy_${name}`;
+
+const dropCopy = (database: Database): readonly string[] => [
+  `DROP DATABASE IF EXISTS ${copyOf(database)} WITH (FORCE)`,
+  `DROP ROLE IF EXISTS ${copyOf(database)}`,
+];
+
+/** Arguments: host, database, copy. Standard input: both passwords. The extensions exist already. */
+const transfer = `set -o pipefail; read -r source; read -r target
+PGPASSWORD=$source pg_dump --format=custom --extension=plpgsql -h "$1" -U postgres "$2" |
+  PGPASSWORD=$target pg_restore --exit-on-error --no-owner --no-privileges -h 127.0.0.1 -U "$3" -d "$3"`;
+
+async function copy(session: Session, cluster: Cluster, database: Database): Promise<void> {
+  const [past, target] = [recoveryName(cluster), copyOf(database)];
+  const { name } = database;
+  const password = randomBytes(24).toString("hex");
+  const creation = `SELECT format('CREATE DATABASE ${target} OWNER ${target} TEMPLATE template0 LOCALE %L', datcollate) FROM pg_database WHERE datname = '${name}'`;
+  const [create] = await session.sql(past, [creation]);
+  if (create === undefined) {
+    throw new Error(
+      `${database.app}: had no database at that moment. Fix: choose a later one, or name the other applications`,
+    );
+  }
+  await session.sql(cluster.name, [`CREATE ROLE ${target} LOGIN PASSWORD '${password}'`, create]);
+  const extensions =
+    "SELECT format('CREATE EXTENSION IF NOT EXISTS %I SCHEMA %s CASCADE', extname, extnamespace::regnamespace) FROM pg_extension ORDER BY oid";
+  await session.sql(cluster.name, await session.sql(past, [extensions], name), target);
+  const secret = ["get", `secret/${past}-superuser`, "-o=jsonpath={.data.password}"];
+  const superuser = Buffer.from(await session.kubectl(secret), "base64").toString();
+  const script = inPrimary(cluster.name, "bash", "-c", transfer, "-", `${past}-rw`, name, target);
+  await session.kubectl(script, `${superuser}\n${password}\n`);
+  const handOver = [`REASSIGN OWNED BY ${target} TO ${name}`, `DROP ROLE ${target}`];
+  await session.sql(cluster.name, [...handOver, "ANALYZE"], target);
+}
+
+/** Exchanges the names in one transaction. @returns the new name of the former database */
+async function swap(session: Session, database: Database): Promise<string> {
+  const { name, cluster } = database;
+  const stamp = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
+  const former = `${name}_${stamp}`;
+  const allow = (one: string, isAllowed: boolean): string =>
+    `ALTER DATABASE ${one} ALLOW_CONNECTIONS ${String(isAllowed)}`;
+  try {
+    await session.sql(cluster, [
+      allow(name, false),
+      `SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE datname = '${name}'`,
+      "BEGIN",
+      `ALTER DATABASE ${name} RENAME TO ${former}`,
+      `ALTER DATABASE ${copyOf(database)} RENAME TO ${name}`,
+      allow(former, true),
+      "COMMIT",
+    ]);
+  } finally {
+    await session.sql(cluster, [allow(name, true)]);
+  }
+  return former;
+}
+
+/** Restores the databases that `cluster` lists. Before the exchange, a failure or Ctrl-C changes none. */
+export async function restore(session: Session, cluster: Cluster, own: Postgres, source: Source) {
+  const { name, databases } = cluster;
+  const cleanUp = async (): Promise<void> => {
+    await removeRecovery(session.uninterrupted, cluster);
+    await session.uninterrupted.sql(name, databases.flatMap(dropCopy));
+  };
+  // A killed run leaves both.
+  await cleanUp();
+  try {
+    console.log(`recovering ${name} in the temporary cluster ${recoveryName(cluster)} …`);
+    await recover(session, cluster, own, source);
+    for (const database of databases) {
+      console.log(`copying the database of ${database.app} …`);
+      await copy(session, cluster, database);
+    }
+    for (const database of databases) {
+      const former = await swap(session.uninterrupted, database);
+      console.log(`${database.app} is restored. Its former database is ${former} now. To drop it:`);
+      console.log(`  kubectl ${inPrimary(name, "dropdb", former).join(" ")}`);
+    }
+  } finally {
+    console.log(`deleting ${recoveryName(cluster)} …`);
+    await cleanUp();
+  }
+}

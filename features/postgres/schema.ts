@@ -1,0 +1,83 @@
+import { z } from "zod";
+import { bucket } from "../../config/bucketSchema";
+import { imageReference } from "../../config/formats";
+import { spelt, texts } from "../../config/spellings";
+
+const memory = z.int().min(256).max(262_144);
+
+export const postgresSchema = z
+  .strictObject({
+    memoryMiB: memory.default(512).describe("Memory of each instance of the shared cluster."),
+    maxConnections: z
+      .int()
+      .min(20)
+      .max(5_000)
+      .default(100)
+      .describe("Connections to one cluster, of all its applications together."),
+    backup: bucket({ prefix: "postgres", cron: "41 2 * * *" })
+      .optional()
+      .describe("Continuous backup of all clusters. `cron` schedules the base backups."),
+  })
+  .describe("PostgreSQL for applications (docs/postgres.md).");
+
+export type Postgres = z.infer<typeof postgresSchema>;
+
+const identifier = (example: string): z.ZodString =>
+  z.string().regex(/^[a-z][a-z0-9_-]{0,62}$/, `a name such as '${example}'`);
+
+const options = z.strictObject({
+  extensions: z
+    .array(identifier("pg_trgm"))
+    .optional()
+    .describe("Extensions to create, in this order. `pgvector` stands for `vector`."),
+  locale: z
+    .string()
+    .regex(/^(C|(C|[a-z]{2,3}_[A-Z]{2})\.(UTF-8|utf8))$/, "'C', or a locale such as 'de_DE.UTF-8'")
+    .optional()
+    .describe("Sort order and character classes. Default: `C.UTF-8`."),
+  site: z
+    .literal("home")
+    .optional()
+    .describe("`home` gives the application an instance of its own. Default: the shared cluster."),
+  image: imageReference
+    .optional()
+    .describe("With `site`: an image for CloudNativePG. Its tag begins with the major version."),
+  libraries: z
+    .array(z.string().regex(/^[\w.-]+$/, "a library such as 'vchord'"))
+    .optional()
+    .describe("With `site`: `shared_preload_libraries`."),
+  memoryMiB: memory.optional().describe("With `site`: memory of the instance. Default: 512."),
+  sizeGiB: z
+    .int()
+    .min(2)
+    .max(16_384)
+    .optional()
+    .describe("With `site`: size of the volume. Default: 10."),
+});
+
+export type DatabaseOptions = z.infer<typeof options>;
+
+/**
+ * An entry of `requests.postgres` in the plan of a feature, which also lists `postgres` in `needs`. The database
+ * exists before the feature's releases, and so does the Secret `databaseSecret` in `namespace`.
+ */
+export interface DatabaseRequest extends DatabaseOptions {
+  /** A namespace of the plan. It names the database, and its pods may connect. */
+  readonly namespace: string;
+}
+
+/** The key `database` of an application. */
+export const databaseSchema = z
+  .union(
+    [
+      spelt(
+        z.literal("postgres"),
+        texts(/^postgres(ql)?$/i, () => "postgres"),
+      ),
+      z.literal(false),
+      options,
+    ],
+    "'postgres', false, or a map such as {extensions: [pgvector]}",
+  )
+  .optional()
+  .describe("`postgres`, or a map, gives it a PostgreSQL database (docs/postgres.md). `false` removes that of a ready-made application.");

@@ -1,0 +1,68 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { PlannedObject } from "../../config/features/plan";
+import { type JsonObject, objectsAt } from "../../config/json";
+import { run } from "../../config/processes";
+import { inPrimary } from "./backups";
+import { namespace } from "./databases";
+
+const pollMilliseconds = 2_000;
+const progressSeconds = 30;
+
+/** kubectl for the objects and the instances of the clusters. */
+export class Session {
+  /** @param signal ends every call and wait */
+  public constructor(
+    private readonly kubeconfig: string,
+    private readonly signal?: AbortSignal,
+  ) {}
+
+  /** For the steps that must complete after Ctrl-C too. */
+  public get uninterrupted(): Session {
+    return new Session(this.kubeconfig);
+  }
+
+  /** @param input standard input, which can contain secrets @throws Error with the message of kubectl */
+  public async kubectl(args: readonly string[], input = ""): Promise<string> {
+    const { signal } = this;
+    const env = { ...process.env, KUBECONFIG: this.kubeconfig };
+    const options = { env, input, interrupts: "nobody", ...(signal && { signal }) } as const;
+    const { code, stdout, stderr } = await run("kubectl", ["-n", namespace, ...args], options);
+    signal?.throwIfAborted();
+    if (code !== 0) throw new Error(`kubectl ${args[0] ?? ""}: ${stderr.trim()}`);
+    return stdout.trim();
+  }
+
+  public async list(kind: string, selector: string): Promise<readonly JsonObject[]> {
+    const text = await this.kubectl(["get", kind, "-l", selector, "-o=json"]);
+    return objectsAt(JSON.parse(text) as JsonObject, "items");
+  }
+
+  public async create(...items: readonly PlannedObject[]): Promise<void> {
+    await this.kubectl(
+      ["create", "-f", "-"],
+      JSON.stringify({ apiVersion: "v1", kind: "List", items }),
+    );
+  }
+
+  /** Runs statements in a primary, each in its own transaction. @returns the rows */
+  public async sql(cluster: string, statements: readonly string[], database = "postgres") {
+    const psql = inPrimary(cluster, "psql", "-qAt", "-v", "ON_ERROR_STOP=1", "-d", database);
+    const output = await this.kubectl(psql, statements.map((one) => `${one};\n`).join(""));
+    return output.split("\n").filter((row) => row !== "");
+  }
+
+  /** @returns whether `isDone` became true in time */
+  public async waitFor(what: string, isDone: () => Promise<boolean>, limitSeconds = Infinity) {
+    const start = performance.now();
+    for (let reported = 0; !(await isDone());) {
+      const seconds = (performance.now() - start) / 1_000;
+      if (seconds > limitSeconds) return false;
+      if (seconds - reported >= progressSeconds) {
+        reported = seconds;
+        console.log(`  waiting for ${what}, ${seconds.toFixed(0)} s`);
+      }
+      await sleep(pollMilliseconds, undefined, { signal: this.signal });
+    }
+    return true;
+  }
+}

@@ -1,0 +1,231 @@
+import { z } from "zod";
+import {
+  fixedFeatureProblems,
+  fixedFeatureSettings,
+} from "../../../config/features/deployedFeatures";
+import type { Feature } from "../../../config/features/feature";
+import { isKept } from "../../../config/features/planObjects";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { memoryOnOneVps } from "../../../config/planning/memory";
+import type { Settings } from "../../../config/schema";
+import { validate } from "../../../config/validate";
+import { packViolations } from "../../../tests/features/packViolations";
+import { exampleInput } from "../../../tests/support/examples";
+import { recordStack } from "../../../tests/support/featureExamples";
+import { postgres } from "..";
+import command from "../command";
+import { connectionOf, type DatabaseRequest, databaseSecret } from "../requests";
+import type { Postgres } from "../schema";
+
+const features = { postgres };
+const wiki = { name: "wiki", image: "ghcr.io/me/wiki:1.4.2", site: "home", port: 80 };
+const atHome = { site: "home" };
+
+const sectionsWith = (database: unknown, example = "hybrid", more: object = {}) => ({
+  ...exampleInput(example),
+  apps: [{ ...wiki, site: example.includes("vps") ? "vps" : "home", database }],
+  ...more,
+});
+
+const problemsOf = (sections: Record<string, unknown>): string =>
+  validate(sections, features)
+    .problems.map(({ path, message }) => `${path}: ${message}`)
+    .join("\n");
+
+function settingsWith(...args: Parameters<typeof sectionsWith>): Settings {
+  const { settings } = validate(sectionsWith(...args), features);
+  if (settings === undefined) throw new Error(problemsOf(sectionsWith(...args)));
+  return settings;
+}
+
+const planOf = ({ features: planned = [] }: Settings) => planned[0]?.plan ?? {};
+const objectsOf = (settings: Settings, kind: string) =>
+  (planOf(settings).objects ?? []).filter((one) => one.kind === kind);
+
+describe("the key database", () => {
+  it.each(["postgres", "PostgreSQL", {}])("enables the feature with %j", (database) => {
+    expect(objectsOf(settingsWith(database), "Database")).toMatchObject([
+      { spec: { name: "app_wiki", owner: "app_wiki", cluster: { name: "postgres" } } },
+    ]);
+  });
+
+  it("enables nothing with false", () => {
+    expect(settingsWith(false).features).toBeUndefined();
+  });
+
+  it.each([
+    ["mysql", "hybrid", "apps[0].database: expected 'postgres', false, or a map"],
+    [{ extension: ["vector"] }, "hybrid", 'did you mean "extensions"'],
+    [{ locale: "de_DE" }, "hybrid", "database.locale: expected 'C', or a locale such as"],
+    [{ sizeGiB: 20 }, "hybrid", "database.sizeGiB: has no effect in the shared cluster"],
+    [atHome, "vps", "database.site: expected a home node that runs workloads"],
+    [{ ...atHome, image: "r.example:5000/pg:v18" }, "hybrid", "database.image: expected a tag"],
+  ])("rejects %j in the example %s", (database, example, message) => {
+    expect(problemsOf(sectionsWith(database, example))).toContain(message);
+  });
+
+  it("gives the pod its variables from a Secret, and a way to the cluster; the pack accepts it", async () => {
+    const photos = { ...wiki, name: "photos", database: atHome };
+    const sections = sectionsWith("postgres", "hybrid", {
+      apps: [{ ...wiki, database: "postgres" }, photos],
+    });
+    const { requests } = await recordStack(sections, features);
+    const inWiki = (kind: string): readonly JsonObject[] =>
+      requests
+        .filter((one) => one.kind === "inputs" && one.type.endsWith(`:${kind}`))
+        .map(({ properties }) => properties)
+        .filter((one) => textAt(one, "metadata", "namespace") === "wiki");
+    const [container] = objectsAt(
+      inWiki("Deployment")[0],
+      "spec",
+      "template",
+      "spec",
+      "containers",
+    );
+    expect(objectsAt(container, "env")).toContainEqual({
+      name: "DATABASE_URL",
+      valueFrom: { secretKeyRef: { name: "database-credentials", key: "url" } },
+    });
+    expect(inWiki("Secret")).toMatchObject([{ metadata: { name: "database-credentials" } }]);
+    const egress = JSON.stringify(valueAt(inWiki("CiliumNetworkPolicy")[0], "spec", "egress"));
+    expect(egress.match(/cnpg.io\/cluster":"[^"]+/g)).toEqual(['cnpg.io/cluster":"postgres']);
+    const findings = await packViolations(sections, requests, { withAdvice: true });
+    // The mocks generate the word "password", which the sources contain.
+    const expected = /^monthly-cost-is-shown|stringData\.password is in clear/;
+    expect(findings.filter((one) => !expected.test(one))).toEqual([]);
+  });
+});
+
+describe("a feature that asks for a database", () => {
+  const request: DatabaseRequest = { namespace: "forum", extensions: ["pg_trgm"] };
+  const account = { apiVersion: "v1", kind: "ServiceAccount" };
+  const forum: Feature = {
+    title: "Forum",
+    schema: z.strictObject({}),
+    example: "{}",
+    charts: [],
+    needs: [postgres],
+    plan: () => ({
+      namespaces: ["forum"],
+      prerequisites: [{ ...account, metadata: { name: "forum", namespace: "forum" } }],
+      requests: { postgres: [request] },
+    }),
+  };
+
+  it("switches PostgreSQL on, and gets its Secret before its other objects", async () => {
+    const sections = { ...exampleInput("hybrid"), forum: {} };
+    const { requests } = await recordStack(sections, { forum, postgres });
+    const first = (kind: string, namespace: string) =>
+      requests.find(
+        ({ type, properties }) =>
+          type.endsWith(`:${kind}`) && textAt(properties, "metadata", "namespace") === namespace,
+      );
+    expect(first("Database", "databases")?.properties).toMatchObject({
+      spec: { name: connectionOf(request).database, extensions: [{ name: "pg_trgm" }] },
+    });
+    expect(JSON.stringify(first("NetworkPolicy", "databases"))).toContain('["forum"]');
+    const secret = first("Secret", "forum");
+    expect(secret?.properties).toMatchObject({ metadata: { name: databaseSecret } });
+    expect(first("ServiceAccount", "forum")?.dependsOn.join()).toContain(secret?.name);
+  });
+
+  it("switches nothing on without its section", () => {
+    const { settings } = validate(exampleInput("hybrid"), { forum, postgres });
+    expect(settings).toBeDefined();
+    expect(settings?.features).toBeUndefined();
+  });
+
+  it("follows a provider that it does not need, unless that one follows it", () => {
+    const sections = { ...exampleInput("hybrid"), forum: {}, postgres: {} };
+    const optional = { ...forum, needs: [] };
+    const { settings } = validate(sections, { forum: optional, postgres });
+    expect(settings?.features?.map(({ key }) => key)).toEqual(["postgres", "forum"]);
+    const circle = { forum: optional, postgres: { ...postgres, needs: [optional] } };
+    expect(() => validate(sections, circle)).toThrow("follows itself");
+  });
+});
+
+describe("the clusters", () => {
+  it("has three synchronous instances on three nodes, and one without a budget on one", () => {
+    const [three] = objectsOf(settingsWith("postgres"), "Cluster");
+    expect(three).toMatchObject({
+      spec: { instances: 3, postgresql: { synchronous: { failoverQuorum: true } } },
+    });
+    const [one] = objectsOf(settingsWith("postgres", "one-vm"), "Cluster");
+    expect(one).toMatchObject({ spec: { instances: 1, enablePDB: false } });
+    expect(one).not.toHaveProperty("spec.postgresql.synchronous");
+    expect([three, one].map((cluster) => cluster && isKept(cluster))).toEqual([true, true]);
+  });
+
+  it("omits the shared cluster if no application uses it", () => {
+    expect(objectsOf(settingsWith(atHome), "Cluster")).toMatchObject([
+      { metadata: { name: "wiki-db" } },
+    ]);
+  });
+
+  it("admits only the applications of a cluster to its SQL port", () => {
+    const apps = [
+      { ...wiki, database: "postgres" },
+      { ...wiki, name: "photos", database: atHome },
+    ];
+    const { prerequisites = [] } = planOf(settingsWith("postgres", "hybrid", { apps }));
+    const admitted = prerequisites.map((one) =>
+      JSON.stringify(one).match(/(?<="values":\[")[^\]]+/g),
+    );
+    expect(admitted).toEqual([
+      ['cnpg-system"', 'wiki"'],
+      ['cnpg-system"', 'photos"'],
+    ]);
+  });
+
+  it("requests at most 700 MiB on a VPS", () => {
+    const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
+    const on = memoryOnOneVps(settingsWith("postgres", "hybrid", { postgres: { backup } }));
+    const added = on.requestsMiB - memoryOnOneVps(settingsWith(undefined)).requestsMiB;
+    expect(added).toBeGreaterThan(512);
+    expect(added).toBeLessThanOrEqual(700);
+  });
+
+  it.each([
+    ["postgres", "hybrid", true],
+    [atHome, "hybrid", false],
+    ["postgres", "home", false],
+  ])("reports whether a home application with %j needs a VPS in %s", (database, example, does) => {
+    const apps = [{ ...wiki, access: "home", database }];
+    const { summary = [] } = planOf(settingsWith(database, example, { apps }));
+    expect(summary.join().includes("its database is on a VPS")).toBe(does);
+  });
+});
+
+describe("a change of a deployed database", () => {
+  const image = (tag: string) => ({ ...atHome, image: `ghcr.io/me/pg:${tag}` });
+  it.each([
+    ["postgres", atHome, ["site"]],
+    [atHome, "postgres", ["site"]],
+    ["postgres", { locale: "C" }, ["locale"]],
+    [image("17.2"), image("18.1"), ["image"]],
+    [atHome, { ...atHome, sizeGiB: 5 }, ["sizeGiB"]],
+    [image("17.2"), { ...image("17.12-1"), sizeGiB: 50, extensions: ["vector"] }, []],
+  ])("from %j to %j is refused for %j", (before, after, keys) => {
+    const fixedSettings = fixedFeatureSettings(settingsWith(before).features);
+    const urns = ["urn:pulumi:prod::hybrid::hybrid:feature:postgres::hybrid-postgres"];
+    const problems = fixedFeatureProblems(settingsWith(after), { fixedSettings, urns });
+    expect(problems.map(({ path }) => path)).toEqual(keys.map((key) => `apps[0].database.${key}`));
+  });
+});
+
+it.each([
+  [["drop"], "postgres: expected a command"],
+  [["restore"], "moment: expected 'latest', or a time with its zone"],
+  [["restore", "2020-11-21T14:30"], "a time with its zone"],
+  [["restore", "2020-02-30T14:30Z"], "a time with its zone"],
+  [["restore", "2999-11-21 14:30:00+01"], "in the past, got 2999-11-21T13:30:00.000Z"],
+  [["restore", "2020-11-21t14:30z", "blog"], 'expected one with a database (wiki), got "blog"'],
+  [["restore", "latest", "from=a/b"], "from: expected a folder"],
+])("the command rejects %j before it reaches the cluster", async (args, message) => {
+  const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
+  const settings = settingsWith("postgres", "hybrid", { postgres: { backup } });
+  const own = settings.features?.[0]?.own as Postgres;
+  const context = { directory: ".", stack: "prod", interruption: AbortSignal.abort() };
+  await expect(command({ ...context, settings, own, args })).rejects.toThrow(message);
+});
