@@ -102,7 +102,8 @@ function rowsBelow(path: string, schema: JsonObject): readonly Row[] {
 
 /** The keys of all variants. Variants share a row if they define its key in the same way. */
 function variantRows(path: string, schema: JsonObject): readonly Row[] {
-  const variants = variantsOf(schema);
+  // The short forms of a key, such as `database: postgres`, have no keys.
+  const variants = variantsOf(schema).filter((one) => !("const" in one || "enum" in one));
   const rows = new Map<string, { row: Row; conditions: readonly string[] }>();
   for (const variant of variants) {
     const [name = "", value] = selectorOf(variant) ?? [];

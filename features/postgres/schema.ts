@@ -80,4 +80,6 @@ export const databaseSchema = z
     "'postgres', false, or a map such as {extensions: [pgvector]}",
   )
   .optional()
-  .describe("`postgres`, or a map, gives it a PostgreSQL database (docs/postgres.md). `false` removes that of a ready-made application.");
+  .describe(
+    "`postgres`, or a map, gives it a PostgreSQL database (docs/postgres.md). `false` removes that of a ready-made application.",
+  );
