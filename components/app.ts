@@ -34,7 +34,9 @@ export interface AppArgs {
     Settings,
     "appBackups" | "apps" | "dns" | "gateway" | "sharedStorage" | "vault"
   > &
-    Partial<Pick<Settings, "inference" | "network" | "features" | "nodes" | "cluster" | "sites">>;
+    Partial<
+      Pick<Settings, "inference" | "network" | "features" | "nodes" | "cluster" | "sites" | "smtp">
+    >;
   /** Values of `{config: <key>}`, by key. */
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
   /** Keys of the bucket in `hybrid:appBackups`, and the password of the backups. */

@@ -5,6 +5,8 @@ import { loadConfig } from "../config/load";
 import { failureImpactSummary } from "../config/planning/failureImpact";
 import { hasSite } from "../config/planning/topology";
 import { projectDirectory } from "../config/root";
+import { smtpPasswordKey } from "../config/smtp";
+import { fullKey } from "../config/stackKeys";
 import { App } from "./app";
 import { guardApps, reportVolumeProblems } from "./apps/guard";
 import { registryCredentials } from "./apps/registry";
@@ -108,9 +110,14 @@ export function createProgram(features: Features): StackOutputs {
   );
 
   const registry = registryCredentials(`${cluster.name}-registry`, settings);
+  const smtpPassword = secrets.features[smtpPasswordKey];
   const appArgs = {
     settings,
-    configSecrets: { ...secrets.apps, ...registry?.configSecrets },
+    configSecrets: {
+      ...secrets.apps,
+      ...registry?.configSecrets,
+      ...(smtpPassword && { [fullKey(smtpPasswordKey)]: smtpPassword }),
+    },
     featureSecrets: enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets),
     backupSecrets: secrets.backup && { ...secrets.backup, password: auth.appBackupPassword },
   };

@@ -362,6 +362,12 @@ const entry = z.strictObject({
     .describe(
       "Sends all its traffic to the internet through a VPN, with Gluetun. Without the tunnel, nothing leaves the pod. The policy pack accepts the privileges of that container.",
     ),
+  smtp: z
+    .boolean()
+    .optional()
+    .describe(
+      "`true` gives it the relay of `hybrid:smtp` as variables (docs/login.md#mail). Default: false.",
+    ),
   access: z
     .enum(["public", "home"])
     .optional()
@@ -374,7 +380,6 @@ const entry = z.strictObject({
     .describe(
       "`true` runs it on a node with a GPU, which it shares with the model server and other applications. Default: false.",
     ),
-  login: z.unknown().optional().describe("Reserved for a login service. Not available yet."),
 });
 
 /** One application of the owner. */

@@ -31,6 +31,7 @@ import {
   setSecretFix,
   type VaultSecretKey,
 } from "./secrets";
+import { smtpPasswordKey } from "./smtp";
 import { readStackFileAt } from "./stackFile";
 import { shortKey } from "./stackKeys";
 import { namespace, type ParsedStackFile, parseSection } from "./stackText";
@@ -48,7 +49,7 @@ export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
   readonly apps: Readonly<Record<string, pulumi.Output<string>>>;
   /** The secrets that the section `vault` needs. */
   readonly vault: Readonly<Partial<Record<VaultSecretKey, pulumi.Output<string>>>>;
-  /** The secrets that the enabled features need, by key. */
+  /** The secrets that the enabled features need, by key. Those below `apps:` have that prefix. */
   readonly features: Readonly<Record<string, pulumi.Output<string>>>;
 };
 
@@ -142,7 +143,10 @@ export function loadConfig(
   const isSet = (key: string): boolean => Boolean(config.get(key)?.trim());
   const required = requiredSecrets(settings ?? valid);
   const appsConfig = new pulumi.Config("apps");
-  const appKeys = appSecretKeys(appsOf(valid).map(({ app }) => app));
+  const appKeys = appSecretKeys(
+    appsOf(valid).map(({ app }) => app),
+    settings?.features,
+  );
   const found = [
     ...warnings,
     ...(file === undefined ? [] : encryptionWarnings(file)),
@@ -186,11 +190,14 @@ export function loadConfig(
         ...(settings.dns.provider && { dnsToken: config.requireSecret("dnsToken") }),
         apps: Object.fromEntries(storedKeys.map((key) => [key, appsConfig.requireSecret(key)])),
         vault: Object.fromEntries(required.vault.map((key) => [key, config.requireSecret(key)])),
-        features: Object.fromEntries(
-          [...ofFeatures.map(({ key }) => key), ...(required.backup ? backupSecretKeys : [])].map(
-            (key) => [key, config.requireSecret(key)],
-          ),
-        ),
+        features: Object.fromEntries([
+          ...[
+            ...ofFeatures.map(({ key }) => key),
+            ...(required.backup ? backupSecretKeys : []),
+            ...(settings.smtp?.username === undefined ? [] : [smtpPasswordKey]),
+          ].map((key) => [key, config.requireSecret(key)] as const),
+          ...storedKeys.map((key) => [`apps:${key}`, appsConfig.requireSecret(key)] as const),
+        ]),
       },
       config,
     ),

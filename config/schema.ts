@@ -27,6 +27,7 @@ import { inferenceSchema } from "./inferenceSchema";
 import { hetznerLocation, nodeSchema } from "./nodeSchema";
 import { policySchema } from "./policySettings";
 import { sharedStorageSchema } from "./sharedStorageSchema";
+import { smtpSchema } from "./smtp";
 import { vaultSchema } from "./vaultSchema";
 
 /*
@@ -381,6 +382,9 @@ export const settingsSchema = z.strictObject({
   sharedStorage: sharedStorageSchema
     .optional()
     .describe("NFS export for volumes with several writers, such as media. Default: none."),
+  smtp: smtpSchema
+    .optional()
+    .describe("The relay for the mail of the login, alerts and applications. Default: none."),
   policy: policySchema.optional().describe("What the policy pack accepts in this stack."),
 });
 

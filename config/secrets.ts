@@ -1,6 +1,7 @@
 import { type Fix, secretFix } from "./fix";
 import { topologyOf, type TopologySettings } from "./planning/topology";
 import type { Settings, Site } from "./schema";
+import { smtpPasswordKey } from "./smtp";
 import { isRecord } from "./values";
 
 /** A secret of the stack file: `hybrid:<key>`. */
@@ -107,12 +108,17 @@ const forDns = [
   },
 ] as const;
 
+const forSmtp = [
+  { key: smtpPasswordKey, description: "For `smtp.username`. Password at the relay." },
+] as const;
+
 /** All secrets of the core. */
 export const coreSecrets: readonly SecretSpec[] = [
   ...everyStack,
   ...forBackups,
   ...forVault,
   ...forDns,
+  ...forSmtp,
 ];
 
 /** The fix of a missing secret. */
@@ -176,6 +182,7 @@ interface SecretConsumers {
   readonly cluster?: { readonly etcd?: { readonly snapshots?: unknown } | undefined } | undefined;
   readonly dns?: { readonly backup?: unknown; readonly provider?: unknown } | undefined;
   readonly appBackups?: unknown;
+  readonly smtp?: { readonly username?: unknown } | undefined;
   readonly features?: Settings["features"] | undefined;
   readonly vault?:
     | {
@@ -229,5 +236,6 @@ export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpe
     ...(backup ? forBackups : []),
     ...forVault.filter(({ key }) => vault.includes(key)),
     ...(settings.dns?.provider === undefined ? [] : forDns),
+    ...(settings.smtp?.username === undefined ? [] : forSmtp),
   ];
 }

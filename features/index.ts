@@ -1,6 +1,7 @@
 import type { Features } from "../config/features/feature";
 import { gitops } from "./gitops";
+import { login } from "./login";
 import { postgres } from "./postgres";
 
 /** Every optional feature, by the name of its folder and of its section in the stack file. */
-export const features: Features = { gitops, postgres };
+export const features: Features = { gitops, postgres, login };

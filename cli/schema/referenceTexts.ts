@@ -55,6 +55,10 @@ export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
   sharedStorage: `
   server: 10.2.0.2
   path: /tank/shared`,
+  smtp: `
+  host: smtp.example.net
+  username: cluster@example.org
+  from: cluster@example.org`,
   policy: `
   budget: { totalEuros: 200, vpsEuros: 200 }
   rules: { images-are-pinned: disabled }`,

@@ -25,11 +25,15 @@ interface Entry {
 function neededKeys(directory: string, { file }: StackSecrets): ReadonlyMap<string, Fix> {
   const { sections } = withFilesBeside(directory, file.sections);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
+  const { settings } = validate(sections, features);
   const specs = [
-    ...neededCoreSecrets(validate(sections, features).settings ?? valid),
+    ...neededCoreSecrets(settings ?? valid),
     ...neededSecrets(enabledFeatures(sections, features)),
   ];
-  const appKeys = appSecretKeys(appsOf(valid).map(({ app }) => app)).map((key) => `apps:${key}`);
+  const appKeys = appSecretKeys(
+    appsOf(valid).map(({ app }) => app),
+    settings?.features,
+  ).map((key) => `apps:${key}`);
   return new Map([
     ...specs.map((spec) => [fullKey(spec.key), setSecretFix(spec)] as const),
     ...appKeys.map((key) => [key, secretFix(key)] as const),

@@ -3,6 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { App } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
+import { smtpPasswordKey, smtpSecret } from "../../config/smtp";
+import { fullKey } from "../../config/stackKeys";
 import { PlannedResource } from "../features/plannedResource";
 import { configHashKey, openDigest } from "../platform/storageSecrets";
 import { createServiceSecret } from "../secrets/serviceSecret";
@@ -81,6 +83,11 @@ export function appConfiguration(
   }
 
   const { extension = {} } = app;
+  if (Object.values(extension.secrets ?? {}).includes(smtpSecret)) {
+    const stringData = { [smtpSecret.key]: configSecret(fullKey(smtpPasswordKey)) };
+    const args = { metadata: metadata(smtpSecret.name), stringData };
+    resources.push(new k8s.core.v1.Secret(`${name}-smtp`, args, opts));
+  }
   for (const object of extension.objects ?? []) {
     const inNamespace = { ...object, metadata: { ...object.metadata, namespace: app.name } };
     resources.push(new PlannedResource(name, inNamespace, opts));

@@ -2,6 +2,7 @@ import { privateNetworks } from "../../config/specialNetworks";
 import { type AppPort, portsOf } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
 import { type HomeAccess, isHomeOnly } from "../../config/planning/homeAccess";
+import { isAddress } from "../../config/planning/hostnames";
 import { hybridPlacement } from "../../config/planning/placement";
 import { homePods, proxyName } from "../home/names";
 import { resolverRule } from "../home/resolver";
@@ -76,7 +77,8 @@ function egressRules(
   { egress, calls, site, extension, home, placement = hybridPlacement }: App,
   routes: readonly Route[],
 ) {
-  const targets = [egress].flat();
+  const added = (extension?.hosts ?? []).map((host) => (isAddress(host) ? `${host}/32` : host));
+  const targets = [...new Set([egress, added].flat())];
   const networks = targets.filter((target) => target.includes("/"));
   const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
   // Cilium learns the addresses of host names only from queries that a DNS rule matches.

@@ -136,6 +136,20 @@ const otherContainers = (app: App, areSidecars: boolean): Container[] =>
     .filter(({ sidecar = false }) => sidecar === areSidecars)
     .map((container) => otherContainer(app, container));
 
+const proxyFiles = "proxy-files";
+
+const proxyVolumes = (files: AppProxy["files"]) =>
+  files === undefined
+    ? []
+    : [
+        {
+          name: proxyFiles,
+          projected: {
+            sources: [{ configMap: { name: files.configMap } }, { secret: { name: files.secret } }],
+          },
+        },
+      ];
+
 /** It has neither the volumes nor the variables of the application. */
 const proxyContainer = (app: App, proxy: AppProxy): Container => ({
   name: proxy.name,
@@ -147,6 +161,9 @@ const proxyContainer = (app: App, proxy: AppProxy): Container => ({
   readinessProbe: { tcpSocket: { port: proxy.port }, periodSeconds: 10, timeoutSeconds: 5 },
   lifecycle: drainDelay,
   securityContext: containerSecurity(app),
+  ...(proxy.files && {
+    volumeMounts: [{ name: proxyFiles, mountPath: proxy.files.directory, readOnly: true }],
+  }),
 });
 
 const setupContainer = (app: App, script: string): Container => ({
@@ -201,6 +218,7 @@ function podSpec(app: App): PodSpec {
     ],
     volumes: [
       ...sharedVolumes(app),
+      ...proxyVolumes(proxy?.files),
       ...Object.keys(volumes).map((path) => ({
         name: volumeName(path),
         persistentVolumeClaim: { claimName: volumeName(path) },

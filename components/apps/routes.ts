@@ -24,7 +24,12 @@ export async function allRoutes(settings: RouteSettings): Promise<readonly Route
     const pods = { labels: inferenceLabels, port: proxyPort };
     routes.push({ hostnames: [hostname], namespace: inferenceNamespace, pods });
   }
-  // Routes of features, and those that the program does not create. A wildcard also covers hosts elsewhere.
+  for (const { plan } of settings.features ?? []) {
+    for (const { hostname: name, namespace, pods } of plan.routes ?? []) {
+      routes.push({ hostnames: [name], namespace, pods });
+    }
+  }
+  // Other host names of features, and routes that the program does not create. A wildcard also covers hosts elsewhere.
   const others = [
     ...settings.gateway.hostnames,
     ...featureHostnames(settings).map((one) => one.hostname),

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { featureType, keptText } from "../../config/features/deployedFeatures";
 import type { PlannedFeature, PlannedObject, PlannedSecret } from "../../config/features/plan";
 import { namespacesOf, qualifiedName } from "../../config/features/planObjects";
+import { routeObject } from "./routeObject";
 import { installChart, withHelmValues } from "../platform/charts";
 import type { FeatureComponent, FeatureContext, SharedSecret } from "./context";
 import { PlannedResource } from "./plannedResource";
@@ -85,6 +86,7 @@ export class FeatureResources extends pulumi.ComponentResource {
       );
     }
     createInOrder(plan.objects);
+    createInOrder(plan.routes?.map((route) => routeObject(route, settings)));
 
     this.sharedSecrets = sharedSecrets;
     this.outputs = { ...plan.outputs, ...outputs };

@@ -2,6 +2,7 @@ import { type AppSettings, appSchema } from "../appSchema";
 import { editFix } from "../fix";
 import { type App, completeAppIn } from "../planning/apps";
 import type { Problem } from "../problem";
+import { smtpSchema } from "../smtp";
 import { isRecord } from "../values";
 import type { PartialSettings } from "./check";
 
@@ -33,7 +34,7 @@ export const appsOf = ({ apps = [] }: PartialSettings): readonly AppEntry[] =>
 /** The valid parts of a stack file, as `completeAppIn` reads them. */
 export const clusterOf = (settings: PartialSettings): Parameters<typeof completeAppIn>[0] => {
   const { network: _network, features = [], ...sections } = settings;
-  return { ...sections, features };
+  return { ...sections, features, smtp: smtpSchema.safeParse(settings.smtp).data };
 };
 
 /** The applications whose site is known, with their defaults. No check needs the image. */

@@ -42,10 +42,6 @@ function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
       problems.push(missingKey(path, key, "it in an application without 'use'", `add '${key}'`));
     }
   }
-  if (app.login !== undefined) {
-    const message = `is reserved, got ${formatValue(app.login)}; the cluster has no login service for applications yet`;
-    refuse("login", message, "use the application's own login, and remove 'login'");
-  }
   if (app.gpu !== undefined) {
     const message = `is reserved, got ${formatValue(app.gpu)}; only plain resources and charts can use the GPU (${hostAccessGuide})`;
     refuse("gpu", message, "remove 'gpu'");

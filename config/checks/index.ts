@@ -39,6 +39,7 @@ import { quorumMembers } from "./quorumMembers";
 import { readyMade } from "./readyMade";
 import { serverLocations } from "./serverLocations";
 import { siteSettings } from "./siteSettings";
+import { smtp } from "./smtp";
 import { talosPatches } from "./talosPatches";
 import { timeouts } from "./timeouts";
 import { uniqueValues } from "./uniqueValues";
@@ -98,6 +99,7 @@ const inOrder: readonly Check[] = [
   appLimits,
   appAttachments,
   appExtensions,
+  smtp,
 ];
 
 /** All checks of the stack file, in the order of their problems in the error message. */

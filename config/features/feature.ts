@@ -6,7 +6,7 @@ import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
 import type { SecretSpec } from "../secrets";
 import type { ValidParts } from "../validParts";
-import type { AppExtension, FeatureRequest, Plan } from "./plan";
+import type { AppExtension, FeatureRequest, Plan, PlannedFeature } from "./plan";
 
 export type { FeatureRequest };
 
@@ -27,6 +27,9 @@ export interface Privileges {
   /** Workloads with privileged containers, or with paths or processes of their node, as `<namespace>/<name>`. */
   readonly privileged?: readonly string[];
 }
+
+/** The validated section of an enabled feature. */
+export type EnabledSection = Pick<PlannedFeature, "key" | "own">;
 
 /** One optional capability. `Own` is its section of the stack file. */
 export interface Feature<Own = unknown> {
@@ -50,8 +53,16 @@ export interface Feature<Own = unknown> {
   /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */
   readonly changes?: Readonly<Record<string, ChangeRule>>;
   check?(own: ValidParts<Own>, core: ValidParts<CoreSettings>): readonly Problem[];
-  /** @param requests what the plans of the enabled features ask of this one */
-  plan(own: Own, core: CoreSettings, requests: readonly FeatureRequest[]): Plan;
+  /**
+   * @param requests what the plans of the enabled features ask of this one
+   * @param enabled for the functions in the `requests.ts` of other features
+   */
+  plan(
+    own: Own,
+    core: CoreSettings,
+    requests: readonly FeatureRequest[],
+    enabled?: readonly EnabledSection[],
+  ): Plan;
   /** Called for each application of the stack file, which has the values of `appKeys`. Undefined adds nothing. */
   extendApp?(app: App, own: Own, core: CoreSettings): AppExtension | undefined;
 }

@@ -84,6 +84,17 @@ export interface PlannedFixedSetting {
   readonly mayGrow?: true;
 }
 
+/** A host name at which the Gateway serves a Service. */
+export interface PlannedRoute {
+  readonly hostname: string;
+  readonly namespace: string;
+  /** Name of the Service, and of the route. */
+  readonly service: string;
+  readonly port: number;
+  /** The pods of the Service with their own port, for the network policies of applications that call it. */
+  readonly pods: { readonly labels: Readonly<Record<string, string>>; readonly port: number };
+}
+
 /** Everything that an enabled feature adds to a cluster, as data. */
 export interface Plan {
   /** Created first. No application can have one of these names. */
@@ -107,6 +118,10 @@ export interface Plan {
   readonly kept?: string;
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];
+  /** Created last. Their host names need not be in `hostnames`. */
+  readonly routes?: readonly PlannedRoute[];
+  /** Keys below `apps:` that must be set, for secrets whose number varies. `component.ts` gets them with the prefix. */
+  readonly storedSecrets?: readonly string[];
   /** Counted in the memory checks, beside the workloads of the releases. */
   readonly pods?: readonly PlannedPods[];
   /** Applied after the documents of the program, and before `hybrid:talosPatches`. */
@@ -141,6 +156,12 @@ export interface AppProxy extends Variables {
   readonly port: number;
   /** Memory request. The limit is twice as high. */
   readonly memoryMiB: number;
+  /** The keys of a ConfigMap and of a Secret, as files in one directory. */
+  readonly files?: {
+    readonly directory: string;
+    readonly configMap: string;
+    readonly secret: string;
+  };
 }
 
 /** What a feature adds to an application. The owner's `env` and `secrets` override its variables. */
@@ -151,6 +172,8 @@ export interface AppExtension extends Variables {
     readonly labels: Readonly<Record<string, string>>;
     readonly port: number;
   }[];
+  /** Host names and IPv4 addresses that it may connect to, whatever its `egress` is. */
+  readonly hosts?: readonly string[];
   /** Created in the namespace of the application before its pods, such as an ExternalSecret. */
   readonly objects?: readonly PlannedObject[];
   readonly proxy?: AppProxy;

@@ -43,11 +43,15 @@ export function plansOf(
   core: CoreSettings,
   features: Features = {},
 ): readonly PlannedFeature[] {
-  const drafts = enabled.flatMap((one) => {
+  const sections = enabled.flatMap((one) => {
     const { feature, written } = one;
     const { success, data: own } = feature.schema.safeParse(cleanForm(feature.schema, written));
-    return success ? [{ ...one, own, draft: feature.plan(own, core, []) }] : [];
+    return success ? [{ ...one, own }] : [];
   });
+  const drafts = sections.map((one) => ({
+    ...one,
+    draft: one.feature.plan(one.own, core, [], sections),
+  }));
   const requests = drafts.flatMap(({ key: from, draft }) =>
     Object.entries(draft.requests ?? {}).flatMap(([to, contents]) => {
       if (Object.hasOwn(features, to)) return contents.map((content) => ({ from, to, content }));
@@ -58,7 +62,7 @@ export function plansOf(
   );
   const planned = drafts.map(({ key, feature, needs, own, draft }) => {
     const received = requests.flatMap(({ to, ...request }) => (to === key ? [request] : []));
-    const plan = received.length === 0 ? draft : feature.plan(own, core, received);
+    const plan = received.length === 0 ? draft : feature.plan(own, core, received, sections);
     if (!isDeepStrictEqual(plan.requests, draft.requests)) {
       throw new Error(
         `features/${key}: its requests depend on those that it receives. Fix: derive 'requests' of its plan from the stack file only`,

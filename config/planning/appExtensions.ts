@@ -28,11 +28,13 @@ export function mergedExtension(
         .flatMap((one) => Object.entries(pick(one) ?? {}))
         .filter(([name]) => !ownVariables.includes(name)),
     );
+  const hosts = extensions.flatMap((one) => one.hosts ?? []);
   const proxy = extensions.find((one) => one.proxy !== undefined)?.proxy;
   return {
     env: variables(({ env }) => env),
     secrets: variables(({ secrets }) => secrets),
     egress: extensions.flatMap(({ egress = [] }) => egress),
+    ...(hosts.length > 0 && { hosts }),
     objects: extensions.flatMap(({ objects = [] }) => objects),
     ...(proxy && { proxy }),
   };

@@ -1,6 +1,7 @@
 import type { AppSettings } from "../appSchema";
 import type { AppExtension } from "../features/plan";
 import type { Settings } from "../schema";
+import { smtpExtension, smtpOf } from "../smtp";
 import { extensionsOf, mergedExtension } from "./appExtensions";
 import { type HomeAccess, publicHostnames } from "./homeAccess";
 import type { ClusterPlacement } from "./placement";
@@ -53,7 +54,7 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly extension?: AppExtension;
   };
 
-type ClusterFacts = Partial<Pick<Settings, "network" | "features">> &
+type ClusterFacts = Partial<Pick<Settings, "network" | "features" | "smtp">> &
   Pick<TopologySettings, "nodes">;
 
 /** The preferred site of a ready-made application, or the other one if only that runs workloads. */
@@ -81,7 +82,11 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
     throw new RangeError(`apps: ${settings.name}: expected an image and a site`);
   }
   const complete = { ...defaults, ...app };
-  const extensions = extensionsOf(cluster, settings.name).map(({ extension }) => extension);
+  const relay = app.smtp === true ? smtpOf(cluster) : undefined;
+  const extensions = [
+    ...extensionsOf(cluster, settings.name).map(({ extension }) => extension),
+    ...(relay === undefined ? [] : [smtpExtension(relay)]),
+  ];
   const ownVariables = Object.keys({ ...complete.env, ...complete.secrets });
   return {
     ...complete,
@@ -110,15 +115,19 @@ export const sidecarsOf = ({
 /** An application with the defaults that hold in any cluster. */
 export const completeApp = (settings: AppSettings): App => completeAppIn({}, settings);
 
-/** Keys below `apps:` of the secrets that applications read from the configuration of the stack. */
-export const appSecretKeys = (apps: readonly AppSettings[]): readonly string[] => [
+/** Keys below `apps:` of the secrets that applications and features read from the configuration of the stack. */
+export const appSecretKeys = (
+  apps: readonly AppSettings[],
+  features: Settings["features"] = [],
+): readonly string[] => [
   ...new Set(
     apps
       .map((app) => (app.use === "registry" ? app : withReadyMade(app, { apps })))
       .flatMap(({ secrets = {}, pullSecret }) => [
         ...Object.values(secrets).flatMap((source) => ("config" in source ? [source.config] : [])),
         ...(pullSecret === undefined ? [] : [pullSecret.config]),
-      ]),
+      ])
+      .concat(features.flatMap(({ plan }) => plan.storedSecrets ?? [])),
   ),
 ];
 
@@ -147,7 +156,9 @@ export const featureHostnames = ({
   features = [],
 }: Pick<Settings, "features">): readonly { readonly key: string; readonly hostname: string }[] =>
   features.flatMap(({ key, plan }) =>
-    (plan.hostnames ?? []).map((hostname) => ({ key, hostname })),
+    [
+      ...new Set([...(plan.hostnames ?? []), ...(plan.routes ?? []).map((one) => one.hostname)]),
+    ].map((hostname) => ({ key, hostname })),
   );
 
 /** The listeners for the applications and features of the stack file, and for more host names. */

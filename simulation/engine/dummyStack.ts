@@ -76,10 +76,13 @@ function withoutSecrets(value: Yaml): Yaml {
 export function dummyStackFile(text: string, encryptionSalt?: string, features?: Features): string {
   const { config, sections } = parseStackFile(text, features);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
-  const ofApps = appSecretKeys(appsOf(valid).map(({ app }) => app)).map((key) => `apps:${key}`);
   const enabled = enabledFeatures(sections, features);
   // A plan can name a bucket, whose keys are secrets of the core.
   const plans = enabled.length === 0 ? [] : validate(sections, features).settings?.features;
+  const ofApps = appSecretKeys(
+    appsOf(valid).map(({ app }) => app),
+    plans,
+  ).map((key) => `apps:${key}`);
   const settings = Object.entries(config as YamlMap);
   return stackFileYaml({
     ...(encryptionSalt !== undefined && { encryptionsalt: encryptionSalt }),

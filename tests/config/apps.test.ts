@@ -98,7 +98,6 @@ describe("applications in the stack file", () => {
     ],
     ["no name", [{ image: "a:1", site: "vps", port: "x" }], "apps[0].name: is missing"],
     ["root under the restricted standard", [{ ...blog, user: 0 }], "a user other than root"],
-    ["a login", [{ ...blog, login: "oidc" }], "the cluster has no login service"],
     ["a GPU", [{ ...blog, gpu: true }], "only plain resources and charts can use the GPU"],
     ["privileges", [{ ...blog, podSecurity: "privileged" }], "can access their node"],
     ["a path in Vault", [{ ...blog, secrets: { A: { vault: "a/b#c" } } }], "only its own entry"],

@@ -3,6 +3,7 @@ import type { Feature } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
 import { objectsOf, qualifiedName } from "../../config/features/planObjects";
 import { backupSecretKeys } from "../../config/secrets";
+import { smtpPasswordKey } from "../../config/smtp";
 
 const repeated = (names: readonly string[]): readonly string[] =>
   names.filter((name, index) => names.indexOf(name) !== index);
@@ -33,6 +34,7 @@ export function planFaults(
       .flatMap(({ keys }) => Object.values(keys))
       .filter((key) => !secrets.some((secret) => secret.key === key))
       .filter((key) => !(hasBucket && backupSecretKeys.some((one) => one === key)))
+      .filter((key) => key !== smtpPasswordKey)
       .map((key) => `secret ${key}: is not in 'secrets'`),
   ];
 }

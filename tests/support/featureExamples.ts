@@ -39,11 +39,12 @@ function primaryIps(): (args: pulumi.runtime.MockResourceArgs) => object {
     type.endsWith(":PrimaryIp") ? { ipAddress: `203.0.113.${50 + count++}` } : {};
 }
 
-/** Runs the whole program with a list of features against mocks. Each secret has a dummy value. */
+/** Runs the whole program with a list of features against mocks. Each secret but those in `stored` has a dummy value. */
 export async function recordStack(
   sections: Sections,
   features: Features,
   coreKeys: readonly string[] = allSecretKeys,
+  stored: Readonly<Record<string, string>> = {},
 ): Promise<RecordedRun> {
   const specs = [
     // A token of Cloudflare has no spaces.
@@ -55,10 +56,17 @@ export async function recordStack(
       key in sections ? secrets : [],
     ),
   ];
-  const secrets = Object.fromEntries(
-    specs.map(({ key, dummy }) => [`hybrid:${key}`, dummy ?? `secret of ${key}`]),
+  const secrets = {
+    ...Object.fromEntries(
+      specs.map(({ key, dummy }) => [`hybrid:${key}`, dummy ?? `secret of ${key}`]),
+    ),
+    ...stored,
+  };
+  // The pack searches the sources for the value of each Secret.
+  const textOf = (name: string): string => (name === "password" ? `generated-${name}` : name);
+  const generated = generatedNames.map(
+    (name) => [name, { text: textOf(name), core: name }] as const,
   );
-  const generated = generatedNames.map((name) => [name, { text: name, core: name }] as const);
   const { call, outputs } = await providerMocks(Object.fromEntries(generated));
   const primaryIp = primaryIps();
   return recordProgram(

@@ -12,7 +12,6 @@ it.each<[object, string, object]>([
   [{ image: undefined }, "add 'image'", { image: "b:1" }],
   [{ name: "vault" }, "choose another name", { name: "c" }],
   [{ name: "a" }, "choose another 'name'", { name: "c" }],
-  [{ login: true }, "remove 'login'", { login: undefined }],
   [
     { access: "home", port: 80, hostname: "b.example.net" },
     "a name below example.org",

@@ -1,0 +1,19 @@
+import type { PlannedObject, PlannedRoute } from "../../config/features/plan";
+import { listenersFor } from "../../config/planning/apps";
+import type { Settings } from "../../config/schema";
+import { routeSpec } from "../apps/network";
+
+/** The HTTPRoute of a feature's route. */
+export function routeObject(
+  { hostname, namespace, service: name, port }: PlannedRoute,
+  settings: Pick<Settings, "dns" | "gateway">,
+): PlannedObject {
+  const hostnames = [hostname];
+  const listeners = listenersFor(settings, hostnames);
+  return {
+    apiVersion: "gateway.networking.k8s.io/v1",
+    kind: "HTTPRoute",
+    metadata: { name, namespace },
+    spec: routeSpec({ name, hostnames }, listeners, [port], settings.gateway),
+  };
+}

@@ -1,0 +1,48 @@
+import type { AppExtension } from "../../config/features/plan";
+import type { App } from "../../config/planning/apps";
+import type { CoreSettings } from "../../config/schema";
+import { appClient, appLoginsOf, type Client } from "./clients";
+import { proxyOf } from "./proxy";
+import type { LoginSettings } from "./schema";
+
+function variablesOf({ login, groups, redirectUris }: Client): Readonly<Record<string, string>> {
+  const redirect = redirectUris.find((uri) => !uri.endsWith("*"));
+  return {
+    OIDC_ISSUER: login.issuer,
+    OIDC_DISCOVERY_URL: login.discovery,
+    OIDC_CLIENT_ID: login.clientId,
+    OIDC_AUTHORIZATION_URL: login.authorization,
+    OIDC_TOKEN_URL: login.token,
+    OIDC_USERINFO_URL: login.userinfo,
+    OIDC_JWKS_URL: login.jwks,
+    OIDC_LOGOUT_URL: login.logout ?? "",
+    OIDC_SCOPES: login.scopes.join(" "),
+    OIDC_GROUPS_CLAIM: login.groupsClaim,
+    OIDC_ADMIN_GROUP: login.adminGroup,
+    OIDC_USER_GROUP: login.userGroup,
+    OIDC_ALLOWED_GROUPS: groups.join(","),
+    ...(redirect !== undefined && { OIDC_REDIRECT_URI: redirect }),
+    ...(login.roots !== undefined && { OIDC_CA_PEM: login.roots }),
+  };
+}
+
+/** The variables of its client, or a proxy in its pod. */
+export function extendApp(
+  app: App,
+  own: LoginSettings,
+  core: CoreSettings,
+): AppExtension | undefined {
+  const wanted = appLoginsOf(core).find((one) => one.app === app.name);
+  if (wanted === undefined) return undefined;
+  const client = appClient(wanted, own, core);
+  const { hosts, secret } = client.login;
+  if (wanted.mode === "oidc") {
+    return { env: variablesOf(client), secrets: { OIDC_CLIENT_SECRET: secret }, hosts };
+  }
+  const { container, configMap } = proxyOf(
+    client,
+    `http://127.0.0.1:${String(app.port)}`,
+    wanted.open,
+  );
+  return { proxy: container, objects: [configMap], hosts };
+}

@@ -1,0 +1,178 @@
+import { duplicates } from "../../config/checks/appEntries";
+import { contains } from "../../config/cidr";
+import { editFix, placeholder, removalFix, settingFix } from "../../config/fix";
+import { isAddress } from "../../config/planning/hostnames";
+import { topologyOf } from "../../config/planning/topology";
+import { formatValue, type Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../config/specialNetworks";
+import type { ValidParts } from "../../config/validParts";
+import { appLoginsOf, type LoginOfApp } from "./clients";
+import { clientPlaceholder, endpointsOf, isAuthentik } from "./provider";
+import type { LoginSettings } from "./schema";
+
+type Own = ValidParts<LoginSettings>;
+type Core = ValidParts<CoreSettings>;
+
+const issuerPath = "login.provider.issuer";
+
+/** Why an API server cannot reach a host. It uses the network and the resolver of its node. */
+function obstacleTo(host: string, core: Core): string | undefined {
+  const isIn = (...cidrs: readonly (string | undefined)[]): boolean =>
+    isAddress(host) && cidrs.some((cidr) => cidr !== undefined && contains(cidr, host));
+  const cidrsOf = (networks: readonly { readonly cidr: string }[]): readonly string[] =>
+    networks.map(({ cidr }) => cidr);
+  if (
+    /(^|\.)localhost$|^\[::1\]$/.test(host) ||
+    isIn(...cidrsOf([...loopbackNetworks, ...unusableNetworks]))
+  ) {
+    return "it is local to each machine";
+  }
+  if (
+    /\.svc(\.|$)|\.cluster\.local$/.test(host) ||
+    isIn(core.network?.podCidr, core.network?.serviceCidr)
+  ) {
+    return "only pods can use it";
+  }
+  if (!topologyOf(core).api.some((node) => node.site === "vps")) return undefined;
+  const isHomeApp = (core.apps ?? []).some(
+    (app) => app?.access === "home" && [app.hostname].flat().includes(host),
+  );
+  const isLanName = /^[^.:]+$|\.(lan|local|home|internal|home\.arpa|fritz\.box)$/.test(host);
+  return isHomeApp || isLanName || isIn(...cidrsOf(privateNetworks))
+    ? "they run on a VPS, and it is in a private network"
+    : undefined;
+}
+
+/** The issuer that the owner means, if the text is a known other form of it. */
+function meantIssuer(text: string): string {
+  const issuer = text.replace(/\.well-known\/openid-configuration$/, "");
+  const ofAuthentik = /^(.+\/application\/o)(\/[^/]*\/?)?$/.exec(issuer)?.[1];
+  if (ofAuthentik !== undefined) return `${ofAuthentik}/${clientPlaceholder}/`;
+  const isKeycloak = /\/realms\/[^/]+\/$/.test(issuer);
+  return isKeycloak || issuer !== text ? issuer.replace(/\/$/, "") : issuer;
+}
+
+function providerProblems({ provider }: Own, core: Core): readonly Problem[] {
+  const { issuer, endpoints } = provider ?? {};
+  if (issuer === undefined) return [];
+  const got = `got ${formatValue(issuer)}`;
+  const url = URL.parse(issuer);
+  const anyIssuer = settingFix(issuerPath, placeholder("public https:// URL of the issuer"));
+  if (url?.protocol !== "https:" || /[\s?#@]/.test(issuer)) {
+    const message = `expected an https:// URL without query and credentials, ${got}`;
+    return [{ path: issuerPath, message, ...anyIssuer }];
+  }
+  const meant = meantIssuer(issuer);
+  if (meant !== issuer) {
+    const form = isAuthentik(meant)
+      ? `with ${clientPlaceholder} for the slug`
+      : "as tokens name it";
+    const message = `expected the issuer ${form}, ${got}`;
+    return [{ path: issuerPath, message, ...settingFix(issuerPath, meant) }];
+  }
+  const obstacle = obstacleTo(url.hostname, core);
+  if (obstacle !== undefined) {
+    const message = `expected an address that the API servers reach, ${got}; ${obstacle}`;
+    return [{ path: issuerPath, message, ...anyIssuer }];
+  }
+  if (endpoints !== undefined || endpointsOf(issuer) !== undefined) return [];
+  const document = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
+  return [
+    {
+      path: "login.provider.endpoints",
+      message: "is missing, expected it for a provider other than Keycloak and Authentik",
+      cause: "missing",
+      ...editFix(`add 'endpoints' with authorization, token, userinfo and jwks of ${document}`),
+    },
+  ];
+}
+
+const unused = (path: string, reason: string): Problem => ({
+  path,
+  message: `has no effect ${reason}`,
+  ...removalFix(path),
+});
+
+function sectionProblems(own: Own, core: Core): readonly Problem[] {
+  const { hostname, provider, people = [], adminGroup, userGroup } = own;
+  const problems: Problem[] = [];
+  if (provider !== undefined) {
+    const reason = "beside 'provider', which takes the place of Authentik";
+    if (hostname !== undefined) problems.push(unused("login.hostname", reason));
+    if (people.length > 0) problems.push(unused("login.people", reason));
+  } else if (hostname === undefined) {
+    const [first] = appLoginsOf(core);
+    problems.push({
+      path: "login.hostname",
+      message: `is missing, expected the host name of Authentik, or 'provider'${first ? `, because of hybrid:${first.path}.login` : ""}`,
+      cause: "missing",
+      ...settingFix("login.hostname", placeholder("host name")),
+    });
+  } else {
+    problems.push(unused("login.hostname", "yet: only 'provider' is available"));
+  }
+  if (adminGroup !== undefined && adminGroup === userGroup) {
+    const message = `expected another group than that of the administrators, got ${formatValue(userGroup)}`;
+    const path = "login.userGroup";
+    problems.push({ path, message, ...settingFix(path, placeholder("group name")) });
+  }
+  for (const key of ["username", "email"] as const) {
+    const values = people.flatMap((person, index) => {
+      const value = person?.[key]?.toLowerCase();
+      return value === undefined ? [] : [{ value, path: `login.people[${index}].${key}` }];
+    });
+    for (const [{ value, path }, earlier] of duplicates(values, (one) => one.value)) {
+      const message = `expected another ${key}, got ${formatValue(value)}, which hybrid:${earlier.path} has too`;
+      problems.push({ path, message, ...settingFix(path, placeholder(`another ${key}`)) });
+    }
+  }
+  return problems;
+}
+
+/** The Gateway sends the paths of `routes` to other ports than that of the proxy. */
+function bypasses({ app, path, open = [] }: LoginOfApp, { apps = [] }: Core): readonly Problem[] {
+  const { routes = {} } = apps.find((one) => one?.name === app) ?? {};
+  return Object.keys(routes)
+    .map((route) => `${route.replace(/\/$/, "")}/*`)
+    .filter((paths) => !open.some((one) => one.endsWith("*") && paths.startsWith(one.slice(0, -1))))
+    .map((paths) => ({
+      path: `${path}.routes`,
+      message: `expected paths that need no login, got ${formatValue(paths)}, which would bypass the proxy`,
+      ...editFix(`remove the path, or list '${paths}' in 'login.open' at hybrid:${path}`),
+    }));
+}
+
+function appProblems(one: LoginOfApp, { provider }: Own, core: Core): readonly Problem[] {
+  const { path, mode, hostnames, groups } = one;
+  const otherKeys = mode === "oidc" ? (["open"] as const) : (["redirects", "scopes"] as const);
+  const problems = otherKeys
+    .filter((key) => one[key] !== undefined)
+    .map((key) => unused(`${path}.login.${key}`, `with 'mode: ${mode}'`));
+  if (mode === "proxy") problems.push(...bypasses(one, core));
+  if (hostnames.length === 0) {
+    problems.push({
+      path: `${path}.hostname`,
+      message: "is missing, expected the host name to which the login returns",
+      cause: "missing",
+      ...settingFix(`${path}.hostname`, placeholder("host name")),
+    });
+  }
+  if (provider !== undefined && mode === "oidc" && groups !== undefined) {
+    problems.push({
+      path: `${path}.login.groups`,
+      message: "only the provider or the application can enforce it; hybrid configures neither",
+      isWarning: true,
+      ...editFix(
+        `keep it, and admit only these groups to the client app-${one.app} at the provider, or pass on OIDC_ALLOWED_GROUPS`,
+      ),
+    });
+  }
+  return problems;
+}
+
+export const checkLogin = (own: Own, core: Core): readonly Problem[] => [
+  ...sectionProblems(own, core),
+  ...providerProblems(own, core),
+  ...appLoginsOf(core).flatMap((one) => appProblems(one, own, core)),
+];

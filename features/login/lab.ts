@@ -1,0 +1,5 @@
+import type { FeatureLab } from "../../lab/kubernetes/models/model";
+
+const models: FeatureLab = {};
+
+export default models;

@@ -1,0 +1,77 @@
+import type { Plan, PlannedObject } from "../../config/features/plan";
+import { placementOf } from "../../config/planning/placement";
+import type { CoreSettings } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import type { Client } from "./clients";
+import { ingressPolicy } from "./network";
+import { proxyOf } from "./proxy";
+import { namespace, proxyPodsOf, type ProxyRequest } from "./requests";
+
+/** A proxy of its own pod, in front of the Service of another feature. */
+export function serviceProxy(
+  { client: id, title, hostname, service, open }: ProxyRequest,
+  client: Client,
+  core: CoreSettings,
+): Required<Pick<Plan, "objects" | "routes" | "pods">> {
+  const upstream = `http://${service.name}.${service.namespace}.svc:${service.port}`;
+  const { container, configMap } = proxyOf(client, upstream, open);
+  const { image, args, env, secrets, port, files, memoryMiB } = container;
+  const { labels } = proxyPodsOf(id);
+  const name = `proxy-${id}`;
+  const metadata = { name, namespace };
+  const sources = [{ configMap: { name: files.configMap } }, { secret: { name: files.secret } }];
+  const pod = {
+    nodeSelector: onSite(placementOf(core).core),
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    securityContext: { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
+    containers: [
+      {
+        name: container.name,
+        image,
+        args,
+        env: [
+          ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
+          ...Object.entries(secrets).map(([key, secretKeyRef]) => ({
+            name: key,
+            valueFrom: { secretKeyRef },
+          })),
+        ],
+        ports: [{ containerPort: port }],
+        readinessProbe: { httpGet: { path: "/oauth2/ping", port } },
+        resources: {
+          requests: { cpu: "10m", memory: `${memoryMiB}Mi` },
+          limits: { memory: `${2 * memoryMiB}Mi` },
+        },
+        securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+        volumeMounts: [{ name: "files", mountPath: files.directory, readOnly: true }],
+      },
+    ],
+    volumes: [{ name: "files", projected: { sources } }],
+  };
+  const objects: readonly PlannedObject[] = [
+    ingressPolicy(name, labels, port),
+    { ...configMap, metadata: { ...configMap.metadata, namespace } },
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: {
+        ...metadata,
+        annotations: { "secret.reloader.stakater.com/reload": files.secret },
+      },
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
+    },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
+      spec: { selector: labels, ports: [{ name: "http", port: 80, targetPort: port }] },
+    },
+  ];
+  const size = { requestMiB: memoryMiB, limitMiB: 2 * memoryMiB };
+  return {
+    objects,
+    routes: [{ hostname, namespace, service: name, port: 80, pods: { labels, port } }],
+    pods: [{ name: `login proxy of ${title}`, placement: "vps", size }],
+  };
+}

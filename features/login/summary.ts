@@ -1,0 +1,62 @@
+import { authorityOf } from "../../config/clusterIssuer";
+import { gatewayNames } from "../../config/planning/hostnames";
+import { topologyOf } from "../../config/planning/topology";
+import type { CoreSettings } from "../../config/schema";
+import { appLoginsOf, type Client, storedSecretOf } from "./clients";
+import { issuerOf } from "./provider";
+import type { LoginSettings } from "./schema";
+
+function clientToCreate(client: Client): readonly string[] {
+  const { login, redirectUris, groups, isPublic, mode } = client;
+  const secret = `secret: hybrid secret set apps:${storedSecretOf(client)}`;
+  return [
+    `  ${login.clientId}: ${isPublic ? "public, with PKCE" : secret}`,
+    `    redirect URIs: ${redirectUris.join(" ")}`,
+    `    scopes: ${login.scopes.join(" ")}`,
+    `    groups${mode === "proxy" ? "" : " to admit at the provider"}: ${groups.join(", ")}`,
+  ];
+}
+
+/** What keeps people from logging in, or lets them past the login. */
+function notesOf(own: LoginSettings, core: CoreSettings): readonly string[] {
+  const { hostname } = new URL(issuerOf(own, "client"));
+  const isInCluster = own.provider === undefined || gatewayNames(core).includes(hostname);
+  const isUntrusted =
+    isInCluster && core.gateway.proxy === undefined && authorityOf(core.certificates) === "staging";
+  const isAway = own.provider === undefined && topologyOf(core).core === "vps";
+  return [
+    ...(isUntrusted
+      ? [
+          "No login works yet: clients reject staging certificates. Set 'environment: production' in hybrid:certificates",
+        ]
+      : []),
+    ...appLoginsOf(core).flatMap(({ app: name, mode }) => {
+      const { access, ports = [] } = core.apps.find((app) => app.name === name) ?? {};
+      return [
+        ...(isAway && access === "home"
+          ? [`${name} has 'access: home', but nobody can log in while the internet is down`]
+          : []),
+        ...(mode === "proxy" && ports.length > 0
+          ? [`${name}: the proxy protects 'port', not ${ports.map(({ port }) => port).join(", ")}`]
+          : []),
+      ];
+    }),
+  ];
+}
+
+export function summaryOf(
+  own: LoginSettings,
+  core: CoreSettings,
+  clients: readonly Client[],
+): readonly string[] {
+  const { provider, hostname = "", people } = own;
+  const ids = clients.map(({ login }) => login.clientId).join(", ") || "none";
+  const lines =
+    provider === undefined
+      ? [`Authentik at https://${hostname}; people: ${people.length}; clients: ${ids}`]
+      : [
+          `Create these clients at ${provider.issuer}, with RS256 and the claim '${provider.groupsClaim}' in the ID token:`,
+          ...clients.flatMap(clientToCreate),
+        ];
+  return [...lines, ...notesOf(own, core)];
+}
