@@ -19,6 +19,8 @@ export interface Image {
   readonly debian?: readonly string[];
   /** They are in `/opt/conda`, whose programs are on the path. */
   readonly conda?: readonly string[];
+  /** Requirements for pip, in place of `conda`. They are in `/opt/conda` too. */
+  readonly pypi?: readonly string[];
   /** Files of this machine, by their path in the image. */
   readonly files?: Readonly<Record<string, string>>;
   /** Contents of executable files, by their path in the image. */
@@ -36,10 +38,11 @@ const basePackages: Packages = { source: "debian", names: ["busybox-static", "li
 /** BusyBox is the last, so that it hides no program of a package. */
 const searchPath = "/opt/conda/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/busybox";
 
-export const packagesOf = ({ debian, conda }: Pick<Image, "debian" | "conda">): Packages[] => [
+export const packagesOf = ({ debian, conda, pypi }: Pick<Image, "debian" | "conda" | "pypi">): Packages[] => [
   basePackages,
   ...(debian ? [{ source: "debian", names: debian } as const] : []),
   ...(conda ? [{ source: "conda", names: conda } as const] : []),
+  ...(pypi ? [{ source: "pypi", names: pypi } as const] : []),
 ];
 
 /** The name under which containerd looks for an image. */

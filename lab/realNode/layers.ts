@@ -6,7 +6,7 @@ import { root } from "../../config/root";
 
 /** Packages with their dependencies. */
 export interface Packages {
-  readonly source: "debian" | "conda";
+  readonly source: "debian" | "conda" | "pypi";
   /** Such as `socat`, or `postgresql=18` of conda-forge. */
   readonly names: readonly string[];
 }
@@ -17,11 +17,12 @@ export interface Layer {
   readonly sha256: string;
 }
 
-const script = "tools/imageLayer.sh";
+const scriptOf = (source: Packages["source"]): string =>
+  source === "pypi" ? "tools/pypiLayer.sh" : "tools/imageLayer.sh";
 
 function directoryOf({ source, names }: Packages): string {
   const digest = createHash("sha256")
-    .update(readFileSync(path.join(root, script)))
+    .update(readFileSync(path.join(root, scriptOf(source))))
     .update(JSON.stringify([source, names]))
     .digest("hex");
   return path.join(root, ".tools", "layers", `${source}-${digest.slice(0, 12)}`);
@@ -38,7 +39,7 @@ export async function download(packages: Packages): Promise<boolean> {
     `unpacking ${names.join(", ")} (once)`,
     source === "debian" ? "apt-get update, then start the drill again" : "start the drill again",
   ];
-  const args = [...step, script, directory, source, ...names];
+  const args = [...step, scriptOf(source), directory, source, ...names];
   return (await run("tools/step.sh", args, { cwd: root, stdio: "inherit" })).code === 0;
 }
 

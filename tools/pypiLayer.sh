@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# pypiLayer.sh <directory> pypi <requirement…>
+#
+# As imageLayer.sh, for packages of PyPI. They are in /opt/conda, with the Python of conda-forge.
+set -euo pipefail
+target=$1
+shift 2
+mkdir -p "${target%/*}"
+exec 9>"$target.lock"
+flock 9
+[[ ! -e $target ]] || exit 0
+
+work=$target.partial
+rm -rf "$work"
+trap 'rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM
+umask 022
+prefix=$work/root/opt/conda
+mkdir -p "$work/result"
+
+tools/condaForge.sh "$prefix" /opt/conda 'python=3.13' pip
+"$prefix/bin/python" -m pip install --disable-pip-version-check --root-user-action ignore --prefer-binary "$@"
+# pip has written the present path of Python into each command.
+grep -rlIF "$prefix" "$prefix/bin" | xargs -r sed -i "s|$prefix|/opt/conda|g"
+
+tar -c -C "$work/root" --owner 0 --group 0 --numeric-owner . | tee "$work/result/layer.tar" |
+  sha256sum | cut -d ' ' -f 1 >"$work/result/sha256"
+mv "$work/result" "$target"
