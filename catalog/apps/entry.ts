@@ -40,6 +40,13 @@ export interface Sibling {
   readonly own: Values<unknown>;
 }
 
+/** What no variable of `smtp: true` can express in the terms of a program. */
+export interface Relay {
+  readonly security: "starttls" | "tls" | "none";
+  readonly hasUser: boolean;
+  readonly from: string;
+}
+
 export interface EntryFacts extends AppFacts {
   readonly name: string;
   /** The owner's entry. */
@@ -50,8 +57,10 @@ export interface EntryFacts extends AppFacts {
   readonly database: boolean;
   /** Whether it has the login of its entry, and so its variables. */
   readonly login: boolean;
-  /** Whether the stack has `hybrid:smtp`. */
+  /** Whether the stack has `hybrid:smtp`, and the owner has not written `smtp: false`. */
   readonly smtp: boolean;
+  /** Set with `smtp`. */
+  readonly relay?: Relay;
   /** Whether the stack has `hybrid:sharedStorage`. */
   readonly sharedStorage: boolean;
   /** `hybrid:inference.hostname`. */
@@ -84,6 +93,8 @@ export interface ReadyMade {
   readonly isDatabaseOptional?: boolean;
   /** Whether the owner's settings name another database. It then gets none. */
   hasOwnDatabase?(facts: EntryFacts): boolean;
+  /** Whether an earlier release deployed it without a database. Such an application gets `database: false`. */
+  readonly wasReleasedWithoutDatabase?: boolean;
   /** Its key `login`. It applies with `hybrid:login` and a host name, unless the owner writes `login: false`. */
   readonly login?: "oidc" | "proxy" | Values<unknown>;
   /** Its key `metrics`. It applies with `hybrid:monitoring`. */
@@ -95,7 +106,7 @@ export interface ReadyMade {
   /** For `hybrid app password`. `secret` is a key of `secrets`. A token has no `user`. */
   readonly firstLogin?: {
     readonly user?: string;
-    readonly secret: string;
+    readonly secret?: string;
     /** Path of the login page. Default: `/`. */
     readonly path?: string;
     /** The next step, as a sentence. `<name>` stands for the name of the application. */
@@ -113,3 +124,10 @@ export interface ReadyMade {
 /** The first other application of the stack file with this `use`. */
 export const siblingOf = ({ siblings }: EntryFacts, use: string): Sibling | undefined =>
   siblings.find((sibling) => sibling.use === use);
+
+/** A container that runs a script until the pod stops. A shell with process id 1 would ignore SIGTERM. */
+export const untilStopped = (script: string): string[] => [
+  "/bin/sh",
+  "-c",
+  `trap exit TERM\n(${script}) &\nwait`,
+];

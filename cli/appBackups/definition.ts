@@ -6,7 +6,7 @@ const details = "It uses the cluster of $KUBECONFIG, or else of the file kubecon
 
 export const appGroup: GroupDefinition = {
   name: "app",
-  summary: "back up and restore the volumes of an application",
+  summary: "the first password of an application, and the backups of its volumes",
 };
 
 export const appBackupCommand = defineCommand({

@@ -1,3 +1,4 @@
+import { appPasswordCommand } from "../app/definition";
 import {
   appBackupCommand,
   appBackupsCommand,
@@ -57,6 +58,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   stateBackupsCommand,
   stateRestoreCommand,
   appGroup,
+  appPasswordCommand,
   appBackupCommand,
   appBackupsCommand,
   appRestoreCommand,

@@ -3,6 +3,7 @@ import path from "node:path";
 import { packageDirectory } from "../../config/root";
 import { features } from "../../features";
 import { commandPage, commandReference } from "./commandReference";
+import { readyMadePage, withReadyMadeTable } from "./readyMadeTable";
 import { rulePage, withRuleTable } from "./ruleTable";
 import { generatedFiles } from "./schemaFiles";
 
@@ -11,6 +12,7 @@ import { generatedFiles } from "./schemaFiles";
 const files = {
   ...generatedFiles(),
   [rulePage]: withRuleTable(features),
+  [readyMadePage]: withReadyMadeTable(),
   [commandPage]: commandReference(),
 };
 for (const [name, text] of Object.entries(files)) {

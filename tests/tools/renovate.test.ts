@@ -1,7 +1,6 @@
 import path from "node:path";
 import { parse } from "yaml";
 import { type InstalledChart, charts } from "../../catalog";
-import { readyMadeApps } from "../../catalog/apps";
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { defaultVersions, images, vaultImages } from "../../catalog/images";
 import { isList, isObject, type Json, textAt } from "../../config/json";
@@ -16,6 +15,7 @@ import {
   projectText,
   renovate,
 } from "../support/renovate";
+import { everyEntrySettings } from "../support/readyMade";
 
 const found = projectFiles.flatMap((file) => dependenciesIn(file));
 const inSources = found.filter(({ file }) => file.endsWith(".ts"));
@@ -75,7 +75,7 @@ it("finds every image of the program with all features, and of the catalogue", a
     ...resources
       .filter(({ type }) => type.startsWith("kubernetes:"))
       .flatMap(({ properties }) => imagesIn(properties as Json)),
-    ...imagesIn([vaultImages, readyMadeApps]),
+    ...imagesIn([vaultImages, everyEntrySettings() as Json]),
     ...Object.values(images),
   ];
   const named = [...new Set(all.filter((image) => !image.startsWith(":")))];

@@ -1,0 +1,38 @@
+import { readyMadeEntries, type ReadyMadeName } from "../../catalog/apps/entries";
+import type { ReadyMade } from "../../catalog/apps/entry";
+import type { AppSettings } from "../../config/appSchema";
+import { completeAppIn, sidecarsOf } from "../../config/planning/apps";
+import { loginModeOf } from "../../config/planning/readyMadeSettings";
+import { withTable } from "./markdownTable";
+
+export const readyMadePage = "docs/ready-made.md";
+
+function rowOf([use, entry]: readonly [string, ReadyMade]): readonly string[] {
+  const { title, purpose, database, login, openToStrangers, tested = "never started" } = entry;
+  const written = { name: use, use: use as ReadyMadeName, hostname: "app.example.org", database };
+  const app = completeAppIn({}, written as AppSettings);
+  const memoryMiB = sidecarsOf(app).reduce((sum, one) => sum + one.memoryMiB, app.memoryMiB);
+  const mode = loginModeOf(login);
+  const withoutLogin = mode === "proxy" ? "proxy, required" : "none; not public";
+  return [
+    `\`${use}\``,
+    `${title}: ${purpose}`,
+    String(memoryMiB),
+    Object.entries(app.volumes)
+      .map(([path, sizeGiB]) => `\`${path}\` ${sizeGiB}`)
+      .join(", "),
+    database === undefined ? "" : "yes",
+    openToStrangers === undefined ? (mode ?? "") : withoutLogin,
+    tested,
+  ];
+}
+
+/** The page of the ready-made applications with their current table. */
+export const withReadyMadeTable = (): string =>
+  withTable(
+    readyMadePage,
+    ["`use`", "application", "memory, MiB", "volumes, GiB", "PostgreSQL", "login", "tested"],
+    Object.entries<ReadyMade>(readyMadeEntries)
+      .toSorted(([one], [other]) => (one < other ? -1 : 1))
+      .map(rowOf),
+  );
