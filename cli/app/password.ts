@@ -21,15 +21,24 @@ export interface FirstLogin {
 type Cluster = Pick<Connection, "ask">;
 
 /** The value of a variable in the main container; undefined if it has none. */
-async function deployedValue(cluster: Cluster, app: string, variable: string): Promise<string | undefined> {
+async function deployedValue(
+  cluster: Cluster,
+  app: string,
+  variable: string,
+): Promise<string | undefined> {
   const get = (api: string, object: string): Promise<Json> =>
-    cluster.ask({ method: "GET", path: `/${api}/v1/namespaces/${app}/${object}` }).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-      throw new Error(`${app}: expected ${object} in the cluster, got none. Fix: hybrid up`);
-    });
+    cluster
+      .ask({ method: "GET", path: `/${api}/v1/namespaces/${app}/${object}` })
+      .catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+        throw new Error(`${app}: expected ${object} in the cluster, got none. Fix: hybrid up`);
+      });
   const deployment = await get("apis/apps", `deployments/${app}`);
   const containers = objectsAt(deployment, "spec", "template", "spec", "containers");
-  const found = objectsAt(containers.find(({ name }) => name === app), "env").find(({ name }) => name === variable);
+  const found = objectsAt(
+    containers.find(({ name }) => name === app),
+    "env",
+  ).find(({ name }) => name === variable);
   if (found === undefined) return undefined;
   const reference = (key: string): string => textAt(found, "valueFrom", "secretKeyRef", key);
   if (reference("name") === "") return textAt(found, "value");
@@ -45,17 +54,28 @@ function entryNamed({ apps }: Settings, name: string): Settings["apps"][number] 
   throw new Error(`<app>: expected a name in hybrid:apps, got ${formatValue(name)}. Fix: ${fix}`);
 }
 
-export async function firstLoginOf(settings: Settings, name: string, cluster: Cluster): Promise<FirstLogin> {
+export async function firstLoginOf(
+  settings: Settings,
+  name: string,
+  cluster: Cluster,
+): Promise<FirstLogin> {
   const entry = entryNamed(settings, name);
-  const { hostnames: [hostname], port } = completeAppIn(settings, entry);
+  const {
+    hostnames: [hostname],
+    port,
+  } = completeAppIn(settings, entry);
   const { user, secret, path = "/", note } = entryOf(entry)?.firstLogin ?? {};
   const password = secret === undefined ? undefined : await deployedValue(cluster, name, secret);
   const hasLogin = password !== undefined || (secret === undefined && note !== undefined);
   const notes = [
     ...(hostname === undefined && port !== undefined
-      ? [`It has no host name. Reach it with: kubectl -n ${name} port-forward deployment/${name} 8080:${port}`]
+      ? [
+          `It has no host name. Reach it with: kubectl -n ${name} port-forward deployment/${name} 8080:${port}`,
+        ]
       : []),
-    hasLogin ? note?.replaceAll("<name>", name) : "The cluster has created no account in it: see docs/ready-made.md.",
+    hasLogin
+      ? note?.replaceAll("<name>", name)
+      : "The cluster has created no account in it: see docs/ready-made.md.",
   ].filter((one) => one !== undefined);
   const origin = hostname === undefined ? "http://localhost:8080" : `https://${hostname}`;
   return {

@@ -1,4 +1,4 @@
-import { readyMadeEntries, type ReadyMadeName } from "../../catalog/apps/entries";
+import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { ReadyMade } from "../../catalog/apps/entry";
 import type { AppSettings } from "../../config/appSchema";
 import { completeAppIn, sidecarsOf } from "../../config/planning/apps";
@@ -9,7 +9,7 @@ export const readyMadePage = "docs/ready-made.md";
 
 function rowOf([use, entry]: readonly [string, ReadyMade]): readonly string[] {
   const { title, purpose, database, login, openToStrangers, tested = "never started" } = entry;
-  const written = { name: use, use: use as ReadyMadeName, hostname: "app.example.org", database };
+  const written = { name: use, use, hostname: "app.example.org", database };
   const app = completeAppIn({}, written as AppSettings);
   const memoryMiB = sidecarsOf(app).reduce((sum, one) => sum + one.memoryMiB, app.memoryMiB);
   const mode = loginModeOf(login);

@@ -38,7 +38,11 @@ const basePackages: Packages = { source: "debian", names: ["busybox-static", "li
 /** BusyBox is the last, so that it hides no program of a package. */
 const searchPath = "/opt/conda/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/busybox";
 
-export const packagesOf = ({ debian, conda, pypi }: Pick<Image, "debian" | "conda" | "pypi">): Packages[] => [
+export const packagesOf = ({
+  debian,
+  conda,
+  pypi,
+}: Pick<Image, "debian" | "conda" | "pypi">): Packages[] => [
   basePackages,
   ...(debian ? [{ source: "debian", names: debian } as const] : []),
   ...(conda ? [{ source: "conda", names: conda } as const] : []),
