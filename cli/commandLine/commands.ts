@@ -14,6 +14,7 @@ import {
 import { credentialsCommand } from "../credentials/definition";
 import { doctorCommand } from "../doctor/definition";
 import { featureCommand } from "../feature/definition";
+import { importCommand } from "../import/definition";
 import { initCommand } from "../init/definition";
 import { labCommand, labDownCommand } from "../lab/definition";
 import { planGuardCommand } from "../planGuard/definition";
@@ -51,6 +52,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   upgradeCommand,
   replaceNodeCommand,
   recoverCommand,
+  importCommand,
   renderCommand,
   planGuardCommand,
   stateGroup,

@@ -1,0 +1,56 @@
+import type { Service } from "./service";
+
+/* The places where the texts of one service name another service. */
+
+const hostVariable = /(HOST(NAME)?S?|SERVERS?|ADDR(ESS)?|UR[LI]|ENDPOINT|UPSTREAM|BACKEND_IP)$/i;
+
+export interface Address {
+  readonly service: Service;
+  readonly port: number | undefined;
+  /** Without `://`. */
+  readonly scheme: string | undefined;
+}
+
+/** In a URL, as `host=name`, with a port, or as the whole text. */
+const addressPattern =
+  /(?<![\w./@:$-])(?:([a-z][\w+.:-]{0,30}):\/\/([^\s/@]*@)?|((?:host|server)=)|(\S*@tcp\())?([\w.-]+)(?::(\d+))?(?![\w.@-]|:\S)/gi;
+
+/**
+ * Replaces the host and the port of each address of a service in a text.
+ *
+ * @param variable the name of the variable with this text. It tells `DB_HOST=postgres` from `DB_TYPE=postgres`
+ */
+export function replaceAddresses(
+  text: string,
+  variable: string,
+  services: readonly Service[],
+  replace: (address: Address) => string,
+): string {
+  return text.replaceAll(addressPattern, (whole, ...groups: (string | undefined)[]) => {
+    const [scheme, , key, driver, host = "", port] = groups;
+    const service = services.find(({ aliases }) => aliases.includes(host));
+    const isWhole = whole === text && hostVariable.test(variable);
+    if (service === undefined || !(isWhole || (scheme ?? key ?? driver ?? port))) return whole;
+    const start = whole.slice(0, -[host, port].filter(Boolean).join(":").length);
+    return start + replace({ service, scheme, port: port === undefined ? port : Number(port) });
+  });
+}
+
+/** `DB_PORT` for `DB_HOST`. */
+export const portVariableOf = (variable: string): string => variable.replace(hostVariable, "PORT");
+
+/** The other services that a service names in its variables and arguments. */
+export function addressesIn(caller: Service, services: readonly Service[]): readonly Address[] {
+  const found: Address[] = [];
+  const others = services.filter((service) => service !== caller);
+  const words = [...caller.entrypoint, ...caller.command].map((word) => ["", word] as const);
+  for (const [variable, text] of [...caller.env, ...words]) {
+    const separate = Number(caller.env.get(portVariableOf(variable))) || undefined;
+    replaceAddresses(text, variable, others, (address) => {
+      const ofScheme = address.scheme === "http" ? 80 : undefined;
+      found.push({ ...address, port: address.port ?? separate ?? ofScheme });
+      return "";
+    });
+  }
+  return found;
+}

@@ -1,0 +1,99 @@
+import { createHash } from "node:crypto";
+import { z } from "zod";
+
+/* What a registry says about a public image, by the OCI distribution API. */
+
+export interface ImageFacts {
+  readonly digest: string;
+  /** Empty for root. */
+  readonly user: string;
+  readonly tcpPorts: readonly number[];
+  readonly volumes: readonly string[];
+}
+
+export interface ImageName {
+  readonly registry: string;
+  readonly repository: string;
+  /** A digest or a tag. */
+  readonly version: string;
+}
+
+export function imageNameOf(image: string): ImageName {
+  const [, registry = "docker.io", name = image, tag = "latest", digest] =
+    /^(?:([^/]*[.:][^/]*|localhost)\/)?([^:@]+)(?::([^@]*))?(?:@(.*))?$/.exec(image) ?? [];
+  const isOfficial = registry === "docker.io" && !name.includes("/");
+  return { registry, repository: isOfficial ? `library/${name}` : name, version: digest ?? tag };
+}
+
+const manifestTypes = [
+  "application/vnd.oci.image.index.v1+json",
+  "application/vnd.oci.image.manifest.v1+json",
+  "application/vnd.docker.distribution.manifest.list.v2+json",
+  "application/vnd.docker.distribution.manifest.v2+json",
+];
+
+const digestSchema = z.string().regex(/^sha256:[0-9a-f]{64}$/);
+const platform = z.object({ os: z.string(), architecture: z.string() });
+const manifestSchema = z.object({
+  manifests: z.array(z.object({ digest: digestSchema, platform: platform.optional() })).optional(),
+  config: z.object({ digest: digestSchema }).optional(),
+});
+const keys = z.record(z.string(), z.unknown()).nullish();
+const configSchema = z.object({
+  config: z.object({ User: z.string().nullish(), ExposedPorts: keys, Volumes: keys }).optional(),
+});
+const tokenSchema = z.object({ token: z.string().optional(), access_token: z.string().optional() });
+
+const timeoutMs = 8_000;
+
+async function anonymousToken(challenge: string, signal: AbortSignal): Promise<string> {
+  const fields = new Map([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, a, b]) => [a, b]));
+  if (!/^bearer /i.test(challenge)) throw new Error("it needs a login");
+  const url = new URL(fields.get("realm") ?? "");
+  for (const key of ["service", "scope"]) url.searchParams.set(key, fields.get(key) ?? "");
+  const response = await fetch(url, { signal });
+  if (!response.ok) throw new Error("it needs a login");
+  const answer = tokenSchema.parse(await response.json());
+  return answer.token ?? answer.access_token ?? "";
+}
+
+/** @throws Error if the registry does not answer in time, or has no such public image for linux/amd64 */
+export async function inspectImage(image: string): Promise<ImageFacts> {
+  const { registry, repository, version } = imageNameOf(image);
+  // As Docker does, it uses plain HTTP only for this machine.
+  const scheme = /^(localhost|127(\.\d+){3})(:|$)/.test(registry) ? "http" : "https";
+  const host = registry === "docker.io" ? "registry-1.docker.io" : registry;
+  const signal = AbortSignal.timeout(timeoutMs);
+  const headers = new Headers({ accept: manifestTypes.join(", ") });
+  const get = async (resource: string): Promise<string> => {
+    const url = `${scheme}://${host}/v2/${repository}/${resource}`;
+    const response = await fetch(url, { headers, signal });
+    const challenge = response.headers.get("www-authenticate");
+    if (response.status === 401 && challenge !== null && !headers.has("authorization")) {
+      headers.set("authorization", `Bearer ${await anonymousToken(challenge, signal)}`);
+      return get(resource);
+    }
+    if (!response.ok) throw new Error(`it returned the status ${response.status}`);
+    return response.text();
+  };
+  const parse = (text: string): z.infer<typeof manifestSchema> =>
+    manifestSchema.parse(JSON.parse(text));
+
+  const top = await get(`manifests/${version}`);
+  const { manifests, config: single } = parse(top);
+  const chosen = manifests?.find(
+    ({ platform }) => platform?.os === "linux" && platform.architecture === "amd64",
+  );
+  const blob =
+    chosen === undefined ? single : parse(await get(`manifests/${chosen.digest}`)).config;
+  if (blob === undefined) throw new Error("it has no image for linux/amd64");
+  const { config } = configSchema.parse(JSON.parse(await get(`blobs/${blob.digest}`)));
+  return {
+    digest: `sha256:${createHash("sha256").update(top).digest("hex")}`,
+    user: (config?.User ?? "").replace(/^(0|root)(:.*)?$/, ""),
+    tcpPorts: Object.keys(config?.ExposedPorts ?? {})
+      .filter((port) => /^\d+(\/tcp)?$/.test(port))
+      .map((port) => Number.parseInt(port)),
+    volumes: Object.keys(config?.Volumes ?? {}),
+  };
+}

@@ -1,0 +1,138 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { textOrEmpty, valueAt } from "../../config/values";
+import { shellWord } from "../shared/shell";
+import { isFile } from "./composeFile";
+import type { Draft } from "./draft";
+import { isOfHost, labelOf, programsOf, takeName } from "./pods";
+import { variableNameOf } from "./secrets";
+import { asList, type Mount, type Service } from "./service";
+import { withoutUnset } from "./variables";
+
+/** The keys of an application for its files and directories. */
+export interface Storage {
+  readonly volumes: Record<string, number>;
+  readonly scratch: string[];
+  readonly files: Record<string, string | { readonly file: string }>;
+  readonly templates: Record<string, string>;
+  /** For each container, the path in these keys by its own path. */
+  readonly mounts: ReadonlyMap<Service, Readonly<Record<string, string>>>;
+}
+
+const volumeGiB = 10;
+
+const fileName = /[^/.]\.(?!d$)[a-z0-9]{1,10}$|\/(\.env|Caddyfile)$/i;
+
+function hostReason({ source }: Mount): string {
+  if (/localtime|timezone/.test(source)) return "set the variable TZ in its place";
+  if (source.endsWith("docker.sock")) return "the nodes do not run Docker";
+  if (source.startsWith("/dev/")) return "list it in 'devices', with 'node' (docs/apps.md)";
+  return "an application cannot mount the files of its node";
+}
+
+/** The entries of `secrets` or `configs` of a service. */
+const grantsOf = (service: Service, key: "secrets" | "configs") =>
+  asList(service.written[key]).map((entry) => {
+    const source = textOrEmpty(valueAt(entry, "source") ?? entry);
+    const target = textOrEmpty(valueAt(entry, "target")) || source;
+    return { source, target: path.posix.resolve(key === "secrets" ? "/run/secrets" : "/", target) };
+  });
+
+export function storageOf(draft: Draft): Storage {
+  const { pod, compose, secrets } = draft;
+  const programs = programsOf(pod);
+  const storage: Omit<Storage, "mounts"> = { volumes: {}, scratch: [], files: {}, templates: {} };
+  const [pathsBySource, paths, copies] = [
+    new Map<string, string>(),
+    new Set<string>(),
+    new Set<string>(),
+  ];
+
+  const mountsOf = (service: Service): Record<string, string> => {
+    const own: Record<string, string> = {};
+    const mount = (source: string, target: string, create: (at: string) => void): void => {
+      const known = source === "" ? undefined : pathsBySource.get(source);
+      const at = known ?? takeName(target, paths);
+      if (known === undefined) create(at);
+      pathsBySource.set(source, at);
+      own[target] = at;
+    };
+    const local = (source: string): string =>
+      path.resolve(path.dirname(compose.file), withoutUnset(source));
+    const copy = (key: string, source: string, at: string): void => {
+      const file = takeName(`files/${pod.name}/${path.posix.basename(at)}`, copies);
+      storage.files[at] = { file };
+      const from = shellWord(path.relative(".", local(source)));
+      draft.note(service, key, `copy ${from} to ${file} beside the stack file. It is read-only`);
+    };
+
+    // Docker creates a volume for each that the image declares.
+    const declared = (draft.images.get(service.image)?.volumes ?? [])
+      .filter((target) => !service.mounts.some((one) => `${target}/`.startsWith(`${one.target}/`)))
+      .filter((target) => !/^\/(tmp|run|var\/(run|log|cache|tmp))(\/|$)/.test(target))
+      .map((target) => ({ type: "volume", source: "", target, isReadOnly: false }));
+    for (const one of [...service.mounts, ...declared]) {
+      const { type, source, target } = one;
+      const isWritten = programs.some(({ mounts }) =>
+        mounts.some((other) => other.source === source && !other.isReadOnly),
+      );
+      const exists = type === "bind" && existsSync(local(source));
+      if (isOfHost(one)) {
+        draft.note(service, "volumes", `${source}: ${hostReason(one)}`);
+      } else if (type === "tmpfs") {
+        mount("", target, (at) => storage.scratch.push(at));
+      } else if (exists ? isFile(local(source)) : type === "bind" && fileName.test(target)) {
+        mount(source, target, (at) => {
+          copy("volumes", source, at);
+        });
+      } else if (source !== "" && !isWritten) {
+        const fix = "put its files in 'files', or its directory in 'shared'";
+        draft.note(service, "volumes", `${target} would be an empty volume; ${fix}`);
+      } else {
+        mount(source, target, (at) => (storage.volumes[at] = volumeGiB));
+        const options = valueAt(compose.content, "volumes", source, "driver_opts");
+        if (options !== undefined) {
+          draft.note(service, "volumes", `${target} is a local volume. For NFS, use 'shared'`);
+        }
+      }
+    }
+    for (const { source, target } of grantsOf(service, "configs")) {
+      const [content, file] = ["content", "file"].map((key) =>
+        valueAt(compose.content, "configs", source, key),
+      );
+      if (typeof content === "string") {
+        const text = withoutUnset(secrets.hide(pod, variableNameOf(source), content));
+        const key = text === withoutUnset(content) ? "files" : "templates";
+        mount(`config:${source}`, target, (at) => (storage[key][at] = text));
+      } else if (typeof file === "string") {
+        mount(`config:${source}`, target, (at) => {
+          copy("configs", file, at);
+        });
+      } else {
+        draft.note(service, "configs", `${source} has no text here. Add ${target} to 'files'`);
+      }
+    }
+    for (const { source, target } of grantsOf(service, "secrets")) {
+      const ofDatabase = grantsOf(pod.database ?? { ...service, written: {} }, "secrets").find(
+        (grant) => grant.source === source,
+      );
+      const [variable] = Object.entries({
+        PASSWORD: "PGPASSWORD",
+        USER: "PGUSER",
+        DB: "PGDATABASE",
+      })
+        .filter(
+          ([key]) =>
+            ofDatabase && pod.database?.env.get(`POSTGRES_${key}_FILE`) === ofDatabase.target,
+        )
+        .map(([, name]) => name);
+      mount(`secret:${source}`, target, (at) => {
+        const name =
+          variable ?? secrets.addFile(pod, source, `${variableNameOf(labelOf(source))}_CONTENT`);
+        storage.templates[at] = `$(${name})`;
+      });
+    }
+    return own;
+  };
+  return { ...storage, mounts: new Map(programs.map((service) => [service, mountsOf(service)])) };
+}

@@ -1,0 +1,74 @@
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { imported, problemsOf } from "./imported";
+
+const digestOf = (text: string): string =>
+  `sha256:${createHash("sha256").update(text).digest("hex")}`;
+const config = JSON.stringify({
+  config: {
+    User: "1001",
+    ExposedPorts: { "22/tcp": {}, "3000/tcp": {} },
+    Volumes: { "/data": {} },
+  },
+});
+const manifest = JSON.stringify({ config: { digest: digestOf(config) } });
+const index = JSON.stringify({
+  manifests: [
+    { digest: digestOf("other"), platform: { os: "linux", architecture: "arm64" } },
+    { digest: digestOf(manifest), platform: { os: "linux", architecture: "amd64" } },
+  ],
+});
+const resources = new Map([
+  ["/v2/me/web/manifests/latest", index],
+  [`/v2/me/web/manifests/${digestOf(manifest)}`, manifest],
+  [`/v2/me/web/blobs/${digestOf(config)}`, config],
+]);
+
+let requests = 0;
+const server = createServer(({ url = "", headers }, response) => {
+  requests += 1;
+  if (url.includes("reset")) {
+    response.destroy();
+  } else if (url.startsWith("/token?service=test&scope=pull")) {
+    response.end('{"token": "anonymous"}');
+  } else if (headers.authorization === "Bearer anonymous") {
+    response.writeHead(resources.has(url) ? 200 : 404).end(resources.get(url));
+  } else {
+    const challenge = `Bearer realm="http://${headers.host}/token",service="test",scope="pull"`;
+    response.writeHead(401, { "www-authenticate": challenge }).end();
+  }
+});
+const registry = (): string => `127.0.0.1:${(server.address() as AddressInfo).port}`;
+const compose = (image: string) => ({ "compose.yaml": `services: { web: { image: "${image}" } }` });
+
+beforeAll(() => once(server.listen(0, "127.0.0.1"), "listening"));
+afterAll(() => {
+  server.close().closeAllConnections();
+});
+
+it("pins 'latest', and takes the user, the port and the volumes of the image", async () => {
+  const result = await imported(compose(`${registry()}/me/web`), { offline: false });
+  const image = `${registry()}/me/web:latest@${digestOf(index)}`;
+  expect(result.apps).toEqual([
+    { name: "shop", image, site: "home", port: 3000, volumes: { "/data": 10 }, user: 1001 },
+  ]);
+  expect(problemsOf(result)).toEqual([]);
+});
+
+it.each([
+  [() => `${registry()}/me/none`, "it returned the status 404"],
+  [() => `${registry()}/me/reset`, "it is unreachable"],
+])("prints the entry and the cause if the registry fails (%#)", async (image, cause) => {
+  const { text, apps } = await imported(compose(image()), { offline: false });
+  expect(text).toContain(cause);
+  expect(text).toContain("Write a version as the tag");
+  expect(apps).toMatchObject([{ user: 0, podSecurity: "baseline" }]);
+});
+
+it("contacts no registry with --offline", async () => {
+  const before = requests;
+  await imported(compose(`${registry()}/me/web`), { offline: true });
+  expect(requests).toBe(before);
+});

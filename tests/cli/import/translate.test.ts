@@ -1,0 +1,223 @@
+import { imported, problemsOf } from "./imported";
+
+const shop = `
+x-common: &common
+  image: ghcr.io/me/shop:\${VERSION:-1.0}
+  restart: always
+  environment:
+    DATABASE_URL: postgres://shop:\${DB_PASSWORD}@db:5432/shop?sslmode=disable
+    REDIS_URL: redis://:\${DB_PASSWORD}@redis:6379/1
+services:
+  web:
+    <<: *common
+    env_file: web.env
+    ports: ["8080:3000", { target: 2222, published: 22 }, "10000-10010:10000-10010/udp"]
+    volumes: ["uploads:/app/uploads/", { type: tmpfs, target: /app/tmp }]
+    depends_on: { migrate: { condition: service_completed_successfully } }
+    healthcheck: { test: "curl -f http://localhost:3000/up || exit 1" }
+    mem_limit: 2g
+  worker:
+    <<: *common
+    command: work --queue "a b"
+    volumes: [{ type: volume, source: uploads, target: /uploads }]
+  migrate: { <<: *common, command: [migrate] }
+  db:
+    image: pgvector/pgvector:pg17
+    environment: [POSTGRES_USER=shop, "POSTGRES_PASSWORD=\${DB_PASSWORD}"]
+  redis: { image: "redis:8" }
+  search:
+    image: getmeili/meilisearch:v1.12.8
+    user: 1000:1000
+    environment: [MEILI_MASTER_KEY]
+`;
+const files = {
+  "compose.yaml": shop,
+  ".env": "VERSION=1.10\nDB_PASSWORD=hunter2\nMEILI_MASTER_KEY=hunter3\n",
+  "web.env": `SEARCH_URL=http://search:7700
+SEARCH_API_KEY=\${MEILI_MASTER_KEY}
+DB_TYPE=db
+BASE_URL=http://localhost:8080/
+SHOP_ADMIN_PASSWORD=hunter4
+SMTP_PASSWORD=hunter5
+STORE=s3://me:hunter6@s3.example.net
+`,
+};
+const domain = "example.org";
+const service = async (keys: string, more: Readonly<Record<string, string>> = {}) =>
+  imported({ "compose.yaml": `services:\n  web: { image: "me/web:1", ${keys} }\n`, ...more });
+
+describe("a project with a database, a cache, a worker and a second service", () => {
+  it("gives entries that the stack file accepts, and prints no password", async () => {
+    const result = await imported(files, { domain });
+    expect(problemsOf(result)).toEqual([]);
+    expect(result.text).not.toContain("hunter");
+    expect(result.text).toContain("hybrid secret set apps:shopSmtpPassword");
+    const DATABASE_URL =
+      "postgres://$(PGUSER):$(PGPASSWORD)@$(PGHOST):$(PGPORT)/$(PGDATABASE)?sslmode=disable";
+    expect(result.apps).toMatchObject([
+      {
+        name: "shop",
+        image: "ghcr.io/me/shop:1.10",
+        port: 3000,
+        hostname: "shop.example.org",
+        ports: [{ port: 2222 }, { port: 10_000, to: 10_010, protocol: "udp" }],
+        database: { extensions: ["pgvector"] },
+        cache: "valkey",
+        calls: ["shop-search"],
+        env: {
+          DATABASE_URL,
+          REDIS_URL: "redis://$(REDIS_HOST):$(REDIS_PORT)/1",
+          SEARCH_URL: "http://shop-search.shop-search:7700",
+          DB_TYPE: "db",
+          BASE_URL: "$(HYBRID_URL)/",
+          STORE: "s3://me:$(STORE_PASSWORD)@s3.example.net",
+        },
+        secrets: {
+          SEARCH_API_KEY: { app: "shop-search", secret: "MEILI_MASTER_KEY" },
+          SHOP_ADMIN_PASSWORD: { generate: 32 },
+          SMTP_PASSWORD: { config: "shopSmtpPassword" },
+          STORE_PASSWORD: { config: "shopStorePassword" },
+        },
+        volumes: { "/app/uploads": 10 },
+        scratch: ["/app/tmp"],
+        memoryLimitMiB: 2048,
+        health: "/up",
+        containers: [
+          {
+            name: "worker",
+            args: ["work", "--queue", "a b"],
+            env: { DATABASE_URL },
+            mounts: { "/uploads": "/app/uploads" },
+          },
+        ],
+        setup: [{ name: "migrate", args: ["migrate"], mounts: [] }],
+      },
+      {
+        name: "shop-search",
+        ports: [{ port: 7700 }],
+        secrets: { MEILI_MASTER_KEY: { generate: 32 } },
+        user: 1000,
+      },
+    ]);
+  });
+
+  it("opens no port and no host name unasked", async () => {
+    const { apps, text } = await imported(files);
+    expect(JSON.stringify(apps)).not.toMatch(/publish|hostname/);
+    expect(text).toContain("web.ports: only other applications reach 2222/tcp, 10000/udp");
+  });
+
+  it.each([
+    ["CRLF", (text: string) => Buffer.from(text.replaceAll("\n", "\r\n"))],
+    ["a byte order mark", (text: string) => Buffer.from(`\uFEFF${text}`)],
+    ["UTF-16", (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le")],
+  ])("gives the same output for files with %s", async (_, saved) => {
+    const entries = Object.entries(files).map(([name, text]) => [name, saved(text)] as const);
+    expect(await imported(Object.fromEntries(entries))).toEqual(await imported(files));
+  });
+});
+
+it("keeps MariaDB as an application that shares its password", async () => {
+  const result = await imported({
+    "compose.yaml": `services:
+  blog: { image: "ghost:6", ports: [2368], environment: { DB_HOST: db, DB_PASSWORD: pw } }
+  db:
+    image: mariadb:11
+    environment: { MARIADB_PASSWORD: pw }
+    healthcheck: { test: [CMD-SHELL, mariadb-admin ping -ppw] }`,
+  });
+  expect(problemsOf(result)).toEqual([]);
+  expect(result.apps).toMatchObject([
+    {
+      calls: ["shop-db"],
+      env: { DB_HOST: "shop-db.shop-db" },
+      secrets: { DB_PASSWORD: { app: "shop-db", secret: "MARIADB_PASSWORD" } },
+    },
+    {
+      ports: [{ port: 3306 }],
+      healthCommand: ["/bin/sh", "-c", "mariadb-admin ping -p${MARIADB_PASSWORD}"],
+    },
+  ]);
+});
+
+it.each([
+  "command: serve --password hunter2",
+  "command: [serve, --api-key=hunter2]",
+  'entrypoint: [sh, -c, "serve --admin-token hunter2"]',
+  'environment: { DSN: "me:hunter2@tcp(db.example.net:3306)/db" }',
+  'environment: { CONFIG: \'{"secret": "hunter2"}\' }',
+  'environment: { LOGIN: "me/${MY_SECRET}" }',
+])("prints no password of %s", async (keys) => {
+  const result = await service(keys, { ".env": "MY_SECRET=hunter2-long" });
+  expect(result.text).not.toContain("hunter2");
+  expect(result.apps[0]).toHaveProperty("secrets");
+  expect(problemsOf(result)).toEqual([]);
+});
+
+it.each([
+  ["sysctls: [a=1]", "web.sysctls: kernel settings"],
+  ["frobnicate: 1", "web.frobnicate: an application has no such setting"],
+  ["deploy: { placement: { constraints: [x] } }", "web.deploy.placement.constraints:"],
+  ['volumes: ["/var/run/docker.sock:/var/run/docker.sock"]', "the nodes do not run Docker"],
+  ['volumes: ["./site:/site:ro"]', "/site would be an empty volume"],
+  ['volumes: ["./app.conf:/etc/app.conf"]', "app.conf to files/shop/app.conf"],
+  ["env_file: none.env", "none.env does not exist"],
+  ['environment: { A: "${B}" }', "web.A: B has no value"],
+  ["environment: { a.b: 1 }", "web.a.b: a variable's name"],
+  ["extends: { file: a.yaml, service: a }", "web.extends: it is in another file"],
+  ["restart: always", "keys unnecessary: restart"],
+])("reports %s", async (keys, note) => {
+  expect((await service(keys)).text).toContain(note);
+});
+
+it("proposes a ready-made application, and omits a proxy with the reason", async () => {
+  const { text, apps } = await imported({
+    "compose.yaml": `services:
+  proxy: { image: "traefik:v3" }
+  git:
+    image: gitea/gitea:1.27.3
+    labels: ["traefik.http.routers.a.rule=Host(\`git.example.org\`)"]
+    expose: [3000]`,
+  });
+  expect(text).toContain("{ use: gitea, hostname: git.example.org }");
+  expect(text).toContain("proxy: the Gateway routes");
+  expect(apps).toMatchObject([{ name: "git", port: 3000, hostname: "git.example.org" }]);
+});
+
+it("keeps texts as they were written", async () => {
+  const result = await service(
+    String.raw`environment: { A: 1.10, B: no, C: 0755, D: "2026-01-01", E: "x\n- name: y # z\u2028", F: "$$(A)" }, "k\n- name: z": 1`,
+  );
+  const env = {
+    A: "1.10",
+    B: "no",
+    C: "0755",
+    D: "2026-01-01",
+    E: "x\n- name: y # z\u2028",
+    F: "$$(A)",
+  };
+  expect(result.apps).toMatchObject([{ env }]);
+  expect(problemsOf(result)).toEqual([]);
+});
+
+it("merges a service with the one that it extends", async () => {
+  const { apps } = await imported({
+    "compose.yaml": `services:
+  one: { image: "me/a:1", environment: [A=1, B=1] }
+  two: { extends: one, environment: { B: 2 } }`,
+  });
+  expect(apps[1]).toMatchObject({ image: "me/a:1", env: { A: "1", B: "2" } });
+});
+
+it.each([
+  [
+    "services:\n  a:\n    ports: [http]",
+    'line 3: services.a.ports[0]: expected an entry such as "8080:80", got "http"',
+  ],
+  ["services:\n  a: { extends: a }", "line 2: services.a.extends: expected another service"],
+  ["services:\n\ta: {}", "line 2: invalid YAML: a tab"],
+  ["name: x", "expected 1 to 100 services, got 0"],
+  ["#".repeat(1_048_577), "expected at most 1 MiB"],
+])("refuses an invalid file (%#)", async (text, message) => {
+  await expect(imported({ "compose.yaml": text })).rejects.toThrow(message);
+});
