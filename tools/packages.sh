@@ -19,6 +19,7 @@ need() { # need <package> <command or file …>: adds the package if one of them
 }
 need age age age-keygen
 need rclone rclone
+need python3 python3
 if [[ $group != program ]]; then
   need iproute2 ip
   need nftables nft

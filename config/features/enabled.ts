@@ -41,7 +41,10 @@ export function withRequestedSections(sections: Sections, features: Features = {
   const entries = Object.entries(features);
   const needed = entries
     .filter(([key, feature]) => sections[key] !== undefined || isRequested(feature))
-    .flatMap(([, feature]) => needsOf(feature));
+    .flatMap(([key, feature]) => [
+      ...needsOf(feature),
+      ...(feature.implies?.(sections[key]) ?? []),
+    ]);
   const isImplied = (feature: Feature): boolean =>
     feature.isImplied === true && needed.includes(feature);
   const added = entries

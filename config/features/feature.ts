@@ -45,6 +45,8 @@ export interface Feature<Own = unknown> {
   readonly needs?: readonly Feature[];
   /** A feature that needs this one switches it on, as if its section were empty. */
   readonly isImplied?: true;
+  /** Features with `isImplied` that only some sections need. It is created after those that precede requesters. */
+  implies?(written: unknown): readonly Feature[];
   /** Features that send it a request are created after it, so its `sharedSecrets` can be in their namespaces. */
   readonly precedesRequesters?: true;
   readonly secrets?: readonly FeatureSecret<Own>[];

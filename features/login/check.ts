@@ -109,8 +109,6 @@ function sectionProblems(own: Own, core: Core): readonly Problem[] {
       cause: "missing",
       ...settingFix("login.hostname", placeholder("host name")),
     });
-  } else {
-    problems.push(unused("login.hostname", "yet: only 'provider' is available"));
   }
   if (adminGroup !== undefined && adminGroup === userGroup) {
     const message = `expected another group than that of the administrators, got ${formatValue(userGroup)}`;

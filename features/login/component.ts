@@ -1,16 +1,39 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import type { FeatureComponent } from "../../components/features/context";
+import type { FeatureComponent, SharedSecret } from "../../components/features/context";
+import { accessBlueprint } from "./authentik/blueprint";
+import { secretNames, tokenVariable } from "./authentik/plan";
 import { type Client, clientsOf, storedSecretOf } from "./clients";
 import { cookieKey } from "./proxy";
 import { namespace } from "./requests";
 import type { LoginSettings } from "./schema";
 
+type Generator = (noun: string, length: number) => pulumi.Output<string>;
+
+function authentikSecrets(
+  clients: readonly (Client & { readonly secret: pulumi.Output<string> })[],
+  generated: Generator,
+): readonly SharedSecret[] {
+  const token = generated("token", 64);
+  const variables = {
+    AUTHENTIK_SECRET_KEY: generated("secret-key", 64),
+    // Without a password, the first visitor could set one. Nobody needs to know it.
+    AUTHENTIK_BOOTSTRAP_PASSWORD: generated("first-password", 40),
+    [tokenVariable]: token,
+  };
+  const byClient = Object.fromEntries(clients.map(({ login, secret }) => [login.clientId, secret]));
+  return Object.entries({
+    [secretNames.variables]: variables,
+    [secretNames.access]: { "access.yaml": token.apply(accessBlueprint) },
+    [secretNames.clients]: { "secrets.json": pulumi.jsonStringify(byClient) },
+  }).map(([name, stringData]) => ({ namespace, name, stringData }));
+}
+
 /** Gives each client its secret: the stored one, or else a generated one. */
 const component: FeatureComponent<LoginSettings> = (context) => {
   const { name, own, settings, requests, secrets, opts } = context;
-  const generated = (noun: string, length: number): pulumi.Output<string> =>
+  const generated: Generator = (noun, length) =>
     pulumi.secret(
       new random.RandomPassword(`${name}-${noun}`, { length, special: false }, opts).result,
     );
@@ -27,8 +50,9 @@ const component: FeatureComponent<LoginSettings> = (context) => {
     const stringData = { [login.secret.key]: secret, ...cookie };
     return [{ namespace: target, name: login.secret.name, stringData }];
   });
+  const ofAuthentik = own.hostname === undefined ? [] : authentikSecrets(clients, generated);
   return {
-    dependencies: copies
+    dependencies: [...copies, ...ofAuthentik]
       .filter((copy) => copy.namespace === namespace)
       .map(
         ({ stringData, ...metadata }) =>

@@ -1,19 +1,23 @@
 import type { Feature } from "../../config/features/feature";
+import { valueAt } from "../../config/values";
+import { postgres } from "../postgres";
 import { extendApp } from "./apps";
+import { authentik } from "./authentik/chart";
 import { checkLogin } from "./check";
 import { planLogin } from "./plan";
 import { appLoginSchema, loginSchema, type LoginSettings } from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 const newIdentities = { ...inPlace, note: "Applications can take everybody for a new person." };
-const newGroup = { ...inPlace, note: "The former group loses its rights." };
 
 /** One login: Authentik, or another OIDC provider. */
 export const login: Feature<LoginSettings> = {
   title: "Login",
   schema: loginSchema,
-  example: "provider:\n  issuer: https://sso.example.net/realms/main\n",
-  charts: [],
+  example:
+    "hostname: login.example.org\npeople:\n  - { username: alice, email: alice@example.org, groups: [admins] }\n",
+  charts: [authentik],
+  implies: (written) => (valueAt(written, "provider") === undefined ? [postgres] : []),
   precedesRequesters: true,
   appKeys: { login: appLoginSchema },
   changes: {
@@ -27,8 +31,11 @@ export const login: Feature<LoginSettings> = {
     "login.provider.groupsClaim": inPlace,
     "login.provider.scopes": inPlace,
     "login.provider.ca": inPlace,
-    "login.adminGroup": newGroup,
-    "login.userGroup": newGroup,
+    "login.adminGroup": {
+      ...inPlace,
+      note: "In Authentik, delete the former group: it keeps its rights there.",
+    },
+    "login.userGroup": inPlace,
     "login.people[].username": { ...inPlace, note: "Deactivates the former person." },
     "login.people[].email": inPlace,
     "login.people[].name": inPlace,

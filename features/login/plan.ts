@@ -1,6 +1,7 @@
 import type { FeatureRequest } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
 import type { CoreSettings } from "../../config/schema";
+import { planAuthentik } from "./authentik/plan";
 import { clientsOf, requestedClient, requestsOf, storedSecretOf } from "./clients";
 import { namespace } from "./requests";
 import type { LoginSettings } from "./schema";
@@ -16,13 +17,19 @@ export function planLogin(
   const proxies = requestsOf(own, core, received)
     .filter((request) => request.mode === "proxy")
     .map((request) => serviceProxy(request, requestedClient(request, own, core), core));
+  const authentik: Plan =
+    own.hostname === undefined ? {} : planAuthentik(own.hostname, own, core, clients);
+  const parts: readonly Plan[] = [authentik, ...proxies];
   return {
+    ...authentik,
     namespaces: [namespace],
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
-    objects: proxies.flatMap(({ objects }) => objects),
-    routes: proxies.flatMap(({ routes }) => routes),
-    pods: proxies.flatMap(({ pods }) => pods),
-    storedSecrets: clients.filter(({ isPublic }) => !isPublic).map(storedSecretOf),
+    objects: parts.flatMap(({ objects = [] }) => objects),
+    routes: parts.flatMap(({ routes = [] }) => routes),
+    pods: parts.flatMap(({ pods = [] }) => pods),
+    storedSecrets: clients
+      .filter(({ login, isPublic }) => !login.isOwn && !isPublic)
+      .map(storedSecretOf),
     summary: summaryOf(own, core, clients),
   };
 }

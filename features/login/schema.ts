@@ -49,6 +49,7 @@ const person = z.strictObject({
   username: z
     .string()
     .regex(/^[a-z0-9][a-z0-9._@-]{0,62}$/, "a user name in lower case, such as 'alice'")
+    .regex(/^(?!(akadmin|hybrid-deployment)$)/, "a user name that Authentik does not have already")
     .describe("Name for the login. A new name is a new person."),
   email: z.email("an e-mail address").describe("Applications identify the person by it."),
   name: z.string().trim().min(1).optional().describe("Full name. Default: the user name."),

@@ -2,6 +2,7 @@ import { authorityOf } from "../../config/clusterIssuer";
 import { gatewayNames } from "../../config/planning/hostnames";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
+import { firstAdministrator } from "./authentik/blueprint";
 import { appLoginsOf, type Client, storedSecretOf } from "./clients";
 import { issuerOf } from "./provider";
 import type { LoginSettings } from "./schema";
@@ -53,7 +54,10 @@ export function summaryOf(
   const ids = clients.map(({ login }) => login.clientId).join(", ") || "none";
   const lines =
     provider === undefined
-      ? [`Authentik at https://${hostname}; people: ${people.length}; clients: ${ids}`]
+      ? [
+          `Authentik at https://${hostname}; people: ${people.length}; clients: ${ids}`,
+          `A link that sets a password: hybrid feature login link ${people[0]?.username ?? firstAdministrator}`,
+        ]
       : [
           `Create these clients at ${provider.issuer}, with RS256 and the claim '${provider.groupsClaim}' in the ID token:`,
           ...clients.flatMap(clientToCreate),

@@ -1,0 +1,52 @@
+import { type InstalledChart, size, vpsWorkload } from "../../../catalog/chart";
+import { authentikPods } from "../requests";
+
+export const image = {
+  repository: "ghcr.io/goauthentik/server",
+  // renovate: datasource=docker depName=ghcr.io/goauthentik/server
+  tag: "2026.8.4",
+} as const;
+
+const part = (name: string) => ({
+  container: name,
+  placementPaths: [name, "global"],
+  labels: { "app.kubernetes.io/component": name },
+  strategy: `${name}.deploymentStrategy`,
+  enabled: true,
+});
+
+export const serverName = "authentik-server";
+
+/** Server and worker of Authentik. All their data is in PostgreSQL. */
+export const authentik = {
+  name: "authentik",
+  source: "2026.8.0, charts.goauthentik.io",
+  nextVersion: {
+    needs:
+      "The same release in `image`. Skip no release such as 2026.11: Authentik refuses that. Compare the blueprints and the API calls with its release notes.",
+  },
+  release: "authentik",
+  namespace: authentikPods.namespace,
+  chart: "authentik",
+  repository: "https://charts.goauthentik.io",
+  version: "2026.8.0",
+  timeoutSeconds: 900,
+  // An earlier release does not start on a migrated database.
+  atomic: false,
+  images: ["global.image"],
+  workloads: [
+    vpsWorkload(serverName, "server", {
+      ...part("server"),
+      size: size(50, 512, 1_024),
+      ports: [authentikPods.port, 9_443, 9_300],
+      replicas: { path: "server.replicas", default: 1, count: 2 },
+      isSpread: true,
+    }),
+    vpsWorkload("authentik-worker", "worker", {
+      ...part("worker"),
+      size: size(50, 448, 896),
+      ports: [9_000, 9_300],
+      replicas: { path: "worker.replicas", default: 1 },
+    }),
+  ],
+} as const satisfies InstalledChart;

@@ -1,0 +1,83 @@
+import { type Entry, find, keyOf, type Tag } from "./entries";
+
+/** What the default blueprints of Authentik create, and ours refers to. */
+export const defaults = {
+  authorization: "default-provider-authorization-implicit-consent",
+  invalidation: "default-provider-invalidation-flow",
+  identification: "default-authentication-identification",
+  prompt: "default-password-change-prompt",
+  write: "default-password-change-write",
+} as const;
+
+export const flowModel = "authentik_flows.flow";
+const identificationModel = "authentik_stages_identification.identificationstage";
+const resetFlow = "hybrid-reset-password";
+
+/** It ends without a login, so that no link gets past a second factor. */
+function passwordFlow(slug: string, title: string, first: readonly Tag[] = []): readonly Entry[] {
+  const stages = [
+    ...first,
+    find("authentik_stages_prompt.promptstage", "name", defaults.prompt),
+    // It creates no user, so a visitor without a link changes nothing.
+    find("authentik_stages_user_write.userwritestage", "name", defaults.write),
+  ];
+  return [
+    {
+      model: flowModel,
+      id: slug,
+      identifiers: { slug },
+      attrs: {
+        name: title,
+        title,
+        designation: "recovery",
+        authentication: "require_unauthenticated",
+      },
+    },
+    ...stages.map((stage, order) => ({
+      model: "authentik_flows.flowstagebinding",
+      identifiers: { target: keyOf(slug), stage, order },
+    })),
+  ];
+}
+
+const userFields = { user_fields: ["email", "username"] };
+
+/** "Forgot username or password?" on the login page. */
+const resetByMail: readonly Entry[] = [
+  {
+    model: identificationModel,
+    id: "identification",
+    identifiers: { name: "hybrid-identification" },
+    attrs: userFields,
+  },
+  {
+    model: "authentik_stages_email.emailstage",
+    id: "mail",
+    identifiers: { name: "hybrid-mail" },
+    attrs: {
+      use_global_settings: true,
+      subject: "Set your password",
+      // Otherwise a removed person could return.
+      activate_user_on_success: false,
+    },
+  },
+  ...passwordFlow(resetFlow, "Reset your password", [keyOf("identification"), keyOf("mail")]),
+  {
+    model: identificationModel,
+    identifiers: { name: defaults.identification },
+    attrs: { ...userFields, recovery_flow: keyOf(resetFlow) },
+  },
+];
+
+/** The flow behind the links that set a password, and with a relay the one that mails such a link. */
+export const passwordFlows = (hasRelay: boolean): readonly Entry[] => [
+  ...passwordFlow("hybrid-set-password", "Set your password"),
+  {
+    model: "authentik_brands.brand",
+    identifiers: { default: true },
+    attrs: { flow_recovery: keyOf("hybrid-set-password") },
+  },
+  ...(hasRelay
+    ? resetByMail
+    : [{ model: flowModel, state: "absent", identifiers: { slug: resetFlow } } as const]),
+];

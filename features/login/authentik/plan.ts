@@ -1,0 +1,214 @@
+import { createHash } from "node:crypto";
+import type { Plan, PlannedObject } from "../../../config/features/plan";
+import { placementOf, withReplicas } from "../../../config/planning/placement";
+import type { CoreSettings } from "../../../config/schema";
+import { onSite } from "../../../config/siteLabel";
+import { smtpOf, smtpPasswordKey, smtpSecret } from "../../../config/smtp";
+import { type DatabaseRequest, databaseSecret } from "../../postgres/requests";
+import type { Client } from "../clients";
+import { ingressPolicy } from "../network";
+import { authentikPods, namespace } from "../requests";
+import type { LoginSettings } from "../schema";
+import { blueprintOf } from "./blueprint";
+import { authentik, image, serverName } from "./chart";
+import { applyScript } from "./scripts";
+
+/** The Secrets that `component.ts` creates. */
+export const secretNames = {
+  /** Variables of server and worker. */
+  variables: "authentik-variables",
+  /** `accessBlueprint`. */
+  access: "authentik-access",
+  /** `secrets.json` of the script. */
+  clients: "authentik-clients",
+} as const;
+
+export const tokenVariable = "HYBRID_TOKEN";
+const applier = "authentik-blueprint";
+const applierLabels = { "app.kubernetes.io/name": applier };
+const applierSize = { requestMiB: 16, limitMiB: 96 };
+const reload = (...secrets: readonly string[]) => ({
+  "secret.reloader.stakater.com/reload": secrets.join(","),
+});
+const podSecurity = {
+  runAsNonRoot: true,
+  runAsUser: 1_000,
+  runAsGroup: 1_000,
+  seccompProfile: { type: "RuntimeDefault" },
+};
+const containerSecurity = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
+
+const fromSecret = (name: string, secret: string, key: string) => ({
+  name,
+  valueFrom: { secretKeyRef: { name: secret, key } },
+});
+
+/** Not the values below `authentik`, in which the chart would evaluate templates. */
+function variablesOf(hostname: string, core: CoreSettings): readonly object[] {
+  const relay = smtpOf(core);
+  const values = {
+    AUTHENTIK_WEB__BASE_URL: `https://${hostname}`,
+    AUTHENTIK_DISABLE_UPDATE_CHECK: true,
+    AUTHENTIK_DISABLE_STARTUP_ANALYTICS: true,
+    HYBRID_URL: `http://127.0.0.1:${authentikPods.port}`,
+    ...(relay && {
+      AUTHENTIK_EMAIL__HOST: relay.host,
+      AUTHENTIK_EMAIL__PORT: relay.port,
+      AUTHENTIK_EMAIL__USERNAME: relay.username ?? "",
+      AUTHENTIK_EMAIL__USE_TLS: relay.security === "starttls",
+      AUTHENTIK_EMAIL__USE_SSL: relay.security === "tls",
+      AUTHENTIK_EMAIL__FROM: relay.from,
+    }),
+  };
+  const database = {
+    HOST: "host",
+    PORT: "port",
+    NAME: "database",
+    USER: "username",
+    PASSWORD: "password",
+  };
+  return [
+    // Kubernetes expands `$(NAME)`, and reads `$$` as one sign.
+    ...Object.entries(values).map(([name, value]) => ({
+      name,
+      value: String(value).split("$").join("$$"),
+    })),
+    ...Object.entries(database).map(([name, key]) =>
+      fromSecret(`AUTHENTIK_POSTGRESQL__${name}`, databaseSecret, key),
+    ),
+    ...(relay?.username === undefined
+      ? []
+      : [fromSecret("AUTHENTIK_EMAIL__PASSWORD", smtpSecret.name, smtpSecret.key)]),
+  ];
+}
+
+function valuesOf(hostname: string, core: CoreSettings) {
+  const placement = placementOf(core);
+  const pod = {
+    // The worker needs the API of Kubernetes only for outposts.
+    serviceAccountName: "default",
+    automountServiceAccountToken: false,
+    containerSecurityContext: containerSecurity,
+    // A surge would need a third node, and memory that is not planned.
+    deploymentStrategy: {
+      type: "RollingUpdate",
+      rollingUpdate: { maxSurge: 0, maxUnavailable: 1 },
+    },
+  };
+  const spread = {
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels: authentikPods.labels },
+  };
+  return withReplicas(authentik, placement, {
+    global: {
+      image,
+      nodeSelector: onSite(placement.core),
+      securityContext: podSecurity,
+      env: variablesOf(hostname, core),
+      envFrom: [{ secretRef: { name: secretNames.variables } }],
+      deploymentAnnotations: reload(secretNames.variables, databaseSecret, smtpSecret.name),
+    },
+    server: {
+      ...pod,
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [spread] } },
+    },
+    worker: pod,
+    blueprints: { secrets: [secretNames.access] },
+    serviceAccount: { create: false },
+    postgresql: { enabled: false },
+  });
+}
+
+/**
+ * A pod that becomes ready when the blueprint is applied, so the run waits for it. Unlike a failed Job it tries
+ * again, and a changed client secret restarts it.
+ */
+function applierObjects(
+  own: LoginSettings,
+  core: CoreSettings,
+  clients: readonly Client[],
+): readonly PlannedObject[] {
+  const declared = {
+    people: own.people.map(({ username }) => username),
+    clients: clients.map(({ login }) => login.clientId),
+  };
+  const data = {
+    "apply.py": applyScript,
+    "blueprint.yaml": blueprintOf(own, clients, core.smtp !== undefined),
+    "declared.json": JSON.stringify(declared),
+  };
+  const digest = createHash("sha256").update(JSON.stringify(data)).digest("hex");
+  const sources = [{ configMap: { name: applier } }, { secret: { name: secretNames.clients } }];
+  const script = "python /hybrid/apply.py /hybrid 420 && touch /tmp/applied && exec sleep infinity";
+  const container = {
+    name: "apply",
+    image: `${image.repository}:${image.tag}`,
+    command: ["/bin/sh", "-c", script],
+    env: [
+      { name: "HYBRID_URL", value: `http://${serverName}.${namespace}.svc` },
+      fromSecret(tokenVariable, secretNames.variables, tokenVariable),
+    ],
+    readinessProbe: { exec: { command: ["test", "-f", "/tmp/applied"] }, timeoutSeconds: 5 },
+    // Pulumi prints this message.
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    resources: {
+      requests: { cpu: "5m", memory: `${applierSize.requestMiB}Mi` },
+      limits: { memory: `${applierSize.limitMiB}Mi` },
+    },
+    securityContext: containerSecurity,
+    volumeMounts: [{ name: "files", mountPath: "/hybrid", readOnly: true }],
+  };
+  const template = {
+    metadata: { labels: applierLabels, annotations: { "hybrid.cluster/blueprint": digest } },
+    spec: {
+      nodeSelector: onSite(placementOf(core).core),
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      terminationGracePeriodSeconds: 1,
+      securityContext: podSecurity,
+      containers: [container],
+      volumes: [{ name: "files", projected: { sources } }],
+    },
+  };
+  const metadata = { name: applier, namespace };
+  return [
+    { apiVersion: "v1", kind: "ConfigMap", metadata, data },
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { ...metadata, annotations: reload(secretNames.clients, secretNames.variables) },
+      spec: { selector: { matchLabels: applierLabels }, template },
+    },
+  ];
+}
+
+/** The cluster's own provider. Nothing in it waits for the host name or its certificate. */
+export function planAuthentik(
+  hostname: string,
+  own: LoginSettings,
+  core: CoreSettings,
+  clients: readonly Client[],
+): Plan {
+  const { labels, port } = authentikPods;
+  const database: DatabaseRequest = { namespace };
+  const password = {
+    name: smtpSecret.name,
+    namespace,
+    keys: { [smtpSecret.key]: smtpPasswordKey },
+  };
+  return {
+    requests: { postgres: [database] },
+    secrets: core.smtp?.username === undefined ? [] : [password],
+    prerequisites: [
+      ingressPolicy(authentik.name, { "app.kubernetes.io/name": authentik.name }, port, [
+        applierLabels,
+      ]),
+    ],
+    releases: [{ chart: authentik, values: valuesOf(hostname, core) }],
+    objects: applierObjects(own, core, clients),
+    routes: [{ hostname, namespace, service: serverName, port: 80, pods: { labels, port } }],
+    pods: [{ name: applier, placement: "vps", size: applierSize }],
+    outputs: { url: `https://${hostname}` },
+    kept: "The database of Authentik keeps all people and their passwords.",
+  };
+}

@@ -1,0 +1,48 @@
+import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
+import type { FeatureCommand } from "../../cli/feature/featureCommand";
+import { ensureTools } from "../../cli/tools/ensureTools";
+import { formatValue } from "../../config/problem";
+import { run } from "../../config/processes";
+import { serverName } from "./authentik/chart";
+import { linkScript } from "./authentik/scripts";
+import { namespace } from "./requests";
+import type { LoginSettings } from "./schema";
+
+/** Prints a link that sets the password of a person. It needs neither the host name nor a login. */
+const command: FeatureCommand<LoginSettings> = async ({ own, args, interruption }) => {
+  const [verb, name = ""] = args;
+  if (verb !== "link" || args.length !== 2 || name === "") {
+    throw new UsageError(
+      `login: expected a command, got ${formatValue(args.join(" "))}. Fix: hybrid feature login link <username>`,
+    );
+  }
+  if (own.hostname === undefined) {
+    throw new UsageError("login.provider: keeps the passwords. Fix: set the password there");
+  }
+  const { username = name } =
+    own.people.find((one) =>
+      [one.username, one.email.toLowerCase()].includes(name.toLowerCase()),
+    ) ?? {};
+  await ensureTools(["kubectl"], interruption);
+  const { KUBECONFIG = "" } = process.env;
+  const env = { ...process.env, KUBECONFIG: KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG };
+  const inServer = ["exec", "-i", "-n", namespace, `deployment/${serverName}`, "--"];
+  const { code, stdout, stderr } = await run("kubectl", [...inServer, "python", "-", username], {
+    env,
+    input: linkScript,
+    signal: interruption,
+  });
+  interruption.throwIfAborted();
+  if (code !== 0) {
+    const ofScript = /^(username|hybrid:login): .*/m.exec(stderr)?.[0];
+    throw new Error(
+      ofScript ??
+        `login: Authentik is not reachable with ${env.KUBECONFIG}: ${stderr.trim()}. Fix: run 'hybrid up', and 'hybrid credentials'`,
+    );
+  }
+  console.error(`This link sets the password of ${username}, once and within 24 hours:`);
+  console.log(`https://${own.hostname}${stdout.trim()}`);
+  return exitCodes.success;
+};
+
+export default command;
