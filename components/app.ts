@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { WrittenApp } from "../config/appSchema";
+import { declaredPrivileges, namespaceSecurity } from "../config/planning/appPrivileges";
 import { completeAppIn } from "../config/planning/apps";
 import { isHomeOnly } from "../config/planning/homeAccess";
 import { withClusterServices } from "../config/planning/readyMade";
+import { withReadyMade } from "../config/planning/readyMadeSettings";
 import type { Settings } from "../config/schema";
 import { placementOf } from "../config/planning/placement";
 import { appConfiguration } from "./apps/configuration";
@@ -12,9 +14,11 @@ import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
 import { declareApp, openCalledApps } from "./apps/fromTypeScript";
 import { homePartOf } from "./apps/home";
-import { labelsOf, volumeName } from "./apps/names";
+import { volumeClaims } from "./apps/claims";
+import { labelsOf } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
 import { policySpec } from "./apps/network";
+import { gpuRuntime } from "./apps/nodes";
 import { cronJobSpec, deploymentSpec } from "./apps/pod";
 import { openRegistryCaches } from "./apps/registry";
 import { allRoutes } from "./apps/routes";
@@ -22,9 +26,7 @@ import { appServices } from "./apps/services";
 import { sharedClaim, sharedMounts } from "./apps/sharedVolume";
 import type { SharedSecret } from "./features/context";
 import { homeAccessLabel } from "./home/names";
-import { hcloudStorageClass } from "./platform/hcloudCsiValues";
 import { operatorObject } from "./platform/operatorObject";
-import { proxmoxStorageClass } from "./platform/proxmoxCsiValues";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
 
 export interface AppArgs {
@@ -67,7 +69,12 @@ export class App extends pulumi.ComponentResource {
     };
     const { hostnames, schedule, access } = app;
     // The policy pack reads them.
-    const inputs = { app: app.name, site: app.site, ...(isHomeOnly(app) && { access, hostnames }) };
+    const inputs = {
+      app: app.name,
+      site: app.site,
+      ...(isHomeOnly(app) && { access, hostnames }),
+      ...declaredPrivileges(app),
+    };
     super("hybrid:app:App", name, inputs, opts);
     const child = { parent: this };
     const hasVolumes = Object.keys(app.volumes).length > 0;
@@ -80,7 +87,7 @@ export class App extends pulumi.ComponentResource {
           name: app.name,
           labels: {
             ...readsSecretsLabel,
-            "pod-security.kubernetes.io/enforce": app.podSecurity,
+            "pod-security.kubernetes.io/enforce": namespaceSecurity(app),
             ...(isHomeOnly(app) && { [homeAccessLabel.key]: homeAccessLabel.value }),
           },
         },
@@ -96,7 +103,7 @@ export class App extends pulumi.ComponentResource {
     const inNamespace = { ...child, dependsOn: [namespace] };
     const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
     const callers = settings.apps.flatMap((other) =>
-      other.calls?.includes(app.name) ? [other.name] : [],
+      withReadyMade(other, settings).calls?.includes(app.name) ? [other.name] : [],
     );
     // Later code can add routes. The policy is created after it, so that transformations get plain rules.
     const routes = allRoutes(settings);
@@ -114,27 +121,8 @@ export class App extends pulumi.ComponentResource {
     );
     if (listed === undefined) openCalledApps(name, app, settings, child);
 
-    const needs: pulumi.Resource[] = [namespace];
-    for (const [path, sizeGiB] of Object.entries(app.volumes)) {
-      const claim = new k8s.core.v1.PersistentVolumeClaim(
-        `${name}-${volumeName(path)}`,
-        {
-          metadata: {
-            ...metadata(volumeName(path)),
-            // The first pod binds it.
-            annotations: { "pulumi.com/skipAwait": "true" },
-          },
-          spec: {
-            accessModes: ["ReadWriteOnce"],
-            storageClassName: app.site === "vps" ? hcloudStorageClass : proxmoxStorageClass,
-            resources: { requests: { storage: `${sizeGiB}Gi` } },
-          },
-        },
-        { ...inNamespace, retainOnDelete: true },
-      );
-      needs.push(claim);
-    }
-
+    const needs: pulumi.Resource[] = [namespace, ...volumeClaims(name, app, inNamespace)];
+    if (app.gpu === true) needs.push(gpuRuntime(name, app, inNamespace));
     if (sharedStorage !== undefined && sharedMounts(app).length > 0) {
       needs.push(sharedClaim(name, app.name, sharedStorage, inNamespace));
     }
@@ -146,6 +134,7 @@ export class App extends pulumi.ComponentResource {
     }
     const configuration = appConfiguration(name, app, {
       configSecrets: args.configSecrets ?? {},
+      settings,
       refresh: settings.vault.refresh,
       opts: inNamespace,
     });

@@ -1,4 +1,5 @@
 import { maximumRules } from "../config/checks/publishedPorts";
+import { rangeText } from "../config/planning/appPorts";
 import type { Settings } from "../config/schema";
 
 /** One inbound rule of a Hetzner firewall. */
@@ -37,7 +38,7 @@ export function firewallRules(
   const kubernetesClients = [...new Set([...adminCidrs, ...kubernetesCidrs])];
   const inbound = (
     protocol: FirewallRule["protocol"],
-    port: number,
+    port: number | string,
     sourceIps: readonly string[],
     description: string,
   ): FirewallRule => ({
@@ -51,8 +52,8 @@ export function firewallRules(
     inbound("udp", 51_820, anyAddress, "KubeSpan"),
     inbound("tcp", 6_443, kubernetesClients, "Kubernetes API, administrators"),
     inbound("tcp", 50_000, adminCidrs, "Talos API, administrators"),
-    ...network.publishedPorts.map(({ protocol, port, description }) =>
-      inbound(protocol, port, anyAddress, description),
+    ...network.publishedPorts.map((entry) =>
+      inbound(entry.protocol, rangeText(entry), anyAddress, entry.description),
     ),
   ];
 }

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PlannedObject } from "../config/features/plan";
+import { pathRoutesOf } from "../config/planning/appPorts";
 import { completeAppIn, frontPort } from "../config/planning/apps";
 import { homeAccessOf, homeNamespace, isHomeOnly } from "../config/planning/homeAccess";
 import { placementOf } from "../config/planning/placement";
@@ -26,7 +27,9 @@ export function homeObjects(settings: Settings): HomeObjects {
     .flatMap((app) => {
       const { name, hostnames } = app;
       const port = frontPort(app);
-      return port === undefined || hostnames.length === 0 ? [] : [{ name, hostnames, port }];
+      return port === undefined || hostnames.length === 0
+        ? []
+        : [{ name, hostnames, port, paths: pathRoutesOf(app) }];
     })
     // The order in the stack file restarts no pod.
     .sort((left, right) => (left.name < right.name ? -1 : 1));

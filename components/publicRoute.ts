@@ -5,7 +5,7 @@ import { dnsName } from "../config/formats";
 import { listenersFor } from "../config/planning/apps";
 import type { Settings } from "../config/schema";
 import { type RoutePods, declarationsOf } from "./apps/declarations";
-import { routeSpec } from "./apps/network";
+import { type PathBackend, routeSpec } from "./apps/network";
 import { operatorObject } from "./platform/operatorObject";
 
 export interface PublicRouteArgs {
@@ -18,12 +18,14 @@ export interface PublicRouteArgs {
   readonly port: number | undefined;
   /** The pods of the Service. Without them, applications beside the Gateway cannot call the host names reliably. */
   readonly pods?: RoutePods | undefined;
+  /** Paths that other ports of these pods serve. Each port has the same number in its Service. */
+  readonly paths?: readonly PathBackend[];
 }
 
 /** Serves a Service over HTTPS. Listener, certificate and DNS records come with the host name. */
 export function publicRoute(
   name: string,
-  { settings, hostname, namespace, service, port, pods }: PublicRouteArgs,
+  { settings, hostname, namespace, service, port, pods, paths = [] }: PublicRouteArgs,
   opts: pulumi.CustomResourceOptions,
 ): k8s.apiextensions.CustomResource {
   const hostnames = [hostname].flat().map((one) => cleanArguments(dnsName, one) as string);
@@ -36,8 +38,12 @@ export function publicRoute(
   }
   declarations.hostnames.push(...hostnames);
   declarations.routes.push({ hostnames, namespace, pods });
+  for (const other of new Set(paths.map((path) => path.port))) {
+    if (pods === undefined || other === pods.port) continue;
+    declarations.routes.push({ hostnames, namespace, pods: { ...pods, port: other } });
+  }
   const spec = routeSpec(
-    { name: service, hostnames },
+    { name: service, hostnames, paths },
     listeners,
     port === undefined ? [] : [port],
     settings.gateway,

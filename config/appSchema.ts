@@ -152,7 +152,9 @@ const vpn = z.strictObject({
     .describe("More variables of Gluetun, such as `WIREGUARD_ADDRESSES` and `SERVER_COUNTRIES`."),
   secrets: secrets
     .optional()
-    .describe("Its secret variables. Default: `{WIREGUARD_PRIVATE_KEY: {config: vpnPrivateKey}}`."),
+    .describe(
+      "Its secret variables. With WireGuard, `WIREGUARD_PRIVATE_KEY` defaults to `{config: vpnPrivateKey}`.",
+    ),
   port: port
     .optional()
     .describe(

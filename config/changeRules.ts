@@ -496,6 +496,7 @@ const rules = {
   },
   "apps[].gpu": inPlace,
   ...bucket("appBackups"),
+  "appBackups.verifyRuns": inPlace,
   "smtp.host": inPlace,
   "smtp.port": inPlace,
   "smtp.security": inPlace,

@@ -10,7 +10,7 @@ import { isRecord, textOrEmpty, valueAt } from "./values";
 import { formatCount } from "./yamlLimits";
 import { withZoneFileLines, type ZoneSource } from "./zoneFileProblems";
 
-/* `{file: …}` in the `files` of an application, the `file` of a zone, and `caFile`. The engine passes only their names. */
+/* `{file: …}` in `files` and `templates` of an application, the `file` of a zone, and `caFile`. The engine passes only their names. */
 
 type Entries = Readonly<Record<string, unknown>>;
 
@@ -56,18 +56,20 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
     return undefined;
   };
 
-  const withTexts = (app: unknown, index: number): unknown => {
-    if (!isRecord(app) || !isRecord(app["files"])) return app;
-    const files = Object.entries(app["files"]).map(([target, content]) => {
-      const name = fileOf(content);
-      if (name === "" || Object.keys(content ?? {}).length > 1) return [target, content] as const;
-      return [
-        target,
-        read(["apps", index, "files", target, "file"], name, maximumTextBytes) ?? "",
-      ] as const;
-    });
-    return { ...app, files: Object.fromEntries(files) };
-  };
+  const withTexts =
+    (key: "files" | "templates") =>
+    (app: unknown, index: number): unknown => {
+      if (!isRecord(app) || !isRecord(app[key])) return app;
+      const files = Object.entries(app[key]).map(([target, content]) => {
+        const name = fileOf(content);
+        if (name === "" || Object.keys(content ?? {}).length > 1) return [target, content] as const;
+        return [
+          target,
+          read(["apps", index, key, target, "file"], name, maximumTextBytes) ?? "",
+        ] as const;
+      });
+      return { ...app, [key]: Object.fromEntries(files) };
+    };
 
   const withRecords = (zone: unknown, index: number): unknown => {
     const file = fileOf(zone);
@@ -108,7 +110,8 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
   if (isRecord(certificates) && isRecord(certificates["acme"])) {
     sections["certificates"] = { ...certificates, acme: withRoots(certificates["acme"]) };
   }
-  if (Array.isArray(apps)) sections["apps"] = apps.map(withTexts);
+  if (Array.isArray(apps))
+    sections["apps"] = apps.map(withTexts("files")).map(withTexts("templates"));
   if (isRecord(dns) && Array.isArray(dns["zones"])) {
     sections["dns"] = { ...dns, zones: dns["zones"].map(withRecords) };
   }

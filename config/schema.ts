@@ -28,6 +28,7 @@ import { hetznerLocation, nodeSchema } from "./nodeSchema";
 import { policySchema } from "./policySettings";
 import { sharedStorageSchema } from "./sharedStorageSchema";
 import { smtpSchema } from "./smtp";
+import { defaultClusterNetworks } from "./specialNetworks";
 import { vaultSchema } from "./vaultSchema";
 
 /*
@@ -132,10 +133,10 @@ const cluster = z.strictObject({
 
 const network = z.strictObject({
   podCidr: ipv4Cidr
-    .default("10.244.0.0/16")
+    .default(defaultClusterNetworks.podCidr)
     .describe("Pod network; each node gets a /24 of it. Cannot change on a running cluster."),
   serviceCidr: ipv4Cidr
-    .default("10.96.0.0/12")
+    .default(defaultClusterNetworks.serviceCidr)
     .describe("Service network, from /24 to /12. Cannot change on a running cluster."),
   adminCidrs: z
     .array(hostOrNetwork)
@@ -377,6 +378,16 @@ export const settingsSchema = z.strictObject({
     .describe("Language models on a GPU node. Off without `hostname`."),
   apps: appsSchema(appSchema),
   appBackups: bucket({ prefix: "apps", cron: "13 3 * * *" })
+    .extend({
+      verifyRuns: z
+        .int()
+        .min(0)
+        .max(256)
+        .optional()
+        .describe(
+          "Number of runs that together download and verify all stored data. With 0, a run checks only the index. Default: 7.",
+        ),
+    })
     .optional()
     .describe("Encrypted backups of the volumes of applications in a bucket. Default: none."),
   sharedStorage: sharedStorageSchema

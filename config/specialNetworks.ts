@@ -39,3 +39,6 @@ export const documentationNetworks: readonly string[] = [
   "2001:db8::/32",
   "3fff::/20",
 ];
+
+/** Defaults of `hybrid:network`. */
+export const defaultClusterNetworks = { podCidr: "10.244.0.0/16", serviceCidr: "10.96.0.0/12" };

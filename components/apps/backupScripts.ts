@@ -12,23 +12,28 @@ const takeSnapshot = (host: string): string =>
   // Only root may be able to read lost+found.
   `restic backup --host ${host} --exclude '${volumeDirectory}/*/lost+found' ${volumeDirectory}`;
 
-/** Number of runs that together verify all data of the repository. */
-const checkedParts = 7;
+/** Verifies the next of so many parts of the data. */
+const verifyPart = (parts: number): string => `snapshots=$(restic snapshots)
+last=$(echo "$snapshots" | sed -n 's/.*checked-\\([0-9]${parts > 9 ? "*" : ""}\\).*/\\1/p' | tail -n 1)
+part=$((\${last:-0} % ${parts} + 1))
+restic check --read-data-subset "$part/${parts}"
+restic tag --quiet --host ${snapshotHosts.backup} --set "checked-$part" latest`;
 
 /**
  * Takes a snapshot, verifies a part of the repository, and deletes old snapshots. A tag records the last intact
  * part, so a damaged part fails every run until it is repaired, and nothing is deleted meanwhile.
  */
-export const backupScript = ({ retentionDays }: Pick<BucketSettings, "retentionDays">): string => `
+export const backupScript = ({
+  retentionDays,
+  verifyRuns = 7,
+}: Pick<BucketSettings, "retentionDays"> & {
+  readonly verifyRuns?: number | undefined;
+}): string => `
 set -eu
 restic cat config --no-lock >/dev/null || { [ $? = 10 ] && restic init; }
 restic unlock
 ${takeSnapshot(snapshotHosts.backup)}
-snapshots=$(restic snapshots)
-last=$(echo "$snapshots" | sed -n 's/.*checked-\\([0-9]\\).*/\\1/p' | tail -n 1)
-part=$((\${last:-0} % ${checkedParts} + 1))
-restic check --read-data-subset "$part/${checkedParts}"
-restic tag --quiet --host ${snapshotHosts.backup} --set "checked-$part" latest
+${verifyRuns === 0 ? "restic check" : verifyPart(verifyRuns)}
 restic forget --quiet --group-by '' --keep-within ${retentionDays}d --prune
 `;
 

@@ -1,7 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
+import { templatesName } from "../../config/planning/appNames";
 import type { App } from "../../config/planning/apps";
+import { secretsOf } from "../../config/planning/appSecrets";
 import type { Settings } from "../../config/schema";
 import { smtpPasswordKey, smtpSecret } from "../../config/smtp";
 import { fullKey } from "../../config/stackKeys";
@@ -9,10 +10,10 @@ import { PlannedResource } from "../features/plannedResource";
 import { configHashKey, openDigest } from "../platform/storageSecrets";
 import { createServiceSecret } from "../secrets/serviceSecret";
 import { fileKey, filesName, programSecret, pullSecret } from "./names";
+import { type SecretSources, secretValues } from "./secrets";
+import { templateScript, templateScriptKey } from "./templates";
 
-interface Context {
-  /** Values of `{config: <key>}`, by key. */
-  readonly configSecrets: Readonly<Record<string, pulumi.Output<string>>>;
+interface Context extends SecretSources {
   readonly refresh: Settings["vault"]["refresh"];
   readonly opts: pulumi.CustomResourceOptions & { readonly parent: pulumi.Resource };
 }
@@ -28,27 +29,13 @@ export interface AppConfiguration {
 export function appConfiguration(
   name: string,
   app: App,
-  { configSecrets, refresh, opts }: Context,
+  { refresh, opts, ...sources }: Context,
 ): AppConfiguration {
   const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
-  const configSecret = (key: string): pulumi.Output<string> => {
-    const value = configSecrets[key];
-    if (value !== undefined) return value;
-    throw new pulumi.RunError(`apps:${key} is missing. Fix: hybrid secret set apps:${key}`);
-  };
-  const randomText = (noun: string, length: number): pulumi.Output<string> =>
-    new random.RandomPassword(
-      `${name}-${noun}`,
-      { length, special: false },
-      { parent: opts.parent },
-    ).result;
+  const { secrets, configSecret, randomText } = secretValues(name, app, sources, opts.parent);
 
   const resources: pulumi.Resource[] = [];
-  const secrets: Record<string, pulumi.Output<string>> = {};
-  for (const [variable, source] of Object.entries(app.secrets)) {
-    if ("generate" in source) secrets[variable] = randomText(variable, source.generate);
-    else if ("config" in source) secrets[variable] = configSecret(source.config);
-  }
+  const script = templateScript(app);
   const files = Object.fromEntries(
     Object.entries(app.files).map(([path, text]) => [fileKey(path), text]),
   );
@@ -62,6 +49,10 @@ export function appConfiguration(
     const args = { metadata: metadata(filesName), data: files };
     resources.push(new k8s.core.v1.ConfigMap(`${name}-files`, args, opts));
   }
+  if (script !== undefined) {
+    const args = { metadata: metadata(templatesName), data: { [templateScriptKey]: script } };
+    resources.push(new k8s.core.v1.ConfigMap(`${name}-templates`, args, opts));
+  }
   if (app.pullSecret !== undefined) {
     const { registry, username, config } = app.pullSecret;
     const credentials = configSecret(config).apply((password) =>
@@ -74,7 +65,7 @@ export function appConfiguration(
     };
     resources.push(new k8s.core.v1.Secret(`${name}-pull`, args, opts));
   }
-  const readsVault = Object.values(app.secrets).some((source) => "vault" in source);
+  const readsVault = secretsOf(app).some(({ source }) => "vault" in source);
   if (readsVault) {
     const secret = { service: app.name, namespace: app.name, refresh, skipAwait: true };
     resources.push(
@@ -101,10 +92,15 @@ export function appConfiguration(
 
   // Without the random text, a short secret could be guessed by its digest. No variable has a hyphen in its name.
   const salt = hasSecrets ? randomText("digest-salt", 32) : pulumi.output("");
-  const content = pulumi.all([salt, files, secrets]).apply((parts) => JSON.stringify(parts));
+  const content = pulumi
+    .all([salt, files, secrets])
+    .apply((parts) => JSON.stringify(parts) + (script ?? ""));
   return {
     resources,
-    podAnnotations: hasSecrets || hasFiles ? { [configHashKey]: openDigest(content) } : {},
+    podAnnotations:
+      hasSecrets || hasFiles || script !== undefined
+        ? { [configHashKey]: openDigest(content) }
+        : {},
     workloadAnnotations: {
       // The owner fills the entry in Vault after the run, which must not wait for the pods.
       ...(readsVault && { "pulumi.com/skipAwait": "true" }),

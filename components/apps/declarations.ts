@@ -25,6 +25,8 @@ export interface Declarations {
   readonly apps: AppSettings[];
   /** Namespaces of all applications, by name. */
   readonly namespaces: Map<string, pulumi.Resource>;
+  /** The secrets that other applications can ask for, by application and variable. */
+  readonly secrets: Map<string, ReadonlyMap<string, pulumi.Output<string>>>;
   /** Host names of all routes. */
   readonly hostnames: string[];
   readonly routes: Route[];
@@ -47,6 +49,7 @@ export function declarationsOf({ gateway }: Pick<Settings, "gateway">): Declarat
   const declarations = byGateway.get(gateway) ?? {
     apps: [],
     namespaces: new Map(),
+    secrets: new Map(),
     hostnames: [],
     routes: [],
     addresses: [],

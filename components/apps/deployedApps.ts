@@ -4,6 +4,7 @@ import type { DeployedApp, DeployedVolume } from "../../config/planning/appChang
 import { deployedResources } from "../../config/stackState";
 import { homeAccessLabel } from "../home/names";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
+import { datastoreAnnotation, datastoreOf } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";
 
@@ -34,8 +35,11 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
       const storageClass = textAt(object, "spec", "storageClassName");
       if (textAt(object, "metadata", "namespace") !== name || storageClass === sharedStorageClass)
         return [];
+      const datastore = datastoreOf(storageClass);
+      const isChosen = textAt(object, "metadata", "annotations", datastoreAnnotation) !== "";
       return [
         {
+          ...(datastore !== undefined && { datastore: { name: datastore, isChosen } }),
           name: textAt(object, "metadata", "name"),
           sizeGiB: claimedGib(textAt(object, "spec", "resources", "requests", "storage")) ?? 0,
           site: storageClass === hcloudStorageClass ? "vps" : "home",

@@ -9,9 +9,12 @@ import { rejectUnfinishedRestore, switchToRecreate } from "./deploymentHooks";
 
 const hasVolumes = (app: App): boolean => Object.keys(app.volumes).length > 0;
 
-/** With a volume, the new pod could wait for the old one on another node for ever. */
+/**
+ * With a volume, the new pod could wait for the old one on another node for ever. Two pods cannot share a device
+ * or the key of a VPN.
+ */
 export const deploymentStrategy = (app: App): k8s.types.input.apps.v1.DeploymentStrategy =>
-  hasVolumes(app)
+  hasVolumes(app) || app.vpn !== undefined || (app.devices ?? []).length > 0
     ? { type: "Recreate" }
     : // The defaults of Kubernetes. An update to `Recreate` removes them only if the program has set them.
       { type: "RollingUpdate", rollingUpdate: { maxSurge: "25%", maxUnavailable: "25%" } };

@@ -1,14 +1,13 @@
 import { type JsonObject, isList, objectsAt, textAt } from "../../config/json";
 import type { App } from "../../config/planning/apps";
+import { containersOf } from "../../config/planning/appContainers";
+import { dollarTokens as tokens, variablesOf } from "../../config/planning/appVariables";
 
 /*
  * In `env`, `command` and `args`, Kubernetes turns `$$` into `$`, and replaces `$(NAME)` if that variable is
  * defined. An owner's `$$` is escaped here. Stack files rely on references and on two escapes, which stay:
  * `$$(` for `$(`, and `$$$$` for `$$`.
  */
-
-/** Kubernetes changes nothing between `$(` and the next `)`. */
-const tokens = /\$\$\$\$|\$\$\(|\$\([^)]*\)|\$\$/g;
 
 /** The text for a pod's spec. Only a text with `$$` changes. */
 export const escapeDollars = (text: string): string =>
@@ -63,44 +62,26 @@ function notes(text: string, variables: readonly string[], wasUnescaped: boolean
   return found;
 }
 
-/** Kubernetes replaces only earlier variables in a value of `env`, and those of `secrets` come last. */
-function earlyReferences(env: App["env"], secrets: readonly string[]): readonly string[] {
-  const names = Object.keys(env);
-  return Object.entries(env).flatMap(([key, value], index) => {
-    const references: readonly string[] = String(value).match(tokens) ?? [];
-    return [...names.slice(index + 1), ...secrets]
-      .filter((name) => references.includes(`$(${name})`))
-      .map((name) => {
-        const reason = secrets.includes(name)
-          ? "it is a secret. Fix: make the whole value a secret, or refer to it in 'args'"
-          : `it is defined later. Fix: write 'env' as a list, with ${name} before ${key}`;
-        return `env.${key}: '$(${name})' reaches the container as typed, because ${reason}`;
-      });
-  });
-}
-
 /**
  * Warnings for texts that do not reach their container as typed, and for those that reach it differently than
  * in the deployed pods.
  */
 export function dollarWarnings(app: App, deployed: readonly ContainerText[]): readonly string[] {
-  return [app, ...app.containers].flatMap(({ name, command, args, env = {} }, position) => {
-    const secrets = position === 0 ? Object.keys(app.secrets) : [];
-    const variables = [...Object.keys(env), ...secrets];
+  return containersOf(app).flatMap((container) => {
+    const { key: owner, name, command, args, env = {} } = container;
+    const variables = variablesOf(app, container).map((variable) => variable.name);
     const texts = [
       ...listTexts(name, "command", command),
       ...listTexts(name, "args", args),
       ...Object.entries(env).map(([key, value]) => ({ path: `env.${key}`, text: String(value) })),
     ];
-    const prefix = position === 0 ? "" : `containers[${position - 1}].`;
+    const prefix = owner === "" ? "" : `${owner}.`;
     const changed = texts.flatMap(({ path, text }) => {
       const wasUnescaped = deployed.some(
         (one) => one.container === name && one.path === path && one.text === text,
       );
       return [...notes(text, variables, wasUnescaped)].map((note) => `${path}: ${note}`);
     });
-    return [...changed, ...earlyReferences(env, secrets)].map(
-      (note) => `Application '${app.name}', ${prefix}${note}`,
-    );
+    return changed.map((note) => `Application '${app.name}', ${prefix}${note}`);
   });
 }

@@ -47,12 +47,14 @@ export function declareApp(written: WrittenApp, settings: ClusterSettings): AppS
   if (app.use === undefined && (app.image === undefined || app.site === undefined)) {
     throw invalidApp(input, checkApps({ apps: [{ ...app, calls: [] }] }));
   }
-  const unread = Object.entries<unknown>(app.files ?? {})
-    .filter(([, content]) => typeof content !== "string")
-    .map(([target]) => ({
-      path: `apps[0].files["${target}"]`,
-      message: "expected a text, got {file: …}, which only the stack file has; use readFileSync",
-    }));
+  const unread = (["files", "templates"] as const).flatMap((key) =>
+    Object.entries<unknown>(app[key] ?? {})
+      .filter(([, content]) => typeof content !== "string")
+      .map(([target]) => ({
+        path: `apps[0].${key}["${target}"]`,
+        message: "expected a text, got {file: …}, which only the stack file has; use readFileSync",
+      })),
+  );
   if (unread.length > 0) throw invalidApp(input, unread);
   if (app.use === "registry") throw registryOutsideStackFile();
   declarationsOf(settings).apps.push(app);

@@ -7,7 +7,7 @@ import type { PartialSettings } from "../../config/checks/check";
 import { ConfigError } from "../../config/configError";
 import { editFix, textFix } from "../../config/fix";
 import { accessWarnings, dataWarnings, volumeProblems } from "../../config/planning/appChanges";
-import { portText, publicPortsOf } from "../../config/planning/appPorts";
+import { eachPort, portText, publicPortsOf } from "../../config/planning/appPorts";
 import { type App, featureHostnames } from "../../config/planning/apps";
 import { homeHostnames } from "../../config/planning/homeAccess";
 import { formatValue, type Problem, remedyOf } from "../../config/problem";
@@ -23,12 +23,14 @@ import { dollarWarnings } from "./expansion";
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {
   const open = publishedPorts(settings).map(portText);
   return publicPortsOf(inCode)
-    .filter((port) => !open.includes(portText(port)))
-    .map(({ port, protocol, description }) => ({
+    .filter((port) => eachPort(port).some((one) => !open.includes(portText(one))))
+    .map(({ port, to, protocol, description }) => ({
       path: "network.publishedPorts",
-      message: `expected ${port}/${protocol} in the list, got none; an application in TypeScript publishes it`,
+      message: `expected ${port}${to === undefined ? "" : `-${to}`}/${protocol} in the list, got none; an application in TypeScript publishes it`,
       ...editFix(
-        `list {protocol: ${protocol}, port: ${port}, description: ${description}} beside 80/tcp and 443/tcp`,
+        to === undefined
+          ? `list {protocol: ${protocol}, port: ${port}, description: ${description}} beside 80/tcp and 443/tcp`
+          : "list each port of the range beside 80/tcp and 443/tcp, or move the application to hybrid:apps",
       ),
     }));
 }

@@ -6,6 +6,7 @@ import {
   isHomeOnly,
   neededAtHome,
 } from "../../config/planning/homeAccess";
+import { withReadyMade } from "../../config/planning/readyMadeSettings";
 import type { Settings } from "../../config/schema";
 import { declarationsOf } from "./declarations";
 
@@ -25,11 +26,15 @@ export function homeOf({ name, home }: Pick<App, "name" | "home">): HomeAccess {
  * @throws RunError if the cluster or the program cannot serve it
  */
 export function homePartOf(app: App, settings: ClusterSettings): Pick<App, "home"> {
-  const isNeeded = app.site === "home" && neededAtHome(settings.apps).has(app.name);
+  const isNeeded =
+    app.site === "home" &&
+    neededAtHome(settings.apps.map((one) => withReadyMade(one, settings))).has(app.name);
   if (!isHomeOnly(app) && !isNeeded) return {};
   const found = homeAccessOf(settings);
   const home = homeOf({ name: app.name, ...(found && { home: found }) });
-  if (declarationsOf(settings).homeResolver !== undefined) return { home };
+  // No home resolver runs on a node with a GPU.
+  const own = app.gpu === true ? { ...home, resolver: undefined } : home;
+  if (declarationsOf(settings).homeResolver !== undefined) return { home: own };
   throw new pulumi.RunError(
     "hybrid:apps: 'access: home' needs the home proxy, which your index.ts does not create. " +
       "Fix: call homeAccess(`${cluster.name}-home`, settings, appOptions) of api.ts before the first application",

@@ -3,10 +3,11 @@
  * never change.
  */
 
-export { fileKey, filesName, volumeName } from "../../config/planning/appNames";
+export { fileKey, filesName, programSecret, volumeName } from "../../config/planning/appNames";
 
-/** Secret with the values that the program knows. Those of Vault are in a Secret named as the application. */
-export const programSecret = "program";
 export const pullSecret = "pull";
 
 export const labelsOf = (name: string) => ({ "app.kubernetes.io/name": name });
+
+/** The Service with the ports of `routes`. In the main one, port 80 is taken. */
+export const routesService = (name: string): string => `${name}-routes`;

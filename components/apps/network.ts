@@ -1,6 +1,7 @@
 import { privateNetworks } from "../../config/specialNetworks";
-import { type AppPort, portsOf } from "../../config/planning/appPorts";
+import { type AppPort, type PathRoute, portsOf, servedPorts } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
+import { networksBesideVpn, type Vpn, vpnPort } from "../../config/planning/appVpn";
 import { type HomeAccess, isHomeOnly } from "../../config/planning/homeAccess";
 import { isAddress } from "../../config/planning/hostnames";
 import { hybridPlacement } from "../../config/planning/placement";
@@ -22,8 +23,14 @@ const podsOf = (namespace: string, labels: Readonly<Record<string, string>>) => 
 
 const namespaced = (namespace: string) => podsOf(namespace, {});
 
-const portRule = ({ port, protocol }: AppPort) => ({
-  ports: [{ port: String(port), protocol: protocol.toUpperCase() }],
+const portRule = ({ port, to, protocol }: AppPort) => ({
+  ports: [
+    {
+      port: String(port),
+      ...(to !== undefined && { endPort: to }),
+      protocol: protocol.toUpperCase(),
+    },
+  ],
 });
 
 const tcp = (port: number) => portRule({ port, protocol: "tcp" });
@@ -59,33 +66,59 @@ export const backendRules = (routes: readonly Route[]) =>
       : [{ toEndpoints: [podsOf(namespace, pods.labels)], toPorts: [tcp(pods.port)] }],
   );
 
-const internet = [
-  {
-    toCIDRSet: [
-      {
-        cidr: "0.0.0.0/0",
-        except: [...privateNetworks.map(({ cidr }) => cidr), "169.254.0.0/16"].filter(
-          (cidr) => !cidr.includes(":"),
-        ),
-      },
-    ],
-  },
-  gateway,
+const publicAddresses = {
+  toCIDRSet: [
+    {
+      cidr: "0.0.0.0/0",
+      except: [...privateNetworks.map(({ cidr }) => cidr), "169.254.0.0/16"].filter(
+        (cidr) => !cidr.includes(":"),
+      ),
+    },
+  ],
+};
+
+const internet = [publicAddresses, gateway];
+
+/** The rules for DNS, for the names of a pattern only. */
+const dnsRulesFor = (home: HomeAccess | undefined, matchPattern: string) =>
+  dnsRules(home).map((rule) => ({
+    ...rule,
+    toPorts: rule.toPorts.map((ports) => ({ ...ports, rules: { dns: [{ matchPattern }] } })),
+  }));
+
+/** The applications and features that it calls. */
+const podRules = ({ calls, extension }: App) => [
+  ...(calls.length > 0 ? [{ toEndpoints: calls.map(namespaced) }] : []),
+  ...(extension?.egress ?? []).map(({ namespace, labels, port }) => ({
+    toEndpoints: [podsOf(namespace, labels)],
+    toPorts: [tcp(port)],
+  })),
 ];
 
-function egressRules(
-  { egress, calls, site, extension, home, placement = hybridPlacement }: App,
-  routes: readonly Route[],
-) {
+/** Holds without Gluetun's own firewall: only the tunnel's port leads to the internet, and no query for its names. */
+function vpnEgressRules(app: App, vpn: Vpn) {
+  const port = vpnPort(vpn);
+  const networks = networksBesideVpn(app);
+  const { protocol = "udp" } = vpn;
+  return [
+    ...dnsRulesFor(app.home, "**.cluster.local"),
+    ...(port === undefined
+      ? []
+      : [{ ...publicAddresses, toPorts: [portRule({ port, protocol })] }]),
+    ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
+    ...podRules(app),
+  ];
+}
+
+function egressRules(app: App, routes: readonly Route[]) {
+  if (app.vpn !== undefined) return vpnEgressRules(app, app.vpn);
+  const { egress, site, extension, home, placement = hybridPlacement } = app;
   const added = (extension?.hosts ?? []).map((host) => (isAddress(host) ? `${host}/32` : host));
   const targets = [...new Set([egress, added].flat())];
   const networks = targets.filter((target) => target.includes("/"));
   const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
   // Cilium learns the addresses of host names only from queries that a DNS rule matches.
-  const observed = dnsRules(home).map((rule) => ({
-    ...rule,
-    toPorts: rule.toPorts.map((ports) => ({ ...ports, rules: { dns: [{ matchPattern: "*" }] } })),
-  }));
+  const observed = dnsRulesFor(home, "*");
   const hasInternet = targets.includes("internet");
   const called = hasInternet ? routes : routesFor(hosts, routes);
   return [
@@ -94,11 +127,7 @@ function egressRules(
     ...(!hasInternet && called.length > 0 ? [gateway] : []),
     ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
     ...(hosts.length > 0 ? [{ toFQDNs: hosts.map((matchName) => ({ matchName })) }] : []),
-    ...(calls.length > 0 ? [{ toEndpoints: calls.map(namespaced) }] : []),
-    ...(extension?.egress ?? []).map(({ namespace, labels, port }) => ({
-      toEndpoints: [podsOf(namespace, labels)],
-      toPorts: [tcp(port)],
-    })),
+    ...podRules(app),
     // The Gateway runs only at the site of the entry.
     ...(site === placement.entrySite ? backendRules(called) : []),
   ];
@@ -138,7 +167,7 @@ export function policySpec(app: App, callers: readonly string[], routes: readonl
   const sources = sourcesOf(app);
   const ingress = [
     ...(hostnames.length > 0 && port !== undefined
-      ? [{ ...sources.http, toPorts: [tcp(port)] }]
+      ? [{ ...sources.http, toPorts: servedPorts(app).map(tcp) }]
       : []),
     ...(callers.length > 0 ? [callerRule(app, callers)] : []),
     ...published.map((one) => ({ ...sources.ports, toPorts: [portRule(one)] })),
@@ -151,12 +180,21 @@ export function policySpec(app: App, callers: readonly string[], routes: readonl
   };
 }
 
+/** A path with the Service that has its port. */
+export type PathBackend = PathRoute & { readonly service: string };
+
+const below = (value: string) => [{ path: { type: "PathPrefix", value } }];
+
 /**
  * @param listeners host names of the Gateway's listeners
  * @param servicePorts the HTTP port of the Service, if it has one
  */
 export function routeSpec(
-  { name, hostnames }: Pick<App, "name" | "hostnames">,
+  {
+    name,
+    hostnames,
+    paths = [],
+  }: Pick<App, "name" | "hostnames"> & { readonly paths?: readonly PathBackend[] },
   listeners: readonly string[],
   servicePorts: readonly number[] = [80],
   proxy?: ProxySettings,
@@ -171,10 +209,11 @@ export function routeSpec(
     })),
     hostnames: [...hostnames],
     rules: [
-      {
-        matches: [{ path: { type: "PathPrefix", value: "/" } }],
-        backendRefs: servicePorts.map((port) => ({ name, port })),
-      },
+      { matches: below("/"), backendRefs: servicePorts.map((port) => ({ name, port })) },
+      ...paths.map(({ path, service, port }) => ({
+        matches: below(path),
+        backendRefs: [{ name: service, port }],
+      })),
     ],
   };
 }

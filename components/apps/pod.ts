@@ -1,15 +1,27 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { AppExtension, AppProxy } from "../../config/features/plan";
+import { type AppContainer, helpersOf, mainContainerOf } from "../../config/planning/appContainers";
+import { gpuRuntimeName } from "../../config/planning/appNames";
 import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
-import { hybridPlacement } from "../../config/planning/placement";
 import { resolvedAtHome } from "../home/resolver";
-import { atHome, noEvictionTolerations, onVps, onWorkloadNodes } from "../platform/placement";
+import { atHome, noEvictionTolerations, onVps } from "../platform/placement";
+import {
+  baseContainer,
+  commandLine,
+  containerSecurity,
+  environment,
+  memory,
+  probes,
+} from "./container";
 import { deploymentStrategy } from "./deployment";
-import { escapeDollars } from "./expansion";
-import { fileKey, filesName, labelsOf, programSecret, pullSecret, volumeName } from "./names";
-import { sharedMounts, sharedVolumes } from "./sharedVolume";
+import { appVolumes, volumeMounts } from "./mounts";
+import { labelsOf, pullSecret } from "./names";
+import { affinityOf, chosenNodes, gpuVariables } from "./nodes";
+import { stepsBeforeRoute, stepsBeforeStart } from "./setup";
+import { templateStep } from "./templates";
 
+export { affinityOf };
 export { deploymentOptions } from "./deployment";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -18,55 +30,13 @@ type PodSpec = k8s.types.input.core.v1.PodSpec;
 /** Affinity to the nodes of a site in a hybrid cluster. */
 export const placement: Readonly<Record<App["site"], object>> = { vps: onVps, home: atHome };
 
-/** Affinity of the pods of an application. */
-export const affinityOf = (app: App): object =>
-  onWorkloadNodes(app.site, app.placement ?? hybridPlacement);
-
 const variables = (values: App["env"]) =>
-  Object.entries(values).map(([name, value]) => ({ name, value: escapeDollars(String(value)) }));
+  environment(Object.entries(values).map(([name, value]) => ({ name, value: String(value) })));
 
-const commandLine = ({ command, args }: Pick<App, "command" | "args">): Partial<Container> => ({
-  ...(command && { command: command.map((text) => escapeDollars(text)) }),
-  ...(args && { args: args.map((text) => escapeDollars(text)) }),
-});
-
-const secretVariables = ({ name: app, secrets }: App) =>
-  Object.entries(secrets).map(([name, source]) => {
-    const secretKeyRef =
-      "vault" in source ? { name: app, key: source.vault } : { name: programSecret, key: name };
-    return { name, valueFrom: { secretKeyRef } };
-  });
-
-/** They come first, so that `$(NAME)` in the owner's variables can refer to them. */
-const featureVariables = ({
-  env = {},
-  secrets = {},
-}: Pick<AppExtension, "env" | "secrets"> = {}) => [
-  ...Object.entries(secrets).map(([name, secretKeyRef]) => ({ name, valueFrom: { secretKeyRef } })),
+const featureVariables = ({ env = {}, secrets = {} }: Pick<AppExtension, "env" | "secrets">) => [
+  ...environment(Object.entries(secrets).map(([name, secret]) => ({ name, secret }))),
   ...variables(env),
 ];
-
-const memory = (requestMiB: number, limitMiB: number) => ({
-  requests: { memory: `${requestMiB}Mi` },
-  limits: { memory: `${limitMiB}Mi` },
-});
-
-const mounts = ({ volumes, files, ...app }: App) => [
-  ...sharedMounts(app),
-  ...Object.keys(volumes).map((path) => ({ name: volumeName(path), mountPath: path })),
-  ...Object.keys(files).map((path) => ({
-    name: filesName,
-    mountPath: path,
-    subPath: fileKey(path),
-    readOnly: true,
-  })),
-];
-
-/** Images that start as root need the capabilities that the baseline standard allows. */
-const containerSecurity = ({ podSecurity }: App): Container["securityContext"] =>
-  podSecurity === "restricted"
-    ? { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } }
-    : { allowPrivilegeEscalation: false };
 
 /** Requests still arrive for a moment after the pod has left the Service. */
 const drainDelay = { preStop: { sleep: { seconds: 5 } } };
@@ -77,63 +47,41 @@ const helperDrainDelay = { preStop: { sleep: { seconds: 8 } } };
 const probedPort = (app: App): number | undefined =>
   app.port ?? portsOf(app).find(({ protocol }) => protocol === "tcp")?.port;
 
-/** No liveness probe: a path that also checks a database would restart pods that work. */
-function probes(app: App): Partial<Container> {
-  const { health, startSeconds } = app;
-  const port = probedPort(app);
-  if (port === undefined) return {};
-  const check =
-    health === undefined ? { tcpSocket: { port } } : { httpGet: { path: health, port } };
-  const periodSeconds = 5;
-  const timeoutSeconds = 5;
-  return {
-    ports: [{ containerPort: port }],
-    startupProbe: {
-      ...check,
-      periodSeconds,
-      // The default of one second is enough for a connection, but not for every health path.
-      ...(health !== undefined && { timeoutSeconds }),
-      failureThreshold: Math.ceil(startSeconds / periodSeconds),
-    },
-    readinessProbe: { ...check, periodSeconds: 10, timeoutSeconds },
-    lifecycle: drainDelay,
-  };
-}
-
 function mainContainer(app: App): Container {
-  const { name, image, env, cpuCores, memoryMiB, memoryLimitMiB } = app;
+  const { cpuCores, memoryMiB, memoryLimitMiB, healthHost = false, devices = [] } = app;
+  const main = mainContainerOf(app);
   const { requests, limits } = memory(memoryMiB, memoryLimitMiB);
+  const port = probedPort(app);
+  const host = healthHost === true ? app.hostnames[0] : healthHost || undefined;
   return {
-    name,
-    image,
-    ...commandLine(app),
-    env: [...featureVariables(app.extension), ...variables(env), ...secretVariables(app)],
+    ...baseContainer(app, main),
     resources: { requests: { ...requests, cpu: `${Math.round(cpuCores * 1000)}m` }, limits },
-    ...probes(app),
-    securityContext: containerSecurity(app),
-    volumeMounts: mounts(app),
+    ...(port !== undefined && { ports: [{ containerPort: port }], lifecycle: drainDelay }),
+    ...probes({ ...main, port, host }, app.startSeconds),
+    // Only a privileged container may open a device that it mounts.
+    ...(devices.length > 0 && { securityContext: { privileged: true } }),
   };
 }
 
-function otherContainer(app: App, container: App["containers"][number]): Container {
-  const { name, image = app.image, command, args, env = {}, memoryMiB, sidecar } = container;
+function otherContainer(app: App, container: AppContainer): Container {
+  const isSidecar = container.role === "sidecar";
+  // The next container waits for a sidecar's probe.
+  const { startupProbe, readinessProbe } = probes(container, app.startSeconds, isSidecar ? 2 : 5);
+  const isBuiltIn = container.key === "vpn" || container.key === "cache";
   return {
-    name,
-    image,
-    ...commandLine({ command, args }),
-    env: variables(env),
-    resources: memory(memoryMiB, 2 * memoryMiB),
-    securityContext: containerSecurity(app),
-    volumeMounts: mounts(app),
-    ...(sidecar === true
+    ...baseContainer(app, container),
+    ...(startupProbe && { startupProbe }),
+    // The application's pages stay available while its tunnel is down.
+    ...(readinessProbe && !isBuiltIn && { readinessProbe }),
+    ...(isSidecar
       ? { restartPolicy: "Always" }
       : probedPort(app) !== undefined && { lifecycle: helperDrainDelay }),
   };
 }
 
-const otherContainers = (app: App, areSidecars: boolean): Container[] =>
-  app.containers
-    .filter(({ sidecar = false }) => sidecar === areSidecars)
+const otherContainers = (app: App, role: AppContainer["role"]): Container[] =>
+  helpersOf(app)
+    .filter((container) => container.role === role)
     .map((container) => otherContainer(app, container));
 
 const proxyFiles = "proxy-files";
@@ -173,7 +121,7 @@ const setupContainer = (app: App, script: string): Container => ({
   env: variables(app.env),
   resources: memory(16, 64),
   securityContext: containerSecurity(app),
-  volumeMounts: mounts(app),
+  volumeMounts: volumeMounts(app),
 });
 
 /** User of the processes and owner of the volumes. An image that starts as root sets the owner itself. */
@@ -183,7 +131,7 @@ export const runsAs = ({ user }: App) => ({
 });
 
 function podSpec(app: App): PodSpec {
-  const { name, podSecurity, replicas, stopSeconds, volumes, files } = app;
+  const { name, podSecurity, replicas, stopSeconds } = app;
   const proxy = app.extension?.proxy;
   const spread = {
     maxSkew: 1,
@@ -191,14 +139,22 @@ function podSpec(app: App): PodSpec {
     whenUnsatisfiable: "ScheduleAnyway",
     labelSelector: { matchLabels: labelsOf(name) },
   };
+  const templates = templateStep(app);
+  const beforeRoute = stepsBeforeRoute(app);
+  const { tolerations: ofNodes = [], ...nodes } = chosenNodes(app);
+  const tolerations = [...ofNodes, ...(app.home?.staysOnNode ? noEvictionTolerations : [])];
   const initContainers = [
+    ...templates.containers,
     ...(app.setupScript === undefined ? [] : [setupContainer(app, app.setupScript)]),
-    ...otherContainers(app, true),
+    ...otherContainers(app, "sidecar"),
+    ...stepsBeforeStart(app),
   ];
   return {
     affinity: affinityOf(app),
     ...(app.home && resolvedAtHome(name, app.home)),
-    ...(app.home?.staysOnNode && { tolerations: [...noEvictionTolerations] }),
+    ...nodes,
+    ...(tolerations.length > 0 && { tolerations }),
+    ...(app.gpu === true && { runtimeClassName: gpuRuntimeName(name) }),
     ...(replicas > 1 && { topologySpreadConstraints: [spread] }),
     automountServiceAccountToken: false,
     // A Service 'paperless' would set PAPERLESS_PORT to an URL, which the program of that name rejects.
@@ -212,20 +168,16 @@ function podSpec(app: App): PodSpec {
     },
     ...(initContainers.length > 0 && { initContainers }),
     containers: [
-      mainContainer(app),
-      ...otherContainers(app, false),
+      mainContainer(app.gpu === true ? { ...app, env: { ...gpuVariables, ...app.env } } : app),
+      ...otherContainers(app, "beside"),
+      ...beforeRoute.containers,
       ...(proxy ? [proxyContainer(app, proxy)] : []),
     ],
     volumes: [
-      ...sharedVolumes(app),
+      ...appVolumes(app),
       ...proxyVolumes(proxy?.files),
-      ...Object.keys(volumes).map((path) => ({
-        name: volumeName(path),
-        persistentVolumeClaim: { claimName: volumeName(path) },
-      })),
-      ...(Object.keys(files).length > 0
-        ? [{ name: filesName, configMap: { name: filesName } }]
-        : []),
+      ...templates.volumes,
+      ...beforeRoute.volumes,
     ],
   };
 }

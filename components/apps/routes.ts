@@ -35,6 +35,7 @@ export async function allRoutes(settings: RouteSettings): Promise<readonly Route
     ...featureHostnames(settings).map((one) => one.hostname),
   ].filter((name) => !name.startsWith("*.") && routesFor([name], routes).length === 0);
   routes.push({ hostnames: others, namespace: "", pods: undefined });
-  const key = ({ namespace, hostnames }: Route): string => [namespace, ...hostnames].join(" ");
+  const key = ({ namespace, hostnames, pods }: Route): string =>
+    `${[namespace, ...hostnames].join(" ")}\0${pods?.port}`;
   return routes.toSorted((left, right) => (key(left) < key(right) ? -1 : 1));
 }

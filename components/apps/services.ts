@@ -1,13 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { type AppPort, portsOf } from "../../config/planning/appPorts";
+import { type AppPort, eachPort, pathRoutesOf, portsOf } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { onHomeAddresses } from "../home/proxy";
 import { type PublicRouteArgs, publicRoute } from "../publicRoute";
 import { allDeclared } from "./declarations";
 import { homeOf } from "./home";
-import { labelsOf } from "./names";
+import { labelsOf, routesService } from "./names";
 
 const servicePort = ({ port: targetPort, protocol }: AppPort, port: number) => ({
   name: `${protocol}-${port}`,
@@ -44,11 +44,19 @@ export function appServices(
   const port = frontPort(app);
   const http =
     port === undefined ? [] : [{ name: "http", port: 80, targetPort: port, protocol: "TCP" }];
-  const ports = [...http, ...portsOf(app).map((one) => servicePort(one, one.port))];
+  const singlePorts = portsOf(app).flatMap(eachPort);
+  const ports = [...http, ...singlePorts.map((one) => servicePort(one, one.port))];
   if (ports.length === 0) return;
   const service = createService("service", app.name, { ports });
+  const paths = pathRoutesOf(app).map((route) => ({ ...route, service: routesService(app.name) }));
+  if (paths.length > 0) {
+    const routed = [...new Set(paths.map((route) => route.port))];
+    createService("routes", routesService(app.name), {
+      ports: routed.map((one) => servicePort({ port: one, protocol: "tcp" }, one)),
+    });
+  }
 
-  const published = portsOf(app).flatMap((one) =>
+  const published = singlePorts.flatMap((one) =>
     one.publicPort === undefined ? [] : [servicePort(one, one.publicPort)],
   );
   if (isHomeOnly(app)) {
@@ -71,7 +79,7 @@ export function appServices(
     const pods = port === undefined ? undefined : { labels: labelsOf(app.name), port };
     publicRoute(
       `${name}-route`,
-      { settings, hostname: app.hostnames, ...backend, pods },
+      { settings, hostname: app.hostnames, ...backend, pods, paths },
       { ...opts, dependsOn: [service] },
     );
   }

@@ -7,7 +7,8 @@ import type { App } from "../../config/planning/apps";
 import { bucketSecretKeys } from "../platform/bucketUpload";
 import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
-import { affinityOf, runsAs } from "./pod";
+import { affinityOf, chosenNodes } from "./nodes";
+import { runsAs } from "./pod";
 import { backupScript, restoreScript, volumeDirectory } from "./backupScripts";
 import type { Route } from "./declarations";
 import { labelsOf, volumeName } from "./names";
@@ -44,6 +45,7 @@ function podSpec(
   // No claim has two hyphens in a row.
   const scratch = claims.includes("tmp") ? "tmp--job" : "tmp";
   return {
+    ...chosenNodes(app),
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     securityContext: {

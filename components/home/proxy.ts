@@ -49,11 +49,13 @@ const proxyPolicy = (routes: readonly HomeRoute[], home: HomeAccess) => ({
   egress: [
     ...dnsRules(home),
     ...backendRules(
-      routes.map(({ name, hostnames, port }) => ({
-        hostnames,
-        namespace: name,
-        pods: { labels: labelsOf(name), port },
-      })),
+      routes.flatMap(({ name, hostnames, port: main, paths = [] }) =>
+        [...new Set([main, ...paths.map(({ port }) => port)])].map((port) => ({
+          hostnames,
+          namespace: name,
+          pods: { labels: labelsOf(name), port },
+        })),
+      ),
     ),
   ],
 });

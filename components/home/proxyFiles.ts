@@ -1,4 +1,6 @@
+import type { PathRoute } from "../../config/planning/appPorts";
 import type { HomeAccess } from "../../config/planning/homeAccess";
+import { routesService } from "../apps/names";
 import { logEncoder } from "../inference/proxy/caddy";
 import type { CaddyRoute } from "../inference/proxy/caddyDocument";
 import { proxyPort } from "./names";
@@ -10,6 +12,8 @@ export interface HomeRoute {
   readonly hostnames: readonly string[];
   /** Port of the container, not of the Service. */
   readonly port: number;
+  /** The longest first. */
+  readonly paths?: readonly PathRoute[];
 }
 
 export const directories = {
@@ -26,12 +30,12 @@ const respond = (status: number, body: string): CaddyRoute => ({
   terminal: true,
 });
 
-const forward = ({ name, hostnames }: HomeRoute): CaddyRoute => ({
-  match: [{ host: hostnames }],
+const forward = (match: Readonly<Record<string, unknown>>, dial: string): CaddyRoute => ({
+  match: [match],
   handle: [
     {
       handler: "reverse_proxy",
-      upstreams: [{ dial: `${name}.${name}.svc:80` }],
+      upstreams: [{ dial }],
       // Caddy replaces a client's X-Forwarded-For, -Host and -Proto itself.
       headers: {
         request: { set: { "X-Real-Ip": ["{http.request.remote.host}"] }, delete: ["Forwarded"] },
@@ -40,6 +44,13 @@ const forward = ({ name, hostnames }: HomeRoute): CaddyRoute => ({
   ],
   terminal: true,
 });
+
+const forwards = ({ name, hostnames: host, paths = [] }: HomeRoute): readonly CaddyRoute[] => [
+  ...paths.map(({ path, port }) =>
+    forward({ host, path: [path, `${path}/*`] }, `${routesService(name)}.${name}.svc:${port}`),
+  ),
+  forward({ host }, `${name}.${name}.svc:80`),
+];
 
 /** JSON configuration of Caddy. It judges a client by the source of its connection, never by a header. */
 export function proxyConfiguration(
@@ -74,7 +85,7 @@ export function proxyConfiguration(
             read_header_timeout: "30s",
             routes: [
               refusal,
-              ...routes.map(forward),
+              ...routes.flatMap(forwards),
               respond(404, "No application has this host name."),
             ],
           },

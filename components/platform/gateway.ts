@@ -100,3 +100,17 @@ export function gatewaySpec(hostnames: readonly string[], gateway?: ProxySetting
     ],
   };
 }
+
+/**
+ * The route that redirects all of HTTP to HTTPS. It has no host names, so ExternalDNS creates no record for it, and
+ * each route with host names on the HTTP listener takes precedence, such as that of an HTTP-01 challenge.
+ */
+export const httpsRedirectSpec = {
+  parentRefs: [{ name: gatewayName, namespace: gatewayNamespace, sectionName: httpListener }],
+  rules: [
+    {
+      matches: [{ path: { type: "PathPrefix", value: "/" } }],
+      filters: [{ type: "RequestRedirect", requestRedirect: { scheme: "https", statusCode: 301 } }],
+    },
+  ],
+} as const;

@@ -1,14 +1,17 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Authority } from "../../config/clusterIssuer";
+import { terminatesTls } from "../../config/planning/gatewayListeners";
 import { annotationPrefix } from "../dns/chartValues";
 import {
   clusterIssuerName,
   gatewayName,
   gatewayNamespace,
   gatewaySpec,
+  httpsRedirectSpec,
   type ProxySettings,
 } from "./gateway";
+import { operatorObject } from "./operatorObject";
 
 interface GatewayObjectsArgs {
   /** Host names of the listeners. */
@@ -21,7 +24,7 @@ interface GatewayObjectsArgs {
   readonly dependsOn: readonly pulumi.Resource[];
 }
 
-/** Creates the shared Gateway and its namespace. */
+/** Creates the shared Gateway, its namespace and the redirect to HTTPS. */
 export function createGatewayObjects(
   name: string,
   { hostnames, environment, gateway, dnsTargets, dependsOn }: GatewayObjectsArgs,
@@ -54,6 +57,19 @@ export function createGatewayObjects(
         },
       },
       spec: hostnames.then((names) => gatewaySpec(names, gateway)),
+    },
+    { parent, dependsOn: [...dependsOn, namespace] },
+  );
+  // Behind a proxy that terminates TLS, all requests arrive as HTTP.
+  if (!terminatesTls(gateway)) return;
+  operatorObject(
+    `${name}-https-redirect`,
+    {
+      apiVersion: "gateway.networking.k8s.io/v1",
+      kind: "HTTPRoute",
+      name: `${gatewayName}-redirect`,
+      namespace: gatewayNamespace,
+      spec: httpsRedirectSpec,
     },
     { parent, dependsOn: [...dependsOn, namespace] },
   );

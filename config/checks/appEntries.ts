@@ -53,6 +53,16 @@ export const appProblem = (path: string, key: string, message: string, edit: str
   ...editFix(`${edit} at hybrid:${path}`),
 });
 
+/** As `appProblem`, for a setting that may be intended. */
+export const appWarning = (path: string, key: string, message: string, edit: string): Problem => ({
+  ...appProblem(path, key, message, edit),
+  isWarning: true,
+});
+
+/** The path of a container's key in its entry. */
+export const keyIn = (container: { readonly key: string }, key: string): string =>
+  container.key === "" ? key : `${container.key}.${key}`;
+
 /** Pairs each item with an earlier item of the same key, if there is one. */
 export const duplicates = <Item>(
   items: readonly Item[],

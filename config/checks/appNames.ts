@@ -1,5 +1,7 @@
-import { fileKey, filesName, volumeName } from "../planning/appNames";
-import { type App, sidecarsOf } from "../planning/apps";
+import { containersOf } from "../planning/appContainers";
+import { fileKey, filesName, templatesName, volumeName } from "../planning/appNames";
+import type { App } from "../planning/apps";
+import { secretsOf } from "../planning/appSecrets";
 import { type Problem, formatValue } from "../problem";
 import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
@@ -8,7 +10,11 @@ const maximumNameLength = 63;
 
 /** Volumes, files and containers of one pod. */
 function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
-  const paths = { volumes: Object.keys(app.volumes), files: Object.keys(app.files) };
+  const paths = {
+    volumes: Object.keys(app.volumes),
+    files: Object.keys(app.files),
+    templates: Object.keys(app.templates ?? {}),
+  };
   const sameName = (key: keyof typeof paths, nameOf: (path: string) => string) =>
     duplicates(paths[key], nameOf).map(([one, earlier]) => {
       const message = `expected paths with different names, got ${formatValue(earlier)} and ${formatValue(one)}, which are both named ${formatValue(nameOf(one))}`;
@@ -23,43 +29,55 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
       : `expected a path of 1 to ${maximumNameLength} letters, digits and separators, got ${formatValue(volume)}`;
     return [appProblem(path, "volumes", message, "change the path")];
   });
-  const setup = app.setupScript === undefined ? [] : [{ name: `${app.name}-setup` }];
-  const containers = duplicates([app, ...setup, ...sidecarsOf(app)], ({ name }) => name).map(
-    ([{ name }]) => {
+  const fixed = [
+    ...(app.setupScript === undefined ? [] : [`${app.name}-setup`]),
+    ...(paths.templates.length === 0 ? [] : [templatesName]),
+    ...[app.extension?.proxy?.name ?? []].flat(),
+  ].map((name) => ({ name, key: "" }));
+  const containers = duplicates([...fixed, ...containersOf(app)], ({ name }) => name).map(
+    ([{ name, key }]) => {
       const message = `expected a name that neither the application nor another container has, got ${formatValue(name)}`;
-      return appProblem(path, "containers", message, "rename the container");
+      const list = /^(containers|setup)\[/.exec(key)?.[1];
+      return appProblem(
+        path,
+        list ?? "name",
+        message,
+        `rename the ${list ? "container" : "application"}`,
+      );
     },
   );
   return [
     ...sameName("volumes", volumeName),
     ...unusable,
     ...sameName("files", fileKey),
+    ...sameName("templates", fileKey),
     ...containers,
   ];
 }
 
 /** Whether the program creates a Secret for variables. */
-const hasOwnSecret = ({ secrets }: Pick<App, "secrets">): boolean =>
-  Object.values(secrets).some((source) => !("vault" in source));
+const hasOwnSecret = (app: App): boolean =>
+  secretsOf(app).some(({ source }) => !("vault" in source));
 
 /** Resources whose names can equal those of an application with a longer name. */
-function resourcesOf({ name, volumes, secrets }: App, hasBackups: boolean): readonly string[] {
+function resourcesOf(app: App, hasBackups: boolean): readonly string[] {
+  const { name, volumes } = app;
   const claims = Object.keys(volumes).map((path) => `claim ${name}-${volumeName(path)}`);
   const backup = hasBackups && claims.length > 0 ? [`network policy ${name}-backup`] : [];
-  const generated = Object.entries(secrets).flatMap(([variable, source]) =>
+  const generated = secretsOf(app).flatMap(({ variable, source }) =>
     "generate" in source ? [variable] : [],
   );
-  const salt = hasOwnSecret({ secrets }) ? ["digest-salt"] : [];
+  const salt = hasOwnSecret(app) ? ["digest-salt"] : [];
   const passwords = [...generated, ...salt].map((noun) => `random text ${name}-${noun}`);
   return [...claims, ...backup, ...passwords, `network policy ${name}`];
 }
 
 /** The Secret with the values from Vault has the name of the application. */
 function namesOfSecrets({ path, app }: AppEntry<App>): readonly Problem[] {
-  const { name, secrets, pullSecret } = app;
+  const { name, pullSecret } = app;
   const isTaken =
     (name === "program" && hasOwnSecret(app)) || (name === "pull" && pullSecret !== undefined);
-  if (!isTaken || !Object.values(secrets).some((source) => "vault" in source)) return [];
+  if (!isTaken || !secretsOf(app).some(({ source }) => "vault" in source)) return [];
   const message = `expected another name, got ${formatValue(name)}; its values from Vault would overwrite its Secret ${formatValue(name)}`;
   return [
     appProblem(

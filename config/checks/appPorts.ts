@@ -1,16 +1,21 @@
-import { portsOf, portText, publishedPortsOf } from "../planning/appPorts";
+import { eachPort, pathRoutesOf, portsOf, portText, publishedPortsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
 import { isHomeOnly } from "../planning/homeAccess";
 import { topologyOf } from "../planning/topology";
-import type { Problem } from "../problem";
-import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
+import { formatValue, type Problem } from "../problem";
+import { type AppEntry, appProblem, appWarning, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
 import { clusterServiceOn } from "./publishedPorts";
 
 /** Rejects duplicate ports. The Service exposes the HTTP port as port 80, so both numbers are in use. */
 function repeatedPorts({ path, app }: AppEntry<App>): readonly Problem[] {
   const http = app.port === undefined ? [] : [...new Set([`${app.port}/tcp`, "80/tcp"])];
-  return duplicates([...http, ...portsOf(app).map(portText)], String).map(([port]) => {
+  const seen = new Set(http);
+  return portsOf(app).flatMap((range) => {
+    const ports = eachPort(range).map(portText);
+    const port = ports.find((one) => seen.has(one));
+    for (const one of ports) seen.add(one);
+    if (port === undefined) return [];
     const cause = http.includes(port) ? ", which the application has for HTTP" : " twice";
     return appProblem(
       path,
@@ -21,9 +26,53 @@ function repeatedPorts({ path, app }: AppEntry<App>): readonly Problem[] {
   });
 }
 
+/** A Service lists each port of a range. */
+const maximumRange = 1_000;
+/** An HTTPRoute has 16 rules. */
+const maximumRoutes = 15;
+
+function rangeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
+  return (app.ports ?? []).flatMap(({ port, to, publish }, index) => {
+    const key = `ports[${index}]`;
+    if (to === undefined) return [];
+    const last = Math.min(port + maximumRange - 1, 65_535);
+    if (to < port || to > last) {
+      const message = `expected a port from ${port} to ${last}, got ${to}`;
+      const edit = `choose a range of at most ${maximumRange} ports, here and in the program's settings,`;
+      return appProblem(path, `${key}.to`, message, edit);
+    }
+    const highest = 65_535 - (to - port);
+    if (typeof publish !== "number" || publish <= highest) return [];
+    const message = `expected at most ${highest} as the first port of the range, got ${publish}`;
+    return appProblem(path, `${key}.publish`, message, "set 'publish' to a lower number");
+  });
+}
+
+function routeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
+  const routes = pathRoutesOf(app);
+  const refuse = (message: string, edit: string) => [appProblem(path, "routes", message, edit)];
+  if (routes.length === 0) return [];
+  if (app.port === undefined) {
+    return refuse("expected 'port' for all other paths, got none", "add 'port'");
+  }
+  if (routes.length > maximumRoutes) {
+    const message = `expected at most ${maximumRoutes} paths, got ${routes.length}; a route has no more`;
+    return refuse(message, "replace paths by their common beginning");
+  }
+  const [twice] = duplicates(routes, (route) => route.path);
+  if (twice !== undefined) {
+    return refuse(`expected each path once, got ${formatValue(twice[0].path)} twice`, "remove one");
+  }
+  if (app.extension?.proxy === undefined) return [];
+  const message = `the proxy of the login does not protect ${routes.map((route) => route.path).join(", ")}`;
+  const edit = "remove the paths that strangers must not reach";
+  return [appWarning(path, "routes", message, edit)];
+}
+
 /** Checks that each published port is free on the nodes that open it. */
 export const appPorts: Check = (settings) => {
-  const entries = completeAppsOf(settings);
+  const all = completeAppsOf(settings);
+  const entries = all.filter((one) => rangeProblems(one).length === 0);
   const onEntry = new Map(["80/tcp", "443/tcp"].map((port) => [port, "the Gateway"]));
   if ((settings.dns?.zones ?? []).length > 0) {
     for (const port of ["53/tcp", "53/udp"]) onEntry.set(port, "the name servers");
@@ -34,17 +83,26 @@ export const appPorts: Check = (settings) => {
       ? onEntry
       : new Map([["443/tcp", "the home proxy"]]);
   const taken = entries.flatMap(({ path, app }) =>
-    publishedPortsOf(app).flatMap((port): readonly Problem[] => {
-      const [users, nodes] = isHomeOnly(app) ? [atHome, "home nodes"] : [onEntry, "VPS"];
-      const isNodePort = port.port >= 30_000 && port.port <= 32_767;
-      const user = isNodePort
-        ? "the node ports of Kubernetes, 30000 to 32767"
-        : (clusterServiceOn(port) ?? users.get(portText(port)));
-      users.set(portText(port), user ?? `hybrid:${path}`);
-      if (user === undefined) return [];
-      const message = `expected a port that is free on the ${nodes}, got ${portText(port)}, which belongs to ${user}`;
-      return [appProblem(path, "ports", message, "set 'publish' to another port number")];
-    }),
+    publishedPortsOf(app).flatMap((range) =>
+      eachPort(range)
+        .flatMap((port): readonly Problem[] => {
+          const [users, nodes] = isHomeOnly(app) ? [atHome, "home nodes"] : [onEntry, "VPS"];
+          const isNodePort = port.port >= 30_000 && port.port <= 32_767;
+          const user = isNodePort
+            ? "the node ports of Kubernetes, 30000 to 32767"
+            : (clusterServiceOn(port) ?? users.get(portText(port)));
+          users.set(portText(port), user ?? `hybrid:${path}`);
+          if (user === undefined) return [];
+          const message = `expected a port that is free on the ${nodes}, got ${portText(port)}, which belongs to ${user}`;
+          return [appProblem(path, "ports", message, "set 'publish' to another port number")];
+        })
+        .slice(0, 1),
+    ),
   );
-  return [...entries.flatMap(repeatedPorts), ...taken];
+  return [
+    ...all.flatMap(rangeProblems),
+    ...entries.flatMap(repeatedPorts),
+    ...taken,
+    ...all.flatMap(routeProblems),
+  ];
 };

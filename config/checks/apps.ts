@@ -1,7 +1,9 @@
 import { editFix } from "../fix";
+import { podMemory } from "../planning/appContainers";
 import { publicPortsOf } from "../planning/appPorts";
-import { type App, sidecarsOf } from "../planning/apps";
+import type { App } from "../planning/apps";
 import { coreNamespaces, namespaceOwners } from "../planning/installedParts";
+import { startsWithS6 } from "../planning/knownImages";
 import { type Problem, formatValue } from "../problem";
 import { type AppEntry, appProblem, appsOf, completeAppsOf, duplicates } from "./appEntries";
 import type { Check, PartialSettings } from "./check";
@@ -24,40 +26,18 @@ function takenNames(settings: PartialSettings): readonly Problem[] {
   });
 }
 
-const hostAccessGuide = "docs/apps.md#gpu-and-privileged-pods";
-
 const missingKey = (path: string, key: string, expected: string, edit: string): Problem => ({
   ...appProblem(path, key, `is missing, expected ${expected}`, edit),
   cause: "missing",
 });
 
-/** Keys that are missing or reserved. */
+/** Keys that are missing. */
 function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
   const problems: Problem[] = [];
-  const refuse = (key: string, message: string, fix: string): void => {
-    problems.push(appProblem(path, key, message, fix));
-  };
   for (const key of ["image", "site"] as const) {
     if (app.use === undefined && app[key] === undefined) {
       problems.push(missingKey(path, key, "it in an application without 'use'", `add '${key}'`));
     }
-  }
-  if (app.gpu !== undefined) {
-    const message = `is reserved, got ${formatValue(app.gpu)}; only plain resources and charts can use the GPU (${hostAccessGuide})`;
-    refuse("gpu", message, "remove 'gpu'");
-  }
-  if (app.podSecurity === "privileged") {
-    const message = `expected "restricted" or "baseline", got "privileged"; only plain resources and charts can access their node (${hostAccessGuide})`;
-    refuse("podSecurity", message, "set 'podSecurity: baseline', which allows root,");
-  }
-  for (const [variable, source] of Object.entries(app.secrets ?? {})) {
-    if (!("vault" in source) || !/[/#]/.test(source.vault)) continue;
-    const message = `expected a key, got a path; an application reads only its own entry in Vault, services/${app.name}`;
-    refuse(
-      `secrets.${variable}`,
-      message,
-      "write {vault: <key of that entry>}, or {config: <key>} for a secret of several applications,",
-    );
   }
   return problems;
 }
@@ -81,7 +61,9 @@ function contradictions(
   }
   if (Object.keys(volumes).length > 0 && user === undefined) {
     const expected = "the user id of the image, which then owns the volumes";
-    const edit = "add 'user', such as 1000, or 0 for an image that starts as root,";
+    const edit = startsWithS6(app)
+      ? "add 'user: 0' and 'podSecurity: baseline', because this image starts as root,"
+      : "add 'user', such as 1000, or 0 for an image that starts as root,";
     problems.push(missingKey(path, "user", expected, edit));
   }
   if (user === 0 && app.podSecurity === "restricted") {
@@ -102,14 +84,6 @@ function contradictions(
       "set 'sidecar: true' on each container that keeps running, and 'sidecar: false' on the others",
     );
     problems.push({ ...problem, isWarning: true });
-  }
-  if (app.memoryLimitMiB < app.memoryMiB) {
-    const message = `expected at least the request of ${app.memoryMiB}, got ${app.memoryLimitMiB}`;
-    refuse("memoryLimitMiB", message, `set 'memoryLimitMiB' to ${2 * app.memoryMiB}`);
-  }
-  for (const variable of Object.keys(app.env).filter((name) => Object.hasOwn(app.secrets, name))) {
-    const message = `expected each variable once, got ${variable} in 'secrets' too`;
-    refuse("env", message, `remove ${variable} from one of the two`);
   }
   for (const called of calls.filter((name) => !names.includes(name))) {
     const message = `expected names of other applications, got ${formatValue(called)}`;
@@ -137,14 +111,9 @@ export const apps: Check = (settings) => {
 export const podsOfApps = (settings: PartialSettings, site: App["site"]) =>
   completeAppsOf(settings)
     .filter(({ app }) => app.site === site)
-    .flatMap(({ path, app: { replicas, memoryMiB, memoryLimitMiB, ...app } }) => {
-      const sidecarsMiB = sidecarsOf(app).reduce((sum, sidecar) => sum + sidecar.memoryMiB, 0);
-      const pod = {
-        path,
-        requestsMiB: memoryMiB + sidecarsMiB,
-        limitsMiB: memoryLimitMiB + 2 * sidecarsMiB,
-      };
-      return Array.from({ length: replicas }, () => pod);
+    .flatMap(({ path, app }) => {
+      const pod = { path, ...podMemory(app), ...(app.gpu === true && { usesGpu: true }) };
+      return Array.from({ length: app.replicas }, () => pod);
     });
 
 /** Memory of all applications of a site. One VPS runs those of both while the other one is down. */

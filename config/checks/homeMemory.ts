@@ -23,6 +23,16 @@ const sum = (values: readonly number[]): number =>
 const isOfFeature = ({ features = [] }: PartialSettings, { section }: InstalledPods): boolean =>
   features.some(({ key }) => key === section);
 
+/** The pods of the applications with `gpu`. */
+const podsOnGpu = (settings: PartialSettings): readonly PlannedPods[] =>
+  podsOfApps(settings, "home")
+    .filter(({ usesGpu }) => usesGpu)
+    .map(({ path, requestsMiB, limitsMiB }) => ({
+      name: `hybrid:${path}`,
+      placement: "gpu",
+      size: { requestMiB: requestsMiB, limitMiB: limitsMiB },
+    }));
+
 /** The pods that cannot leave a home worker, beside those that `systemMiBOf` covers. */
 function boundPods(
   settings: PartialSettings,
@@ -34,7 +44,7 @@ function boundPods(
     if (placement === "gpu") return gpu !== undefined;
     return placement === "every" && isOfFeature(settings, pods);
   });
-  return [...installed, ...(gpu === undefined ? homeAccessPods(settings) : [])];
+  return [...installed, ...(gpu === undefined ? homeAccessPods(settings) : podsOnGpu(settings))];
 }
 
 const requestOf = ({ size }: PlannedPods): number => Math.ceil(size.requestMiB);
@@ -67,11 +77,13 @@ function podsAtHome(settings: PartialSettings) {
       const length = isOnePerNode ? Math.min(replicas, alwaysOn.length) : replicas;
       return Array.from({ length }, () => pod);
     });
-  const ofApps = podsOfApps(settings, "home").map(({ path, requestsMiB }) => ({
-    section: "apps",
-    path: `${path}.memoryMiB`,
-    requestsMiB,
-  }));
+  const ofApps = podsOfApps(settings, "home")
+    .filter(({ usesGpu }) => !usesGpu)
+    .map(({ path, requestsMiB }) => ({
+      section: "apps",
+      path: `${path}.memoryMiB`,
+      requestsMiB,
+    }));
   return [...ofApps, ...ofFeatures].filter(({ requestsMiB }) => requestsMiB > 0);
 }
 

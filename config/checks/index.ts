@@ -1,15 +1,21 @@
 import { addresses } from "./addresses";
 import { adminNetworks } from "./adminNetworks";
 import { appAttachments } from "./appAttachments";
+import { appConnectionTraps } from "./appConnectionTraps";
+import { appContainers } from "./appContainers";
 import { appExtensions } from "./appExtensions";
+import { appHardware } from "./appHardware";
 import { appHostnames } from "./appHostnames";
+import { appImageTraps } from "./appImageTraps";
 import { appLimits } from "./appLimits";
 import { appMounts } from "./appMounts";
 import { appNames } from "./appNames";
 import { appPorts } from "./appPorts";
+import { appReferences } from "./appReferences";
 import { apps } from "./apps";
 import { appServices } from "./appServices";
 import { appSites } from "./appSites";
+import { appVpn } from "./appVpn";
 import { certificateAuthority } from "./certificateAuthority";
 import type { Check } from "./check";
 import { clusterNetworks } from "./clusterNetworks";
@@ -88,6 +94,8 @@ const inOrder: readonly Check[] = [
   vault,
   inference,
   apps,
+  appReferences,
+  appContainers,
   readyMade,
   appSites,
   appHostnames,
@@ -100,6 +108,10 @@ const inOrder: readonly Check[] = [
   appAttachments,
   appExtensions,
   smtp,
+  appHardware,
+  appVpn,
+  appImageTraps,
+  appConnectionTraps,
 ];
 
 /** All checks of the stack file, in the order of their problems in the error message. */

@@ -20,12 +20,14 @@ export interface DeployedVolume {
   readonly name: string;
   readonly sizeGiB: number;
   readonly site: App["site"];
+  /** Undefined for the default one. `isChosen`: by `datastores`, and not by a transformation. */
+  readonly datastore?: { readonly name: string; readonly isChosen: boolean };
 }
 
 const listed = (volumes: readonly DeployedVolume[]): string =>
   volumes.map(({ name, sizeGiB }) => `${name} (${sizeGiB} GiB)`).join(", ");
 
-/** Changes that an existing volume cannot take: another site, or a smaller size. */
+/** Changes that an existing volume cannot take: another site or datastore, or a smaller size. */
 export const volumeProblems = (
   deployed: readonly DeployedApp[],
   entries: readonly AppEntry<App>[],
@@ -47,6 +49,25 @@ export const volumeProblems = (
         },
       ];
     }
+    const moved = kept.flatMap(({ mount, datastore }): readonly Problem[] => {
+      const wanted = app.datastores?.[mount];
+      if (wanted === datastore?.name || (wanted === undefined && !datastore?.isChosen)) return [];
+      const [expected, got] = [datastore?.name, wanted].map((name) =>
+        name === undefined ? "the default datastore" : formatValue(name),
+      );
+      const edit =
+        datastore === undefined
+          ? `remove ${mount} from 'datastores'`
+          : `set 'datastores: {${mount}: ${datastore.name}}'`;
+      return [
+        {
+          path: `${path}.datastores`,
+          message: `expected ${expected} for ${formatValue(mount)}, got ${got}; the volume of '${app.name}' exists and stays in its datastore`,
+          ...editFix(`${edit}, or follow docs/apps.md#move-or-shrink-volumes`),
+        },
+      ];
+    });
+    if (moved.length > 0) return moved;
     return kept
       .filter(({ sizeGiB, wantedGiB }) => wantedGiB < sizeGiB)
       .map(({ mount, sizeGiB, wantedGiB }) => ({

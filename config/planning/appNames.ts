@@ -12,3 +12,12 @@ export const filesName = "files";
 
 /** Key of a file in the ConfigMap. */
 export const fileKey = (path: string): string => path.slice(1).replaceAll("/", "__");
+
+/** Secret with the values that the program knows. Those of Vault are in a Secret named as the application. */
+export const programSecret = "program";
+
+/** The container that fills in `templates`, and the ConfigMap with its script. */
+export const templatesName = "templates";
+
+/** The RuntimeClass of an application with `gpu`. */
+export const gpuRuntimeName = (app: string): string => `nvidia-${app}`;

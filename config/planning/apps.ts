@@ -2,7 +2,9 @@ import type { AppSettings } from "../appSchema";
 import type { AppExtension } from "../features/plan";
 import type { Settings } from "../schema";
 import { smtpExtension, smtpOf } from "../smtp";
+import { defaultClusterNetworks } from "../specialNetworks";
 import { extensionsOf, mergedExtension } from "./appExtensions";
+import { secretsOf } from "./appSecrets";
 import { type HomeAccess, publicHostnames } from "./homeAccess";
 import type { ClusterPlacement } from "./placement";
 import { withReadyMade } from "./readyMadeSettings";
@@ -42,6 +44,7 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly site: "vps" | "home";
     readonly hostnames: readonly string[];
     readonly memoryLimitMiB: number;
+    readonly clusterNetworks: typeof defaultClusterNetworks;
     /** Shell script of a ready-made application that runs before each start. */
     readonly setupScript?: string;
     /** The export that has the directories of `shared`. */
@@ -82,6 +85,7 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
     throw new RangeError(`apps: ${settings.name}: expected an image and a site`);
   }
   const complete = { ...defaults, ...app };
+  const { podCidr, serviceCidr } = cluster.network ?? defaultClusterNetworks;
   const relay = app.smtp === true ? smtpOf(cluster) : undefined;
   const extensions = [
     ...extensionsOf(cluster, settings.name).map(({ extension }) => extension),
@@ -95,6 +99,7 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
     site,
     hostnames: [hostname].flat(),
     memoryLimitMiB: app.memoryLimitMiB ?? 2 * complete.memoryMiB,
+    clusterNetworks: { podCidr, serviceCidr },
     ...(extensions.length > 0 && { extension: mergedExtension(extensions, ownVariables) }),
   };
 }
@@ -123,9 +128,9 @@ export const appSecretKeys = (
   ...new Set(
     apps
       .map((app) => (app.use === "registry" ? app : withReadyMade(app, { apps })))
-      .flatMap(({ secrets = {}, pullSecret }) => [
-        ...Object.values(secrets).flatMap((source) => ("config" in source ? [source.config] : [])),
-        ...(pullSecret === undefined ? [] : [pullSecret.config]),
+      .flatMap((app) => [
+        ...secretsOf(app).flatMap(({ source }) => ("config" in source ? [source.config] : [])),
+        ...(app.pullSecret === undefined ? [] : [app.pullSecret.config]),
       ])
       .concat(features.flatMap(({ plan }) => plan.storedSecrets ?? [])),
   ),

@@ -32,7 +32,9 @@ export function nodeMirrors({
 
 /** Adds the login of the cluster's registry to an application that has an image there. */
 function withRegistryLogin(app: AppSettings, apps: readonly AppSettings[]): AppSettings {
-  const images = [app, ...(app.containers ?? [])].map(({ image = "" }) => image);
+  const images = [app, ...(app.containers ?? []), ...(app.setup ?? [])].map(
+    ({ image = "" }) => image,
+  );
   const host = [registryOf(apps)?.hostname ?? []]
     .flat()
     .find((hostname) => images.some((image) => image.startsWith(`${hostname}/`)));

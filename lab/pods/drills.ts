@@ -3,6 +3,7 @@ import { container, jobs, probes, stop } from "./apps";
 import { backups } from "./backups";
 import { nameServers } from "./nameServers";
 import type { PodDrill } from "./podDrill";
+import { helpers, privileges, references, setup } from "./services";
 import { vault } from "./vault";
 
 export const podNeeds = {
@@ -15,6 +16,10 @@ export const drills: readonly PodDrill[] = [
   probes,
   stop,
   jobs,
+  references,
+  helpers,
+  setup,
+  privileges,
   backups,
   nameServers,
   vault,

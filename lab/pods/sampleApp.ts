@@ -6,20 +6,23 @@ import type { Context } from "./podDrill";
 
 /**
  * An HTTP server that finishes its open requests after SIGTERM. `/<n>` answers after n milliseconds, with the answer
- * of BACKEND if that is set. `/healthz` takes HEALTH_MILLISECONDS, and fails while `/tmp/ill` exists.
+ * of BACKEND if that is set. `/healthz` takes HEALTH_MILLISECONDS, and fails while `/tmp/ill` exists. `/host` fails
+ * unless the Host header is HOST_HEADER.
  */
 const server = `#!/usr/local/bin/node
 const { existsSync } = require("node:fs");
 const { setTimeout: sleep } = require("node:timers/promises");
-const { PORT = 8080, BACKEND, HEALTH_MILLISECONDS = 0, VERSION = "" } = process.env;
-async function answer(url) {
+const { PORT = 8080, BACKEND, HEALTH_MILLISECONDS = 0, HOST_HEADER, VERSION = "" } = process.env;
+async function answer({ url, headers }) {
+  if (url === "/host" && headers.host !== HOST_HEADER) throw new Error("unknown host");
+  if (url === "/host") return "";
   await sleep(Number(url === "/healthz" ? HEALTH_MILLISECONDS : url.slice(1)));
   if (existsSync("/tmp/ill") && url === "/healthz") throw new Error("ill");
   return VERSION + (BACKEND && url !== "/healthz" ? await (await fetch(BACKEND)).text() : "");
 }
 const server = require("node:http").createServer((request, response) => {
   response.setHeader("connection", "close");
-  answer(request.url).then((text) => response.end(text), () => response.writeHead(503).end());
+  answer(request).then((text) => response.end(text), () => response.writeHead(503).end());
 });
 server.listen(Number(PORT));
 process.on("SIGTERM", () => server.close(() => process.exit()));

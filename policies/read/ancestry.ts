@@ -1,6 +1,7 @@
 import type { PolicyResource, ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../config/resourceTypes";
 import { type DeclaredFeature, enabledFeature } from "../engine/enabledFeatures";
+import { programInputs } from "../engine/program";
 
 /** The components above a resource, nearest first. */
 export function ancestors({ parent }: PolicyResource): readonly PolicyResource[] {
@@ -46,6 +47,12 @@ export const featureOf = (resource: Resource): DeclaredFeature | undefined =>
   componentTypes(resource)
     .map((type) => enabledFeature(/^hybrid:feature:(.+)/.exec(type)?.[1] ?? ""))
     .find((feature) => feature !== undefined);
+
+/** The inputs of the application that a resource belongs to. They state the privileges of its entry. */
+export const appOf = ({ opts }: Resource): Readonly<Record<string, unknown>> | undefined =>
+  typesIn(opts.parent).at(-1) === resourceType.app
+    ? programInputs.resources.find(({ urn }) => urn === opts.parent)?.props
+    : undefined;
 
 export const isProgramResource = (resource: Resource): boolean =>
   isCoreResource(resource) || featureOf(resource) !== undefined;

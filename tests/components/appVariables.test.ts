@@ -4,7 +4,7 @@ import { textsInState } from "../../components/apps/deployedApps";
 import { dollarWarnings, escapeDollars, textsOfPod } from "../../components/apps/expansion";
 import { guardApps } from "../../components/apps/guard";
 import type { AppSettings } from "../../config/appSchema";
-import { type JsonObject, objectAt } from "../../config/json";
+import { type JsonObject, objectAt, objectsAt } from "../../config/json";
 import { completeApp } from "../../config/planning/apps";
 import { validate } from "../../config/validate";
 import { expandVariables } from "../support/expansion";
@@ -73,22 +73,12 @@ describe("variables, commands and arguments", () => {
 });
 
 describe("a reference in a variable", () => {
-  const warningsFor = (fields: Partial<AppSettings>): readonly string[] =>
-    dollarWarnings(completeApp({ ...base, ...fields }), []);
-  const secrets = { KEY: { generate: 32 } };
-
-  it("gets a warning if Kubernetes does not know the variable yet", () => {
-    expect(warningsFor({ env: { DSN: "db://$(HOST)", HOST: "db" } })).toEqual([
-      expect.stringMatching(/env\.DSN: '\$\(HOST\)' reaches the container as typed.*list/),
-    ]);
-    expect(warningsFor({ env: { URL: "db://a:$(KEY)@db" }, secrets })).toEqual([
-      expect.stringMatching(/env\.URL: '\$\(KEY\)' reaches the container as typed.*secret/),
-    ]);
-  });
-
-  it("gets none if it is escaped, unknown or replaced", () => {
-    const env = { A: "$$(B) $(date)", B: "$(A)" };
-    expect(warningsFor({ env, secrets, args: ["$(B) $(KEY)"] })).toEqual([]);
+  it("follows the variables and secrets that it refers to", async () => {
+    const env = { A: "db://$(HOST):$(KEY)", B: "$$(KEY)", HOST: "db" };
+    const pod = await deployedPod({ ...base, env, secrets: { KEY: { generate: 32 } } });
+    const names = objectsAt(objectsAt(pod, "containers")[0], "env").map(({ name }) => name);
+    expect(names).toEqual(["HOST", "KEY", "A", "B"]);
+    expect(warn).not.toHaveBeenCalled();
   });
 
   it("keeps the order of a list in the stack file", () => {

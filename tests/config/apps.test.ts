@@ -98,8 +98,12 @@ describe("applications in the stack file", () => {
     ],
     ["no name", [{ image: "a:1", site: "vps", port: "x" }], "apps[0].name: is missing"],
     ["root under the restricted standard", [{ ...blog, user: 0 }], "a user other than root"],
-    ["a GPU", [{ ...blog, gpu: true }], "only plain resources and charts can use the GPU"],
-    ["privileges", [{ ...blog, podSecurity: "privileged" }], "can access their node"],
+    ["a GPU", [{ ...blog, gpu: true }], "only nodes at home have a GPU"],
+    [
+      "a device without privileges",
+      [{ ...blog, devices: ["/dev/ttyUSB0"] }],
+      "it controls its node",
+    ],
     ["a path in Vault", [{ ...blog, secrets: { A: { vault: "a/b#c" } } }], "only its own entry"],
     ["a private domain", [{ ...blog, hostname: "nas.home.arpa" }], "no certificates below .arpa"],
     [

@@ -96,7 +96,7 @@ const expectedCounts = {
   "kubernetes:helm.sh/v3:Release": 16,
   "kubernetes:cilium.io/v2:CiliumClusterwideNetworkPolicy": 1,
   "kubernetes:gateway.networking.k8s.io/v1:Gateway": 1,
-  "kubernetes:gateway.networking.k8s.io/v1:HTTPRoute": 1,
+  "kubernetes:gateway.networking.k8s.io/v1:HTTPRoute": 2,
   "kubernetes:node.k8s.io/v1:RuntimeClass": 1,
   "kubernetes:cert-manager.io/v1:ClusterIssuer": 2,
   "kubernetes:cert-manager.io/v1:Issuer": 2,

@@ -1,4 +1,7 @@
+import path from "node:path";
+import { packageDirectory } from "../../config/root";
 import { previewRecorded } from "../support/recordedState";
+import { prodNodes } from "../support/settings";
 
 const release = "3ec78f5-apps";
 
@@ -30,6 +33,50 @@ describe("applications that 3ec78f5 deployed", () => {
       "add spec.template.spec.containers[0].startupProbe.timeoutSeconds",
       "add spec.template.spec.containers[1].lifecycle",
     ]);
+  });
+
+  it("get neighbours with privileges, and the policy pack accepts what their entries state", async () => {
+    const common = { image: "a:1", site: "home" };
+    const apps = [
+      { name: "meter", podSecurity: "privileged", devices: ["/dev/ttyUSB0"] },
+      { name: "video", gpu: true },
+      {
+        name: "fetch",
+        vpn: { provider: "protonvpn", secrets: { WIREGUARD_PRIVATE_KEY: { vault: "key" } } },
+      },
+      {
+        name: "wiki",
+        port: 8_080,
+        hostname: "wiki.example.org",
+        routes: { "/static": 80 },
+        ports: [{ port: 10_000, to: 10_100, protocol: "udp", publish: true }],
+        user: 1_000,
+        volumes: { "/data": 1 },
+        datastores: { "/data": "bulk" },
+        cache: "valkey",
+        env: { API_KEY: "sk-$(KEY)" },
+        secrets: { KEY: { app: "api", secret: "KEY" } },
+        templates: { "/etc/wiki.yaml": 'password: $(KEY)\ntoken: "$(API_KEY|json)"' },
+        setup: [{ name: "claim", when: "beforeRoute", script: "true" }],
+      },
+    ].map((app) => `    - ${JSON.stringify({ ...common, ...app })}\n`);
+    const gpuNode = `    - ${JSON.stringify({ ...prodNodes.homeGpu0, address: "127.20.1.12" })}\n`;
+    const { stdout, steps } = await previewRecorded(
+      release,
+      (stackFile) =>
+        stackFile
+          .replace(/( +)volumeDatastore: .*\n/, "$&$1moreVolumeDatastores: { bulk: tank }\n")
+          .replace("  hybrid:certificates:", `${gpuNode}$&`) + apps.join(""),
+      {},
+      ["--policy-pack", path.join(packageDirectory, "policies")],
+    );
+    const created = steps.filter(
+      ({ op, urn }) => op === "create" && /App\$.*:Deployment::/.test(urn),
+    );
+    expect(created).toHaveLength(apps.length);
+    // The recorded servers have loopback addresses.
+    const violated = new Set(stdout.match(/(?<=\[mandatory\] \[.*\] +)[\w-]+/g));
+    expect([...violated]).toEqual(["kubeconfig-leads-to-vps", "only-vps-nodes-are-public"]);
   });
 
   it("do not change if one of them cannot move, and a removal is announced", async () => {

@@ -98,7 +98,9 @@ export const previewRecorded = (
   release: string,
   edit: (stackFile: string) => string = (stackFile) => stackFile,
   moreOutputs: Properties = {},
-): Promise<RecordedPreview> => previewIn(EngineProject.ofProgram(), release, { edit, moreOutputs });
+  options: readonly string[] = [],
+): Promise<RecordedPreview> =>
+  previewIn(EngineProject.ofProgram(), release, { edit, moreOutputs, options });
 
 /**
  * Previews other sources with the recorded stack file and state of a commit.

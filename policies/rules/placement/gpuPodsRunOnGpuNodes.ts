@@ -1,7 +1,9 @@
 import { eligibleNodes, isOnGpu, nodeList } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { programRule } from "../../engine/rule";
-import { valueAt } from "../../../config/values";
+import { gpuRuntimeName } from "../../../config/planning/appNames";
+import { resourceType } from "../../../config/resourceTypes";
+import { toText, valueAt } from "../../../config/values";
 import { someContainer, type Workload } from "../../read/workloads";
 
 const gpu = "nvidia.com/gpu";
@@ -19,13 +21,17 @@ function asksForGpu({ podSpec }: Workload): boolean {
 export const gpuPodsRunOnGpuNodes = programRule(
   {
     name: "gpu-pods-run-on-gpu-nodes",
-    description: "Pods that use a GPU request it, and run on GPU nodes only.",
+    description:
+      "Pods that use a GPU request it or are applications with `gpu`, and run on GPU nodes only.",
     severity: "high",
     remediationSteps:
       'set `nodeSelector: {nvidia.com/gpu: "true"}` and `resources.limits.nvidia.com/gpu`.',
     thresholds: {},
   },
   (program, _settings, report) => {
+    const runtimesOfApps = program.inputs
+      .filter(({ type, props }) => type === resourceType.app && props["gpu"] === true)
+      .map(({ props }) => gpuRuntimeName(toText(props["app"])));
     eachProgramWorkload(program, (workload, nodes, urn) => {
       const { subject, placement, podSpec } = workload;
       // The device plugin requests no GPU.
@@ -35,7 +41,8 @@ export const gpuPodsRunOnGpuNodes = programRule(
         const actual = "uses the NVIDIA runtime without a GPU request";
         report({ subject, actual, expected: `a limit of ${gpu}`, urn });
       }
-      if (!isAsking) return;
+      const isSharing = runtimesOfApps.some((one) => one === valueAt(podSpec, "runtimeClassName"));
+      if (!isAsking && !isSharing) return;
       const eligible = eligibleNodes(podSpec, nodes);
       const isRight = eligible.every((node) => isOnGpu(node) && node.site === "home");
       if (isRight && eligible.length > 0) return;

@@ -1,9 +1,9 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { featureOf, identityOf, isCoreResource } from "../../read/ancestry";
+import { appOf, featureOf, identityOf, isCoreResource } from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, toText, valueAt } from "../../../config/values";
+import { elementReaders, toStrings, toText, valueAt } from "../../../config/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
 
 const thresholds = {
@@ -49,6 +49,9 @@ function checkPod(
     isDeclared(list) ||
     (isOwn && (ownWorkloads[list] as readonly string[]).includes(name));
   const isPrivileged = mayUse("privileged");
+  // An application has the `devices` of its entry, in the container of its own name.
+  const app = appOf(resource);
+  const devices = toStrings(app?.["devices"]);
   collectUnknowns([
     () => {
       if (valueAt(podSpec, "hostNetwork") !== true || mayUse("hostNetwork")) return;
@@ -60,12 +63,13 @@ function checkPod(
     }),
     ...elementReaders(valueAt(podSpec, "volumes")).map((read) => () => {
       const path = valueAt(read(), "hostPath", "path");
-      if (path === undefined || isPrivileged) return;
+      if (path === undefined || isPrivileged || devices.includes(toText(path))) return;
       found(`mounts ${toText(path)} of its node`, "no path of its node");
     }),
     () => {
       eachContainer(podSpec, ({ name: container, container: spec }) => {
-        if (valueAt(spec, "securityContext", "privileged") === true && !isPrivileged) {
+        const isAllowed = isPrivileged || (devices.length > 0 && container === app?.["app"]);
+        if (valueAt(spec, "securityContext", "privileged") === true && !isAllowed) {
           found(`container '${container}' is privileged`, "no privileged container");
         }
         collectUnknowns(
@@ -87,7 +91,8 @@ function checkPod(
 export const hostAccessIsAllowlisted = resourceRule(
   {
     name: "host-access-is-allowlisted",
-    description: "Only the network and the drivers of the program have access to their node.",
+    description:
+      "Only the network and the drivers of the program, and applications with `devices`, have access to their node.",
     severity: "critical",
     remediationSteps: "remove the access.",
     thresholds,

@@ -1,4 +1,4 @@
-import { featureOf } from "../../read/ancestry";
+import { appOf, featureOf } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { nameList } from "../../engine/nameList";
 import { resourceRule } from "../../engine/rule";
@@ -10,7 +10,8 @@ const enforceLabel = "pod-security.kubernetes.io/enforce";
 export const privilegedNamespacesAreAllowlisted = resourceRule(
   {
     name: "privileged-namespaces-are-allowlisted",
-    description: "Only the namespaces of drivers and name servers allow privileged pods.",
+    description:
+      "Only the namespaces of drivers, name servers and applications that ask for it allow privileged pods.",
     severity: "high",
     remediationSteps: "remove the label.",
     thresholds: {
@@ -28,6 +29,8 @@ export const privilegedNamespacesAreAllowlisted = resourceRule(
     eachObject(resource, (one) => {
       if (one.kind !== "Namespace" || namespaces.includes(one.name)) return;
       if (featureOf(resource)?.privileges?.namespaces?.includes(one.name) === true) return;
+      const app = appOf(resource);
+      if (app?.["isPrivileged"] === true && app["app"] === one.name) return;
       const { subject, object } = one;
       const level = valueAt(object, "metadata", "labels", enforceLabel);
       if (level === undefined || level === "baseline" || level === "restricted") return;

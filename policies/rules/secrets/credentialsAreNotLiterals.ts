@@ -4,7 +4,8 @@ import { isSecretAt } from "../../engine/readOnce";
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, isRecord, valueAt } from "../../../config/values";
+import { referencesIn } from "../../../config/planning/appVariables";
+import { elementReaders, isRecord, toText, valueAt } from "../../../config/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 /**
@@ -48,13 +49,18 @@ export const credentialsAreNotLiterals = resourceRule(
         eachWorkload(resource, ({ subject, podSpec, chart }) => {
           if (chart !== undefined) return;
           eachContainer(podSpec, ({ name: container, container: spec }) => {
+            /** The variables so far whose values come from elsewhere, in whole or in part. */
+            const referred = new Set<string>();
             collectUnknowns(
               elementReaders(valueAt(spec, "env")).map((read) => () => {
                 const variable = read();
                 const key = String(valueAt(variable, "name"));
-                if (!isCredentialName(key)) return;
+                if (valueAt(variable, "valueFrom") !== undefined) referred.add(key);
+                if (!isCredentialName(key) && referred.size === 0) return;
                 const value = valueAt(variable, "value");
                 if (value === undefined || value === "") return;
+                if (referencesIn(toText(value)).some((one) => referred.has(one))) referred.add(key);
+                if (referred.has(key) || !isCredentialName(key)) return;
                 found(subject, `variable ${key} of container '${container}'`);
               }),
             );

@@ -8,8 +8,13 @@ import {
   ofType,
   property,
   valueAt,
+  type Where,
   without,
 } from "./mutants";
+
+/** The redirect to HTTPS serves no page. */
+const servingRoute: Where = (subject) =>
+  ofType("HTTPRoute")(subject) && !subject.name.endsWith("-https-redirect");
 
 const cilium = ofChart("cilium");
 const external = ofChart("external-dns");
@@ -89,9 +94,9 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
   "published-names-have-certificates": all(
     property(ofType("Gateway"), ["metadata", "annotations"], {}),
     added(object("networking.k8s.io/v1:Ingress", { rules: [{ host: "a.example.org" }] })),
-    property(ofType("HTTPRoute"), ["spec", "parentRefs", "*", "sectionName"], absent),
-    property(ofType("HTTPRoute"), ["spec", "parentRefs", "*", "sectionName"], "http"),
-    property(ofType("HTTPRoute"), ["spec", "hostnames"], ["other.example.org"]),
+    property(servingRoute, ["spec", "parentRefs", "*", "sectionName"], absent),
+    property(servingRoute, ["spec", "parentRefs", "*", "sectionName"], "http"),
+    property(servingRoute, ["spec", "hostnames"], ["other.example.org"]),
   ),
   "home-applications-stay-in-the-lan": all(
     ...[

@@ -1,0 +1,46 @@
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+import type { App } from "../../config/planning/apps";
+import { hcloudStorageClass } from "../platform/hcloudCsiValues";
+import { proxmoxStorageClass } from "../platform/proxmoxCsiValues";
+import { volumeName } from "./names";
+
+/** On a claim whose class follows from `datastores`, and not from a transformation. */
+export const datastoreAnnotation = "hybrid.cluster/datastore";
+
+/** The name in `moreVolumeDatastores` of a class; undefined for any other class. */
+export const datastoreOf = (storageClass: string): string | undefined =>
+  storageClass.startsWith(`${proxmoxStorageClass}-`)
+    ? storageClass.slice(proxmoxStorageClass.length + 1)
+    : undefined;
+
+/** Creates the claims of `volumes`, which stay when the application is removed. */
+export const volumeClaims = (
+  name: string,
+  app: App,
+  opts: pulumi.CustomResourceOptions,
+): readonly pulumi.Resource[] =>
+  Object.entries(app.volumes).map(([path, sizeGiB]) => {
+    const datastore = app.datastores?.[path];
+    const atHome = [proxmoxStorageClass, datastore ?? []].flat().join("-");
+    return new k8s.core.v1.PersistentVolumeClaim(
+      `${name}-${volumeName(path)}`,
+      {
+        metadata: {
+          name: volumeName(path),
+          namespace: app.name,
+          annotations: {
+            // The first pod binds it.
+            "pulumi.com/skipAwait": "true",
+            ...(datastore !== undefined && { [datastoreAnnotation]: datastore }),
+          },
+        },
+        spec: {
+          accessModes: ["ReadWriteOnce"],
+          storageClassName: app.site === "vps" ? hcloudStorageClass : atHome,
+          resources: { requests: { storage: `${sizeGiB}Gi` } },
+        },
+      },
+      { ...opts, retainOnDelete: true },
+    );
+  });

@@ -1,0 +1,78 @@
+import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
+import type { App } from "../../config/planning/apps";
+import { type AppSecret, secretsOf } from "../../config/planning/appSecrets";
+import type { Settings } from "../../config/schema";
+import { allDeclared, declarationsOf } from "./declarations";
+
+type Secret = pulumi.Output<string>;
+
+export interface SecretSources {
+  /** Values of `{config: <key>}`, by key. */
+  readonly configSecrets: Readonly<Record<string, Secret>>;
+  /** Of the cluster, for the secrets that applications share. */
+  readonly settings?: Pick<Settings, "gateway">;
+}
+
+/** The other application can be created later. */
+async function secretOfApp(
+  { settings }: SecretSources,
+  app: string,
+  variable: string,
+): Promise<Secret> {
+  const declarations = settings && (await allDeclared(settings));
+  await declarations?.accepted;
+  const value = declarations?.secrets.get(app)?.get(variable);
+  if (value !== undefined) return value;
+  throw new pulumi.RunError(
+    `apps: expected the secret ${variable} in the application '${app}', got none. Fix: add it to 'secrets' of that application`,
+  );
+}
+
+/** The values of an application's Secret `program` by key, and the sources of its other values. */
+export function secretValues(
+  name: string,
+  app: App,
+  sources: SecretSources,
+  parent: pulumi.Resource,
+) {
+  const configSecret = (key: string): Secret => {
+    const value = sources.configSecrets[key];
+    if (value !== undefined) return value;
+    throw new pulumi.RunError(`apps:${key} is missing. Fix: hybrid secret set apps:${key}`);
+  };
+  const passwords = new Map<string, random.RandomPassword>();
+  const password = (noun: string, length: number): random.RandomPassword => {
+    const one =
+      passwords.get(noun) ??
+      new random.RandomPassword(`${name}-${noun}`, { length, special: false }, { parent });
+    passwords.set(noun, one);
+    return one;
+  };
+  const all = secretsOf(app);
+  for (const { variable, source } of all) {
+    if ("generate" in source) password(variable, source.generate);
+  }
+  const valueOf = ({ variable, source }: AppSecret): Secret | undefined => {
+    if ("generate" in source) return passwords.get(variable)?.result;
+    if ("bcrypt" in source) return passwords.get(source.bcrypt)?.bcryptHash;
+    if ("config" in source) return configSecret(source.config);
+    if ("vault" in source) return undefined;
+    return pulumi.secret(secretOfApp(sources, source.app, source.secret));
+  };
+  const known = all.flatMap((secret) => {
+    const value = valueOf(secret);
+    return value === undefined ? [] : [{ ...secret, value }];
+  });
+  // Of one name, the main container's is offered.
+  const offered = known.filter(({ source }) => !("app" in source)).toReversed();
+  if (sources.settings !== undefined) {
+    const byVariable = new Map(offered.map(({ variable, value }) => [variable, value]));
+    declarationsOf(sources.settings).secrets.set(app.name, byVariable);
+  }
+  return {
+    secrets: Object.fromEntries(known.map(({ key, value }) => [key, value])),
+    configSecret,
+    randomText: (noun: string, length: number): Secret => password(noun, length).result,
+  };
+}

@@ -1,0 +1,82 @@
+import { homeSiteOf } from "../absentKeys";
+import { publishedPortsOf } from "../planning/appPorts";
+import type { App } from "../planning/apps";
+import { isHomeOnly } from "../planning/homeAccess";
+import { isUntainted } from "../planning/topology";
+import { formatValue, type Problem } from "../problem";
+import { type AppEntry, appProblem, completeAppsOf } from "./appEntries";
+import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "./check";
+
+function nodeProblems({ path, app }: AppEntry<App>, settings: PartialSettings): readonly Problem[] {
+  const { gpu = false, node: chosen, site, devices = [] } = app;
+  const refuse = (key: string, message: string, edit: string) => [
+    appProblem(path, key, message, edit),
+  ];
+  if (gpu && site !== "home") {
+    const message = `expected "home" beside 'gpu', got "${site}"; only nodes at home have a GPU`;
+    return refuse("site", message, "set 'site: home'");
+  }
+  if (gpu && isHomeOnly(app) && publishedPortsOf(app).length > 0) {
+    const message =
+      "expected no published port beside 'gpu' and 'access: home', got one; only workers without a GPU open ports to the LAN";
+    return refuse("ports", message, "remove 'publish'");
+  }
+  if (!hasValidRoles(settings)) return [];
+  const names = nodesOf(settings)
+    .filter(
+      ({ node }) => node.site === site && (gpu ? "gpu" in node && node.gpu : isUntainted(node)),
+    )
+    .flatMap(({ node }) => node.name ?? []);
+  if (gpu && names.length === 0) {
+    const edit = "add 'gpu' to a home node (docs/inference.md), or remove 'gpu'";
+    return refuse("gpu", "expected false, got true; no node has a GPU", edit);
+  }
+  // Another check reports a site without nodes.
+  if (names.length === 0) return [];
+  if (chosen !== undefined && !names.includes(chosen)) {
+    const kind = gpu ? "with a GPU" : `of the site ${site} that runs applications`;
+    const message = `expected a node ${kind}, got ${formatValue(chosen)}`;
+    return refuse("node", message, `choose from ${names.join(", ")}`);
+  }
+  if (chosen !== undefined || devices.length === 0 || names.length === 1) return [];
+  const message = `is missing, expected the node that has ${devices.join(", ")}`;
+  return refuse("node", message, `set 'node' to one of ${names.join(", ")}`);
+}
+
+function deviceProblems({ path, app }: AppEntry<App>): readonly Problem[] {
+  if ((app.devices ?? []).length === 0 || app.podSecurity === "privileged") return [];
+  const message = `expected "privileged" beside 'devices', got "${app.podSecurity}"; only a privileged container can open a device, and it controls its node`;
+  const edit = "set 'podSecurity: privileged' if you trust the image, or remove 'devices',";
+  return [appProblem(path, "podSecurity", message, edit)];
+}
+
+function datastoreProblems(
+  { path, app }: AppEntry<App>,
+  settings: PartialSettings,
+): readonly Problem[] {
+  const known = Object.keys(homeSiteOf(settings)?.proxmox?.moreVolumeDatastores ?? {});
+  return Object.entries(app.datastores ?? {}).flatMap(([volume, name]) => {
+    const refuse = (message: string, edit: string) => appProblem(path, "datastores", message, edit);
+    if (!Object.hasOwn(app.volumes, volume)) {
+      const message = `expected paths of 'volumes', got ${formatValue(volume)}`;
+      return refuse(message, "correct or remove the path");
+    }
+    if (app.site !== "home") {
+      const message = `expected none on a VPS, got ${formatValue(name)}; datastores belong to Proxmox`;
+      return refuse(message, "set 'site: home', or remove 'datastores'");
+    }
+    if (known.includes(name)) return [];
+    return refuse(
+      `expected a name in hybrid:sites.home.proxmox.moreVolumeDatastores, got ${formatValue(name)}`,
+      `add '${name}: <datastore of Proxmox>' to that map, or ${known.length > 0 ? `choose from ${known.join(", ")}` : "remove 'datastores'"}`,
+    );
+  });
+}
+
+/** Checks the node, GPU, devices and datastores that an application asks for. */
+export const appHardware: Check = (settings) =>
+  completeAppsOf(settings).flatMap((entry) => [
+    ...nodeProblems(entry, settings),
+    ...deviceProblems(entry),
+    ...datastoreProblems(entry, settings),
+  ]);
