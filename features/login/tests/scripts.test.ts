@@ -6,7 +6,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { run } from "../../../config/processes";
-import { applyScript, linkScript } from "../authentik/scripts";
+import { applyScript } from "../authentik/scripts";
+import command from "../command";
+import { loginSchema } from "../schema";
+import { settingsWith } from "./stacks";
+
+jest.mock("../../../cli/tools/ensureTools");
 
 /* Real Python runs the scripts against a model of Authentik's API, which has one result on a page. */
 
@@ -50,15 +55,17 @@ beforeAll(() => {
   };
   for (const [name, content] of Object.entries(files))
     writeFileSync(path.join(directory, name), content);
+  // It runs the command of `kubectl exec` on this machine.
+  const kubectl = '#!/bin/sh\nuntil [ "$1" = python ]; do shift; done\nshift\nexec python3 "$@"\n';
+  writeFileSync(path.join(directory, "kubectl"), kubectl, { mode: 0o755 });
 });
 afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-/** @returns the result of the script, and its requests other than GET */
-async function runScript(
-  script: string,
-  args: readonly string[],
+/** @returns the result of `use`, and its requests other than GET */
+async function withApi<Result>(
+  use: (env: NodeJS.ProcessEnv) => Promise<Result>,
   { token = "token", imported = { success: true, logs: [] as readonly object[] } } = {},
 ) {
   const changes = new Map<string, string>();
@@ -83,15 +90,18 @@ async function runScript(
     HYBRID_TOKEN: token,
   };
   try {
-    return { ...(await run("python3", ["-", ...args], { env, input: script })), changes };
+    return { ...(await use(env)), changes };
   } finally {
     server.close();
   }
 }
 
+const apply = (env: NodeJS.ProcessEnv) =>
+  run("python3", ["-", directory, "0"], { env, input: applyScript });
+
 describe("the script that applies the blueprint", () => {
   it("passes the secrets, and withdraws only what the stack file had declared", async () => {
-    const { code, changes } = await runScript(applyScript, [directory, "0"]);
+    const { code, changes } = await withApi(apply);
     expect([...changes.keys()]).toEqual([
       "POST /crypto/certificatekeypairs/generate/",
       "PATCH /core/users/3/",
@@ -111,7 +121,7 @@ describe("the script that applies the blueprint", () => {
 
   it("fails with the reason of a rejection, which has the status 200, and prints no secret", async () => {
     const logs = [{ log_level: "warning", event: "Entry invalid: hunter2 is too short" }];
-    const { code, stderr } = await runScript(applyScript, [directory, "0"], {
+    const { code, stderr } = await withApi(apply, {
       imported: { success: false, logs },
     });
     expect(stderr).toMatch(/^hybrid:login: the blueprint is rejected: Entry invalid: <secret> is/);
@@ -119,22 +129,38 @@ describe("the script that applies the blueprint", () => {
   });
 
   it("fails if Authentik has not applied the blueprint with its token", async () => {
-    const { code, stderr } = await runScript(applyScript, [directory, "0"], { token: "other" });
+    const { code, stderr } = await withApi(apply, { token: "other" });
     expect(stderr).toMatch(/^hybrid:login: GET .*: 403/);
     expect(code).toBe(1);
   });
 });
 
-describe("the script for a link", () => {
-  it("prints the link without the address inside the cluster", async () => {
-    const { stdout, changes } = await runScript(linkScript, ["bob"]);
-    expect(stdout).toBe("/if/flow/hybrid-set-password/?flow_token=abc\n");
+describe("hybrid feature login link", () => {
+  const people = [{ username: "bob", email: "bob@example.org" }];
+  const own = loginSchema.parse({ hostname: "login.example.org", people });
+  const context = { own, directory, stack: "prod", settings: settingsWith({}) };
+  const link = (name: string) =>
+    withApi(async (env) => {
+      const PATH = `${directory}:${env["PATH"] ?? ""}`;
+      jest.replaceProperty(process, "env", { ...env, PATH });
+      const interruption = new AbortController().signal;
+      return { code: await command({ ...context, args: ["link", name], interruption }) };
+    });
+  afterEach(() => {
+    jest.restoreAllMocks();
+  });
+
+  it("prints a link at the host name, for a user name or an address", async () => {
+    const log = jest.spyOn(console, "log").mockImplementation();
+    jest.spyOn(console, "error").mockImplementation();
+    const { changes } = await link("Bob@example.org");
+    expect(log.mock.calls).toEqual([
+      ["https://login.example.org/if/flow/hybrid-set-password/?flow_token=abc"],
+    ]);
     expect([...changes.keys()]).toEqual(["POST /core/users/3/recovery/"]);
   });
 
   it("refuses a removed person", async () => {
-    const { code, stderr } = await runScript(linkScript, ["dave"]);
-    expect(stderr).toMatch(/^username: expected an active user of Authentik, got "dave"/);
-    expect(code).toBe(1);
+    await expect(link("dave")).rejects.toThrow(/^username: expected an active user.*got "dave"/);
   });
 });
