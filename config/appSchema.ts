@@ -408,7 +408,12 @@ type Written<Value, Key = never> =
 /** An application in TypeScript, with each value in its clean form. */
 export type AppInput = z.input<typeof entry>;
 /** An application as its owner writes it in TypeScript. */
-export type WrittenApp = Written<AppInput>;
+export type WrittenApp = Written<AppInput> & {
+  /** Only in the stack file. */
+  readonly database?: unknown;
+  /** Only in the stack file. */
+  readonly login?: unknown;
+};
 export type AppSettings = z.infer<typeof appSchema>;
 
 /** An application from TypeScript in the form that `appSchema` validates. */

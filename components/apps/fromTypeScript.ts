@@ -42,6 +42,13 @@ function invalidApp(
  */
 export function declareApp(written: WrittenApp, settings: ClusterSettings): AppSettings {
   const input = withSharedKeys(cleanApp(written), settings);
+  const ofFeatures = (["database", "login"] as const)
+    .filter((key) => written[key] !== undefined)
+    .map((key) => ({
+      path: `apps[0].${key}`,
+      message: "works only in the stack file; move the application to hybrid:apps",
+    }));
+  if (ofFeatures.length > 0) throw invalidApp(input, ofFeatures);
   const { data: app } = appSchema.safeParse(input);
   if (app === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }));
   if (app.use === undefined && (app.image === undefined || app.site === undefined)) {

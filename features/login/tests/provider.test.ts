@@ -1,3 +1,4 @@
+import { declareApp } from "../../../components/apps/fromTypeScript";
 import { objectsAt, textAt } from "../../../config/json";
 import { appSecretKeys } from "../../../config/planning/apps";
 import { validate } from "../../../config/validate";
@@ -69,6 +70,13 @@ describe("the key login", () => {
       /^login.hostname: is missing.*because of hybrid:apps\[0].login/,
     );
     expect(settingsWith({ apps: [{ ...wiki, login: false }] }).features).toBeUndefined();
+  });
+
+  it("is refused in TypeScript, where it would protect nothing", () => {
+    const app = { ...wiki, site: "home", login: "proxy" } as const;
+    expect(() => declareApp(app, settingsWith({ login: keycloak }))).toThrow(
+      "login: works only in the stack file",
+    );
   });
 
   it("warns that another provider must enforce the groups of an OIDC client", () => {
