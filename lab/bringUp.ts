@@ -1,9 +1,12 @@
 import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { clusterMap, mapPage } from "../cli/map/page";
+import { readCluster } from "../cli/map/readCluster";
 import { changesOf, warningsOf } from "../cli/shared/engineOutput";
 import type { Progress } from "../cli/shared/progress";
 import { engineFailure } from "../cli/shared/runEngine";
 import { ensureTools } from "../cli/tools/ensureTools";
+import { Connection } from "../components/kubernetes/connection";
 import { WatchedClient } from "./kubernetes/watchedClient";
 import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
 import { labTools } from "./labTools";
@@ -17,6 +20,8 @@ import { supervisorStatus } from "./supervisor/control";
 import { exclusively } from "./supervisor/supervisorSocket";
 
 const settlingSeconds = 120;
+const mapNote =
+  "This is the lab: servers and VMs are simulated, with loopback addresses. Nothing is billed.";
 
 /** A command of the user that works on a lab. */
 export interface LabCommand extends LabOptions {
@@ -85,12 +90,16 @@ async function deploy(
       writeFileSync(kubeconfigFile, kubeconfig, { mode: 0o600 });
       return settledView(kubeconfig, options);
     });
+    const mapFile = path.resolve(directory, "map.html");
+    const objects = await readCluster(Connection.fromKubeconfigFiles(kubeconfigFile), interruption);
+    writeFileSync(mapFile, mapPage(clusterMap(settings, objects, [mapNote])));
     progress.say(
       summary(view, {
         changes: changesOf(deployment.output),
         warnings: warningsOf(deployment.output).map((one) => forSourceFile(one, record)),
         logFile: path.relative(root, logFile),
         kubeconfigFile: path.relative(root, kubeconfigFile),
+        mapFile,
         stackFile: file,
         isVerbose: progress.isVerbose,
       }),

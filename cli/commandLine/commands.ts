@@ -17,6 +17,7 @@ import { featureCommand } from "../feature/definition";
 import { importCommand } from "../import/definition";
 import { initCommand } from "../init/definition";
 import { labCommand, labDownCommand } from "../lab/definition";
+import { mapCommand } from "../map/definition";
 import { planGuardCommand } from "../planGuard/definition";
 import { previewCommand } from "../preview/definition";
 import { recoverCommand } from "../recover/definition";
@@ -43,6 +44,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   previewCommand,
   labCommand,
   labDownCommand,
+  mapCommand,
   doctorCommand,
   secretGroup,
   secretListCommand,

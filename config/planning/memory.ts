@@ -24,6 +24,7 @@ export interface InstalledPods extends PlannedPods {
   readonly section: string | undefined;
   /** The site of pods with the placement `vps` or `home` in this topology. */
   readonly site: Site | undefined;
+  readonly isDaemonSet?: true;
 }
 
 const sum = (values: readonly number[]): number =>
@@ -75,7 +76,7 @@ function podMemory(workload: ChartWorkload, memory: (size: ContainerSize) => num
 }
 
 /** The pods of a workload that run permanently. */
-function podsOf(workload: ChartWorkload): readonly PlannedPods[] {
+function podsOf(workload: ChartWorkload): readonly Omit<InstalledPods, "section" | "site">[] {
   const { kind, name, placement, isSpread, replicas } = workload;
   if (kind === "Job" || kind === "CronJob") return [];
   const size = {
@@ -90,6 +91,7 @@ function podsOf(workload: ChartWorkload): readonly PlannedPods[] {
       size,
       replicas: replicas?.count ?? replicas?.default ?? 1,
       ...(isOnePerNode && { isSpread: true }),
+      ...(kind === "DaemonSet" && { isDaemonSet: true }),
     },
   ];
 }

@@ -1,5 +1,6 @@
 import { nearest } from "../../config/nearest";
 import { firstCluster } from "../firstCluster/drill";
+import { mapDrill } from "../map/drill";
 import { packageDrill } from "../package/drill";
 import { replaceSwitches } from "../replaceNode/drill";
 import { shapeDrills, shapes } from "../shapes/drill";
@@ -38,6 +39,7 @@ export const drills: readonly Drill[] = [
   ...losses,
   shapes,
   ...shapeDrills,
+  mapDrill,
   ...replacements,
   replaceSwitches,
   interrupted,

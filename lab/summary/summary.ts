@@ -18,6 +18,8 @@ export interface LabRun {
   readonly warnings: readonly string[];
   readonly logFile: string;
   readonly kubeconfigFile: string;
+  /** An absolute path, for a browser. */
+  readonly mapFile: string;
   readonly stackFile?: string | undefined;
   readonly isVerbose: boolean;
 }
@@ -62,7 +64,7 @@ function warningLines({ warnings }: LabRun): readonly string[] {
 
 /** What `hybrid lab` prints at its end. Unless something is wrong, it fits one screen. */
 export function summary(view: ClusterView, run: LabRun): string {
-  const { changes, logFile, kubeconfigFile, stackFile, isVerbose } = run;
+  const { changes, logFile, kubeconfigFile, mapFile, stackFile, isVerbose } = run;
   const readyCount = view.nodes.filter(({ isReady }) => isReady).length;
   return [
     `Resources: ${changes}; the log is ${logFile}`,
@@ -87,5 +89,6 @@ export function summary(view: ClusterView, run: LabRun): string {
       ...(isPackage ? [] : [["make drill", "# list the failure drills"]]),
       ["hybrid lab down", "# remove everything"],
     ]),
+    `Map: ${mapFile}`,
   ].join("\n");
 }

@@ -113,6 +113,8 @@ describeWithControlPlane("the commands of the lab", () => {
       /\ndeploying …\n.*\nResources: \d+ created.*\nWorkloads: (\d\d+) of \1 are ready/s,
     );
     expect(stdout).not.toContain(" creating ");
+    const mapFile = /\nMap: (.*)\n$/.exec(stdout)?.[1] ?? "no map";
+    expect(readFileSync(mapFile, "utf8")).toMatch(/<h2>Now<.*Vault/s);
   });
 
   it("'hybrid lab' deploys nothing without a change, nor a change that the policy pack rejects", async () => {

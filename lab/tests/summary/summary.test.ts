@@ -38,6 +38,7 @@ const run: LabRun = {
   warnings: [],
   logFile: "pulumi.log",
   kubeconfigFile: "kubeconfig",
+  mapFile: "/project/.lab/lab/map.html",
   isVerbose: false,
 };
 
@@ -94,5 +95,6 @@ it("fits one screen with five nodes, and any number of ready workloads and warni
   const view = await viewOf([...names.slice(0, 5).map((name) => node(name)), ...objects]);
   const lines = summary(view, { ...run, warnings: names }).split("\n");
   expect(lines).toContain("  and 37 more in the log");
+  expect(lines.at(-1)).toBe(`Map: ${run.mapFile}`);
   expect(lines.length).toBeLessThan(24);
 });

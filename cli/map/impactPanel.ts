@@ -1,0 +1,66 @@
+import { type Markup, markup, plural } from "./html";
+import { type ClusterMap, type MapWorkload, nameServers } from "./model";
+import type { State } from "./outcomes";
+import type { Scenario } from "./scenarios";
+
+const stateWords: Readonly<Record<State, string>> = {
+  up: "up",
+  degraded: "degraded",
+  moves: "restarts",
+  down: "down",
+};
+
+export const stateLabel = (state: State, text = stateWords[state]): Markup =>
+  markup`<span class="state" data-state="${state}">${text}</span>`;
+
+/** Whether a service of a scenario stands for a workload. */
+export const hasTile = ({ services }: Scenario, { name, kind }: MapWorkload): boolean =>
+  kind === "service" && (name === nameServers || services.some((one) => one.name === name));
+
+/** The affected workloads, grouped by what happens to them. A system workload counts only if it is down. */
+function affected({ workloads }: ClusterMap, scenario: Scenario): Markup[] {
+  const listed = workloads
+    .flatMap((workload, index) => {
+      const outcome = scenario.workloads[index];
+      return outcome === undefined ? [] : [{ ...workload, ...outcome }];
+    })
+    .filter((workload) => !hasTile(scenario, workload))
+    .filter(({ kind, state }) => kind !== "system" || state !== "degraded");
+  return (["down", "moves", "degraded"] as const).flatMap((state) => {
+    const ofState = listed.filter((one) => one.state === state);
+    return [...new Set(ofState.map(({ reason }) => reason))].map((reason) => {
+      const own = ofState.filter((one) => one.reason === reason);
+      const system = own.filter(({ kind }) => kind === "system");
+      const folded = system.length > 2 ? system : [];
+      const names = [
+        ...own.filter((one) => !folded.includes(one)).map(({ name }) => name),
+        ...(folded.length > 0 ? [plural(folded.length, "system workload")] : []),
+      ];
+      return markup`<li>${stateLabel(state)} <span><b>${names.join(", ")}</b> <span class="reason">– ${reason}</span></span></li>`;
+    });
+  });
+}
+
+function heading({ readAt }: ClusterMap, { id, subject }: Scenario): Markup {
+  if (id !== "now")
+    return markup`<h2>If ${subject} fails</h2><button type="button" data-fails="now">Reset</button>`;
+  return markup`<h2>${readAt === undefined ? "As planned" : "Now"}</h2>`;
+}
+
+function section(map: ClusterMap, scenario: Scenario): Markup {
+  const { id, services, failure, workloads, note } = scenario;
+  const tiles = services.map(
+    ({ name, state, reason }) =>
+      markup`<li data-state="${state}"><b>${name}</b> ${stateLabel(state)} <span class="detail">${reason}</span></li>`,
+  );
+  const lines = affected(map, scenario);
+  return markup`<div data-scenario="${id}" data-nodes="${failure.nodes?.join(" ")}" data-states="${workloads.map(({ state }) => state).join(" ")}"${id !== "now" && markup` hidden`}>
+<div class="title">${heading(map, scenario)}</div>
+<ul class="services">${tiles}</ul>
+${lines.length > 0 && markup`<ul class="affected">${lines}</ul>`}
+${note !== undefined && markup`<p class="detail">${note}</p>`}</div>`;
+}
+
+/** The effects of every scenario. The script shows one of them. */
+export const impactPanel = (map: ClusterMap, scenarios: readonly Scenario[]): Markup =>
+  markup`<section class="impact" aria-label="Failure impact" aria-live="polite" tabindex="0">${scenarios.map((one) => section(map, one))}</section>`;
