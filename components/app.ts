@@ -17,6 +17,7 @@ import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
 import { labelsOf } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
+import { allowedRequests, calledNames } from "../config/appCalls";
 import { policySpec } from "./apps/network";
 import { gpuRuntime } from "./apps/nodes";
 import { cronJobSpec, deploymentSpec } from "./apps/pod";
@@ -102,9 +103,14 @@ export class App extends pulumi.ComponentResource {
     declarationsOf(settings).namespaces.set(app.name, namespace);
     const inNamespace = { ...child, dependsOn: [namespace] };
     const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
-    const callers = settings.apps.flatMap((other) =>
-      withReadyMade(other, settings).calls?.includes(app.name) ? [other.name] : [],
-    );
+    const callers: string[] = [];
+    const limits = new Map<string, readonly string[]>();
+    for (const other of settings.apps) {
+      const { calls = [] } = withReadyMade(other, settings);
+      const requests = allowedRequests(calls, app.name);
+      if (calledNames(calls).includes(app.name)) callers.push(other.name);
+      if (requests !== undefined) limits.set(other.name, requests);
+    }
     // Later code can add routes. The policy is created after it, so that transformations get plain rules.
     const routes = allRoutes(settings);
     void routes.then((all) =>
@@ -114,7 +120,7 @@ export class App extends pulumi.ComponentResource {
           apiVersion: "cilium.io/v2",
           kind: "CiliumNetworkPolicy",
           ...metadata(app.name),
-          spec: policySpec(app, callers, all),
+          spec: policySpec(app, callers, all, limits),
         },
         inNamespace,
       ),

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { readyMadeEntries, type ReadyMadeName } from "../catalog/apps/entries";
+import { callSchema } from "./appCalls";
 import { cleanArguments } from "./cleanForm";
 import { cronSchedule, dnsLabel, dnsName, imageReference, ipv4HostOrNetwork } from "./formats";
 import { sharedDirectory } from "./sharedStorageSchema";
@@ -332,9 +333,11 @@ const entry = z.strictObject({
       "What it may connect to besides `calls`: `internet`, `none`, or a list of `internet`, host names and IPv4 networks. `internet` excludes the home network. Default: `internet`.",
     ),
   calls: z
-    .array(dnsLabel)
+    .array(callSchema)
     .optional()
-    .describe("Other applications that it may connect to, at `http://<name>.<name>`."),
+    .describe(
+      "Other applications that it may connect to, at `http://<name>.<name>`. `{name, paths}` allows only some requests.",
+    ),
   pullSecret: z
     .strictObject({
       registry: z.string().min(1).describe("Registry host, such as `ghcr.io`."),

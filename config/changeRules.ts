@@ -434,6 +434,8 @@ const rules = {
   "apps[].stopSeconds": inPlace,
   "apps[].egress": inPlace,
   "apps[].calls": inPlace,
+  "apps[].calls[].name": inPlace,
+  "apps[].calls[].paths": inPlace,
   "apps[].pullSecret.registry": inPlace,
   "apps[].pullSecret.username": inPlace,
   "apps[].pullSecret.config": inPlace,

@@ -14,7 +14,8 @@ import type { Settings } from "../../config/schema";
 import { schemaProblems } from "../../config/schemaProblems";
 import { operatorObject } from "../platform/operatorObject";
 import { allDeclared, declarationsOf } from "./declarations";
-import { callerRule } from "./network";
+import { allowedRequests } from "../../config/appCalls";
+import { callerRule, limitedCallerRules } from "./network";
 import { registryOutsideStackFile } from "./registry";
 
 type ClusterSettings = Pick<Settings, "apps" | "gateway" | "features">;
@@ -77,10 +78,16 @@ export function openCalledApps(
 ): void {
   const declared = allDeclared(settings);
   for (const called of new Set(caller.calls)) {
+    const requests = allowedRequests(caller.limitedCalls ?? [], called);
     const ingress = declared.then(({ apps }) =>
       [...settings.apps, ...apps]
         .filter((app) => app.name === called)
-        .map((app) => callerRule(completeAppIn(settings, app), [caller.name])),
+        .map((app) => completeAppIn(settings, app))
+        .flatMap<object>((app) =>
+          requests
+            ? limitedCallerRules(app, caller.name, requests)
+            : [callerRule(app, [caller.name])],
+        ),
     );
     const dependsOn = declared.then(({ namespaces }) =>
       [caller.name, called].flatMap((one) => namespaces.get(one) ?? []),

@@ -1,3 +1,4 @@
+import { httpRule } from "../../config/appCalls";
 import { privateNetworks } from "../../config/specialNetworks";
 import { type AppPort, type PathRoute, portsOf, servedPorts } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
@@ -140,6 +141,14 @@ export function callerRule(app: App, callers: readonly string[]) {
   return { fromEndpoints: callers.map(namespaced), ...(toPorts.length > 0 && { toPorts }) };
 }
 
+/** Lets an application send only some requests, to the HTTP port. Cilium's Envoy answers others with 403. */
+export function limitedCallerRules(app: App, caller: string, requests: readonly string[]) {
+  const port = frontPort(app);
+  if (port === undefined) return [];
+  const toPorts = [{ ...tcp(port), rules: { http: requests.map(httpRule) } }];
+  return [{ fromEndpoints: [namespaced(caller)], toPorts }];
+}
+
 /** The clients of the host names, and those of the published ports. */
 const sourcesOf = (app: App) =>
   isHomeOnly(app)
@@ -159,8 +168,15 @@ const sourcesOf = (app: App) =>
  *
  * @param callers applications of the stack file that list this one in `calls`
  * @param routes all routes of the Gateway
+ * @param limits the allowed requests of the callers that have `paths`
  */
-export function policySpec(app: App, callers: readonly string[], routes: readonly Route[] = []) {
+export function policySpec(
+  app: App,
+  callers: readonly string[],
+  routes: readonly Route[] = [],
+  limits: ReadonlyMap<string, readonly string[]> = new Map(),
+) {
+  const unlimited = callers.filter((caller) => !limits.has(caller));
   const { hostnames } = app;
   const port = frontPort(app);
   const published = portsOf(app).filter(({ publicPort }) => publicPort !== undefined);
@@ -169,7 +185,8 @@ export function policySpec(app: App, callers: readonly string[], routes: readonl
     ...(hostnames.length > 0 && port !== undefined
       ? [{ ...sources.http, toPorts: servedPorts(app).map(tcp) }]
       : []),
-    ...(callers.length > 0 ? [callerRule(app, callers)] : []),
+    ...(unlimited.length > 0 ? [callerRule(app, unlimited)] : []),
+    ...[...limits].flatMap(([caller, requests]) => limitedCallerRules(app, caller, requests)),
     ...published.map((one) => ({ ...sources.ports, toPorts: [portRule(one)] })),
   ];
   return {

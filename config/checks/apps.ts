@@ -1,3 +1,4 @@
+import { allowedRequests } from "../appCalls";
 import { editFix } from "../fix";
 import { podMemory } from "../planning/appContainers";
 import { publicPortsOf } from "../planning/appPorts";
@@ -92,12 +93,29 @@ function contradictions(
   return problems;
 }
 
+/** Cilium limits requests only on the HTTP port. */
+const limitsWithoutPort = (all: readonly AppEntry<App>[]): readonly Problem[] =>
+  all.flatMap(({ path, app }) =>
+    all
+      .filter(({ app: called }) => called.port === undefined)
+      .filter(({ app: called }) => allowedRequests(app.limitedCalls ?? [], called.name))
+      .map(({ app: { name } }) =>
+        appProblem(
+          path,
+          "calls",
+          `expected an application with an HTTP port beside 'paths', got ${formatValue(name)}`,
+          `write only the name ${name} in 'calls'`,
+        ),
+      ),
+  );
+
 /** Each application is complete, and has a name of its own. */
 export const apps: Check = (settings) => {
   const entries = appsOf(settings);
   const names = entries.map(({ app }) => app.name);
   return [
     ...takenNames(settings),
+    ...limitsWithoutPort(completeAppsOf(settings)),
     ...entries.flatMap(unusableKeys),
     ...completeAppsOf(settings).flatMap((entry) => contradictions(entry, names)),
     ...duplicates(entries, ({ app }) => app.name).map(([{ path, app }, earlier]) => {

@@ -61,7 +61,7 @@ export function withSharedKeys<App>(written: App, sections: object, features: Fe
     ...ofFeatures,
     ...(Array.isArray(calls) &&
       calls.length > 0 &&
-      Array.isArray(ownCalls) && { calls: [...new Set([ownCalls, calls].flat())] }),
+      Array.isArray(ownCalls) && { calls: [...new Set([calls, ownCalls].flat())] }),
   };
 }
 

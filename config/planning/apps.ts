@@ -1,3 +1,4 @@
+import { type Call, calledNames } from "../appCalls";
 import type { AppSettings } from "../appSchema";
 import type { AppExtension } from "../features/plan";
 import type { Settings } from "../schema";
@@ -39,7 +40,11 @@ type Defaults = { readonly [K in keyof typeof defaults]: NonNullable<AppSettings
 
 /** An application with all defaults. */
 export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image" | "site"> &
-  Defaults & {
+  Omit<Defaults, "calls"> & {
+    /** The names of the applications that it calls. */
+    readonly calls: string[];
+    /** The entries of `calls` that allow only some requests. */
+    readonly limitedCalls?: readonly Call[];
     readonly image: string;
     readonly site: "vps" | "home";
     readonly hostnames: readonly string[];
@@ -86,6 +91,7 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
   }
   const complete = { ...defaults, ...app };
   const { podCidr, serviceCidr } = cluster.network ?? defaultClusterNetworks;
+  const limitedCalls = (app.calls ?? []).filter((call) => typeof call !== "string");
   const relay = app.smtp === true ? smtpOf(cluster) : undefined;
   const extensions = [
     ...extensionsOf(cluster, settings.name).map(({ extension }) => extension),
@@ -98,6 +104,8 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
     image,
     site,
     hostnames: [hostname].flat(),
+    calls: calledNames(complete.calls),
+    ...(limitedCalls.length > 0 && { limitedCalls }),
     memoryLimitMiB: app.memoryLimitMiB ?? 2 * complete.memoryMiB,
     clusterNetworks: { podCidr, serviceCidr },
     ...(extensions.length > 0 && { extension: mergedExtension(extensions, ownVariables) }),

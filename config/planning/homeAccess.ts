@@ -1,5 +1,6 @@
 import { containers } from "../../catalog/containers";
 import { homeSiteOf } from "../absentKeys";
+import { calledNames } from "../appCalls";
 import type { AppSettings } from "../appSchema";
 import type { PlannedPods } from "../features/plan";
 import type { Settings } from "../schema";
@@ -48,7 +49,8 @@ export function neededAtHome(
   const needed = new Set(apps.filter(isHomeOnly).map(({ name }) => name));
   // The loop also visits the names that it adds.
   for (const name of needed) {
-    for (const called of apps.find((app) => app.name === name)?.calls ?? []) needed.add(called);
+    for (const called of calledNames(apps.find((app) => app.name === name)?.calls))
+      needed.add(called);
   }
   return needed;
 }

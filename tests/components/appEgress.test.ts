@@ -6,9 +6,10 @@ import { publicRoute } from "../../components/publicRoute";
 import type { AppInput } from "../../config/appSchema";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import type { Settings } from "../../config/schema";
+import { validate } from "../../config/validate";
 import { CiliumPolicies, type Pod } from "../support/ciliumPolicies";
 import { record } from "../support/record";
-import { settings as settingsWith } from "../support/settings";
+import { settingsInput, settings as settingsWith } from "../support/settings";
 
 const served = (name: string, port: number): AppInput => ({
   name,
@@ -184,5 +185,57 @@ describe("the owner's code", () => {
       new App("login", { settings, app: login }, withRule);
     });
     expect(objectsAt(of(":CiliumNetworkPolicy")[0], "spec", "egress")).toContainEqual(rule);
+  });
+});
+
+describe("calls with paths", () => {
+  const paths = ["GET /v1/*", " post  /items/*/buy", "/a.txt"];
+  const limited = { ...client, calls: [{ name: "login", paths }] };
+  const other = { ...client, name: "other", calls: ["login"] };
+  const fromCode: OwnCode = (settings, opts) => new App("client", { app: limited, settings }, opts);
+
+  it.each<[string, readonly AppInput[], OwnCode]>([
+    ["the stack file", [limited], () => undefined],
+    ["TypeScript", [], fromCode],
+  ])("in %s allow only these requests, and only the HTTP port", async (_, apps, code) => {
+    const { network, pod, of } = await cluster([login, other, ...apps], {}, code);
+    const reaches = (name: string, port: number): boolean =>
+      network.connects(pod(name), pod("login"), port);
+    expect([reaches("client", 9000), reaches("client", 5432), reaches("other", 5432)]).toEqual([
+      true,
+      false,
+      true,
+    ]);
+    const rules = of(":CiliumNetworkPolicy")
+      .flatMap((policy) => objectsAt(policy, "spec", "ingress"))
+      .filter((rule) => JSON.stringify(objectsAt(rule, "fromEndpoints")).includes('"client"'))
+      .flatMap((rule) => objectsAt(rule, "toPorts"));
+    expect(rules).toHaveLength(1);
+    const allows = (request: string): boolean =>
+      objectsAt(rules[0], "rules", "http").some((rule) =>
+        new RegExp(`^${textAt(rule, "method") || "[A-Z]+"} ${textAt(rule, "path")}$`).test(request),
+      );
+    const allowed = ["GET /v1/", "GET /v1/a/b?c", "POST /items/7/buy?x=1", "PUT /a.txt"];
+    const denied = [
+      "POST /v1/a",
+      "GET /v10",
+      "POST /items/7/8/buy",
+      "POST /items/?/buy",
+      "GET /aXtxt",
+      "GET /a.txt/b",
+    ];
+    expect([...allowed, ...denied].filter(allows)).toEqual(allowed);
+  });
+
+  it.each([
+    [{ name: "login", paths: ["GET /v1/.*"] }, /such as 'GET \/v1\/\*'/],
+    [{ name: "login", paths: ["/a/../b"] }, /such as 'GET \/v1\/\*'/],
+    [{ name: "other", paths: ["/"] }, /an HTTP port/],
+    [{ name: "nobody", paths: ["/"] }, /names of other applications/],
+  ])("refuse %j", (call, message) => {
+    const { problems } = validate(
+      settingsInput({ apps: [login, other, { ...client, calls: [call] }] }),
+    );
+    expect(problems.map((one) => one.message)).toEqual([expect.stringMatching(message)]);
   });
 });
