@@ -87,7 +87,7 @@ async function switchAccess(context: DrillContext, text: string): Promise<void> 
     const daemons = await client.list("apps/v1", "DaemonSet");
     const seen = {
       isWarned: output.includes("becomes public"),
-      routes: routes.filter(({ metadata }) => metadata.namespace !== "gateway").length,
+      routes: routes.filter(({ metadata }) => metadata["namespace"] !== "gateway").length,
       proxies: daemons.filter(({ metadata }) => metadata.name === "home-proxy").length,
     };
     context.check("warning, route and proxy", seen, expected);
