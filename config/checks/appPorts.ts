@@ -3,17 +3,22 @@ import type { App } from "../planning/apps";
 import { isHomeOnly } from "../planning/homeAccess";
 import { topologyOf } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, appWarning, completeAppsOf, duplicates } from "./appEntries";
+import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
 import { clusterServiceOn } from "./publishedPorts";
 
-/** Rejects duplicate ports. The Service exposes the HTTP port as port 80, so both numbers are in use. */
+/**
+ * Rejects duplicate ports. The Service exposes the HTTP port as port 80. Its own number may be listed for `calls`,
+ * but not published: that would bypass TLS and the login.
+ */
 function repeatedPorts({ path, app }: AppEntry<App>): readonly Problem[] {
   const http = app.port === undefined ? [] : [...new Set([`${app.port}/tcp`, "80/tcp"])];
-  const seen = new Set(http);
+  const seen = new Set(app.port === undefined ? [] : ["80/tcp"]);
   return portsOf(app).flatMap((range) => {
     const ports = eachPort(range).map(portText);
-    const port = ports.find((one) => seen.has(one));
+    const port = ports.find(
+      (one) => seen.has(one) || (range.publicPort !== undefined && http.includes(one)),
+    );
     for (const one of ports) seen.add(one);
     if (port === undefined) return [];
     const cause = http.includes(port) ? ", which the application has for HTTP" : " twice";
@@ -63,10 +68,7 @@ function routeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   if (twice !== undefined) {
     return refuse(`expected each path once, got ${formatValue(twice[0].path)} twice`, "remove one");
   }
-  if (app.extension?.proxy === undefined) return [];
-  const message = `the proxy of the login does not protect ${routes.map((route) => route.path).join(", ")}`;
-  const edit = "remove the paths that strangers must not reach";
-  return [appWarning(path, "routes", message, edit)];
+  return [];
 }
 
 /** Checks that each published port is free on the nodes that open it. */

@@ -153,7 +153,11 @@ describe("applications in the stack file", () => {
       [{ ...blog, containers: [{ name: "blog", image: "a:1" }] }],
       "apps[0].containers: expected a name",
     ],
-    ["the HTTP port in ports", [{ ...blog, ports: [{ port: 8080 }] }], "has for HTTP"],
+    [
+      "a published HTTP port",
+      [{ ...blog, ports: [{ port: 8080, publish: true }] }],
+      "has for HTTP",
+    ],
     ["a published port of the Gateway", [publishing(443)], "belongs to the Gateway"],
     ["a published port of DNS", [publishing(53)], "belongs to the name servers"],
     ["a published port of the cluster", [publishing(2_379)], "belongs to etcd"],

@@ -35,7 +35,7 @@ it.each<[object, string, object]>([
   [{ calls: ["c"] }, "choose from a", { calls: ["a"] }],
   [{ volumes: { "/a-b": 1, "/a/b": 1 } }, "change the path", { volumes: { "/a-b": 1, "/c": 1 } }],
   [{ containers: [sidecar] }, "rename the container", { containers: [{ ...sidecar, name: "c" }] }],
-  [{ port: 81, ports: [{ port: 81 }] }, "remove it from 'ports'", { ports: [] }],
+  [{ port: 81, ports: [{ port: 80 }] }, "remove it from 'ports'", { ports: [] }],
   [{ ports: [{ port: 22, publish: 53 }] }, "'publish'", { ports: [{ port: 22, publish: 22 }] }],
   [{ skipBackup: ["/a"] }, "remove the path", { skipBackup: [] }],
   [{ site: "vps", shared }, "set 'site' to home", { site: "home" }],
