@@ -13,7 +13,7 @@ export const images = {
   coreDns: "registry.k8s.io/coredns/coredns:v1.14.6",
   oauth2Proxy: "quay.io/oauth2-proxy/oauth2-proxy:v7.15.6",
   /** Fills in the templates of an application. */
-  busybox: "docker.io/library/busybox:1.37.0",
+  busybox: "docker.io/library/busybox:1.37.0-musl",
   /** `cache` of an application. */
   valkey: "docker.io/valkey/valkey:9.1.3",
   /** `vpn` of an application. */
