@@ -113,6 +113,8 @@ export interface ReadyMade {
     readonly note?: string;
   };
   missing?(facts: EntryFacts): readonly MissingValue[];
+  /** Keys that supply the missing values, for the shared test. */
+  readonly example?: Values<unknown>;
   /**
    * The owner's `env`, `secrets`, `files`, `templates`, `calls`, `containers` and `setup` add to these settings.
    * So do `volumes`, unless `volumesAreReplaced`. Each other key of the owner replaces that of the entry.

@@ -1,5 +1,37 @@
 import { jellyfinSetup } from "../jellyfinSetup";
-import type { ReadyMade } from "./entry";
+import type { EntryFacts, ReadyMade } from "./entry";
+
+/** Completes the wizard, whose first visitor would become the administrator. Its paths answer 200 only until then. */
+const administrator = (port: number): string => `ask() {
+  path=$1
+  shift
+  curl -s -m 60 -o /dev/null -w '%{http_code}' -H 'Content-Type: application/json' "$@" "http://127.0.0.1:${port}/Startup/$path"
+}
+status=$(ask User)
+case $status in 200) ;; 3?? | 4??) exit 0 ;; *) exit 1 ;; esac
+status=$(printf '{"Name": "admin", "Password": "%s"}' "$ADMIN_PASSWORD" | ask User --data-binary @-)
+# 403: the user has a password already.
+case $status in 204 | 403) ;; *) exit 1 ;; esac
+[ "$(ask Complete -d '')" = 204 ]`;
+
+/** Selects NVENC where no acceleration is selected. Jellyfin adds the defaults to a new file. */
+const transcoding = `file=/config/config/encoding.xml
+tag=HardwareAccelerationType
+mkdir -p /config/config
+[ -s $file ] || echo "<EncodingOptions><$tag>none</$tag></EncodingOptions>" >$file
+sed -i "s|<$tag>none<|<$tag>nvenc<|" $file`;
+
+function setupSteps({ own, files }: EntryFacts) {
+  const { image, port, gpu } = own;
+  // Another image may lack curl, and has other paths.
+  if (typeof image === "string" && !image.includes("jellyfin/jellyfin")) return [];
+  const script = administrator(typeof port === "number" ? port : 8096);
+  const hasOwnFile = files.some((path) => path.endsWith("/encoding.xml"));
+  return [
+    ...(gpu === true && !hasOwnFile ? [{ name: "transcoding", script: transcoding }] : []),
+    { name: "administrator", when: "beforeRoute", script },
+  ];
+}
 
 export const jellyfin: ReadyMade = {
   title: "Jellyfin",
@@ -10,7 +42,12 @@ export const jellyfin: ReadyMade = {
     "lscr.io/linuxserver/jellyfin",
   ],
   volumesAreReplaced: true,
-  settings: ({ files, gatewayNetworks }) => ({
+  firstLogin: {
+    user: "admin",
+    secret: "ADMIN_PASSWORD",
+    note: "An installation that had an administrator before keeps that one. Add libraries in the dashboard.",
+  },
+  settings: (facts) => ({
     image: "ghcr.io/jellyfin/jellyfin:10.11.11",
     site: "home",
     port: 8096,
@@ -20,8 +57,10 @@ export const jellyfin: ReadyMade = {
     memoryMiB: 1024,
     memoryLimitMiB: 8192,
     health: "/health",
-    ...(!files.some((path) => path.endsWith("/network.xml")) && {
-      setupScript: jellyfinSetup(gatewayNetworks),
+    secrets: { ADMIN_PASSWORD: { generate: 24 } },
+    setup: setupSteps(facts),
+    ...(!facts.files.some((path) => path.endsWith("/network.xml")) && {
+      setupScript: jellyfinSetup(facts.gatewayNetworks),
     }),
   }),
 };

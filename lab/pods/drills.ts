@@ -3,6 +3,7 @@ import { container, jobs, probes, stop } from "./apps";
 import { backups } from "./backups";
 import { nameServers } from "./nameServers";
 import type { PodDrill } from "./podDrill";
+import { qbittorrent } from "./qbittorrent";
 import { helpers, privileges, references, setup } from "./services";
 import { vault } from "./vault";
 
@@ -20,6 +21,7 @@ export const drills: readonly PodDrill[] = [
   helpers,
   setup,
   privileges,
+  qbittorrent,
   backups,
   nameServers,
   vault,

@@ -1,0 +1,67 @@
+import type { ReadyMade } from "./entry";
+import { keysOf, type MediaAddress, mediaSiblings, sharedMedia } from "./media";
+
+/** Bazarr rewrites its file, so the step edits it. An existing password and existing connections stay. */
+const configure = (
+  hasProxy: boolean,
+  managers: readonly MediaAddress[],
+): string => `python3 - <<'EOF'
+import hashlib, os, pathlib, sys
+sys.path.append("/app/bin/libs")
+import yaml
+
+file = pathlib.Path("/config/config/config.yaml")
+settings = (file.exists() and yaml.safe_load(file.read_text())) or {}
+auth = settings.setdefault("auth", {})
+auth["type"] = ${hasProxy ? "None" : 'auth.get("type") or "form"'}
+if not auth.get("password"):
+    auth.update(username="admin", password=hashlib.md5(os.environ["ADMIN_PASSWORD"].encode()).hexdigest())
+settings.setdefault("analytics", {"enabled": False})
+for use, host, port, key in ${JSON.stringify(managers.map((one) => [one.use, one.host, one.port, one.keyVariable]))}:
+    manager = settings.setdefault(use, {})
+    if not manager.get("apikey"):
+        manager.update(ip=host, port=port, apikey=os.environ[key])
+        settings.setdefault("general", {})["use_" + use] = True
+file.parent.mkdir(exist_ok=True)
+new = file.with_suffix(".new")
+new.write_text(yaml.safe_dump(settings))
+new.replace(file)
+EOF`;
+
+export const bazarr: ReadyMade = {
+  title: "Bazarr",
+  purpose: "subtitles for Radarr and Sonarr",
+  repositories: [
+    "ghcr.io/home-operations/bazarr",
+    "lscr.io/linuxserver/bazarr",
+    "docker.io/linuxserver/bazarr",
+    "ghcr.io/hotio/bazarr",
+  ],
+  login: "proxy",
+  // In 1.5, its own login does not cover all routes.
+  openToStrangers: "download its log",
+  firstLogin: {
+    user: "admin",
+    secret: "ADMIN_PASSWORD",
+    note: "Choose languages and providers under Settings.",
+  },
+  settings: (facts) => {
+    const managers = mediaSiblings(facts, "radarr", "sonarr");
+    return {
+      image: "ghcr.io/home-operations/bazarr:1.6.0",
+      site: "home",
+      port: 6767,
+      secrets: { ADMIN_PASSWORD: { generate: 24 } },
+      setup: [
+        { name: "configure", script: configure(facts.login, managers), secrets: keysOf(managers) },
+      ],
+      calls: managers.map(({ name }) => name),
+      volumes: { "/config": 1 },
+      shared: sharedMedia,
+      user: 1000,
+      memoryMiB: 256,
+      memoryLimitMiB: 1024,
+      health: "/api/system/ping",
+    };
+  },
+};
