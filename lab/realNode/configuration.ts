@@ -12,7 +12,7 @@ restrict_oom_score_adj = true
 bin_dir = "/usr/lib/cni"
 `;
 
-const cni = (index: number) => ({
+const cni = (index: number, mtu: number) => ({
   cniVersion: "1.0.0",
   name: "pods",
   plugins: [
@@ -21,6 +21,7 @@ const cni = (index: number) => ({
       bridge: "pods",
       isDefaultGateway: true,
       hairpinMode: true,
+      mtu,
       ipam: { type: "host-local", subnet: podSubnet(index), dataDir: "/run/cni-addresses" },
     },
     { type: "portmap", capabilities: { portMappings: true } },
@@ -63,9 +64,13 @@ const proxy = (name: string, index: number) => ({
 });
 
 /** The configuration of a node's programs, by path. */
-export const configurationFiles = (name: string, index: number): Record<string, string> => ({
+export const configurationFiles = (
+  name: string,
+  index: number,
+  podMtuBytes = 1_500,
+): Record<string, string> => ({
   "/etc/containerd/config.toml": containerd,
-  "/etc/cni/net.d/pods.conflist": JSON.stringify(cni(index)),
+  "/etc/cni/net.d/pods.conflist": JSON.stringify(cni(index, podMtuBytes)),
   "/etc/kubernetes/kubelet.json": JSON.stringify(kubelet),
   "/etc/kubernetes/kube-proxy.json": JSON.stringify(proxy(name, index)),
   "/etc/hosts": `127.0.0.1 localhost\n${nodeAddress(index)} ${name}\n`,

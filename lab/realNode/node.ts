@@ -49,6 +49,7 @@ export interface NodePlan {
   readonly name: string;
   readonly index: number;
   readonly nodeCount: number;
+  readonly podMtuBytes?: number | undefined;
   /** Those of the drill. The node gets a child of each. */
   readonly cgroups: readonly Cgroup[];
   /** Certificates and kubeconfigs, by path. */
@@ -85,7 +86,10 @@ export class RealNode {
     }
     for (const name of ["bin", "sbin", "lib", "lib64"]) symlinkSync(`usr/${name}`, at(name));
     symlinkSync("../run", at("var/run"));
-    const files = { ...configurationFiles(plan.name, plan.index), ...plan.credentials };
+    const files = {
+      ...configurationFiles(plan.name, plan.index, plan.podMtuBytes),
+      ...plan.credentials,
+    };
     for (const [file, text] of Object.entries(files)) {
       mkdirSync(path.dirname(at(file)), { recursive: true });
       writeFileSync(at(file), text);

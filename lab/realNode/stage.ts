@@ -29,6 +29,8 @@ export interface RealNodeOptions {
   }[];
   /** Names that pods resolve to `drillAddress`. */
   readonly hostnames?: readonly string[];
+  /** Default: 1500. */
+  readonly podMtuBytes?: number;
 }
 
 export const systemImages: readonly Image[] = [
@@ -69,7 +71,7 @@ export class RealNodeStage implements DaemonStage {
     options: RealNodeOptions,
     cgroups: readonly Cgroup[],
   ): Promise<RealNodeStage> {
-    const { nodes: wanted = [{ name: "node" }] } = options;
+    const { nodes: wanted = [{ name: "node" }], podMtuBytes } = options;
     const nodeCount = wanted.length;
     mkdirSync(nodesDirectory);
     await createBridge(nodeCount);
@@ -81,7 +83,9 @@ export class RealNodeStage implements DaemonStage {
       const node = { metadata: { name, labels }, spec: { podCIDR: podSubnet(index) } };
       await controlPlane.client.request("POST", "/api/v1/nodes", node);
       const credentials = await nodeCredentials(name, secrets, controlPlane);
-      nodes.push(await RealNode.create({ name, index, nodeCount, cgroups, credentials }));
+      nodes.push(
+        await RealNode.create({ name, index, nodeCount, podMtuBytes, cgroups, credentials }),
+      );
     }
     const authority = new Authority(other.k8s);
     return new RealNodeStage(options, controlPlane, authority, nodes as [RealNode]);

@@ -29,7 +29,7 @@ export function directoryOf(claim: ApiObject, nodes: readonly RealNode[]): strin
 }
 
 /** Of the type `local`, because the kubelet does not apply `fsGroup` to `hostPath`. */
-function volumeFor(claim: ApiObject, node: RealNode): ApiObject {
+function volumeFor(claim: ApiObject, node: RealNode, reclaimPolicy: string): ApiObject {
   const name = volumeNameOf(claim);
   const onNode = { key: "kubernetes.io/hostname", operator: "In", values: [node.name] };
   return {
@@ -40,7 +40,7 @@ function volumeFor(claim: ApiObject, node: RealNode): ApiObject {
       accessModes: valueAt(claim, "spec", "accessModes") ?? [],
       capacity: objectAt(claim, "spec", "resources", "requests"),
       storageClassName: textAt(claim, "spec", "storageClassName"),
-      persistentVolumeReclaimPolicy: "Delete",
+      persistentVolumeReclaimPolicy: reclaimPolicy,
       claimRef: {
         namespace: textAt(claim, "metadata", "namespace"),
         name: claim.metadata.name,
@@ -66,11 +66,17 @@ export async function provision(client: ApiClient, nodes: readonly RealNode[]): 
     ] as const) {
       if (mkdirSync(one, { recursive: true, mode })) chownSync(one, node.rootId, node.rootId);
     }
-    await client.apply(volumeFor(claim, node), { manager: "provisioner" });
+    const name = textAt(claim, "spec", "storageClassName");
+    const ofClaim = await client.get({ ...referenceTo(storageClass), name });
+    if (ofClaim === undefined) continue;
+    await client.apply(volumeFor(claim, node, textAt(ofClaim, "reclaimPolicy")), {
+      manager: "provisioner",
+    });
   }
   for (const volume of await client.list("v1", "PersistentVolume")) {
     const isOurs = annotationOf(volume, "pv.kubernetes.io/provisioned-by") === provisioner;
     if (!isOurs || textAt(volume, "status", "phase") !== "Released") continue;
+    if (textAt(volume, "spec", "persistentVolumeReclaimPolicy") !== "Delete") continue;
     await client.delete(referenceTo(volume), { isForced: true });
     for (const { directory } of nodes) {
       rmSync(path.join(directory, pathOf(volume.metadata.name)), { recursive: true, force: true });
