@@ -126,6 +126,12 @@ DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
 REAL_NODE_TOOLS := $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_real-node := $(REAL_NODE_TOOLS)
 DRILL_pods := $(REAL_NODE_TOOLS) $(STATE_TOOLS)
+POLICY_TOOLS := $(BIN)/kube-network-policies
+DRILL_verify := $(REAL_NODE_TOOLS) $(POLICY_TOOLS) $(CHART)
+setup: $(POLICY_TOOLS)
+$(POLICY_TOOLS): tools/controllers/go.mod tools/controllers/go.sum | go
+	@$(STEP) $(@F) "building $(@F) (a minute, once)" "$(AGAIN)" \
+		$(call go_build,tools/controllers,-ldflags "-s -w" sigs.k8s.io/kube-network-policies/cmd)
 
 # $(call controller,<program>,<package in tools/controllers>,<directory of the CRDs in its module>) adds the rules for
 # a controller and its CRDs, and returns both files.

@@ -32,6 +32,7 @@ import {
 import { toolsCommand } from "../tools/definition";
 import { upCommand } from "../up/definition";
 import { upgradeCommand } from "../upgrade/definition";
+import { verifyCommand } from "../verify/definition";
 import type { CommandDefinition, GroupDefinition } from "./definition";
 
 /** Every command, in the order of the help. A group precedes its commands. */
@@ -46,6 +47,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   labDownCommand,
   mapCommand,
   doctorCommand,
+  verifyCommand,
   secretGroup,
   secretListCommand,
   secretSetCommand,

@@ -25,6 +25,7 @@ import { changedInputs, type Inputs, projectInputs } from "./inputs";
 import { livePreview, refreshMovedVms } from "./preview";
 import { isMissingBucket } from "./result";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
+import { isFirstDeployment } from "./verification";
 
 /* The steps before a deployment. They change no node and nothing in the cluster. */
 
@@ -96,6 +97,8 @@ const isOfNewNode = ({ check, subject }: CheckResult, plan: Plan | undefined): b
 
 export interface Prepared {
   readonly hasChanges: boolean;
+  /** Whether no earlier deployment was complete, as far as the state and the project show. */
+  readonly isFirst: boolean;
   readonly report: string;
   /** The doctor's findings that do not stop a deployment. */
   readonly findings: readonly CheckResult[];
@@ -140,7 +143,7 @@ export async function prepare(context: UpContext, skipped: readonly string[]): P
   const changesResources = plan.resources.some(({ action }) => action !== "same");
   if (!changesResources && changedOutputs.length === 0) {
     progress.say([...doctorLines, ...warnings, `${stack}: no changes`].join("\n"));
-    return { hasChanges: false, report, findings };
+    return { hasChanges: false, isFirst: false, report, findings };
   }
   const guard = guardPlan(directory, plan, new Date().toISOString());
   const outputs = changesResources
@@ -153,5 +156,5 @@ export async function prepare(context: UpContext, skipped: readonly string[]): P
   await context.requireConsent(`Deploy this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`);
   await requireSameInputs(context, inputs, state);
   interruption.throwIfAborted();
-  return { hasChanges: true, report, findings };
+  return { hasChanges: true, isFirst: isFirstDeployment(directory, state), report, findings };
 }

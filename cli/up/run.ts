@@ -13,6 +13,7 @@ import { deploy } from "./deploy";
 import { prepare, type Prepared, settingsOf } from "./prepare";
 import { isMissingBucket, resultScreen } from "./result";
 import { LeftoverError } from "./temporaryServers";
+import { offerVerification } from "./verification";
 
 type UpInvocation = Invocation<{
   readonly yes: boolean;
@@ -73,5 +74,9 @@ export async function run(invocation: UpInvocation): Promise<number> {
   const context = contextOf(invocation);
   const prepared = await prepare(context, options.skipCheck).catch(beforeDeployment);
   if (prepared.hasChanges) await deploy(context, prepared.report);
-  return finish(context, prepared);
+  const code = await finish(context, prepared);
+  if (!prepared.isFirst) return code;
+  const canAsk = process.stdin.isTTY && !options.yes;
+  const verified = await offerVerification(context, canAsk ? confirm : undefined);
+  return code === exitCodes.success ? verified : code;
 }

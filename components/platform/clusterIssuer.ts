@@ -54,6 +54,15 @@ const acmeServers: Readonly<Record<Environment, string>> = {
   production: "https://acme-v02.api.letsencrypt.org/directory",
 };
 
+/** The URL of the directory of a stack's certificate authority. */
+export const acmeDirectoryOf = ({
+  environment,
+  acme,
+}: {
+  readonly environment: Environment;
+  readonly acme?: { readonly directory: string } | undefined;
+}): string => acme?.directory ?? acmeServers[environment];
+
 /**
  * The issuer for `acme`, or else for one environment of Let's Encrypt. Each authority has its own accounts,
  * so each issuer has its own account key. All other settings are the same.
@@ -69,7 +78,7 @@ export function clusterIssuerSpec({
   const roots = privateRoots({ acme });
   return {
     acme: {
-      server: acme?.directory ?? acmeServers[environment],
+      server: acmeDirectoryOf({ environment, acme }),
       ...(roots !== undefined && { caBundle: Buffer.from(roots).toString("base64") }),
       email,
       privateKeySecretRef: { name: `acme-account-${authorityOf({ environment, acme })}` },

@@ -227,6 +227,7 @@ async function deployment({ context, owner, cloud }: FirstCluster): Promise<void
     end.output.match(/ {2}Ready$/gm)?.length,
     4,
   );
+  context.check("it offers the verification", end.output.includes("hybrid verify"), true);
   context.check("snapshots", cloud.all("image").length, 1);
   context.measure("its output", `\n${end.output}`);
   const written = ["kubeconfig", "talosconfig"].map((file) =>

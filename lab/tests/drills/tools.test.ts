@@ -12,6 +12,7 @@ import { realNodeNeeds } from "../../realNode/prerequisites";
 import { stepOf, stepsLeftTo } from "../../runbooks/page";
 import { stateNeeds } from "../../state/drills";
 import { vaultNeeds } from "../../vault/configuration";
+import { verifyNeeds } from "../../verify/drills";
 import { volumeNeeds } from "../../volumes/drills";
 
 /** What `make drill` installs in a new checkout, without the project's packages and Pulumi. */
@@ -47,6 +48,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["rfc2136", rfc2136Needs.programs],
   ["state", stateNeeds.programs],
   ["vault", vaultNeeds.programs],
+  ["verify", [...realNodeNeeds.programs, ...verifyNeeds.programs]],
   ["volumes", volumeNeeds.programs],
 ])("make drill NAME=%s installs exactly the programs of the drill", (name, programs) => {
   expect(installedFor(name)).toEqual(

@@ -1,0 +1,50 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { type Json, objectsAt, textAt } from "../../config/json";
+import { exitCodes } from "../commandLine/exitCodes";
+import type { confirm } from "../maintenance/confirm";
+import { defaultTimeoutSeconds } from "../verify/definition";
+import type { UpContext } from "./context";
+
+/** A deployment creates the Gateway late, and `hybrid up` writes the kubeconfig only after a complete one. */
+export const isFirstDeployment = (directory: string, state: Json): boolean =>
+  !existsSync(path.join(directory, "kubeconfig")) ||
+  !objectsAt(state, "deployment", "resources").some((one) =>
+    textAt(one, "type").endsWith(":Gateway"),
+  );
+
+/**
+ * Runs `hybrid verify` if the owner agrees. Otherwise it prints the command.
+ *
+ * @param ask undefined without a terminal, and with `--yes`, which agrees to the deployment only
+ * @returns the exit code
+ */
+export async function offerVerification(
+  context: Pick<UpContext, "directory" | "stack" | "settings" | "progress" | "interruption">,
+  ask: typeof confirm | undefined,
+): Promise<number> {
+  const { directory, stack, progress, interruption } = context;
+  const subjects = "network, DNS, Gateway, volumes and secrets";
+  progress.say("");
+  if (
+    (await ask?.(
+      `Test its ${subjects} now, with a few temporary pods and volumes?`,
+      interruption,
+    )) !== true
+  ) {
+    progress.say(`To test its ${subjects}: hybrid verify --stack ${stack}`);
+    return exitCodes.success;
+  }
+  // They load Pulumi's SDK.
+  const { verifyCluster } = await import("../verify/verifyCluster");
+  const { exitCodeOfResults, reportText } = await import("../verify/report");
+  const kubeconfig = path.join(directory, "kubeconfig");
+  const results = await verifyCluster({
+    ...context,
+    kubeconfig,
+    only: [],
+    timeoutSeconds: defaultTimeoutSeconds,
+  });
+  progress.say(`\n${reportText(results)}`);
+  return exitCodeOfResults(results);
+}

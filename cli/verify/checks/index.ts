@@ -1,0 +1,31 @@
+import { ok } from "../../doctor/check";
+import type { Check } from "../check";
+import type { CheckName } from "../definition";
+import { dns } from "./dns";
+import { gateway } from "./gateway";
+import { network } from "./network";
+import { policy } from "./policy";
+import { registry } from "./registry";
+import { services } from "./services";
+import { vault } from "./vault";
+import { volumes } from "./volumes";
+
+const pods: Check = {
+  title: "starting a pod on each node",
+  run: async ({ probes }) => {
+    const { running, failures } = await probes();
+    return [...running.map(({ node }) => ok(node.name, "pods start")), ...failures];
+  },
+};
+
+export const checks: Readonly<Record<CheckName, Check>> = {
+  pods,
+  network,
+  services,
+  dns,
+  gateway,
+  registry,
+  policy,
+  volumes,
+  vault,
+};

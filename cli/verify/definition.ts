@@ -1,0 +1,43 @@
+import { defineCommand } from "../commandLine/definition";
+import { jsonOption } from "../commandLine/options";
+
+/** In the order in which they run. `policy` restricts the pods of the checks before it. */
+export const checkNames = [
+  "pods",
+  "network",
+  "services",
+  "dns",
+  "gateway",
+  "registry",
+  "policy",
+  "volumes",
+  "vault",
+] as const;
+export type CheckName = (typeof checkNames)[number];
+
+export const defaultTimeoutSeconds = 180;
+
+export const verifyCommand = defineCommand({
+  name: "verify",
+  summary: "test network, DNS, Gateway, volumes and secrets of the running cluster",
+  details:
+    "It runs small pods in a namespace that it removes afterwards. Each failure names its likely cause. " +
+    "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.",
+  stack: true,
+  options: {
+    only: {
+      value: "check",
+      repeats: true,
+      choices: checkNames,
+      description: "run only this check; may be repeated",
+    },
+    timeout: {
+      value: "seconds",
+      description: `how long to wait for a pod, a volume or a secret; by default ${defaultTimeoutSeconds}`,
+    },
+    json: jsonOption,
+  },
+  needs: () => ({ tools: ["kubectl"], passphrase: "stored" }),
+  examples: ["hybrid verify", "hybrid verify --only network --only gateway --json"],
+  load: () => import("./run"),
+});

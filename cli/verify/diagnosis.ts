@@ -1,0 +1,15 @@
+import { type Finding, problem, unknown } from "../doctor/check";
+
+/** The likely cause of a failure, and the next step. */
+export interface Diagnosis {
+  readonly cause: string;
+  readonly fix: string;
+}
+
+export const failed = (subject: string, seen: string, { cause, fix }: Diagnosis): Finding =>
+  problem(subject, seen, `Likely cause: ${cause}. Fix: ${fix}`);
+
+export const notChecked = (subject: string, seen: string, fix: string): Finding =>
+  unknown(subject, seen, `Fix: ${fix}`);
+
+export const restartCilium = "kubectl --namespace kube-system rollout restart daemonset cilium";

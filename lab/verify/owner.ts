@@ -1,0 +1,128 @@
+import type { ChildProcess } from "node:child_process";
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { stringify } from "yaml";
+import type { CheckResult } from "../../cli/doctor/runChecks";
+import { type Json, type JsonObject, mergeJson } from "../../config/json";
+import { run, type RunResult } from "../../config/processes";
+import { program, root } from "../../config/root";
+import type { DrillContext } from "../drills/drill";
+import { nodesDirectory } from "../realNode/node";
+import type { RealNodeStage } from "../realNode/stage";
+
+export type Context = DrillContext<RealNodeStage>;
+
+export const authorityHost = "ca.drill.test";
+const project = path.join(nodesDirectory, "project");
+
+export const homeNode = (name: string, index: number): JsonObject => ({
+  name,
+  site: "home",
+  role: "worker",
+  address: `10.250.0.${11 + index}`,
+  vmId: 2_100 + index,
+  cores: 4,
+  memoryMiB: 8_192,
+});
+
+export const stackNodes = [
+  { name: "vps-0", site: "vps", role: "controlplane", serverType: "cx43", localPathGiB: 20 },
+  homeNode("home-0", 0),
+];
+
+const sections: JsonObject = {
+  "hybrid:cluster": { name: "drill" },
+  "hybrid:network": { adminCidrs: ["203.0.113.7/32"] },
+  "hybrid:sites": {
+    vps: { location: "fsn1" },
+    home: {
+      lanCidr: "10.250.0.0/24",
+      gateway: "10.250.0.1",
+      nameservers: ["10.250.0.1"],
+      proxmox: { endpoint: "https://10.250.0.2:8006/", insecure: true, node: "pve" },
+    },
+  },
+  "hybrid:nodes": stackNodes,
+  "hybrid:certificates": {
+    email: "ops@example.org",
+    acme: { directory: `https://${authorityHost}/directory` },
+  },
+};
+
+export interface Call {
+  readonly args?: readonly string[];
+  /** Merged into the sections of the stack file. */
+  readonly changes?: JsonObject;
+  /** Receives the command when it has printed this text. */
+  readonly at?: readonly [string, (command: ChildProcess) => void];
+}
+
+/** Runs `hybrid verify` in a project whose stack has the nodes of the drill. */
+export function hybridVerify(
+  { stage }: Context,
+  { args = [], changes = {}, at }: Call,
+): Promise<RunResult> {
+  if (!existsSync(project)) {
+    mkdirSync(project);
+    symlinkSync(path.join(root, ".tools"), path.join(project, ".tools"));
+    symlinkSync(stage.kubeconfigFile, path.join(project, "kubeconfig"));
+    for (const file of ["Pulumi.yaml", "package.json"])
+      writeFileSync(path.join(project, file), "{}");
+  }
+  const config: Json = mergeJson(sections, changes);
+  writeFileSync(path.join(project, "Pulumi.drill.yaml"), stringify({ config }));
+  let command: ChildProcess | undefined;
+  return run(process.execPath, [...program("cli/main.ts"), "verify", ...args], {
+    cwd: project,
+    env: { ...process.env, HOME: project, KUBECONFIG: "" },
+    onStart: (child) => (command = child),
+    onOutput: (text) => {
+      if (at !== undefined && command !== undefined && text.includes(at[0])) at[1](command);
+    },
+  });
+}
+
+/** A line of the report: `<outcome> <check> <subject>`, and a pattern for its text and fix. */
+export type Expected = Readonly<Record<string, RegExp>>;
+
+/** Compares the exit code, and every finding that is not `ok`. */
+export async function expectReport(
+  context: Context,
+  call: Call,
+  code: number,
+  expected: Expected,
+  countOfEach = 1,
+): Promise<readonly CheckResult[]> {
+  const end = await hybridVerify(context, { ...call, args: [...(call.args ?? []), "--json"] });
+  if (end.stdout === "") throw new Error(`no report: ${end.stderr}`);
+  const { findings } = JSON.parse(end.stdout) as { findings: readonly CheckResult[] };
+  const lines = findings
+    .filter(({ outcome }) => outcome !== "ok")
+    .map(({ outcome, check, subject, seen, fix }) => {
+      const [key, text] = [`${outcome} ${check} ${subject}`, `${seen}. ${fix ?? ""}`];
+      context.measure(key, text);
+      return expected[key]?.test(text) === true ? key : `${key}: ${text}`;
+    });
+  context.check(
+    "findings that are not ok",
+    lines.toSorted(),
+    Object.keys(expected)
+      .flatMap((key) => Array.from({ length: countOfEach }, () => key))
+      .toSorted(),
+  );
+  context.check("exit code", end.code, code);
+  return findings;
+}
+
+export const only = (...checks: readonly string[]): readonly string[] =>
+  checks.flatMap((name) => ["--only", name]);
+
+/** The namespaces, classes and volumes of runs. */
+export async function leftovers({ stage }: Context): Promise<readonly string[]> {
+  const names = await stage.kubectl(
+    "get",
+    "namespaces,storageclasses,persistentvolumes",
+    "--output=name",
+  );
+  return names.split("\n").filter((name) => /hybrid-verify|^persistentvolume/.test(name));
+}

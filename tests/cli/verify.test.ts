@@ -1,0 +1,150 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { ok } from "../../cli/doctor/check";
+import { Progress } from "../../cli/shared/progress";
+import { isFirstDeployment, offerVerification } from "../../cli/up/verification";
+import { failed, notChecked } from "../../cli/verify/diagnosis";
+import { gateway } from "../../cli/verify/checks/gateway";
+import { smallMtu } from "../../cli/verify/checks/network";
+import { disposableCopy, volumes } from "../../cli/verify/checks/volumes";
+import { mtuOf } from "../../cli/verify/probes";
+import { exitCodeOfResults, reportText } from "../../cli/verify/report";
+import { timeoutOf } from "../../cli/verify/run";
+import { Sandbox } from "../../cli/verify/sandbox";
+import { ApiError, type Call, Connection } from "../../components/kubernetes/connection";
+import type { Json } from "../../config/json";
+import { parseSettings } from "../../config/stackSettings";
+import { exampleText } from "../support/examples";
+
+/* `make drill NAME=verify` runs the command on real nodes. These are the cases that they cannot show. */
+
+const settings = parseSettings(exampleText("hybrid"));
+const interruption = new AbortController().signal;
+
+function sandboxOn(answer: (call: Call) => Json): Sandbox {
+  const ask = (call: Call): Promise<Json> => Promise.resolve(call).then(answer);
+  const connection = Object.assign(new Connection("https://127.0.0.1:1", {}), { ask });
+  return new Sandbox({ connection, kubeconfig: "", timeoutSeconds: 1, interruption });
+}
+
+describe("the report", () => {
+  const passed = ["a", "b"].map((node) => ({ check: "dns", ...ok(node, "works") }));
+  const skipped = { check: "vault", ...notChecked("store", "is absent", "hybrid up") };
+  const broken = { check: "dns", ...failed("c", "fails", { cause: "a cause", fix: "a step" }) };
+
+  it("joins the nodes that passed, and prints the cause of a problem", () => {
+    expect(reportText([...passed, broken]).split("\n")).toEqual([
+      "  ok       dns  a, b  works",
+      "  PROBLEM  dns  c     fails",
+      "      Likely cause: a cause. Fix: a step",
+      "",
+      "problems found",
+    ]);
+  });
+
+  it("does not count a check that did not run as passed", () => {
+    const runs = [passed, [...passed, skipped], [skipped, broken]];
+    expect(runs.map(exitCodeOfResults)).toEqual([0, 3, 1]);
+  });
+});
+
+it("reads --timeout in seconds or minutes, and refuses other values", () => {
+  expect([undefined, "90", " 90s", "5M"].map(timeoutOf)).toEqual([180, 90, 90, 300]);
+  for (const text of ["0", "601", "-1", "1.5", "", "soon"]) {
+    expect(() => timeoutOf(text)).toThrow(`expected 1 to 600 seconds, got '${text}'`);
+  }
+});
+
+it("takes the MTU of Cilium's route, and blames its values if they exceed the stack's", () => {
+  expect(mtuOf("default via 10.244.1.9 dev eth0 mtu 1370 10.244.1.9 dev eth0", "1420")).toBe(1_370);
+  expect(smallMtu(1_370, settings).fix).toContain("sites.home.underlayMtuBytes");
+  expect(smallMtu(1_450, settings).fix).toContain("helmValues.cilium");
+});
+
+it("copies a class with its parameters, but neither as the default nor with retained volumes", () => {
+  const annotations = {
+    "storageclass.kubernetes.io/is-default-class": "true",
+    "meta.helm.sh/release-name": "csi",
+    defaultVolumeType: "local",
+  };
+  const metadata = { name: "fast", uid: "1", resourceVersion: "2", annotations };
+  const original = { metadata, parameters: { storage: "zfs" }, reclaimPolicy: "Retain" };
+  const copy = disposableCopy(original, "copy", { uid: "3" });
+  expect(copy).toMatchObject({ parameters: { storage: "zfs" }, reclaimPolicy: "Delete" });
+  expect(copy.metadata).toEqual({
+    name: "copy",
+    annotations: { defaultVolumeType: "local" },
+    ownerReferences: [{ uid: "3" }],
+  });
+});
+
+it("prints the refusal of a storage driver, with the datastore as its cause", async () => {
+  const sandbox = sandboxOn(({ path: called, query }) => {
+    if (called.endsWith("/storageclasses")) return { items: [{ metadata: { name: "proxmox" } }] };
+    const isOfClaim = query?.["fieldSelector"]?.includes("PersistentVolumeClaim") === true;
+    return { status: { phase: "Pending" }, items: isOfClaim ? [{ message: "out of space" }] : [] };
+  });
+  const probes = () => Promise.resolve({ running: [], failures: [] });
+  const [finding] = await volumes.run({ sandbox, settings, probes });
+  expect(finding?.seen).toBe("a claim gets no volume: out of space");
+  expect(finding?.fix).toContain("the datastore local-zfs is full");
+});
+
+it("removes the namespace of a killed run, but not that of a run in progress", async () => {
+  const at = (name: string, time: string) => ({
+    metadata: { name, creationTimestamp: `2026-01-01T${time}:00Z` },
+  });
+  const deleted: string[] = [];
+  await sandboxOn(({ method, path: called, query }) => {
+    if (method === "DELETE") deleted.push(called);
+    const items = [at("killed", "09:00"), at("running", "11:30")];
+    return query?.["labelSelector"] === "hybrid.cluster/verify" ? { items } : at("own", "12:00");
+  }).open();
+  expect(deleted).toEqual(["/api/v1/namespaces/killed"]);
+});
+
+it("reports a Gateway address that no node announces", async () => {
+  const home = parseSettings(exampleText("home"));
+  const sandbox = sandboxOn(({ path: called }) => {
+    if (called.includes("/leases/")) throw new ApiError(404, "NotFound", "");
+    return {};
+  });
+  const withAddress = { ...home, gateway: { ...home.gateway, address: "192.168.1.80" } };
+  const probes = () => Promise.resolve({ running: [], failures: [] });
+  expect(await gateway.run({ sandbox, settings: withAddress, probes })).toMatchObject([
+    { outcome: "problem", seen: "no node announces 192.168.1.80" },
+  ]);
+});
+
+describe("hybrid up", () => {
+  const directory = mkdtempSync(path.join(tmpdir(), "verify-"));
+  afterAll(() => {
+    rmSync(directory, { recursive: true });
+  });
+
+  const offer = async (answer: boolean | undefined): Promise<string> => {
+    let output = "";
+    const progress = new Progress({ screen: { write: (text) => (output += text) } });
+    const context = { directory, stack: "mine", settings, progress, interruption };
+    await offerVerification(
+      context,
+      answer === undefined ? undefined : () => Promise.resolve(answer),
+    );
+    return output;
+  };
+
+  it("prints the command without a terminal and after 'no', and starts it after 'yes'", async () => {
+    expect(await offer(undefined)).toContain("hybrid verify --stack mine");
+    expect(await offer(false)).toContain("hybrid verify --stack mine");
+    await expect(offer(true)).rejects.toThrow(`${directory}/kubeconfig: no such file`);
+  });
+
+  it("offers it until a deployment was complete", () => {
+    const resources = [{ type: "kubernetes:gateway.networking.k8s.io/v1:Gateway" }];
+    expect(isFirstDeployment(directory, { deployment: { resources } })).toBe(true);
+    writeFileSync(path.join(directory, "kubeconfig"), "");
+    expect(isFirstDeployment(directory, { deployment: {} })).toBe(true);
+    expect(isFirstDeployment(directory, { deployment: { resources } })).toBe(false);
+  });
+});
