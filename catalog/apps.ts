@@ -19,6 +19,8 @@ export function readyMadeApp(use: FirstName, facts: AppFacts): ReadyMadeApp {
     smtp: false,
     sharedStorage: false,
     inferenceHostname: undefined,
+    hasModelKeys: false,
+    homeNetwork: undefined,
     siblings: [],
     ...facts,
   });

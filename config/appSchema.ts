@@ -35,8 +35,9 @@ const secret = z.union(
     z.strictObject({ vault: z.string().regex(/^(?!\.\.|\.$)[A-Za-z0-9._/#-]{1,253}$/) }),
     z.strictObject({ app: dnsLabel, secret: variableName }),
     z.strictObject({ bcrypt: variableName }),
+    z.strictObject({ inference: z.literal("client") }),
   ],
-  "{generate: <length from 16 to 128>}, {config: <key>}, {vault: <key>}, {app: <name>, secret: <variable>} or {bcrypt: <variable>}",
+  "{generate: <length from 16 to 128>}, {config: <key>}, {vault: <key>}, {app: <name>, secret: <variable>}, {bcrypt: <variable>} or {inference: client}",
 );
 const secrets = z.record(variableName.max(253), secret);
 
@@ -219,7 +220,7 @@ const entry = z.strictObject({
   secrets: secrets
     .optional()
     .describe(
-      "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `hybrid secret set apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault. `{app: db, secret: PASSWORD}` is a secret of another application. `{bcrypt: PASSWORD}` is the hash of a generated secret.",
+      "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `hybrid secret set apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault. `{app: db, secret: PASSWORD}` is a secret of another application. `{bcrypt: PASSWORD}` is the hash of a generated secret. `{inference: client}` is a key for the models of `hybrid:inference`.",
     ),
   files: z
     .record(containerPath, fileContent)

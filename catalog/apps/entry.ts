@@ -65,6 +65,10 @@ export interface EntryFacts extends AppFacts {
   readonly sharedStorage: boolean;
   /** `hybrid:inference.hostname`. */
   readonly inferenceHostname: string | undefined;
+  /** Whether the models of `inferenceHostname` accept `{inference: client}`. */
+  readonly hasModelKeys: boolean;
+  /** `hybrid:sites.home.lanCidr`. */
+  readonly homeNetwork: string | undefined;
   readonly siblings: readonly Sibling[];
 }
 

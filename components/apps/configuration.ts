@@ -2,11 +2,12 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { templatesName } from "../../config/planning/appNames";
 import type { App } from "../../config/planning/apps";
-import { secretsOf } from "../../config/planning/appSecrets";
+import { modelKeySecret, secretsOf } from "../../config/planning/appSecrets";
 import type { Settings } from "../../config/schema";
 import { smtpPasswordKey, smtpSecret } from "../../config/smtp";
 import { fullKey } from "../../config/stackKeys";
 import { PlannedResource } from "../features/plannedResource";
+import { createModelKey } from "../inference/clientSecrets";
 import { configHashKey, openDigest } from "../platform/storageSecrets";
 import { createServiceSecret } from "../secrets/serviceSecret";
 import { fileKey, filesName, programSecret, pullSecret } from "./names";
@@ -72,6 +73,8 @@ export function appConfiguration(
       createServiceSecret(`${name}-vault`, { ...secret, secretClass: "apiKey" }, opts),
     );
   }
+  const readsModelKey = secretsOf(app).some(({ source }) => "inference" in source);
+  if (readsModelKey) resources.push(createModelKey(`${name}-model-key`, app.name, refresh, opts));
 
   const { extension = {} } = app;
   if (Object.values(extension.secrets ?? {}).includes(smtpSecret)) {
@@ -85,6 +88,7 @@ export function appConfiguration(
   }
   const reloaded = new Set([
     ...(readsVault ? [app.name] : []),
+    ...(readsModelKey ? [modelKeySecret.name] : []),
     ...[extension, extension.proxy].flatMap((one) =>
       Object.values(one?.secrets ?? {}).map((ref) => ref.name),
     ),
@@ -102,8 +106,8 @@ export function appConfiguration(
         ? { [configHashKey]: openDigest(content) }
         : {},
     workloadAnnotations: {
-      // The owner fills the entry in Vault after the run, which must not wait for the pods.
-      ...(readsVault && { "pulumi.com/skipAwait": "true" }),
+      // The owner fills the entry in Vault, or unseals it, after the run, which must not wait for the pods.
+      ...((readsVault || readsModelKey) && { "pulumi.com/skipAwait": "true" }),
       ...(reloaded.size > 0 && { "secret.reloader.stakater.com/reload": [...reloaded].join(",") }),
     },
   };

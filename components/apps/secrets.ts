@@ -57,7 +57,7 @@ export function secretValues(
     if ("generate" in source) return passwords.get(variable)?.result;
     if ("bcrypt" in source) return passwords.get(source.bcrypt)?.bcryptHash;
     if ("config" in source) return configSecret(source.config);
-    if ("vault" in source) return undefined;
+    if ("vault" in source || "inference" in source) return undefined;
     return pulumi.secret(secretOfApp(sources, source.app, source.secret));
   };
   const known = all.flatMap((secret) => {

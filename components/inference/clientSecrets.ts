@@ -1,6 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { modelKeySecret } from "../../config/planning/appSecrets";
 import type { Settings } from "../../config/schema";
-import { createGeneratedSecret, createServiceSecret } from "../secrets/serviceSecret";
+import { operatorObject } from "../platform/operatorObject";
+import {
+  createGeneratedSecret,
+  createServiceSecret,
+  externalSecretsApi,
+  externalSecretSpec,
+} from "../secrets/serviceSecret";
 import { defaultKeyNames, inferenceNamespace, keySecrets, oauth2Secret } from "./names";
 import type { Proxy } from "./proxyFiles";
 
@@ -32,5 +39,35 @@ export function createClientSecrets(
       { ...shared, service: keySecrets[role], secretKey: defaultKeyNames[role] },
       opts,
     ),
+  );
+}
+
+/** Copies the generated client key, and no other, into the namespace of an application. */
+export function createModelKey(
+  name: string,
+  namespace: string,
+  refresh: Settings["vault"]["refresh"],
+  opts: pulumi.CustomResourceOptions,
+): pulumi.Resource {
+  const service = modelKeySecret.name;
+  const { dataFrom: _all, ...spec } = externalSecretSpec({
+    service,
+    namespace,
+    secretClass: "apiKey",
+    refresh,
+  });
+  const remoteRef = { key: keySecrets.client, property: defaultKeyNames.client };
+  const data = [{ secretKey: modelKeySecret.key, remoteRef }];
+  return operatorObject(
+    name,
+    {
+      apiVersion: externalSecretsApi,
+      kind: "ExternalSecret",
+      name: service,
+      namespace,
+      spec: { ...spec, data },
+      awaited: undefined,
+    },
+    opts,
   );
 }

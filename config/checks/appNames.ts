@@ -1,7 +1,7 @@
 import { containersOf } from "../planning/appContainers";
 import { fileKey, filesName, templatesName, volumeName } from "../planning/appNames";
 import type { App } from "../planning/apps";
-import { secretsOf } from "../planning/appSecrets";
+import { isFromVault, secretsOf } from "../planning/appSecrets";
 import { type Problem, formatValue } from "../problem";
 import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
@@ -57,7 +57,7 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
 
 /** Whether the program creates a Secret for variables. */
 const hasOwnSecret = (app: App): boolean =>
-  secretsOf(app).some(({ source }) => !("vault" in source));
+  secretsOf(app).some(({ source }) => !isFromVault(source));
 
 /** Resources whose names can equal those of an application with a longer name. */
 function resourcesOf(app: App, hasBackups: boolean): readonly string[] {

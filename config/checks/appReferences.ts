@@ -1,6 +1,6 @@
 import { containersOf } from "../planning/appContainers";
 import type { App } from "../planning/apps";
-import { secretsOf } from "../planning/appSecrets";
+import { isFromVault, secretsOf } from "../planning/appSecrets";
 import {
   builtInVariables,
   referencesIn,
@@ -56,7 +56,7 @@ function secretProblems(
     }
     const owner = all.find((other) => other.app.name === source.app)?.app;
     const offered = secretsOf(owner ?? {})
-      .filter((one) => !("vault" in one.source || "app" in one.source))
+      .filter((one) => !(isFromVault(one.source) || "app" in one.source))
       .map((one) => one.variable);
     if (owner === undefined || offered.includes(source.secret)) return [];
     return refuse(
@@ -122,11 +122,26 @@ function fileProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   ];
 }
 
+const modelKeyProblems = ({ path, app }: AppEntry<App>): readonly Problem[] =>
+  secretsOf(app)
+    .filter(({ source }) => "inference" in source)
+    .map(({ path: key }) =>
+      appProblem(
+        path,
+        key,
+        "expected hybrid:inference with a proxy that checks keys, got none",
+        "set the key with {config: <key>}",
+      ),
+    );
+
 /** Checks what secrets, variables and templates refer to. */
 export const appReferences: Check = (settings) => {
   const entries = completeAppsOf(settings);
   const names = appsOf(settings).map(({ app }) => app.name);
+  const { hostname, proxy } = settings.inference ?? {};
+  const hasModelKeys = hostname !== undefined && proxy?.kind !== "oauth2-proxy";
   return entries.flatMap((entry) => [
+    ...(hasModelKeys ? [] : modelKeyProblems(entry)),
     ...secretProblems(entry, entries, names),
     ...variableProblems(entry),
     ...fileProblems(entry),

@@ -13,9 +13,17 @@ export interface AppSecret {
   readonly key: string;
 }
 
+/** Has the key of `{inference: client}`. The Secret of an application's own entry in Vault has no dot in its name. */
+export const modelKeySecret = { name: "inference.client", key: "key" } as const;
+
+/** Whether External Secrets creates the value. The program never sees it. */
+export const isFromVault = (source: SecretSource): boolean =>
+  "vault" in source || "inference" in source;
+
 /** Containers can give one name to different values, so only the keys of the main container are its variables. */
 export function secretKey(variable: string, source: SecretSource, isOfMain: boolean): string {
   if ("vault" in source) return source.vault;
+  if ("inference" in source) return modelKeySecret.key;
   if (isOfMain) return variable;
   if ("generate" in source) return `generated.${variable}`;
   if ("config" in source) return `config.${source.config}`;

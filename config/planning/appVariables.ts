@@ -1,7 +1,7 @@
 import { type AppContainer, cacheVariables, isSetupStep, mainContainerOf } from "./appContainers";
 import { programSecret } from "./appNames";
 import type { App } from "./apps";
-import { secretKey } from "./appSecrets";
+import { modelKeySecret, secretKey } from "./appSecrets";
 
 /*
  * Kubernetes replaces `$(NAME)` in `env`, `command` and `args` when it starts a container, so a secret within a
@@ -37,7 +37,8 @@ const ownVariables = (app: App, { role, env, secrets = {} }: AppContainer): read
   ...Object.entries(secrets).map(([name, source]) => ({
     name,
     secret: {
-      name: "vault" in source ? app.name : programSecret,
+      name:
+        "vault" in source ? app.name : "inference" in source ? modelKeySecret.name : programSecret,
       key: secretKey(name, source, role === "main"),
     },
   })),

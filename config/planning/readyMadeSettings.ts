@@ -58,6 +58,8 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
     smtp: valueAt(cluster, "smtp") !== undefined,
     sharedStorage: valueAt(cluster, "sharedStorage") !== undefined,
     inferenceHostname: textOf(valueAt(cluster, "inference", "hostname")),
+    hasModelKeys: valueAt(cluster, "inference", "proxy", "kind") !== "oauth2-proxy",
+    homeNetwork: textOf(valueAt(cluster, "sites", "home", "lanCidr")),
     siblings: listOf(valueAt(cluster, "apps"))
       .filter((other) => entryOf(other) !== undefined)
       .map((other) => identityOf(mapOf(other)))

@@ -1,0 +1,81 @@
+import type { ReadyMade } from "./entry";
+import { namesOf } from "./modelApi";
+import { searxngUrl } from "./searxng";
+
+/*
+ * The queue needs Firecrawl's own image of PostgreSQL, with its tables and pg_cron. It holds only running crawls, so
+ * it is in the pod and has no volume. That image and the browser's have no versions: the digests belong to the API's.
+ */
+
+const browser = {
+  name: "browser",
+  image:
+    "ghcr.io/firecrawl/playwright-service:latest@sha256:df1a393ce8bfc3801570a826a9b0dcc400ae48789adb4a0ad9d6cbf0229b059b",
+  env: { PORT: "3000", MAX_CONCURRENT_PAGES: "4", HOME: "/tmp" },
+  port: 3000,
+  sidecar: true,
+  memoryMiB: 512,
+  memoryLimitMiB: 4096,
+};
+
+const queue = {
+  name: "queue",
+  image:
+    "ghcr.io/firecrawl/nuq-postgres:latest@sha256:9b638af78d99873bc0ba2b57c9cbcd01df6ce96efeaa72d36cfbe0f76521e8fc",
+  // The user does not own the image's directory on every runtime, and initdb changes its mode.
+  env: { POSTGRES_PASSWORD: "$(QUEUE_PASSWORD)", PGDATA: "/tmp/queue" },
+  user: 999,
+  // The server listens on TCP only after it has created the tables.
+  port: 5432,
+  sidecar: true,
+  memoryMiB: 256,
+  memoryLimitMiB: 1024,
+};
+
+const broker = {
+  name: "broker",
+  image: "docker.io/library/rabbitmq:3.13.7",
+  user: 999,
+  port: 5672,
+  sidecar: true,
+  memoryMiB: 256,
+  memoryLimitMiB: 1024,
+};
+
+export const firecrawl: ReadyMade = {
+  title: "Firecrawl",
+  purpose: "API that turns web pages into Markdown",
+  repositories: ["ghcr.io/firecrawl/firecrawl"],
+  openToStrangers: "fetch any page from your address",
+  settings(facts) {
+    const search = searxngUrl(facts);
+    return {
+      image: "ghcr.io/firecrawl/firecrawl:2.11.408",
+      site: "home",
+      port: 3002,
+      command: ["node", "dist/src/harness.js", "--start-docker"],
+      cache: "valkey",
+      env: {
+        HOST: "0.0.0.0",
+        PORT: "3002",
+        ENV: "local",
+        USE_DB_AUTHENTICATION: "false",
+        REDIS_RATE_LIMIT_URL: "$(REDIS_URL)",
+        PLAYWRIGHT_MICROSERVICE_URL: "http://127.0.0.1:3000/scrape",
+        NUQ_DATABASE_URL: "postgresql://postgres:$(QUEUE_PASSWORD)@127.0.0.1:5432/postgres",
+        // RabbitMQ accepts its default user on the loopback address only.
+        NUQ_RABBITMQ_URL: "amqp://127.0.0.1:5672",
+        NUQ_WORKER_COUNT: "2",
+        HARNESS_STARTUP_TIMEOUT_MS: "240000",
+        ...(search !== undefined && { SEARXNG_ENDPOINT: search }),
+      },
+      // The second is part of the path of its administration pages.
+      secrets: { QUEUE_PASSWORD: { generate: 32 }, BULL_AUTH_KEY: { generate: 32 } },
+      containers: [queue, broker, browser],
+      calls: namesOf(facts, "searxng"),
+      user: 1000,
+      memoryMiB: 2048,
+      memoryLimitMiB: 8192,
+    };
+  },
+};

@@ -1,0 +1,93 @@
+import type { ReadyMade } from "./entry";
+
+const port = 2283;
+const administrator = "admin@example.com";
+const configFile = "/etc/immich/config.json";
+
+/** Its first visitor would become the administrator. The image has Node.js in every version. */
+const createAdministrator = `node --input-type=module -e '
+const api = "http://127.0.0.1:${port}/api";
+const call = async (path, options) => {
+  const response = await fetch(api + path, options);
+  if (!response.ok) throw new Error(path + ": " + response.status);
+  return response.json();
+};
+if (!(await call("/server/config")).isInitialized) {
+  const { ADMIN_EMAIL: email, ADMIN_PASSWORD: password } = process.env;
+  const body = JSON.stringify({ email, password, name: "Administrator" });
+  await call("/auth/admin-sign-up", { method: "POST", headers: { "content-type": "application/json" }, body });
+}'`;
+
+/** No variable configures the login. With this file, the page of the settings is read-only. */
+const withLogin = JSON.stringify({
+  server: { externalDomain: "$(HYBRID_URL|json)" },
+  oauth: {
+    enabled: true,
+    autoRegister: true,
+    issuerUrl: "$(OIDC_ISSUER|json)",
+    clientId: "$(OIDC_CLIENT_ID|json)",
+    clientSecret: "$(OIDC_CLIENT_SECRET|json)",
+    scope: "$(OIDC_SCOPES|json)",
+    roleClaim: "roles",
+  },
+});
+
+export const immich: ReadyMade = {
+  title: "Immich",
+  purpose: "photos and videos",
+  repositories: ["ghcr.io/immich-app/immich-server", "ghcr.io/immich-app/immich-machine-learning"],
+  // It uses pgvector where VectorChord is absent, so the standard image is enough.
+  database: {
+    site: "home",
+    extensions: ["vector", "cube", "earthdistance"],
+    memoryMiB: 1024,
+    sizeGiB: 20,
+  },
+  login: {
+    mode: "oidc",
+    redirects: ["/auth/login", "/user-settings", "app.immich:///oauth-callback"],
+  },
+  firstLogin: {
+    user: administrator,
+    secret: "ADMIN_PASSWORD",
+    note: "Change the address and the password in the account settings.",
+  },
+  settings: ({ login, files }) => ({
+    image: "ghcr.io/immich-app/immich-server:v3.1.0",
+    site: "home",
+    port,
+    cache: "valkey",
+    env: {
+      DB_URL: "$(DATABASE_URL)",
+      DB_VECTOR_EXTENSION: "pgvector",
+      REDIS_HOSTNAME: "$(REDIS_HOST)",
+      IMMICH_MACHINE_LEARNING_URL: "http://127.0.0.1:3003",
+      IMMICH_TRUSTED_PROXIES: "$(HYBRID_PROXY_CIDR)",
+      ADMIN_EMAIL: administrator,
+      ...((login || files.includes(configFile)) && { IMMICH_CONFIG_FILE: configFile }),
+    },
+    secrets: { ADMIN_PASSWORD: { generate: 24 } },
+    ...(login && { templates: { [configFile]: withLogin } }),
+    containers: [
+      {
+        name: "machine-learning",
+        image: "ghcr.io/immich-app/immich-machine-learning:v3.1.0",
+        env: { IMMICH_HOST: "127.0.0.1", HOME: "/cache" },
+        mounts: ["/cache"],
+        memoryMiB: 512,
+        memoryLimitMiB: 4096,
+      },
+    ],
+    setup: [
+      { name: "administrator", when: "beforeRoute", script: createAdministrator, mounts: [] },
+    ],
+    volumes: { "/data": 200, "/cache": 10 },
+    skipBackup: ["/cache"],
+    user: 1000,
+    memoryMiB: 1536,
+    memoryLimitMiB: 4096,
+    // The first start imports the names of places.
+    startSeconds: 900,
+    health: "/api/server/ping",
+  }),
+};

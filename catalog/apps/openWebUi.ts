@@ -1,0 +1,91 @@
+import { type EntryFacts, type ReadyMade, siblingOf } from "./entry";
+import { clusterModels, namesOf } from "./modelApi";
+import { searxngUrl } from "./searxng";
+
+const data = "/app/backend/data";
+const administrator = "admin@localhost";
+
+const loginVariables = {
+  ENABLE_OAUTH_SIGNUP: "true",
+  OPENID_PROVIDER_URL: "$(OIDC_DISCOVERY_URL)",
+  OPENID_REDIRECT_URI: "$(OIDC_REDIRECT_URI)",
+  OAUTH_CLIENT_ID: "$(OIDC_CLIENT_ID)",
+  OAUTH_CLIENT_SECRET: "$(OIDC_CLIENT_SECRET)",
+  OAUTH_SCOPES: "$(OIDC_SCOPES)",
+  OAUTH_CODE_CHALLENGE_METHOD: "S256",
+  ENABLE_OAUTH_ROLE_MANAGEMENT: "true",
+  OAUTH_ROLES_CLAIM: "$(OIDC_GROUPS_CLAIM)",
+  OAUTH_ALLOWED_ROLES: "$(OIDC_ALLOWED_GROUPS)",
+  OAUTH_ADMIN_ROLES: "$(OIDC_ADMIN_GROUP)",
+};
+
+function webVariables(facts: EntryFacts): Record<string, string> {
+  const search = searxngUrl(facts);
+  const crawler = siblingOf(facts, "firecrawl")?.name;
+  return {
+    ...(search !== undefined && {
+      ENABLE_WEB_SEARCH: "true",
+      WEB_SEARCH_ENGINE: "searxng",
+      SEARXNG_QUERY_URL: `${search}/search`,
+    }),
+    ...(crawler !== undefined && {
+      WEB_LOADER_ENGINE: "firecrawl",
+      FIRECRAWL_API_BASE_URL: `http://${crawler}.${crawler}`,
+    }),
+  };
+}
+
+export const openWebUi: ReadyMade = {
+  title: "Open WebUI",
+  purpose: "chat with language models",
+  repositories: ["ghcr.io/open-webui/open-webui", "docker.io/openwebui/open-webui"],
+  database: { extensions: ["vector"] },
+  isDatabaseOptional: true,
+  hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),
+  login: { mode: "oidc", redirects: ["/oauth/oidc/login/callback"] },
+  firstLogin: { user: administrator, secret: "WEBUI_ADMIN_PASSWORD" },
+  settings(facts) {
+    const { database, login, hostname, variables } = facts;
+    const models = clusterModels(facts, "OPENAI_API_BASE_URL", "OPENAI_API_KEY");
+    return {
+      image: "ghcr.io/open-webui/open-webui:v0.11.0",
+      site: "home",
+      port: 8080,
+      env: {
+        WEBUI_URL: "$(HYBRID_URL)",
+        // The first account is the administrator, whatever `ENABLE_SIGNUP` is. This creates it before the port opens.
+        WEBUI_ADMIN_EMAIL: administrator,
+        ENABLE_SIGNUP: "false",
+        ...(hostname !== undefined && {
+          CORS_ALLOW_ORIGIN: [facts.own["hostname"]]
+            .flat()
+            .map((name) => `https://${String(name)}`)
+            .join(";"),
+          WEBUI_SESSION_COOKIE_SECURE: "true",
+        }),
+        ENABLE_OLLAMA_API: String(variables.some((name) => name.startsWith("OLLAMA_BASE_URL"))),
+        // The image's is that of root.
+        HOME: data,
+        ...(database && { VECTOR_DB: "pgvector", PGVECTOR_CREATE_EXTENSION: "false" }),
+        ...models.env,
+        ...webVariables(facts),
+        ...(login && loginVariables),
+      },
+      secrets: {
+        WEBUI_SECRET_KEY: { generate: 48 },
+        WEBUI_ADMIN_PASSWORD: { generate: 24 },
+        // Firecrawl ignores it, but an empty key is an invalid header.
+        ...(siblingOf(facts, "firecrawl") && { FIRECRAWL_API_KEY: { generate: 16 } }),
+        ...models.secrets,
+      },
+      calls: namesOf(facts, "searxng", "firecrawl", "litellm", "mcpo"),
+      volumes: { [data]: 10 },
+      user: 1000,
+      memoryMiB: 1024,
+      memoryLimitMiB: 4096,
+      // The first start downloads the model for embeddings.
+      startSeconds: 900,
+      health: "/health",
+    };
+  },
+};

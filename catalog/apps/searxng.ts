@@ -1,0 +1,38 @@
+import { type EntryFacts, type ReadyMade, siblingOf } from "./entry";
+
+const port = 8080;
+
+/** Open WebUI and Firecrawl ask for JSON, which the default settings refuse. */
+const settingsFile = `use_default_settings: true
+server:
+  image_proxy: true
+search:
+  formats: [html, json]
+`;
+
+/** Its URL for another application. Port 80 may have the proxy of the login. */
+export function searxngUrl(facts: EntryFacts): string | undefined {
+  const name = siblingOf(facts, "searxng")?.name;
+  return name === undefined ? undefined : `http://${name}.${name}:${port}`;
+}
+
+export const searxng: ReadyMade = {
+  title: "SearXNG",
+  purpose: "metasearch engine",
+  repositories: ["docker.io/searxng/searxng", "ghcr.io/searxng/searxng"],
+  login: "proxy",
+  openToStrangers: "search through it, until the search engines block your address",
+  settings: () => ({
+    image: "docker.io/searxng/searxng:2026.8.29-d226b78bc",
+    site: "home",
+    port,
+    ports: [{ port }],
+    env: { SEARXNG_BASE_URL: "$(HYBRID_URL)/", GRANIAN_HOST: "0.0.0.0" },
+    secrets: { SEARXNG_SECRET: { generate: 48 } },
+    files: { "/etc/searxng/settings.yml": settingsFile },
+    user: 977,
+    memoryMiB: 256,
+    memoryLimitMiB: 1024,
+    health: "/healthz",
+  }),
+};
