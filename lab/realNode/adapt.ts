@@ -9,7 +9,7 @@ import {
   textAt,
   valueAt,
 } from "../../config/json";
-import type { Authority } from "../../simulation/certificates";
+import { type Authority, selfSigned } from "../../simulation/certificates";
 import { type ApiObject, described, referenceTo } from "../kubernetes/apiObject";
 import { fullName } from "./images";
 import { provisioner, storageClass } from "./volumes";
@@ -19,7 +19,7 @@ import { provisioner, storageClass } from "./volumes";
 export interface Adaptation {
   /** Names of the assembled images. */
   readonly images: readonly string[];
-  /** Signs in place of every issuer. */
+  /** Signs in place of every issuer that is not self-signed. */
   readonly authority: Pick<Authority, "sign" | "certificatePem">;
   /** The entries of Vault that ExternalSecrets read, by name. */
   readonly vault?: Readonly<Record<string, Readonly<Record<string, string>>>> | undefined;
@@ -87,24 +87,30 @@ function externalSecret(object: ApiObject, owner: string, { vault = {} }: Adapta
 }
 
 /** The Secret that cert-manager would create. */
-async function certificate(object: ApiObject, { authority }: Adaptation): Promise<ApiObject> {
+async function certificate(object: ApiObject, { authority }: Adaptation, all: readonly JsonObject[]): Promise<ApiObject> {
   const spec = objectAt(object, "spec");
   const names = [spec["dnsNames"] ?? [], spec["ipAddresses"] ?? []].flat() as string[];
   const subject = `CN=${textAt(spec, "commonName") || object.metadata.name}`;
-  const { certificatePem, privateKeyPem } = await authority.sign({ subject, names });
+  const isSelfSigned = all.some(
+    (one) =>
+      textAt(one, "metadata", "name") === textAt(spec, "issuerRef", "name") &&
+      valueAt(one, "spec", "selfSigned") !== undefined,
+  );
+  const request = { subject, names };
+  const { certificatePem, privateKeyPem } = await (isSelfSigned ? selfSigned(request) : authority.sign(request));
   return secretFor(object, textAt(spec, "secretName"), "kubernetes.io/tls", {
     "tls.crt": certificatePem,
     "tls.key": privateKeyPem,
-    "ca.crt": authority.certificatePem,
+    "ca.crt": isSelfSigned ? certificatePem : authority.certificatePem,
   });
 }
 
-async function adaptOne(object: ApiObject, adaptation: Adaptation): Promise<readonly ApiObject[]> {
+async function adaptOne(object: ApiObject, adaptation: Adaptation, all: readonly JsonObject[]): Promise<readonly ApiObject[]> {
   const { apiVersion, kind, spec } = object;
   const owner = described(referenceTo(object));
   if (absentGroups.test(apiVersion)) {
     if (kind === "ExternalSecret") return [externalSecret(object, owner, adaptation)];
-    return kind === "Certificate" ? [await certificate(object, adaptation)] : [];
+    return kind === "Certificate" ? [await certificate(object, adaptation, all)] : [];
   }
   if (kind === "StorageClass") {
     return [{ ...object, provisioner, volumeBindingMode: storageClass.volumeBindingMode }];
@@ -123,5 +129,5 @@ export async function adapt(
   objects: readonly JsonObject[],
   adaptation: Adaptation,
 ): Promise<readonly ApiObject[]> {
-  return (await Promise.all(objects.map((one) => adaptOne(one as ApiObject, adaptation)))).flat();
+  return (await Promise.all(objects.map((one) => adaptOne(one as ApiObject, adaptation, objects)))).flat();
 }

@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { type JsonObject, textAt } from "../../config/json";
 import { settings } from "../../tests/support/settings";
 import { renderApps } from "../daemons/renderedApp";
@@ -76,6 +77,17 @@ it("signs the names of a Certificate, and leaves out its Issuer", async () => {
       stringData: { "tls.crt": JSON.stringify(request), "tls.key": "key", "ca.crt": "ca" },
     },
   ]);
+});
+
+it("signs a Certificate with its own key if its Issuer is self-signed", async () => {
+  const spec = { secretName: "tls", issuerRef: { name: "one" } };
+  const objects = [
+    object("cert-manager.io/v1", "Issuer", { selfSigned: {} }),
+    object("cert-manager.io/v1", "Certificate", spec),
+  ];
+  const [secret] = await adapt(objects, adaptation);
+  const certificate = new X509Certificate(textAt(secret, "stringData", "tls.crt"));
+  expect(certificate.verify(certificate.publicKey)).toBe(true);
 });
 
 it("copies only the named keys of an ExternalSecret, with its type and labels", async () => {
