@@ -24,28 +24,36 @@ const usages = [x509.ExtendedKeyUsage.clientAuth, x509.ExtendedKeyUsage.serverAu
 function contentOf(names: readonly string[]) {
   const now = Date.now();
   return {
-      notBefore: new Date(now - clockSkewMilliseconds),
-      notAfter: new Date(now + lifetimeMilliseconds),
-      extensions: [
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-        new x509.ExtendedKeyUsageExtension(names.length > 0 ? usages : usages.slice(0, 1)),
-        ...(names.length > 0
-          ? [
-              new x509.SubjectAlternativeNameExtension(
-                names.map((value) => ({ type: isIP(value) ? ("ip" as const) : "dns", value })),
-              ),
-            ]
-          : []),
-      ],
+    notBefore: new Date(now - clockSkewMilliseconds),
+    notAfter: new Date(now + lifetimeMilliseconds),
+    extensions: [
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+      new x509.ExtendedKeyUsageExtension(names.length > 0 ? usages : usages.slice(0, 1)),
+      ...(names.length > 0
+        ? [
+            new x509.SubjectAlternativeNameExtension(
+              names.map((value) => ({ type: isIP(value) ? ("ip" as const) : "dns", value })),
+            ),
+          ]
+        : []),
+    ],
   };
 }
 
 /** A certificate that is signed with its own key. */
-export async function selfSigned({ subject, names = [] }: CertificateRequest): Promise<SignedCertificate> {
+export async function selfSigned({
+  subject,
+  names = [],
+}: CertificateRequest): Promise<SignedCertificate> {
   x509.cryptoProvider.set(webcrypto);
   const keys = await webcrypto.subtle.generateKey(ecdsa, true, ["sign", "verify"]);
   const privateKey = await webcrypto.subtle.exportKey("pkcs8", keys.privateKey);
-  const certificate = await x509.X509CertificateGenerator.createSelfSigned({ ...contentOf(names), name: subject, keys, signingAlgorithm: ecdsa });
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    ...contentOf(names),
+    name: subject,
+    keys,
+    signingAlgorithm: ecdsa,
+  });
   return {
     certificatePem: certificate.toString("pem"),
     privateKeyPem: x509.PemConverter.encode(privateKey, "PRIVATE KEY"),
@@ -87,7 +95,13 @@ export class Authority {
     const issuer = new x509.X509Certificate(this.certificatePem);
     const { signingKey, signingAlgorithm } = await createSigner(this.privateKeyPem);
     const certificate = await x509.X509CertificateGenerator.create({
-      ...contentOf(names), subject, issuer: issuer.subject, publicKey, signingKey, signingAlgorithm });
+      ...contentOf(names),
+      subject,
+      issuer: issuer.subject,
+      publicKey,
+      signingKey,
+      signingAlgorithm,
+    });
     return certificate.toString("pem");
   }
 }

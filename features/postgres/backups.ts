@@ -7,7 +7,7 @@ import {
   type PlannedSecret,
 } from "../../config/features/plan";
 import { archiverSize } from "./chart";
-import { cnpgApi, namespace } from "./databases";
+import { cnpgApi, majorVersionOf, namespace } from "./databases";
 
 export const barmanApi = "barmancloud.cnpg.io/v1";
 export const pluginName = "barman-cloud.cloudnative-pg.io";
@@ -19,12 +19,21 @@ export const bucketSecret: PlannedSecret = {
   keys: { accessKeyId: "backupAccessKeyId", secretKey: "backupSecretKey" },
 };
 
-/** The entry of `plugins` in a cluster. Its backups are in the folder of its name. */
-export const archiver = {
+interface Archived {
+  readonly name: string;
+  readonly image: string;
+}
+
+/** The folder of a cluster's backups. After a major upgrade, WAL segments reuse the names of earlier ones. */
+export const folderOf = ({ name, image }: Archived): string =>
+  `${name}-pg${String(majorVersionOf(image))}`;
+
+/** The entry of `plugins` in a cluster. */
+export const archiverOf = (cluster: Archived) => ({
   name: pluginName,
   isWALArchiver: true,
-  parameters: { barmanObjectName: storeName },
-} as const;
+  parameters: { barmanObjectName: storeName, serverName: folderOf(cluster) },
+});
 
 /** How to reach the bucket. Without a retention policy, the plugin deletes nothing there. */
 export function storeSpec({ bucket, prefix, endpoint, region }: BucketSettings) {
@@ -81,11 +90,11 @@ export const baseBackup = (cluster: string, name: string): PlannedObject => ({
   spec: baseBackupSpec(cluster),
 });
 
-export const plannedBackup = (cluster: string, bucket?: BucketSettings): PlannedBackup => ({
-  name: `base backups of ${cluster}`,
+export const plannedBackup = (cluster: Archived, bucket?: BucketSettings): PlannedBackup => ({
+  name: `base backups of ${cluster.name}`,
   path: "postgres.backup",
   bucket,
-  pattern: `/${cluster}/base/*/data.tar.gz`,
+  pattern: `/${folderOf(cluster)}/base/*/data.tar.gz`,
   command: "hybrid feature postgres backup",
 });
 

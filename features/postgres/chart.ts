@@ -5,6 +5,10 @@ export const images = {
   postgres: "ghcr.io/cloudnative-pg/postgresql:18.7-standard-trixie",
 } as const;
 
+/** Newer than the chart's. With 1.30.0, a failover can stall, and a backup that is added later crashes the primary. */
+// renovate: datasource=docker depName=ghcr.io/cloudnative-pg/cloudnative-pg
+export const operatorVersion = "1.30.2";
+
 /** A failover needs a running operator, so one must survive the loss of the primary's node. */
 const redundant = {
   replicas: { path: "replicaCount", default: 1, count: 2 },
@@ -26,7 +30,7 @@ export const cloudNativePg = {
   source: "0.29.0, cloudnative-pg.github.io/charts",
   nextVersion: {
     needs:
-      "The same operator in tools/controllers, and `make drill NAME=postgres`. A new operator restarts every instance.",
+      "The chart's operator in tools/controllers, a patch release of it in `operatorVersion` and tools/cloudnative-pg, and `make drill NAME=postgres`. A new operator restarts every instance.",
   },
   release: "cloudnative-pg",
   chart: "cloudnative-pg",

@@ -7,7 +7,7 @@ import { type Database, appDatabases, majorVersionOf } from "./databases";
 import type { Postgres } from "./schema";
 
 const instanceKeys = ["image", "libraries", "memoryMiB", "sizeGiB"] as const;
-const oldestMajorVersion = 14;
+const oldestMajorVersion = 15;
 
 const sharedProblems = (database: Database): readonly Problem[] =>
   instanceKeys
@@ -18,28 +18,45 @@ const sharedProblems = (database: Database): readonly Problem[] =>
       ...removalFix(`${database.path}.${key}`),
     }));
 
-function instanceProblems({ path, image }: Database, hasHome: boolean): readonly Problem[] {
-  const problems: Problem[] = [];
-  if (!hasHome) {
-    const message = `expected a home node that runs workloads, got none; without this key, the database is in the shared cluster`;
-    problems.push({ path: `${path}.site`, message, ...removalFix(`${path}.site`) });
-  }
-  if (image !== undefined && (majorVersionOf(image) ?? 0) < oldestMajorVersion) {
-    problems.push({
-      path: `${path}.image`,
+function imageProblems(parent: string, image: string | undefined): readonly Problem[] {
+  if (image === undefined || (majorVersionOf(image) ?? 0) >= oldestMajorVersion) return [];
+  return [
+    {
+      path: `${parent}.image`,
       message: `expected a tag that begins with a version of PostgreSQL from ${oldestMajorVersion} on, got ${formatValue(image)}`,
       ...textFix("use an image for CloudNativePG (docs/postgres.md#an-instance-at-home)"),
-    });
-  }
-  return problems;
+    },
+  ];
 }
 
+const homeProblem = ({ path }: Database): Problem => ({
+  path: `${path}.site`,
+  message: `expected a home node that runs workloads, got none; without this key, the database is in the shared cluster`,
+  ...removalFix(`${path}.site`),
+});
+
+const upgradeWarning: Problem = {
+  path: "postgres.majorUpgrade",
+  message: "allows a major upgrade of every cluster; it is needed for one run only",
+  ...removalFix("postgres.majorUpgrade"),
+  isWarning: true,
+};
+
 export function checkPostgres(
-  _: ValidParts<Postgres>,
+  own: ValidParts<Postgres>,
   core: ValidParts<CoreSettings>,
 ): readonly Problem[] {
   const hasHome = core.nodes === undefined || topologyOf(core).bulkSite === "home";
-  return appDatabases(core).flatMap((database) =>
-    database.site === undefined ? sharedProblems(database) : instanceProblems(database, hasHome),
-  );
+  return [
+    ...imageProblems("postgres", own.image),
+    ...(own.majorUpgrade ? [upgradeWarning] : []),
+    ...appDatabases(core).flatMap((database) =>
+      database.site === undefined
+        ? sharedProblems(database)
+        : [
+            ...(hasHome ? [] : [homeProblem(database)]),
+            ...imageProblems(database.path, database.image),
+          ],
+    ),
+  ];
 }

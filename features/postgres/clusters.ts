@@ -3,7 +3,7 @@ import type { JsonObject } from "../../config/json";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings, Settings } from "../../config/schema";
 import { onSite, siteLabelKey } from "../../config/siteLabel";
-import { archiver } from "./backups";
+import { archiverOf } from "./backups";
 import { cloudNativePg, images } from "./chart";
 import {
   cnpgApi,
@@ -33,13 +33,17 @@ const term = (key: string, values: readonly string[]) => ({
   matchExpressions: [{ key, operator: "In", values }],
 });
 
-function shared({ memoryMiB }: Postgres, settings: CoreSettings, databases: Database[]): Cluster {
+function shared(
+  { memoryMiB, image = images.postgres }: Postgres,
+  settings: CoreSettings,
+  databases: Database[],
+): Cluster {
   const { quorum, core } = topologyOf(settings);
   const names = quorum.map(({ name }) => name);
   return {
     name: sharedCluster,
     instances: quorum.length,
-    image: images.postgres,
+    image,
     memoryMiB,
     // This class neither enforces a size nor can change it.
     storage: { storageClass: "local-path", sizeGiB: 1 },
@@ -115,7 +119,7 @@ export function clusterObject(cluster: Cluster, own: Postgres): PlannedObject {
       resources: { requests: { cpu: "100m", memory }, limits: { memory } },
       storage: { storageClass: storage.storageClass, size: `${storage.sizeGiB}Gi` },
       affinity: { ...cluster.nodes, podAntiAffinityType: "required", tolerations },
-      ...(own.backup && { plugins: [archiver] }),
+      ...(own.backup && { plugins: [archiverOf(cluster)] }),
       postgresql: {
         parameters: {
           max_connections: String(own.maxConnections),

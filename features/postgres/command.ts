@@ -7,13 +7,14 @@ import { dnsLabel } from "../../config/formats";
 import { formatValue } from "../../config/problem";
 import { baseBackup } from "./backups";
 import { type Cluster, clustersOf } from "./clusters";
+import { majorVersionOf } from "./databases";
 import { archiveNow } from "./recovery";
 import { restore } from "./restore";
 import type { Postgres } from "./schema";
 import { Session } from "./session";
 
 const usage =
-  "hybrid feature postgres backup, or hybrid feature postgres restore <moment>|latest [<app>…] [from=<prefix>]";
+  "hybrid feature postgres backup, or hybrid feature postgres restore <moment>|latest [<app>…] [from=<prefix>] [image=<image>]";
 
 /** @returns undefined for `latest` */
 function momentOf(text = ""): Date | undefined {
@@ -57,15 +58,22 @@ function restoreRequest(
   clusters: readonly Cluster[],
   bucket: BucketSettings,
 ) {
-  const [moment, ...apps] = args.filter((one) => !one.startsWith("from="));
-  const prefix = args.find((one) => one.startsWith("from="))?.slice(5) ?? bucket.prefix;
+  const [moment, ...apps] = args.filter((one) => !/^(from|image)=/.test(one));
+  const option = (key: string) =>
+    args.find((one) => one.startsWith(`${key}=`))?.slice(key.length + 1);
+  const [prefix, image] = [option("from") ?? bucket.prefix, option("image")];
+  if (image !== undefined && majorVersionOf(image) === undefined) {
+    throw new UsageError(
+      `image: expected a tag that begins with a version of PostgreSQL, got ${formatValue(image)}. Fix: name the image that the cluster had before its upgrade`,
+    );
+  }
   if (!dnsLabel.safeParse(prefix).success) {
     throw new UsageError(
       `from: expected a folder of the bucket, got ${formatValue(prefix)}. Fix: name the former hybrid:postgres.backup.prefix`,
     );
   }
   return {
-    source: { bucket: { ...bucket, prefix }, time: momentOf(moment) },
+    source: { bucket: { ...bucket, prefix }, time: momentOf(moment), image },
     chosen: selected(clusters, apps),
   };
 }

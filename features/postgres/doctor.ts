@@ -5,23 +5,24 @@ import { type Check, type Finding, ok, problem, unknown } from "../../cli/doctor
 import type { CheckContext } from "../../cli/doctor/checkContext";
 import { archiveAges, inPrimary } from "./backups";
 import { clustersOf } from "./clusters";
-import { namespace } from "./databases";
+import { namespace, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";
 
 /** An upload takes seconds. An idle cluster writes no WAL, so the age of the last upload alone proves nothing. */
 const maximumWaitMinutes = 15;
 
-async function checkArchive(
-  context: CheckContext,
-  cluster: string,
-  file: string,
-): Promise<Finding> {
+/** A full disk stops PostgreSQL. That of the shared cluster also has the data of Vault and Galera. */
+const maximumDiskPercent = 80;
+
+/** Runs a program in the primary. */
+type Exec = (...command: readonly string[]) => ReturnType<CheckContext["run"]>;
+
+const listPods = `kubectl -n ${namespace} get pods`;
+
+async function checkArchive(exec: Exec, cluster: string): Promise<Finding> {
   const subject = `WAL of ${cluster}`;
-  const args = inPrimary(cluster, "psql", "-qAtc", archiveAges).filter((one) => one !== "-i");
-  const { code, stdout, stderr } = await context.run("kubectl", args, { KUBECONFIG: file });
-  if (code !== 0) {
-    return unknown(subject, stderr.trim(), `kubectl -n ${namespace} get pods`);
-  }
+  const { code, stdout, stderr } = await exec("psql", "-qAtc", archiveAges);
+  if (code !== 0) return unknown(subject, stderr.trim(), listPods);
   const [archived = "", waiting = ""] = stdout.trim().split("|");
   const last = archived === "" ? "none is archived yet" : `last archived ${archived} minutes ago`;
   if (Number(waiting) < maximumWaitMinutes) return ok(subject, last);
@@ -32,25 +33,42 @@ async function checkArchive(
   );
 }
 
-const walArchive: Check = {
-  name: "wal",
+async function checkDisk(exec: Exec, cluster: string): Promise<Finding> {
+  const subject = `disk of ${cluster}`;
+  const { stdout, stderr } = await exec("df", "-P", "/var/lib/postgresql/data");
+  const percent = /(\d+)%/.exec(stdout)?.[1];
+  if (percent === undefined) return unknown(subject, stderr.trim(), listPods);
+  if (Number(percent) < maximumDiskPercent) return ok(subject, `${percent} % used`);
+  const larger = cluster === sharedCluster ? "" : ", or raise database.sizeGiB";
+  const fix = `drop what you no longer need (docs/postgres.md#remove-a-database)${larger}`;
+  return problem(subject, `${percent} % used; PostgreSQL stops when it is full`, fix);
+}
+
+const primaries: Check = {
+  name: "postgres",
   run: async (context) => {
     const { settings } = context;
     const own = settings.features?.find(({ key }) => key === "postgres")?.own as Postgres;
-    // The check of the base backups reports a missing bucket.
-    if (own.backup === undefined) return [];
     const { kubeconfig } = await context.outputs();
-    if (typeof kubeconfig !== "string") return [ok("WAL", "the cluster is not deployed yet")];
+    if (typeof kubeconfig !== "string")
+      return [ok("PostgreSQL", "the cluster is not deployed yet")];
     const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
     const file = path.join(directory, "kubeconfig");
     try {
       writeFileSync(file, kubeconfig, { mode: 0o600 });
-      const clusters = clustersOf(own, settings);
-      return await Promise.all(clusters.map(({ name }) => checkArchive(context, name, file)));
+      const findings = clustersOf(own, settings).flatMap(({ name }) => {
+        const exec: Exec = (...command) => {
+          const args = inPrimary(name, ...command).filter((one) => one !== "-i");
+          return context.run("kubectl", args, { KUBECONFIG: file });
+        };
+        // The check of the base backups reports a missing bucket.
+        return [checkDisk(exec, name), ...(own.backup ? [checkArchive(exec, name)] : [])];
+      });
+      return await Promise.all(findings);
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
   },
 };
 
-export default [walArchive];
+export default [primaries];

@@ -3,13 +3,18 @@ BARMAN := .tools/postgres/barman-3.19.1-py3-none-any.whl
 
 DRILL_postgres := $(REAL_NODE_TOOLS) $(STATE_TOOLS) $(BARMAN) \
 	.tools/postgres/cloudnative-pg.yaml .tools/postgres/plugin-barman-cloud.yaml \
-	$(call controller,cloudnative-pg,$(CNPG_MODULES)/cloudnative-pg/cmd/manager,config/crd/bases) \
+	$(BIN)/cloudnative-pg \
 	$(call controller,plugin-barman-cloud,$(CNPG_MODULES)/plugin-barman-cloud/cmd/manager,config/crd/bases)
 
-# Each module has the manifest of its release.
+# The operator needs newer Kubernetes libraries than tools/controllers has.
+$(BIN)/cloudnative-pg: tools/cloudnative-pg/go.mod tools/cloudnative-pg/go.sum | go
+	@$(STEP) cloudnative-pg "building cloudnative-pg (minutes, once)" "$(AGAIN)" \
+		$(call go_build,tools/cloudnative-pg,-ldflags "-s -w" $(CNPG_MODULES)/cloudnative-pg/cmd/manager)
+
+# Each module has the manifest of its release. tools/controllers has the versions of the charts.
 MANIFEST_cloudnative-pg := releases/cnpg-{{slice .Version 1}}.yaml
 MANIFEST_plugin-barman-cloud := manifest.yaml
-.tools/postgres/%.yaml: $(BIN)/%
+.tools/postgres/%.yaml: $(BIN)/plugin-barman-cloud
 	@mkdir -p $(@D) && cat "$$(go -C tools/controllers list -m -f '{{.Dir}}/$(MANIFEST_$*)' $(CNPG_MODULES)/$*)" >$@
 
 # The version in the plugin's image.

@@ -19,6 +19,8 @@ export const postgres: Feature<Postgres> = {
   appKeys: { database: databaseSchema },
   changes: {
     "postgres.memoryMiB": restarts,
+    "postgres.image": { ...restarts, refusal: refusals.image },
+    "postgres.majorUpgrade": inPlace,
     "postgres.maxConnections": restarts,
     "postgres.backup.bucket": newArchive,
     "postgres.backup.endpoint": newArchive,

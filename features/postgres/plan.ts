@@ -14,7 +14,7 @@ import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { bucketSecret, objectStore, plannedBackup, scheduledBackup } from "./backups";
-import { archiverSize, barmanCloud, cloudNativePg } from "./chart";
+import { archiverSize, barmanCloud, cloudNativePg, operatorVersion } from "./chart";
 import { type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
 import {
   appDatabases,
@@ -99,35 +99,40 @@ export const refusals = {
   locale: { reason: "a database keeps the locale of its creation", steps },
   image: {
     when: "another major version",
-    reason: "no earlier backup could restore a moment after the upgrade",
-    steps,
+    reason: "the upgrade stops all databases of the cluster, and cannot be undone",
+    steps:
+      "take a backup, and set hybrid:postgres.majorUpgrade to true (docs/postgres.md#major-upgrade)",
   },
   sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
 } as const;
 
-function fixedSettingsOf(cluster: Cluster): readonly PlannedFixedSetting[] {
-  return cluster.databases.flatMap((database) => {
-    const fixed = (key: keyof typeof refusals, value: string | number) => ({
-      path: `${database.app}.${key}`,
-      writtenAt: database.path.endsWith(".database") ? `${database.path}.${key}` : database.path,
-      value,
-      reason: refusals[key].reason,
-      steps,
-    });
-    const version = `PostgreSQL ${String(majorVersionOf(cluster.image))}`;
-    const ofInstance = [
-      fixed("image", version),
-      {
-        ...fixed("sizeGiB", cluster.storage.sizeGiB),
-        mayGrow: true as const,
-      },
-    ];
-    return [
-      fixed("site", database.site ?? "the shared cluster"),
-      fixed("locale", localeOf(database)),
-      ...(database.site === undefined ? [] : ofInstance),
-    ];
-  });
+const fixed = (
+  key: keyof typeof refusals,
+  value: string | number,
+  owner?: Database,
+): PlannedFixedSetting => ({
+  path: owner ? `${owner.app}.${key}` : key,
+  ...(owner && {
+    writtenAt: owner.path.endsWith(".database") ? `${owner.path}.${key}` : owner.path,
+  }),
+  value,
+  reason: refusals[key].reason,
+  steps: refusals[key].steps,
+});
+
+function fixedSettingsOf(cluster: Cluster, own: Postgres): readonly PlannedFixedSetting[] {
+  const owner = cluster.name === sharedCluster ? undefined : cluster.databases[0];
+  const version = fixed("image", `PostgreSQL ${String(majorVersionOf(cluster.image))}`, owner);
+  return [
+    ...cluster.databases.flatMap((database) => [
+      fixed("site", database.site ?? "the shared cluster", database),
+      fixed("locale", localeOf(database), database),
+    ]),
+    ...(own.majorUpgrade ? [] : [{ writtenAt: "postgres.image", ...version }]),
+    ...(owner
+      ? [{ ...fixed("sizeGiB", cluster.storage.sizeGiB, owner), mayGrow: true as const }]
+      : []),
+  ];
 }
 
 const podsOf = ({ name, memoryMiB }: Cluster, { backup }: Postgres): PlannedPods => ({
@@ -171,7 +176,7 @@ export function planPostgres(
     secrets: backup ? [bucketSecret] : [],
     prerequisites: clusters.map((cluster) => networkPolicy(cluster)),
     releases: [
-      release(cloudNativePg, core),
+      release(cloudNativePg, core, { image: { tag: operatorVersion } }),
       ...(backup ? [release(barmanCloud, core, withoutLeader)] : []),
     ],
     objects: [
@@ -182,9 +187,9 @@ export function planPostgres(
         ...(backup ? [scheduledBackup(cluster.name, backup)] : []),
       ]),
     ],
-    backups: clusters.map(({ name }) => plannedBackup(name, backup)),
+    backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
     pods: clusters.map((cluster) => podsOf(cluster, own)),
-    fixedSettings: clusters.flatMap(fixedSettingsOf),
+    fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
     summary: clusters.flatMap((cluster) => summaryOf(cluster, core)),
     kept: "PostgreSQL keeps running with all databases, without failover and backups (docs/postgres.md#remove-a-database).",
   };

@@ -1,7 +1,7 @@
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { PlannedObject } from "../../config/features/plan";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
-import { barmanApi, closeSegment, pluginName, storeSpec } from "./backups";
+import { barmanApi, closeSegment, folderOf, pluginName, storeSpec } from "./backups";
 import { type Cluster, clusterObject, networkPolicy } from "./clusters";
 import { namespace } from "./databases";
 import type { Postgres } from "./schema";
@@ -13,6 +13,8 @@ export interface Source {
   readonly bucket: BucketSettings;
   /** Undefined for the end of the archive. */
   readonly time: Date | undefined;
+  /** That of the cluster at that moment, if it had another major version. */
+  readonly image: string | undefined;
 }
 
 export const recoveryName = ({ name }: Pick<Cluster, "name">): string => `${name}-past`;
@@ -24,10 +26,11 @@ function recoveryObjects(
 ): readonly PlannedObject[] {
   const name = recoveryName(cluster);
   const metadata = { name, namespace };
-  const single = { ...cluster, name, instances: 1, databases: [] };
+  const { image = cluster.image } = source;
+  const single = { ...cluster, name, image, instances: 1, databases: [] };
   const object = clusterObject(single, { ...own, backup: undefined });
   const target = source.time && { recoveryTarget: { targetTime: source.time.toISOString() } };
-  const parameters = { barmanObjectName: name, serverName: cluster.name };
+  const parameters = { barmanObjectName: name, serverName: folderOf({ ...cluster, image }) };
   const spec = objectAt(object as JsonObject, "spec");
   return [
     { ...networkPolicy(single, cluster.name), metadata },

@@ -14,6 +14,17 @@ export const postgresSchema = z
       .max(5_000)
       .default(100)
       .describe("Connections to one cluster, of all its applications together."),
+    image: imageReference
+      .optional()
+      .describe(
+        "Image of the shared cluster, built for CloudNativePG. Default: that of the release.",
+      ),
+    majorUpgrade: z
+      .boolean()
+      .optional()
+      .describe(
+        "`true` allows an image with another major version (docs/postgres.md#major-upgrade).",
+      ),
     backup: bucket({ prefix: "postgres", cron: "41 2 * * *" })
       .optional()
       .describe("Continuous backup of all clusters. `cron` schedules the base backups."),

@@ -87,7 +87,11 @@ function externalSecret(object: ApiObject, owner: string, { vault = {} }: Adapta
 }
 
 /** The Secret that cert-manager would create. */
-async function certificate(object: ApiObject, { authority }: Adaptation, all: readonly JsonObject[]): Promise<ApiObject> {
+async function certificate(
+  object: ApiObject,
+  { authority }: Adaptation,
+  all: readonly JsonObject[],
+): Promise<ApiObject> {
   const spec = objectAt(object, "spec");
   const names = [spec["dnsNames"] ?? [], spec["ipAddresses"] ?? []].flat() as string[];
   const subject = `CN=${textAt(spec, "commonName") || object.metadata.name}`;
@@ -97,7 +101,9 @@ async function certificate(object: ApiObject, { authority }: Adaptation, all: re
       valueAt(one, "spec", "selfSigned") !== undefined,
   );
   const request = { subject, names };
-  const { certificatePem, privateKeyPem } = await (isSelfSigned ? selfSigned(request) : authority.sign(request));
+  const { certificatePem, privateKeyPem } = await (isSelfSigned
+    ? selfSigned(request)
+    : authority.sign(request));
   return secretFor(object, textAt(spec, "secretName"), "kubernetes.io/tls", {
     "tls.crt": certificatePem,
     "tls.key": privateKeyPem,
@@ -105,7 +111,11 @@ async function certificate(object: ApiObject, { authority }: Adaptation, all: re
   });
 }
 
-async function adaptOne(object: ApiObject, adaptation: Adaptation, all: readonly JsonObject[]): Promise<readonly ApiObject[]> {
+async function adaptOne(
+  object: ApiObject,
+  adaptation: Adaptation,
+  all: readonly JsonObject[],
+): Promise<readonly ApiObject[]> {
   const { apiVersion, kind, spec } = object;
   const owner = described(referenceTo(object));
   if (absentGroups.test(apiVersion)) {
@@ -129,5 +139,7 @@ export async function adapt(
   objects: readonly JsonObject[],
   adaptation: Adaptation,
 ): Promise<readonly ApiObject[]> {
-  return (await Promise.all(objects.map((one) => adaptOne(one as ApiObject, adaptation, objects)))).flat();
+  return (
+    await Promise.all(objects.map((one) => adaptOne(one as ApiObject, adaptation, objects)))
+  ).flat();
 }

@@ -1,15 +1,14 @@
-import { type JsonObject, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/json";
 import type { Drill } from "../../../lab/drills/drill";
 import { becomesReady, type Context } from "../../../lab/pods/podDrill";
 import { drillAddress } from "../../../lab/realNode/network";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
 import { bucketHost, startBucket } from "../../../lab/volumes/bucket";
-import { cloudNativePg } from "../chart";
 import { namespace } from "../databases";
 import {
   apps,
   becomesHealthy,
-  manifestOf,
+  applyAll,
   nodesOf,
   rendered,
   settingsWith,
@@ -29,18 +28,7 @@ const areApplied = (context: Context): Promise<void> =>
   );
 
 async function deploy(context: Context): Promise<void> {
-  const { stage } = context;
-  const server = await stage.authority.sign({ subject: "CN=bucket", names: [bucketHost] });
-  await startBucket({ cert: server.certificatePem, key: server.privateKeyPem }, drillAddress);
-  const settings = settingsWith();
-  const objects = await rendered(settings);
-  const releases = settings.features?.flatMap(({ plan }) => plan.releases ?? []) ?? [];
-  await stage.apply(objects.filter(({ kind }) => kind === "Namespace"));
-  await stage.apply(releases.flatMap(manifestOf));
-  await becomesReady(context, cloudNativePg.namespace, 2 * releases.length);
-  await context.eventually("the webhooks accept the objects", undefined, () =>
-    stage.apply(objects),
-  );
+  await applyAll(context, settingsWith(apps, {}), "old");
   await becomesHealthy(context, "postgres", 3);
   await becomesHealthy(context, "photos-db", 1);
   await areApplied(context);
@@ -84,7 +72,7 @@ async function removeAndAdd(context: Context): Promise<void> {
   await stage.kubectl("delete", "-n", namespace, ...objects);
   const isOfWiki = (object: JsonObject): boolean =>
     ["name", "namespace"].some((key) => textAt(object, "metadata", key).startsWith("wiki"));
-  await stage.apply((await rendered(settingsWith(), "second")).filter(isOfWiki));
+  await stage.apply((await rendered(settingsWith())).filter(isOfWiki));
   await areApplied(context);
   const wiki = sqlOf(context, "wiki");
   context.check(
@@ -97,6 +85,24 @@ async function removeAndAdd(context: Context): Promise<void> {
   context.check("its data", await wiki("SELECT title FROM pages"), "Ärger");
 }
 
+/** Each instance restarts with the container of the plugin. */
+async function addBackup(context: Context): Promise<void> {
+  const { stage } = context;
+  const server = await stage.authority.sign({ subject: "CN=bucket", names: [bucketHost] });
+  await startBucket({ cert: server.certificatePem, key: server.privateKeyPem }, drillAddress);
+  await applyAll(context, settingsWith());
+  const hasPlugin = (pod: JsonObject): boolean =>
+    objectsAt(pod, "status", "initContainerStatuses").some(
+      ({ name, ready }) => name === "plugin-barman-cloud" && ready === true,
+    );
+  const count = async () =>
+    (await stage.pods(namespace, "cnpg.io/podRole=instance")).filter(hasPlugin).length;
+  await context.eventually("instances with the plugin", 4, count, 900);
+  await becomesHealthy(context, "postgres", 3);
+  await becomesHealthy(context, "photos-db", 1);
+  await context.eventually("the data", "Ärger", () => sqlOf(context, "wiki")("TABLE pages"));
+}
+
 export const databases: Drill<RealNodeStage> = {
   name: "databases",
   description: "each application reaches its own database and no other, and finds it again",
@@ -104,5 +110,6 @@ export const databases: Drill<RealNodeStage> = {
     await context.step("deployment", () => deploy(context));
     await context.step("access", () => use(context));
     await context.step("a removed application returns", () => removeAndAdd(context));
+    await context.step("a backup is added", () => addBackup(context));
   },
 };

@@ -14,13 +14,13 @@ import { onSite } from "../../../config/siteLabel";
 import { validate } from "../../../config/validate";
 import { programOf } from "../../../lab/daemons/prerequisites";
 import { objectsOf } from "../../../lab/daemons/renderedApp";
-import { type Context, shellOf } from "../../../lab/pods/podDrill";
+import { becomesReady, type Context, shellOf } from "../../../lab/pods/podDrill";
 import type { Image } from "../../../lab/realNode/images";
 import { appBackups, bucketHost } from "../../../lab/volumes/bucket";
 import { exampleInput } from "../../../tests/support/examples";
 import { record } from "../../../tests/support/record";
 import { postgres } from "..";
-import { images } from "../chart";
+import { cloudNativePg, images } from "../chart";
 import { namespace } from "../databases";
 
 const files = path.join(root, ".tools", "postgres");
@@ -32,6 +32,12 @@ const postgresImage: Image = {
   debian: ["libc-bin", "bash"],
   texts: { "/etc/passwd": "postgres:x:26:26::/var/lib/postgresql:/bin/sh\n" },
   user: "26",
+};
+
+export const formerImage: Image = {
+  ...postgresImage,
+  name: "lab.hybrid.cluster/postgresql:17",
+  conda: ["postgresql=17"],
 };
 
 const operatorImage = (name: string): Image => ({
@@ -83,7 +89,7 @@ const operators = ["cloudnative-pg", "plugin-barman-cloud"];
 
 /** The nodes of the example `hybrid` that run workloads. */
 export const options = {
-  images: [postgresImage, archiverImage, ...operators.map(operatorImage)],
+  images: [postgresImage, formerImage, archiverImage, ...operators.map(operatorImage)],
   hostnames: [bucketHost],
   nodes: [
     { name: "vps-0", labels: onSite("vps") },
@@ -97,14 +103,17 @@ export const options = {
 export const apps = {
   wiki: "postgres",
   "chat-bot": { extensions: ["pgvector"], locale: "C" },
-  photos: { site: "home", libraries: ["auto_explain"], memoryMiB: 256 },
+  photos: { site: "home", image: formerImage.name, libraries: ["auto_explain"], memoryMiB: 256 },
 } as const;
 
-export function settingsWith(databases: Readonly<Record<string, unknown>> = apps): Settings {
+export function settingsWith(
+  databases: Readonly<Record<string, unknown>> = apps,
+  own: object = { backup: appBackups },
+): Settings {
   const client = { image: images.postgres, site: "home", user: 26, command: ["sleep", "99999"] };
   const sections = {
     ...exampleInput("hybrid"),
-    postgres: { backup: appBackups },
+    postgres: own,
     apps: Object.entries(databases).map(([name, database]) => ({ ...client, name, database })),
   };
   const { settings, problems } = validate(sections, { postgres });
@@ -113,7 +122,10 @@ export function settingsWith(databases: Readonly<Record<string, unknown>> = apps
 }
 
 /** What the program creates for the feature and the applications, but for the releases. */
-export async function rendered(settings: Settings, seed = "first"): Promise<readonly JsonObject[]> {
+export async function rendered(
+  settings: Settings,
+  wikiSeed = "new",
+): Promise<readonly JsonObject[]> {
   const recorded = await record(
     (opts) => {
       const secret = pulumi.secret("drill");
@@ -126,7 +138,7 @@ export async function rendered(settings: Settings, seed = "first"): Promise<read
       const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
       for (const app of settings.apps) new App(app.name, { app, settings, featureSecrets }, opts);
     },
-    { outputs: ({ name }) => ({ result: `${seed}-${name}` }) },
+    { outputs: ({ name }) => ({ result: name.endsWith("wiki") ? `${wikiSeed}-wiki` : name }) },
   );
   return objectsOf(recorded).filter((object) => "kind" in object);
 }
@@ -169,6 +181,26 @@ export function manifestOf({ chart, values }: PlannedRelease): readonly JsonObje
     };
     return [{ ...object, spec }];
   });
+}
+
+/** The applications after the major upgrade of `photos`. */
+export const upgradedApps = { ...apps, photos: { ...apps.photos, image: images.postgres } };
+
+/** Installs the operators, and applies the objects. */
+export async function applyAll(
+  context: Context,
+  settings: Settings,
+  wikiSeed?: string,
+): Promise<void> {
+  const { stage } = context;
+  const objects = await rendered(settings, wikiSeed);
+  const releases = settings.features?.flatMap(({ plan }) => plan.releases ?? []) ?? [];
+  await stage.apply(objects.filter(({ kind }) => kind === "Namespace"));
+  await stage.apply(releases.flatMap(manifestOf));
+  await becomesReady(context, cloudNativePg.namespace, 2 * releases.length);
+  await context.eventually("the webhooks accept the objects", undefined, () =>
+    stage.apply(objects),
+  );
 }
 
 /** Runs SQL in the pod of an application, with nothing but its variables. @returns the rows, or the error */

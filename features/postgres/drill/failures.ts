@@ -2,12 +2,13 @@ import { readFileSync } from "node:fs";
 import { drain, uncordon } from "../../../cli/maintenance/drain";
 import type { Stack } from "../../../cli/maintenance/stack";
 import { type Call, Connection } from "../../../components/kubernetes/connection";
-import { objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { seconds } from "../../../lab/daemons/command";
 import type { Drill } from "../../../lab/drills/drill";
 import { type Context, shellOf } from "../../../lab/pods/podDrill";
 import { nodesDirectory } from "../../../lab/realNode/node";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
+import { cloudNativePg } from "../chart";
 import { namespace } from "../databases";
 import { becomesHealthy, settingsWith, sqlOf } from "./deployment";
 
@@ -113,14 +114,37 @@ async function deleteStandby(context: Context): Promise<void> {
   await becomesHealthy(context, "postgres", 3);
 }
 
+/** The working set of the pods of PostgreSQL and its operators on each VPS. */
+async function measureMemory(context: Context): Promise<void> {
+  for (const node of ["vps-0", "vps-1"]) {
+    const text = await context.stage.kubectl(
+      "get",
+      "--raw",
+      `/api/v1/nodes/${node}/proxy/stats/summary`,
+    );
+    const sizes = objectsAt(JSON.parse(text) as JsonObject, "pods")
+      .filter((pod) =>
+        [namespace, cloudNativePg.namespace].includes(textAt(pod, "podRef", "namespace")),
+      )
+      .map(
+        (pod) =>
+          `${textAt(pod, "podRef", "name")} ${(numberAt(pod, "memory", "workingSetBytes") / 2 ** 20).toFixed(0)}`,
+      );
+    context.measure(`MiB on ${node}`, sizes.join(", "));
+  }
+}
+
 export const failures: Drill<RealNodeStage> = {
   name: "failures",
   description: "no acknowledged write is lost when the primary's node is drained or fails",
   run: async (context) => {
     const table = "CREATE TABLE writes (id uuid DEFAULT uuidv4(), at timestamptz DEFAULT now())";
     context.check("table", await sqlOf(context, "wiki")(table), "");
-    await inWiki(context)(`(${writer}) </dev/null >/tmp/acknowledged 2>/tmp/errors &`);
+    await inWiki(context)(`cat >/tmp/writer <<'END'\n${writer}\nEND`);
+    // A subshell would keep the output of kubectl open.
+    await inWiki(context)("sh /tmp/writer </dev/null >/tmp/acknowledged 2>/tmp/errors &");
     await writesContinue(context);
+    await measureMemory(context);
     await context.step("drain", () => drainPrimary(context));
     await context.step("power failure", () => killPrimary(context));
     await context.step("a standby loses its volume", () => deleteStandby(context));

@@ -9,7 +9,14 @@ import type { RealNodeStage } from "../../../lab/realNode/stage";
 import { inPrimary } from "../backups";
 import { namespace } from "../databases";
 import doctor from "../doctor";
-import { settingsWith, sqlOf } from "./deployment";
+import {
+  becomesHealthy,
+  formerImage,
+  rendered,
+  settingsWith,
+  sqlOf,
+  upgradedApps,
+} from "./deployment";
 
 /** Runs `hybrid feature postgres …` with an answer to its question. @returns its exit code and output */
 async function hybrid({ stage }: Context, answer: string, ...args: readonly string[]) {
@@ -53,11 +60,25 @@ async function toMoment(context: Context): Promise<void> {
   context.check("left of the temporary cluster", left.match(/.*-past.*/g), null);
 }
 
-async function ownInstance(context: Context): Promise<void> {
+async function majorUpgrade(context: Context): Promise<void> {
   const photos = sqlOf(context, "photos");
-  await photos("CREATE TABLE albums AS SELECT 'summer'");
-  context.check("exit code", (await hybrid(context, "yes", "restore", "latest", "photos")).code, 0);
-  context.check("the newest commit", await photos("TABLE albums"), "summer");
+  const state =
+    "SELECT current_setting('server_version_num')::int / 10000, string_agg(name, ' ') FROM albums";
+  await photos("CREATE TABLE albums AS SELECT 'summer' AS name");
+  context.check("before", await photos(state), "17|summer");
+  context.check("base backup", (await hybrid(context, "", "backup")).code, 0);
+  await context.stage.apply(await rendered(settingsWith(upgradedApps)));
+  await context.eventually("after", "18|summer", () => photos(state), 600);
+  await becomesHealthy(context, "photos-db", 1);
+  context.check("base backup", (await hybrid(context, "", "backup")).code, 0);
+  await photos("INSERT INTO albums VALUES ('winter')");
+  const restored = async (...more: readonly string[]) => {
+    const { code } = await hybrid(context, "yes", "restore", "latest", "photos", ...more);
+    return [code, await photos(state)];
+  };
+  context.check("restored with the newest commit", await restored(), [0, "18|summer winter"]);
+  const former = await restored(`image=${formerImage.name}`);
+  context.check("restored from the former version", former, [0, "18|summer"]);
 }
 
 async function walCheck(context: Context): Promise<void> {
@@ -68,7 +89,13 @@ async function walCheck(context: Context): Promise<void> {
     run: (name, args, variables) => run(name, args, { env: { ...process.env, ...variables } }),
   };
   const outcomes = async () =>
-    (await doctor[0]?.run(parts as CheckContext))?.map(({ outcome }) => outcome);
+    (await doctor[0]?.run(parts as CheckContext))
+      ?.filter(({ subject }) => subject.startsWith("WAL"))
+      .map(({ outcome }) => outcome);
+  const disks = (await doctor[0]?.run(parts as CheckContext))?.filter((one) =>
+    /\d+ % used/.test(JSON.stringify(one)),
+  );
+  context.check("disks with their use", disks?.length, 2);
   context.check("working archives", await outcomes(), ["ok", "ok"]);
   // The archiver ignores a file with this name.
   const inPhotos = shellOf(context, namespace, "service/photos-db-rw", "postgres");
@@ -81,7 +108,7 @@ export const restores: Drill<RealNodeStage> = {
   description: "one database returns to a moment from the bucket, and no other data changes",
   run: async (context) => {
     await context.step("to a moment", () => toMoment(context));
-    await context.step("an instance of its own", () => ownInstance(context));
+    await context.step("a major upgrade", () => majorUpgrade(context));
     await context.step("the doctor", () => walCheck(context));
   },
 };

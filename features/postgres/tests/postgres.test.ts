@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
 import { z } from "zod";
 import {
   fixedFeatureProblems,
@@ -7,12 +9,14 @@ import type { Feature } from "../../../config/features/feature";
 import { isKept } from "../../../config/features/planObjects";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { memoryOnOneVps } from "../../../config/planning/memory";
+import { root } from "../../../config/root";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
 import { postgres } from "..";
+import { operatorVersion } from "../chart";
 import command from "../command";
 import { connectionOf, type DatabaseRequest, databaseSecret } from "../requests";
 import type { Postgres } from "../schema";
@@ -29,7 +33,7 @@ const sectionsWith = (database: unknown, example = "hybrid", more: object = {}) 
 
 const problemsOf = (sections: Record<string, unknown>): string =>
   validate(sections, features)
-    .problems.map(({ path, message }) => `${path}: ${message}`)
+    .problems.map((one) => `${one.path}: ${one.message}`)
     .join("\n");
 
 function settingsWith(...args: Parameters<typeof sectionsWith>): Settings {
@@ -210,8 +214,36 @@ describe("a change of a deployed database", () => {
     const fixedSettings = fixedFeatureSettings(settingsWith(before).features);
     const urns = ["urn:pulumi:prod::hybrid::hybrid:feature:postgres::hybrid-postgres"];
     const problems = fixedFeatureProblems(settingsWith(after), { fixedSettings, urns });
-    expect(problems.map(({ path }) => path)).toEqual(keys.map((key) => `apps[0].database.${key}`));
+    expect(problems.map((one) => one.path)).toEqual(keys.map((key) => `apps[0].database.${key}`));
   });
+});
+
+describe("a major upgrade of the shared cluster", () => {
+  const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
+  const at = (version: string, more: object = {}) =>
+    settingsWith("postgres", "hybrid", {
+      postgres: { backup, image: `ghcr.io/me/pg:${version}`, ...more },
+    });
+  const urns = ["urn:pulumi:prod::hybrid::hybrid:feature:postgres::hybrid-postgres"];
+  const deployed = { fixedSettings: fixedFeatureSettings(at("18.7").features), urns };
+
+  it("is refused without majorUpgrade", () => {
+    expect(fixedFeatureProblems(at("19.1"), deployed)).toMatchObject([{ path: "postgres.image" }]);
+    expect(fixedFeatureProblems(at("19.1", { majorUpgrade: true }), deployed)).toEqual([]);
+    expect(fixedFeatureProblems(at("18.8"), deployed)).toEqual([]);
+  });
+
+  it("starts a new folder in the bucket, which the doctor checks", () => {
+    expect(objectsOf(at("19.1"), "Cluster")).toMatchObject([
+      { spec: { plugins: [{ parameters: { serverName: "postgres-pg19" } }] } },
+    ]);
+    expect(planOf(at("19.1")).backups?.[0]?.pattern).toMatch(/^\/postgres-pg19\//);
+  });
+});
+
+it("the drill builds the operator that the program installs", () => {
+  const module = readFileSync(path.join(root, "tools/cloudnative-pg/go.mod"), "utf8");
+  expect(module).toContain(`cloudnative-pg/cloudnative-pg v${operatorVersion}`);
 });
 
 it.each([
@@ -221,6 +253,7 @@ it.each([
   [["restore", "2020-02-30T14:30Z"], "a time with its zone"],
   [["restore", "2999-11-21 14:30:00+01"], "in the past, got 2999-11-21T13:30:00.000Z"],
   [["restore", "2020-11-21t14:30z", "blog"], 'expected one with a database (wiki), got "blog"'],
+  [["restore", "latest", "image=postgres"], "image: expected a tag"],
   [["restore", "latest", "from=a/b"], "from: expected a folder"],
 ])("the command rejects %j before it reaches the cluster", async (args, message) => {
   const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
