@@ -122,6 +122,8 @@ export interface Chart {
   /** Default values of the chart at the paths of this entry. */
   readonly defaults?: ChartValues;
   readonly workloads: readonly ChartWorkload[];
+  /** With the values of the program, its pods meet the Pod Security Standard `restricted`. */
+  readonly isRestricted?: true;
   /** Paths of the maps that select images by `tag` or `digest`. */
   readonly images?: readonly ValuePath[];
   /** Path of the storage classes: a list, or the map of a single one. */

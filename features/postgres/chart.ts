@@ -20,6 +20,7 @@ const common = {
   timeoutSeconds: 600,
   // The release contains CRDs.
   atomic: false,
+  isRestricted: true,
   images: ["image"],
 } as const;
 

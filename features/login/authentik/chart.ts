@@ -33,6 +33,7 @@ export const authentik = {
   timeoutSeconds: 900,
   // An earlier release does not start on a migrated database.
   atomic: false,
+  isRestricted: true,
   images: ["global.image"],
   workloads: [
     vpsWorkload(serverName, "server", {

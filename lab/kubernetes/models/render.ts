@@ -63,15 +63,23 @@ function replicasOf({ replicas }: ChartWorkload, values: JsonObject): Json | und
   return read(values, replicas.path) ?? replicas.default;
 }
 
+const restricted = {
+  runAsNonRoot: true,
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ["ALL"] },
+  seccompProfile: { type: "RuntimeDefault" },
+};
+
 const container = (
   { name, resources, isPrivileged, ports = [] }: ChartContainer,
   values: JsonObject,
+  isRestricted: boolean,
 ): JsonObject =>
   present({
     name,
     image: `lab.hybrid.cluster/${name}:modelled`,
     resources: resources === undefined ? undefined : read(values, resources),
-    securityContext: isPrivileged && { privileged: true },
+    securityContext: isRestricted ? restricted : isPrivileged && { privileged: true },
     ports: ports.map((containerPort) => ({ containerPort })),
   });
 
@@ -83,14 +91,20 @@ const placementKeys = [
   "runtimeClassName",
 ];
 
-function podSpec(workload: ChartWorkload, { values }: ReleaseContext): JsonObject {
+function podSpec(
+  workload: ChartWorkload,
+  { values }: ReleaseContext,
+  isRestricted: boolean,
+): JsonObject {
   const { kind, placementPaths, containers, hostNetwork, secret } = workload;
   const addedTolerations = workload.addedTolerations as readonly JsonObject[] | undefined;
   const isOnHost = typeof hostNetwork === "string" ? read(values, hostNetwork) : hostNetwork;
   const selectors = placementPaths.map((at) => objectAt(read(values, at), "nodeSelector"));
   const lasting = containers.filter(({ isTransient }) => kind === "Job" || isTransient !== true);
   const [initContainers, running] = [true, false].map((isInit) =>
-    lasting.filter((one) => (one.isInit === true) === isInit).map((one) => container(one, values)),
+    lasting
+      .filter((one) => (one.isInit === true) === isInit)
+      .map((one) => container(one, values, isRestricted)),
   );
   const secretName = secret && read(values, secret.name);
   const secretKey = secret && read(values, secret.key);
@@ -191,7 +205,7 @@ function objectsOf(
   };
   const template = {
     metadata: present({ labels: { ...labels, ...modelledLabel }, annotations }),
-    spec: podSpec(workload, context),
+    spec: podSpec(workload, context, entry.isRestricted === true),
   };
   const chosen = workload.strategy === undefined ? undefined : read(values, workload.strategy);
   const strategy = workload.isRecreated ? { type: "Recreate" } : chosen;
