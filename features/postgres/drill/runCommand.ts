@@ -5,7 +5,12 @@ import { settingsWith, upgradedApps } from "./deployment";
 /* `hybrid feature postgres …` with the settings of the drill, which has no stack. */
 
 const { signal: interruption } = new AbortController();
-const context = { directory: ".", stack: "drill", settings: settingsWith(upgradedApps), interruption };
+const context = {
+  directory: ".",
+  stack: "drill",
+  settings: settingsWith(upgradedApps),
+  interruption,
+};
 
 runFeatureCommand("postgres", { ...context, args: process.argv.slice(2) }).then(
   (code) => (process.exitCode = code),
