@@ -11,6 +11,7 @@ import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
 import type { PersistentAuth } from "./persistentAuth";
 import { CertManager } from "./platform/certManager";
+import { featureCiliumValues } from "./platform/ciliumValues";
 import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
 import { sharedGateway } from "./platform/sharedGateway";
@@ -117,6 +118,7 @@ export class HybridCluster extends pulumi.ComponentResource {
         gatewayApiChart,
         placement,
         gateway: settings.gateway,
+        featureValues: featureCiliumValues(settings),
         // Cilium runs on all nodes, so its update must not coincide with a restart of a node.
         dependsOn: configured,
       },

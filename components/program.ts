@@ -105,7 +105,7 @@ export function createProgram(features: Features): StackOutputs {
         );
 
   const enabled = createFeatures(
-    { settings, secrets },
+    { settings, secrets, namespaceOwners: { dns } },
     { ...inCluster, dependsOn: [...platform, vault] },
   );
 

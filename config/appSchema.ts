@@ -309,6 +309,15 @@ const entry = z.strictObject({
       "Host header of the probe of `health`, for a program that rejects unknown hosts. `true`: its first host name. Default: the address of the pod.",
     ),
   healthCommand,
+  metrics: z
+    .union(
+      [urlPath, z.literal(false), z.strictObject({ path: urlPath.default("/metrics"), port })],
+      "a path such as '/metrics', {path: /metrics, port: 9090} or false",
+    )
+    .optional()
+    .describe(
+      "Path of its Prometheus metrics on `port`, or `{path, port}`. `hybrid:monitoring` and `hybrid:telemetry` read them. Default: none.",
+    ),
   startSeconds: z
     .int()
     .min(10)

@@ -2,7 +2,7 @@ import { devicePluginValues, gpuOperatorValues } from "../../components/inferenc
 import { listenerHostnames } from "../../config/planning/apps";
 import { stringify } from "yaml";
 import { type InstalledChart, charts } from "../../catalog";
-import { type ChartValues, releaseValues } from "../../catalog/values";
+import { type ChartValues, mergeValues, releaseValues } from "../../catalog/values";
 import {
   externalSecretsValues,
   reloaderValues,
@@ -22,7 +22,7 @@ import { networkPolicies } from "../../components/dns/networkPolicies";
 import { planZones } from "../../config/planning/zones/plan";
 import { vpsFirewallRules } from "../../components/firewallRules";
 import { certManagerValues } from "../../components/platform/certManagerValues";
-import { ciliumValues } from "../../components/platform/ciliumValues";
+import { ciliumValues, featureCiliumValues } from "../../components/platform/ciliumValues";
 import { providerDnsValues } from "../../components/dns/provider";
 import { issuerSpecOf } from "../../components/platform/clusterIssuer";
 import { gatewaySpec } from "../../components/platform/gateway";
@@ -75,7 +75,10 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
   const defaultClass = defaultStorageClass(nodes);
   const values = valuesOf(settings);
   return {
-    cilium: values(charts.cilium, ciliumValues(mtu, placement, gateway)),
+    cilium: values(
+      charts.cilium,
+      mergeValues(ciliumValues(mtu, placement, gateway), featureCiliumValues(settings)),
+    ),
     ...(hasSite(settings, "vps") && {
       "hcloud-csi": values(
         charts.hcloudCsi,

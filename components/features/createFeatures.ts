@@ -11,6 +11,8 @@ export interface FeaturesArgs {
   readonly secrets: { readonly features?: FeatureContext["secrets"] };
   /** The folder that contains `features`. If it has none, as in a project that installs the package, hybrid's own. */
   readonly directory?: string;
+  /** Components by their namespace. A feature with objects there is created after them. */
+  readonly namespaceOwners?: Readonly<Record<string, pulumi.Resource | undefined>>;
 }
 
 export interface EnabledFeatures {
@@ -21,7 +23,7 @@ export interface EnabledFeatures {
 
 /** Creates the component of each enabled feature, after those of the features that it needs. */
 export function createFeatures(
-  { settings, secrets, directory }: FeaturesArgs,
+  { settings, secrets, directory, namespaceOwners = {} }: FeaturesArgs,
   opts: {
     readonly provider: pulumi.ProviderResource;
     readonly dependsOn: readonly pulumi.Resource[];
@@ -34,12 +36,17 @@ export function createFeatures(
     const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
     const needed = needs.flatMap((other) => created.get(other) ?? []);
     const offered = needed.flatMap(({ sharedSecrets }) => sharedSecrets);
+    const owners = new Set(
+      feature.plan.objects?.flatMap(
+        ({ metadata }) => namespaceOwners[metadata.namespace ?? ""] ?? [],
+      ),
+    );
     created.set(
       key,
       new FeatureResources(
         `${settings.cluster.name}-${key}`,
         { feature, component, settings, secrets: secrets.features ?? {}, offered },
-        { ...opts, dependsOn: [...opts.dependsOn, ...needed] },
+        { ...opts, dependsOn: [...opts.dependsOn, ...needed, ...owners] },
       ),
     );
   }

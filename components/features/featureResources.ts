@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { mergeValues } from "../../catalog/values";
 import { featureType, keptText } from "../../config/features/deployedFeatures";
 import type { PlannedFeature, PlannedObject, PlannedSecret } from "../../config/features/plan";
 import { namespacesOf, qualifiedName } from "../../config/features/planObjects";
@@ -35,6 +36,13 @@ function createSecret(
   );
 }
 
+function annotated(object: PlannedObject, annotations: pulumi.Inputs | undefined): PlannedObject {
+  if (annotations === undefined || object.apiVersion !== "apps/v1") return object;
+  return mergeValues(object, {
+    spec: { template: { metadata: { annotations } } },
+  }) as PlannedObject;
+}
+
 /**
  * The resources of one enabled feature. None is protected, so one run can switch the feature off. Those with
  * data are retained instead.
@@ -66,7 +74,12 @@ export class FeatureResources extends pulumi.ComponentResource {
 
     createInOrder(namespacesOf(plan));
     const context: FeatureContext = { name, own, settings, requests, secrets, opts: child() };
-    const { dependencies = [], outputs, sharedSecrets = [] } = component?.(context) ?? {};
+    const {
+      dependencies = [],
+      outputs,
+      sharedSecrets = [],
+      podAnnotations,
+    } = component?.(context) ?? {};
     const created = (plan.secrets ?? []).map((one) => createSecret(one, context));
     for (const { stringData, ...metadata } of offered) {
       if (!plan.namespaces?.includes(metadata.namespace)) continue;
@@ -85,7 +98,7 @@ export class FeatureResources extends pulumi.ComponentResource {
         }),
       );
     }
-    createInOrder(plan.objects);
+    createInOrder(plan.objects?.map((one) => annotated(one, podAnnotations?.[one.metadata.name])));
     createInOrder(plan.routes?.map((route) => routeObject(route, settings)));
 
     this.sharedSecrets = sharedSecrets;

@@ -1,4 +1,5 @@
 import { charts } from "../../catalog";
+import { type ChartValues, mergeValues } from "../../catalog/values";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import { onSite } from "../../config/siteLabel";
 import {
@@ -30,6 +31,10 @@ const agentCapabilities = [
   "PERFMON",
   "BPF",
 ] as const;
+
+/** What the plans of the enabled features add to the values of Cilium. */
+export const featureCiliumValues = ({ features = [] }: Pick<Settings, "features">): ChartValues =>
+  features.reduce((all, { plan }) => mergeValues(all, plan.ciliumValues ?? {}), {});
 
 /**
  * Values of the Cilium chart. The agent and Envoy run on all nodes, because a node without them has no

@@ -1,4 +1,5 @@
 import { charts } from "../../catalog";
+import { type ChartValues, mergeValues } from "../../catalog/values";
 import { gatewayApi } from "../../catalog/gatewayApi";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -27,6 +28,8 @@ export interface ClusterNetworkArgs extends Dependencies {
   readonly placement?: ClusterPlacement;
   /** How clients reach the Gateway. Default: directly, at the addresses of the nodes. */
   readonly gateway?: Pick<Settings["gateway"], "address" | "proxy">;
+  /** Values of Cilium that features add. */
+  readonly featureValues?: ChartValues;
 }
 
 /** Cilium and the CRDs of the Gateway API. */
@@ -54,7 +57,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     const cilium = installChart(
       name,
       charts.cilium,
-      ciliumValues(mtu, args.placement, args.gateway),
+      mergeValues(ciliumValues(mtu, args.placement, args.gateway), args.featureValues ?? {}),
       {
         parent: this,
         dependsOn: [gatewayCrds],

@@ -26,6 +26,8 @@ export interface Privileges {
   readonly hostPorts?: readonly string[];
   /** Workloads with privileged containers, or with paths or processes of their node, as `<namespace>/<name>`. */
   readonly privileged?: readonly string[];
+  /** Workloads that read the state of the GPU without claiming it, as `<namespace>/<name>`. */
+  readonly gpuReaders?: readonly string[];
 }
 
 /** The validated section of an enabled feature. */
@@ -52,6 +54,8 @@ export interface Feature<Own = unknown> {
   readonly secrets?: readonly FeatureSecret<Own>[];
   /** Optional keys of each entry of `hybrid:apps`. An application that sets one enables the feature. */
   readonly appKeys?: z.ZodRawShape;
+  /** It reads the key `metrics` of the applications, so the ready-made ones get theirs. */
+  readonly scrapesApps?: true;
   /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */
   readonly changes?: Readonly<Record<string, ChangeRule>>;
   check?(own: ValidParts<Own>, core: ValidParts<CoreSettings>): readonly Problem[];

@@ -38,6 +38,8 @@ export interface PlannedPods {
   readonly name: string;
   /** `members`, `gpu` and `every` stand for one pod on each such node. */
   readonly placement: Placement;
+  /** With `vps` or `home`: its site, if the topology does not decide it. */
+  readonly site?: "vps" | "home" | undefined;
   /** Of one pod, with all of its containers. */
   readonly size: Pick<ContainerSize, "requestMiB" | "limitMiB">;
   /** Default: 1. */
@@ -128,6 +130,8 @@ export interface Plan {
   readonly talosPatches?: Readonly<
     Partial<Record<"all" | "controlplane" | "worker", readonly object[]>>
   >;
+  /** Merged into the values of Cilium. A change restarts its agents, one at a time. */
+  readonly ciliumValues?: ChartValues;
   readonly backups?: readonly PlannedBackup[];
   /**
    * What it asks of other features, by their keys: a database, a login client, alerts. A request has no

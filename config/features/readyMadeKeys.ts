@@ -36,7 +36,10 @@ function merged(ofEntry: unknown, own: unknown): unknown {
 function featureKeys(app: Keys, sections: Keys, features: Features): Keys {
   const entry = entryOf(app);
   const added = (["database", "login", "metrics"] as const).filter((key) => {
-    const [section] = Object.entries(features).find(([, one]) => one.appKeys?.[key]) ?? [];
+    const [section] =
+      Object.entries(features).find(([name, one]) =>
+        key === "metrics" ? one.scrapesApps && sections[name] !== undefined : one.appKeys?.[key],
+      ) ?? [];
     if (section === undefined || entry?.[key] === undefined) return false;
     if (app[key] !== undefined) return true;
     if (key === "database") return !entry.hasOwnDatabase?.(factsOf(app, sections));

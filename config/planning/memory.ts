@@ -111,7 +111,7 @@ export function installedPods(settings: MemorySettings): readonly InstalledPods[
       .flatMap((release) => workloadsOf(release, settings.helmValues?.[release.chart.name]))
       .flatMap(podsOf)
       .concat(pods)
-      .map((one) => ({ ...one, section, site: siteOf(one, site) })),
+      .map((one) => ({ ...one, section, site: siteOf(one, one.site ?? site) })),
   );
 }
 

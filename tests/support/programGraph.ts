@@ -58,12 +58,13 @@ export class ProgramGraph {
 export async function recordGraph(
   overrides = everything,
   moreSecrets: readonly string[] = [],
+  values: Readonly<Record<string, string | undefined>> = {},
 ): Promise<ProgramGraph> {
   const secretKeys = [...allSecretKeys, ...moreSecrets].map((key) => `hybrid:${key}`);
   const sections = Object.entries(stackSections(overrides));
   const config = {
     ...Object.fromEntries(sections.map(([key, value]) => [key, JSON.stringify(value)])),
-    ...Object.fromEntries(secretKeys.map((key) => [key, `secret of ${key}`])),
+    ...Object.fromEntries(secretKeys.map((key) => [key, values[key] ?? `secret of ${key}`])),
   };
   const generated = generatedNames.map((name) => [name, { text: name, core: name }] as const);
   const providers = await providerMocks(Object.fromEntries(generated));

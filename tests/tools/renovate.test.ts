@@ -67,9 +67,11 @@ it("finds every image of the program with all features, and of the catalogue", a
   const examples = Object.entries(features).map(
     ([key, { example }]) => [key, parse(example) as Json] as const,
   );
+  const secrets = Object.values(features).flatMap((feature) => feature.secrets ?? []);
   const { resources } = await recordGraph(
     { ...everything, ...Object.fromEntries(examples) },
-    Object.values(features).flatMap(({ secrets = [] }) => secrets.map(({ key }) => key)),
+    secrets.map(({ key }) => key),
+    Object.fromEntries(secrets.map(({ key, dummy }) => [`hybrid:${key}`, dummy])),
   );
   const all = [
     ...resources

@@ -1,3 +1,4 @@
+import { featureOf } from "../../read/ancestry";
 import { eligibleNodes, isOnGpu, nodeList } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { programRule } from "../../engine/rule";
@@ -38,6 +39,9 @@ export const gpuPodsRunOnGpuNodes = programRule(
       if (placement === "gpu") return;
       const isAsking = asksForGpu(workload);
       if (!isAsking && valueAt(podSpec, "runtimeClassName") === "nvidia") {
+        const resource = program.inputs.find((one) => one.urn === urn);
+        const readers = resource && featureOf(resource)?.privileges?.gpuReaders;
+        if (readers?.includes(`${workload.namespace()}/${workload.name}`)) return;
         const actual = "uses the NVIDIA runtime without a GPU request";
         report({ subject, actual, expected: `a limit of ${gpu}`, urn });
       }

@@ -1,5 +1,6 @@
 import { eachClaim, gibOf, type ProgramClaim } from "../../read/programClaims";
 import { resourceRule } from "../../engine/rule";
+import { featureOf } from "../../read/ancestry";
 
 const gib = (amount: number, description: string) =>
   ({ type: "number", minimum: 0, default: amount, description }) as const;
@@ -25,6 +26,8 @@ export const claimsKeepAgreedSizes = resourceRule(
     },
   },
   (resource, settings, report) => {
+    // The stack file sizes the volumes of a feature.
+    if (featureOf(resource) !== undefined) return;
     const atMost = (setting: keyof typeof settings) => ({
       setting,
       isRight: (gib: number) => gib <= settings[setting],
