@@ -42,6 +42,8 @@ if [[ $group != program ]]; then
   need busybox busybox
   need docker-registry docker-registry
   need containerd containerd ctr
+  need prometheus promtool
+  need prometheus-alertmanager amtool
 fi
 if [[ $group == clusters ]]; then
   need chromium chromium

@@ -1,6 +1,7 @@
 import type { FeatureRequest } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
 import type { CoreSettings } from "../../config/schema";
+import { monitored } from "../monitoring/requests";
 import { planAuthentik } from "./authentik/plan";
 import { clientsOf, requestedClient, requestsOf, storedSecretOf } from "./clients";
 import { namespace } from "./requests";
@@ -27,6 +28,10 @@ export function planLogin(
     objects: parts.flatMap(({ objects = [] }) => objects),
     routes: parts.flatMap(({ routes = [] }) => routes),
     pods: parts.flatMap(({ pods = [] }) => pods),
+    requests: {
+      ...authentik.requests,
+      ...monitored({ hostnames: own.hostname === undefined ? [] : [own.hostname] }),
+    },
     storedSecrets: clients
       .filter(({ login, isPublic }) => !login.isOwn && !isPublic)
       .map(storedSecretOf),

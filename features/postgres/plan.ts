@@ -13,6 +13,7 @@ import { placementOf, withReplicas } from "../../config/planning/placement";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
+import { monitored } from "../monitoring/requests";
 import { bucketSecret, objectStore, plannedBackup, scheduledBackup } from "./backups";
 import { archiverSize, barmanCloud, cloudNativePg, operatorVersion } from "./chart";
 import { type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
@@ -28,6 +29,7 @@ import {
   sharedCluster,
 } from "./databases";
 import { databaseSecret } from "./requests";
+import { monitoringOf } from "./monitoring";
 import type { Postgres } from "./schema";
 
 const localeOf = ({ locale = "C.UTF-8" }: Database): string => locale;
@@ -188,6 +190,7 @@ export function planPostgres(
       ]),
     ],
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
+    requests: monitored(monitoringOf(own, core)),
     pods: clusters.map((cluster) => podsOf(cluster, own)),
     fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
     summary: clusters.flatMap((cluster) => summaryOf(cluster, core)),

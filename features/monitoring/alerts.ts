@@ -1,0 +1,215 @@
+import { stringify } from "yaml";
+import { topologyOf } from "../../config/planning/topology";
+import type { CoreSettings } from "../../config/schema";
+import { hasGalera, hasGpu } from "./collection/targets";
+import { type Alert, backupTooOld, quorumAtRisk } from "./requests";
+
+/* The alerts of the core. docs/runbooks/alerts.md has a section for each name. */
+
+const of =
+  (severity: Alert["severity"]) =>
+  (name: Alert["name"], minutes: number, summary: string, expr: string): Alert => ({
+    name,
+    expr,
+    minutes,
+    severity,
+    summary,
+  });
+const critical = of("critical");
+const warning = of("warning");
+
+const nodeIsDown = 'up{job="node"} == 0';
+const siteDown = critical(
+  "SiteDown",
+  2,
+  "No node of the site {{ $labels.site }} answers. The site or the link to it is down.",
+  'max by (site) (up{job="node"}) == 0',
+);
+const nodeDown = critical("NodeDown", 5, "Node {{ $labels.node }} does not answer.", nodeIsDown);
+
+/** Less than 40 % is free, and the trend of six hours leaves nothing in four days; or less than 5 % is free. */
+const fillsUp = (free: string, size: string): string =>
+  `(${free} / ${size} < 0.4 and predict_linear(${free}[6h], 4 * 86400) < 0) or ${free} / ${size} < 0.05`;
+const disks = '{fstype=~"xfs|ext4"}';
+
+const nodeAlerts: readonly Alert[] = [
+  nodeDown,
+  critical(
+    "NodeNotReady",
+    10,
+    "Node {{ $labels.node }} is not ready.",
+    'max by (node) (kube_node_status_condition{condition="Ready",status="true"}) == 0',
+  ),
+  warning(
+    "NodeMemoryLow",
+    15,
+    "Node {{ $labels.node }} has {{ $value | humanizePercentage }} of its memory left.",
+    "node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes < 0.07",
+  ),
+  warning(
+    "DiskFillsUp",
+    60,
+    "{{ $labels.mountpoint }} of {{ $labels.node }} has {{ $value | humanizePercentage }} left, and is full within four days.",
+    fillsUp(`node_filesystem_avail_bytes${disks}`, `node_filesystem_size_bytes${disks}`),
+  ),
+  warning(
+    "LinkSlow",
+    15,
+    "A connection to {{ $labels.node }} takes {{ $value | humanizeDuration }}.",
+    'quantile_over_time(0.5, probe_duration_seconds{job="link"}[10m]) > 0.25 and probe_success == 1',
+  ),
+];
+
+const renewal = "certmanager_certificate_renewal_timestamp_seconds";
+const expiry = "certmanager_certificate_expiration_timestamp_seconds";
+const byCertificate = (series: string): string => `max by (namespace, name) (${series})`;
+
+const serviceAlerts: readonly Alert[] = [
+  warning(
+    "VolumeFillsUp",
+    60,
+    "Volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} left, and is full within four days.",
+    fillsUp("kubelet_volume_stats_available_bytes", "kubelet_volume_stats_capacity_bytes"),
+  ),
+  critical(
+    "CertificateExpires",
+    15,
+    "Certificate {{ $labels.namespace }}/{{ $labels.name }} was not renewed, and expires in {{ $value | humanizeDuration }}.",
+    // A quarter of the time between the planned renewal and the expiry has passed.
+    byCertificate(`${expiry} - time() < (${expiry} - (${renewal} > 0)) * 0.75`),
+  ),
+  warning(
+    "CertificateNotReady",
+    60,
+    "Certificate {{ $labels.namespace }}/{{ $labels.name }} is not issued, or has expired.",
+    `${byCertificate('certmanager_certificate_ready_status{condition="True"}')} == 0`,
+  ),
+  warning(
+    "PodRestarts",
+    0,
+    "Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} keeps restarting.",
+    "max by (namespace, pod, container) (increase(kube_pod_container_status_restarts_total[1h])) > 4",
+  ),
+  warning(
+    "WorkloadDown",
+    15,
+    "{{ $labels.namespace }}/{{ $labels.deployment }}{{ $labels.statefulset }} has no ready pod.",
+    `max by (namespace, deployment, statefulset) (
+      (kube_deployment_status_replicas_available == 0 and kube_deployment_spec_replicas > 0)
+      or (kube_statefulset_status_replicas_ready == 0 and kube_statefulset_replicas > 0))`,
+  ),
+  critical(
+    "HostnameDown",
+    5,
+    "https://{{ $labels.instance }}/ does not answer, or returns an error.",
+    'probe_success{job="hostname"} == 0',
+  ),
+  warning(
+    "MetricsMissing",
+    30,
+    "Prometheus cannot read the metrics of {{ $labels.job }} from {{ $labels.instance }}.",
+    // etcd serves metrics only after the next reboot of its node.
+    `up{job!~"node|etcd"} == 0 unless on (node) ${nodeIsDown}`,
+  ),
+  warning(
+    "AlertsNotDelivered",
+    0,
+    "Alertmanager cannot send by {{ $labels.integration }}.",
+    "sum by (integration) (increase(alertmanager_notifications_failed_total[30m])) > 2",
+  ),
+];
+
+const readyPods = (namespace: string): string =>
+  `max(kube_statefulset_status_replicas_ready{namespace="${namespace}"})`;
+
+function quorumAlerts(core: CoreSettings): readonly Alert[] {
+  const members = core.nodes.filter(({ role }) => role === "controlplane").length;
+  const { length } = topologyOf(core).quorum;
+  // A member that has never served metrics counts as healthy while its node answers.
+  const failed = `(up{job="node",role="controlplane"} == 0)
+    or on (node) (etcd_server_has_leader == 0)
+    or on (node) (up{job="etcd"} == 0 and max_over_time(up{job="etcd"}[7d]) == 1)`;
+  return [
+    ...quorumAtRisk("etcd", `${members} - count(${failed})`, members),
+    ...quorumAtRisk("Vault", readyPods("vault"), length),
+    ...(hasGalera(core) ? quorumAtRisk("Galera", readyPods("dns"), length) : []),
+  ];
+}
+
+const lastSuccess = (selector: string): string =>
+  `max by (namespace) (kube_cronjob_status_last_successful_time{${selector}} or kube_cronjob_created{${selector}})`;
+
+const lastGaleraBackup = `max(kube_job_status_completion_time{namespace="dns"}
+  and on (job_name) kube_job_owner{namespace="dns",owner_kind="PhysicalBackup"})
+  or max(kube_statefulset_created{namespace="dns"})`;
+
+function backupAlerts(core: CoreSettings): readonly Alert[] {
+  const apps = core.apps.map(({ name }) => name).join("|");
+  const backups = [
+    ["etcd", lastSuccess('namespace="etcd-backup"'), core.cluster.etcd.snapshots],
+    ["Vault", lastSuccess('namespace="vault",cronjob="vault-snapshot"'), core.vault.snapshots],
+    ["the DNS database", lastGaleraBackup, hasGalera(core) ? core.dns.backup : undefined],
+    [
+      "the volumes of {{ $labels.namespace }}",
+      lastSuccess(`namespace=~"${apps}",cronjob="backup"`),
+      core.appBackups,
+    ],
+  ] as const;
+  return backups.flatMap(([name, newest, bucket]) =>
+    bucket === undefined ? [] : backupTooOld(name, newest, bucket.cron),
+  );
+}
+
+const gpuGone = (core: CoreSettings): Alert => {
+  const nodes = core.nodes.filter((node) => node.site === "home" && node.gpu !== undefined);
+  return critical(
+    "GpuGone",
+    10,
+    "Node {{ $labels.node }} has lost its GPU.",
+    `max by (node) (nvidia_smi_command_exit_code != 0)
+      or (max by (node) (kube_node_info{node=~"${nodes.map(({ name }) => name).join("|")}"})
+        unless on (node) kube_node_status_allocatable{resource="nvidia_com_gpu"} > 0)`,
+  );
+};
+
+export const heartbeatName = "Heartbeat";
+export const testName = "Test";
+
+/** The alerts of Prometheus. */
+export const coreAlerts = (core: CoreSettings): readonly Alert[] => [
+  ...(topologyOf(core).sites.length > 1 ? [siteDown] : []),
+  ...nodeAlerts,
+  ...serviceAlerts,
+  ...quorumAlerts(core),
+  ...backupAlerts(core),
+  ...(hasGpu(core) ? [gpuGone(core)] : []),
+];
+
+const stores = 'job=~"prometheus|alertmanager"';
+
+/** The watcher reports only what Prometheus cannot, because it is down or cut off. */
+export function watcherAlerts(core: CoreSettings): readonly Alert[] {
+  const isBlind = `(count(up{${stores}} == 1) or vector(0)) < 2`;
+  const whileBlind = (alert: Alert): Alert => ({
+    ...alert,
+    expr: `(${alert.expr}) and on () (${isBlind})`,
+  });
+  return [
+    ...(topologyOf(core).sites.length > 1 ? [whileBlind(siteDown)] : []),
+    whileBlind(nodeDown),
+    critical("PrometheusDown", 10, "Prometheus is down, so most alerts are not sent.", isBlind),
+  ];
+}
+
+/** A file of rules for Prometheus. */
+export function ruleFile(alerts: readonly Alert[], { hasHeartbeat = false } = {}): string {
+  const rules = alerts.map(({ name, expr, minutes, severity, summary, labels }) => ({
+    alert: name,
+    expr: expr.replaceAll(/\s+/g, " "),
+    for: `${minutes}m`,
+    labels: { severity, ...labels },
+    annotations: { summary, description: `See docs/runbooks/alerts.md#${name.toLowerCase()}` },
+  }));
+  const heartbeat = hasHeartbeat ? [{ alert: heartbeatName, expr: "vector(1)" }] : [];
+  return stringify({ groups: [{ name: "hybrid", rules: [...rules, ...heartbeat] }] });
+}

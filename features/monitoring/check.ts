@@ -1,0 +1,38 @@
+import { editFix } from "../../config/fix";
+import { nearest } from "../../config/nearest";
+import { formatValue, type Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import type { ValidParts } from "../../config/validParts";
+import { collectionProblems } from "./collection/collection";
+import { alertNames } from "./requests";
+import { type Monitoring, namespace, nodePort } from "./schema";
+
+const missingRelay: Problem = {
+  path: "smtp",
+  message: "is missing, expected this section because of hybrid:monitoring.alerts.email",
+  cause: "missing",
+  ...editFix(
+    "add a section such as hybrid:smtp: {host: smtp.example.org, from: cluster@example.org}",
+  ),
+};
+
+function unknownAlert(name: string | undefined, index: number): readonly Problem[] {
+  if (name === undefined || (alertNames as readonly string[]).includes(name)) return [];
+  const similar = nearest(name, alertNames);
+  return [
+    {
+      path: `monitoring.alerts.mute[${index}]`,
+      message: `expected the name of an alert, got ${formatValue(name)}`,
+      ...editFix(`write ${similar ?? "a heading of docs/runbooks/alerts.md"}`),
+    },
+  ];
+}
+
+export const checkMonitoring = (
+  { site, alerts }: ValidParts<Monitoring>,
+  core: ValidParts<CoreSettings>,
+): readonly Problem[] => [
+  ...collectionProblems({ namespace, nodePort }, site, core),
+  ...(alerts?.email !== undefined && core.smtp === undefined ? [missingRelay] : []),
+  ...(alerts?.mute ?? []).flatMap(unknownAlert),
+];

@@ -1,0 +1,176 @@
+import type { FeatureRequest, Privileges } from "../../../config/features/feature";
+import type { Plan, PlannedObject } from "../../../config/features/plan";
+import { editFix, settingFix } from "../../../config/fix";
+import { publicPortsOf } from "../../../config/planning/appPorts";
+import { publicHostnames } from "../../../config/planning/homeAccess";
+import { isUntainted } from "../../../config/planning/topology";
+import type { Problem } from "../../../config/problem";
+import type { CoreSettings, Site } from "../../../config/schema";
+import type { ValidParts } from "../../../config/validParts";
+import type { MonitoringRequest, Target } from "../requests";
+import { agent } from "./collectors";
+import { exportersOf } from "./exporters";
+import { nodeJob, podJob, probeJobs, type ScrapeConfig, type Scraper } from "./scrapeConfigs";
+import {
+  appName,
+  ciliumMetricsPort,
+  etcdMetricsPort,
+  kubernetesTargets,
+  nodeExporterTarget,
+  podTargets,
+} from "./targets";
+import { objectsOf, podsOf, type Workload } from "./workload";
+
+/* What `hybrid:monitoring` and `hybrid:telemetry` share. Each has its own pods, so they do not depend on each other. */
+
+export const requestsOf = (requests: readonly FeatureRequest[]): readonly MonitoringRequest[] =>
+  requests.map(({ content }) => content as MonitoringRequest);
+
+const targetsOf = (
+  { namespace }: Scraper,
+  core: CoreSettings,
+  requests: readonly MonitoringRequest[],
+): readonly Target[] => [
+  ...podTargets(core, namespace),
+  ...requests.flatMap(({ targets = [] }) => targets),
+];
+
+export function scrapeConfigsOf(
+  scraper: Scraper,
+  core: CoreSettings,
+  requests: readonly MonitoringRequest[],
+): readonly ScrapeConfig[] {
+  const hostnames = [
+    ...publicHostnames(core.apps),
+    core.inference.hostname ?? [],
+    ...requests.map((request) => request.hostnames ?? []),
+  ].flat();
+  return [
+    ...[nodeExporterTarget(scraper.nodePort), ...kubernetesTargets].map(nodeJob),
+    ...targetsOf(scraper, core, requests).map(podJob),
+    ...probeJobs(
+      scraper,
+      [...new Set(hostnames)].filter((name) => !name.startsWith("*")),
+    ),
+  ];
+}
+
+const podsIn = (namespace: string, labels: Readonly<Record<string, string>>) => ({
+  matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels },
+});
+
+/** Lets the scraper reach each target. It closes nothing, and needs none of their namespaces. */
+const scrapePolicy = (scraper: Scraper, targets: readonly Target[]): PlannedObject => ({
+  apiVersion: "cilium.io/v2",
+  kind: "CiliumClusterwideNetworkPolicy",
+  metadata: { name: `hybrid-${scraper.namespace}` },
+  specs: targets.map(({ namespace, labels, port }) => ({
+    endpointSelector: podsIn(namespace, labels),
+    enableDefaultDeny: { ingress: false },
+    ingress: [
+      {
+        fromEndpoints: [podsIn(scraper.namespace, { [appName]: scraper.name })],
+        toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
+      },
+    ],
+  })),
+});
+
+/** The stores have no authentication, so only the pods of the namespace reach them. */
+const namespacePolicy = (namespace: string, openPort: number): PlannedObject => ({
+  apiVersion: "networking.k8s.io/v1",
+  kind: "NetworkPolicy",
+  metadata: { name: namespace, namespace },
+  spec: {
+    podSelector: {},
+    policyTypes: ["Ingress"],
+    ingress: [{ from: [{ podSelector: {} }] }, { ports: [{ protocol: "TCP", port: openPort }] }],
+  },
+});
+
+const listensOnNode = { extraArgs: { "bind-address": "0.0.0.0" } };
+
+/** The firewall of a VPS closes these ports. */
+const controlPlanePatch = {
+  cluster: {
+    controllerManager: listensOnNode,
+    scheduler: listensOnNode,
+    etcd: { extraArgs: { "listen-metrics-urls": `http://0.0.0.0:${etcdMetricsPort}` } },
+  },
+};
+
+export const privilegesIn = (namespace: string): Privileges => ({
+  namespaces: [namespace],
+  hostNetwork: [`${namespace}/node-exporter`],
+  privileged: [`${namespace}/node-exporter`, `${namespace}/agent`],
+  gpuReaders: [`${namespace}/gpu-exporter`],
+});
+
+interface Collection {
+  readonly scraper: Scraper;
+  readonly requests: readonly MonitoringRequest[];
+  /** Besides the exporters and the agent. */
+  readonly workloads: readonly Workload[];
+  /** The port that clients outside the namespace reach. */
+  readonly openPort: number;
+}
+
+export function collectionPlan(collection: Collection, core: CoreSettings): Plan {
+  const { scraper, requests, openPort } = collection;
+  const { namespace } = scraper;
+  const workloads = [...exportersOf(scraper, core), ...collection.workloads, agent(scraper, core)];
+  return {
+    namespaces: [namespace],
+    namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "privileged" } },
+    prerequisites: [
+      namespacePolicy(namespace, openPort),
+      scrapePolicy(scraper, targetsOf(scraper, core, requests)),
+    ],
+    objects: workloads.flatMap(objectsOf),
+    pods: workloads.map((workload) => podsOf(workload, core)),
+    ciliumValues: { prometheus: { enabled: true } },
+    talosPatches: { controlplane: [controlPlanePatch] },
+  };
+}
+
+/** A site without a node for the pods, metrics without a port, and published ports that would serve metrics to the internet. */
+export function collectionProblems(
+  { namespace: key, nodePort }: Pick<Scraper, "namespace" | "nodePort">,
+  site: Site | undefined,
+  { nodes = [], network, apps = [] }: ValidParts<CoreSettings>,
+): readonly Problem[] {
+  const sites = nodes.flatMap((node) => (node?.site && isUntainted(node) ? [node.site] : []));
+  const [other] = sites;
+  const published = [
+    ...(network?.publishedPorts ?? []),
+    ...apps.flatMap((app) => publicPortsOf([app ?? {}] as Parameters<typeof publicPortsOf>[0])),
+  ];
+  const exposed = [nodePort, etcdMetricsPort, ciliumMetricsPort].filter((port) =>
+    published.some((one) => one?.port === port && one.protocol !== "udp"),
+  );
+  return [
+    ...(site === undefined || other === undefined || sites.includes(site)
+      ? []
+      : [
+          {
+            path: `${key}.site`,
+            message: `expected a site with a node that runs workloads, got "${site}"`,
+            ...settingFix(`${key}.site`, other),
+          },
+        ]),
+    ...apps.flatMap((app, index) =>
+      typeof app?.metrics === "string" && app.port === undefined && app.use === undefined
+        ? {
+            path: `apps[${index}].metrics`,
+            message: "expected a port, got a path and no 'port' of the application",
+            ...editFix("write it as {path: /metrics, port: 9090}"),
+          }
+        : [],
+    ),
+    ...exposed.map((port) => ({
+      path: key,
+      message: `serves metrics on port ${port} of the nodes, which the stack file opens to the internet`,
+      ...editFix(`publish another port than ${port} in hybrid:apps or hybrid:network`),
+    })),
+  ];
+}

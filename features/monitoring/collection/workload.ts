@@ -1,0 +1,188 @@
+import { createHash } from "node:crypto";
+import type { ContainerSize, Placement } from "../../../catalog/chart";
+import { resourcesOf } from "../../../catalog/values";
+import type { PlannedObject, PlannedPods } from "../../../config/features/plan";
+import { placementOf } from "../../../config/planning/placement";
+import type { CoreSettings, Site } from "../../../config/schema";
+import { onSite } from "../../../config/siteLabel";
+import { appName } from "./targets";
+
+export interface Container {
+  readonly name: string;
+  readonly image: string;
+  readonly size: ContainerSize;
+  readonly args?: readonly string[];
+  readonly env?: readonly object[];
+  /** The port on which other pods reach it. */
+  readonly port?: number;
+  /** Path of the readiness probe. */
+  readonly ready?: string;
+  readonly mounts?: readonly object[];
+}
+
+/** A Deployment with one pod, or a DaemonSet, with the objects around it. All have its name. */
+export interface Workload {
+  readonly name: string;
+  readonly namespace: string;
+  /** A site for a Deployment. */
+  readonly runsOn: Site | Extract<Placement, "every" | "members" | "gpu">;
+  readonly containers: readonly Container[];
+  /** Mounted at `configDirectory`. A change restarts the pods. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Size of the volume at `dataDirectory`. Without it, that directory ends with the pod. */
+  readonly volumeGiB?: number;
+  readonly volumes?: readonly object[];
+  /** Rules of its ClusterRole. Without them, the pod gets no token. */
+  readonly access?: readonly object[];
+  /** The spec of its Service, besides selector and ports. */
+  readonly service?: object;
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Default: nobody. */
+  readonly user?: number;
+  readonly podSpec?: object;
+}
+
+export const configDirectory = "/etc/hybrid";
+export const dataDirectory = "/data";
+const skipAwait = { "pulumi.com/skipAwait": "true" } as const;
+const storageClasses = { vps: "hcloud-volumes", home: "proxmox" } as const;
+
+export const reads = (group: string, ...resources: readonly string[]) => ({
+  apiGroups: [group],
+  resources,
+  verbs: ["get", "list", "watch"],
+});
+
+export const fieldVariable = (name: string, fieldPath: string) => ({
+  name,
+  valueFrom: { fieldRef: { fieldPath } },
+});
+
+export const secretVariable = (name: string, secret: { name: string; key: string }) => ({
+  name,
+  valueFrom: { secretKeyRef: secret },
+});
+
+const siteOf = ({ runsOn }: Workload): Site | undefined =>
+  runsOn === "vps" || runsOn === "home" ? runsOn : undefined;
+
+function containerOf({ size, port, ready, mounts = [], ...container }: Container, owner: Workload) {
+  return {
+    ...container,
+    ...(port !== undefined && { ports: [{ containerPort: port }] }),
+    ...(ready !== undefined && {
+      readinessProbe: { httpGet: { path: ready, port }, timeoutSeconds: 5 },
+    }),
+    resources: resourcesOf(size),
+    securityContext: {
+      allowPrivilegeEscalation: false,
+      readOnlyRootFilesystem: true,
+      capabilities: { drop: ["ALL"] },
+    },
+    volumeMounts: [
+      { name: "data", mountPath: dataDirectory },
+      ...(owner.files ? [{ name: "files", mountPath: configDirectory }] : []),
+      ...mounts,
+    ],
+  };
+}
+
+function templateOf(workload: Workload) {
+  const { name, files, volumeGiB, access, user = 65_534 } = workload;
+  const site = siteOf(workload);
+  const digest = files && createHash("sha256").update(JSON.stringify(files)).digest("hex");
+  const data =
+    volumeGiB === undefined ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: name } };
+  return {
+    metadata: {
+      labels: { [appName]: name, ...workload.labels },
+      ...(digest !== undefined && { annotations: { "hybrid.cluster/files": digest } }),
+    },
+    spec: {
+      ...(site ? { nodeSelector: onSite(site) } : { tolerations: [{ operator: "Exists" }] }),
+      ...(access ? { serviceAccountName: name } : { automountServiceAccountToken: false }),
+      enableServiceLinks: false,
+      securityContext: {
+        runAsUser: user,
+        runAsGroup: user,
+        runAsNonRoot: user !== 0,
+        fsGroup: user,
+        fsGroupChangePolicy: "OnRootMismatch",
+        seccompProfile: { type: "RuntimeDefault" },
+      },
+      containers: workload.containers.map((container) => containerOf(container, workload)),
+      volumes: [
+        { name: "data", ...data },
+        ...(files ? [{ name: "files", configMap: { name } }] : []),
+        ...(workload.volumes ?? []),
+      ],
+      ...workload.podSpec,
+    },
+  };
+}
+
+function accessOf({ name, namespace, access: rules }: Workload): readonly PlannedObject[] {
+  if (rules === undefined) return [];
+  const apiGroup = "rbac.authorization.k8s.io";
+  const metadata = { name: `hybrid-${namespace}-${name}` };
+  return [
+    { apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } },
+    { apiVersion: `${apiGroup}/v1`, kind: "ClusterRole", metadata, rules },
+    {
+      apiVersion: `${apiGroup}/v1`,
+      kind: "ClusterRoleBinding",
+      metadata,
+      roleRef: { apiGroup, kind: "ClusterRole", name: metadata.name },
+      subjects: [{ kind: "ServiceAccount", name, namespace }],
+    },
+  ];
+}
+
+/** Pulumi waits only for the Deployments: a node that is down must not stop a run. */
+export function objectsOf(workload: Workload): readonly PlannedObject[] {
+  const { name, namespace, files, volumeGiB, service } = workload;
+  const site = siteOf(workload);
+  const metadata = { name, namespace };
+  const unawaited = { ...metadata, annotations: skipAwait };
+  const matchLabels = { [appName]: name };
+  const spec = { selector: { matchLabels }, template: templateOf(workload) };
+  const ports = workload.containers.flatMap((one) =>
+    one.port === undefined ? [] : { name: one.name, port: one.port },
+  );
+  const core = (kind: string, content: object): PlannedObject[] => [
+    { apiVersion: "v1", kind, metadata: unawaited, ...content },
+  ];
+  return [
+    ...accessOf(workload),
+    ...(files ? core("ConfigMap", { data: files }) : []),
+    ...(site && volumeGiB !== undefined
+      ? core("PersistentVolumeClaim", {
+          spec: {
+            storageClassName: storageClasses[site],
+            accessModes: ["ReadWriteOnce"],
+            resources: { requests: { storage: `${volumeGiB}Gi` } },
+          },
+        })
+      : []),
+    ...(service ? core("Service", { spec: { selector: matchLabels, ports, ...service } }) : []),
+    site
+      ? {
+          apiVersion: "apps/v1",
+          kind: "Deployment",
+          metadata,
+          spec: { replicas: 1, strategy: { type: "Recreate" }, ...spec },
+        }
+      : { apiVersion: "apps/v1", kind: "DaemonSet", metadata: unawaited, spec },
+  ];
+}
+
+/** Its pods in the memory checks. */
+export function podsOf(workload: Workload, core: CoreSettings): PlannedPods {
+  const { name, runsOn, containers } = workload;
+  const sum = (key: keyof ContainerSize): number =>
+    containers.reduce((total, { size }) => total + size[key], 0);
+  const size = { requestMiB: sum("requestMiB"), limitMiB: sum("limitMiB") };
+  const site = siteOf(workload);
+  if (site === undefined) return { name, placement: runsOn, size };
+  return { name, placement: site === placementOf(core).bulkSite ? "home" : "vps", site, size };
+}

@@ -1,0 +1,46 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
+import type { FeatureComponent } from "../../components/features/context";
+import { digestAnnotation } from "../../components/features/digestAnnotation";
+import { alertmanagerConfiguration, alertmanagerSecret } from "./alertmanager";
+import { requestsOf } from "./collection/collection";
+import { adminSecret, dashboardsName } from "./grafana";
+import { prometheusName, watcherName } from "./prometheus";
+import { type Monitoring, namespace } from "./schema";
+
+/** Creates Alertmanager's configuration, which contains secrets, Grafana's password, and the dashboards. */
+const component: FeatureComponent<Monitoring> = (context) => {
+  const { name, own, settings, secrets, opts } = context;
+  const secret = (ref: { name: string; key: string }, value: pulumi.Input<string>) =>
+    new k8s.core.v1.Secret(
+      `${name}-${ref.name}`,
+      { metadata: { name: ref.name, namespace }, stringData: { [ref.key]: value } },
+      opts,
+    );
+  const configuration = pulumi
+    .secret(pulumi.all(secrets))
+    .apply((values) => alertmanagerConfiguration(own.alerts, settings, values));
+  const digest = digestAnnotation(context, configuration);
+  const { result: password } = new random.RandomPassword(
+    `${name}-admin`,
+    { length: 32, special: false },
+    opts,
+  );
+  const requested = requestsOf(context.requests).flatMap(({ dashboards = {} }) =>
+    Object.entries(dashboards),
+  );
+  const data = Object.fromEntries(requested.map(([file, json]) => [file, JSON.stringify(json)]));
+  const metadata = { name: dashboardsName, namespace };
+  return {
+    dependencies: [
+      secret(alertmanagerSecret, configuration),
+      secret(adminSecret, password),
+      new k8s.core.v1.ConfigMap(`${name}-dashboards`, { metadata, data }, opts),
+    ],
+    podAnnotations: { [prometheusName]: digest, [watcherName]: digest },
+    outputs: { adminPassword: password },
+  };
+};
+
+export default component;

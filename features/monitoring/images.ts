@@ -1,0 +1,37 @@
+import { type InstalledChart, size, vpsWorkload } from "../../catalog/chart";
+
+export const images = {
+  prometheus: "quay.io/prometheus/prometheus:v3.16.0",
+  alertmanager: "quay.io/prometheus/alertmanager:v0.35.1",
+  nodeExporter: "quay.io/prometheus/node-exporter:v1.13.0",
+  prober: "quay.io/prometheus/blackbox-exporter:v0.28.0",
+  galeraExporter: "quay.io/prometheus/mysqld-exporter:v0.20.0",
+  gpuExporter: "docker.io/utkuozdemir/nvidia_gpu_exporter:1.14.0",
+  stateMetrics: "registry.k8s.io/kube-state-metrics/kube-state-metrics:v2.20.0",
+  /** `tools/collector` has the same version. */
+  collector: "docker.io/otel/opentelemetry-collector-k8s:0.165.0",
+  loki: "docker.io/grafana/loki:3.7.8",
+  grafana: "docker.io/grafana/grafana:13.2.4",
+} as const;
+
+/** Serves `kubectl top`. */
+export const metricsServer = {
+  name: "metrics-server",
+  source: "3.13.1, kubernetes-sigs.github.io/metrics-server",
+  nextVersion: { needs: "No step: it has no CRDs and no data." },
+  release: "metrics-server",
+  namespace: "kube-system",
+  chart: "metrics-server",
+  repository: "https://kubernetes-sigs.github.io/metrics-server",
+  version: "3.13.1",
+  timeoutSeconds: 600,
+  atomic: true,
+  images: ["image"],
+  workloads: [
+    vpsWorkload("metrics-server", "", {
+      replicas: { path: "replicas", default: 1, count: 1 },
+      size: size(20, 64, 192),
+      ports: [10_250],
+    }),
+  ],
+} as const satisfies InstalledChart;

@@ -1,0 +1,89 @@
+import type { Feature } from "../../config/features/feature";
+import type { PlannedFixedSetting } from "../../config/features/plan";
+import { placementOf } from "../../config/planning/placement";
+import type { Site } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import { type LoginRequest, loginOf } from "../login/requests";
+import { collectionPlan, requestsOf } from "./collection/collection";
+import { collector } from "./collection/collectors";
+import { appName } from "./collection/targets";
+import { grafana, grafanaName, grafanaPort } from "./grafana";
+import { metricsServer } from "./images";
+import { loki, lokiUrl } from "./loki";
+import { ownTargets, prometheus, prometheusName, watcher, watcherSite } from "./prometheus";
+import { type Monitoring, namespace, nodePort } from "./schema";
+
+const steps = "start with empty volumes (docs/monitoring.md#switch-it-off)";
+
+export const refusals = {
+  site: { reason: "volumes stay at their site", steps },
+  size: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;
+
+function fixedSettings(own: Monitoring, site: Site): readonly PlannedFixedSetting[] {
+  const sizes = (["metricsGiB", "logsGiB"] as const).map((path) => ({
+    path,
+    value: own[path],
+    reason: refusals.size.reason,
+    mayGrow: true as const,
+    steps,
+  }));
+  return [{ path: "site", value: site, ...refusals.site }, ...sizes];
+}
+
+function summaryOf({ alerts }: Monitoring, hasWatcher: boolean): readonly string[] {
+  const receivers = (["email", "ntfy", "webhook"] as const).filter((key) => Boolean(alerts[key]));
+  const unnoticed = hasWatcher ? "the loss of all nodes" : "the loss of the node";
+  return [
+    receivers.length > 0
+      ? `alerts go by ${receivers.join(" and ")}; 'hybrid feature monitoring test' sends one`
+      : "alerts go to nobody: set hybrid:monitoring.alerts",
+    ...(alerts.heartbeat ? [] : [`nothing reports ${unnoticed}: set alerts.heartbeat`]),
+  ];
+}
+
+export const planMonitoring: Feature<Monitoring>["plan"] = (own, core, received, enabled) => {
+  const placement = placementOf(core);
+  const { hostname, site = placement.bulkSite } = own;
+  const scraper = { namespace, name: prometheusName, site, nodePort };
+  const hostnames = hostname === undefined ? [] : [hostname];
+  const requests = [{ targets: ownTargets, hostnames }, ...requestsOf(received)];
+  const login = hostname === undefined ? undefined : loginOf(enabled, grafanaName, core);
+  const watchesFrom = watcherSite(core, site);
+  const workloads = [
+    prometheus(own, core, scraper, requests),
+    ...(watchesFrom ? [watcher(core, watchesFrom)] : []),
+    loki(own, site),
+    collector(scraper, { exporter: { endpoint: `${lokiUrl}/otlp` } }),
+    grafana(own, site, login),
+  ];
+  const url = hostname && `https://${hostname}`;
+  const client: LoginRequest | undefined = login && {
+    mode: "oidc",
+    client: grafanaName,
+    title: "Grafana",
+    groups: [login.adminGroup],
+    redirectUris: [`${url ?? ""}/login/generic_oauth`],
+    namespace,
+    url,
+  };
+  const pods = { labels: { [appName]: grafanaName }, port: grafanaPort };
+  const route = { namespace, service: grafanaName, port: grafanaPort, pods };
+  return {
+    ...collectionPlan({ scraper, requests, workloads, openPort: grafanaPort }, core),
+    releases: [
+      {
+        chart: metricsServer,
+        // The kubelets of Talos sign their own certificates.
+        values: { args: ["--kubelet-insecure-tls"], nodeSelector: onSite(placement.core) },
+      },
+    ],
+    routes: hostnames.map((name) => ({ hostname: name, ...route })),
+    ...(client && { requests: { login: [client] } }),
+    followsBulkSite: own.site === undefined,
+    fixedSettings: fixedSettings(own, site),
+    outputs: url === undefined ? {} : { url },
+    summary: summaryOf(own, watchesFrom !== undefined),
+    kept: "No alert is sent any more. The volumes keep metrics, logs and Grafana's settings.",
+  };
+};

@@ -1,0 +1,264 @@
+/* An incident for each alerting rule. Each series has a healthy and a broken value, in the notation of promtool. */
+
+export interface Scenario {
+  /** The name of the alert, and a part of the expression if several rules have that name. */
+  readonly rule: readonly [string, string?];
+  readonly isOfWatcher?: true;
+  /** A value without a second one never changes. `_` is a missing sample. `time` is the current time. */
+  readonly series: Readonly<Record<string, readonly [string, string?]>>;
+  /** The summary of the one alert that fires. */
+  readonly summary: string;
+}
+
+const fails = ["1", "0"] as const;
+const node = (name: string, site: string, role = "worker"): string =>
+  `up{job="node",node="${name}",site="${site}",role="${role}"}`;
+const stores = { 'up{job="prometheus"}': ["1", "_"], 'up{job="alertmanager"}': fails } as const;
+const homeFails = { [node("a", "home")]: fails, [node("b", "vps")]: ["1"] } as const;
+const oneFails = { ...homeFails, [node("c", "home")]: ["1"] } as const;
+const homeIsDown = "No node of the site home answers. The site or the link to it is down.";
+const volume = '{namespace="wiki",persistentvolumeclaim="data"}';
+const disk = '{fstype="xfs",mountpoint="/var",node="a"}';
+const certificate = 'namespace="gateway",name="www"';
+const cron = (metric: string, namespace: string, name: string): string =>
+  `kube_cronjob_${metric}{namespace="${namespace}",cronjob="${name}"}`;
+const success = "status_last_successful_time";
+/** The last backup was 40 hours before the start of the test. */
+const stale = ["time", "-144000"] as const;
+const age = "for 1d 19h 55m 0s.";
+const atRisk = "has 2 of 3 members, and tolerates no further failure.";
+const pg = (metric: string, pod: number, labels = ""): string =>
+  `${metric}{pod="postgres-${pod}"${labels}}`;
+
+export const scenarios: readonly Scenario[] = [
+  { rule: ["SiteDown"], series: homeFails, summary: homeIsDown },
+  { rule: ["NodeDown"], series: oneFails, summary: "Node a does not answer." },
+  {
+    rule: ["SiteDown"],
+    isOfWatcher: true,
+    series: { ...homeFails, ...stores },
+    summary: homeIsDown,
+  },
+  {
+    rule: ["NodeDown"],
+    isOfWatcher: true,
+    // While Prometheus runs, it reports the node itself.
+    series: { [node("a", "home")]: ["0"], ...stores },
+    summary: "Node a does not answer.",
+  },
+  {
+    rule: ["PrometheusDown"],
+    isOfWatcher: true,
+    series: { ...stores, 'up{job="alertmanager"}': ["1", "_"] },
+    summary: "Prometheus is down, so most alerts are not sent.",
+  },
+  {
+    rule: ["NodeNotReady"],
+    series: {
+      'kube_node_status_condition{node="a",condition="Ready",status="true"}': fails,
+      'kube_node_status_condition{node="a",condition="DiskPressure",status="true"}': ["0"],
+    },
+    summary: "Node a is not ready.",
+  },
+  {
+    rule: ["NodeMemoryLow"],
+    series: {
+      'node_memory_MemAvailable_bytes{node="a"}': ["8", "5"],
+      'node_memory_MemTotal_bytes{node="a"}': ["100"],
+    },
+    summary: "Node a has 5% of its memory left.",
+  },
+  {
+    rule: ["DiskFillsUp"],
+    series: {
+      [`node_filesystem_avail_bytes${disk}`]: ["50", "4"],
+      [`node_filesystem_size_bytes${disk}`]: ["100"],
+      'node_filesystem_avail_bytes{fstype="squashfs"}': ["0"],
+      'node_filesystem_size_bytes{fstype="squashfs"}': ["100"],
+    },
+    summary: "/var of a has 4% left, and is full within four days.",
+  },
+  {
+    rule: ["VolumeFillsUp"],
+    // A third is free, so only the trend counts.
+    series: {
+      [`kubelet_volume_stats_available_bytes${volume}`]: ["4500", "3230-2"],
+      [`kubelet_volume_stats_capacity_bytes${volume}`]: ["10000"],
+    },
+    summary: "Volume wiki/data has 30% left, and is full within four days.",
+  },
+  {
+    rule: ["LinkSlow"],
+    series: {
+      'probe_duration_seconds{job="link",node="a"}': ["0.03", "0.4"],
+      'probe_success{job="link",node="a"}': ["1"],
+      'probe_duration_seconds{job="link",node="down"}': ["9.5"],
+      'probe_success{job="link",node="down"}': ["0"],
+    },
+    summary: "A connection to a takes 400ms.",
+  },
+  {
+    rule: ["CertificateExpires"],
+    // In the incident, the renewal is almost four hours late, and eight hours are left.
+    series: {
+      [`certmanager_certificate_expiration_timestamp_seconds{${certificate}}`]: [
+        "2160000",
+        "42900",
+      ],
+      [`certmanager_certificate_renewal_timestamp_seconds{${certificate}}`]: ["2000", "1"],
+      'certmanager_certificate_expiration_timestamp_seconds{name="new"}': ["0"],
+      'certmanager_certificate_renewal_timestamp_seconds{name="new"}': ["0"],
+    },
+    summary: "Certificate gateway/www was not renewed, and expires in 8h 0m 0s.",
+  },
+  {
+    rule: ["CertificateNotReady"],
+    series: {
+      [`certmanager_certificate_ready_status{${certificate},condition="True"}`]: fails,
+      [`certmanager_certificate_ready_status{${certificate},condition="False"}`]: ["0", "1"],
+    },
+    summary: "Certificate gateway/www is not issued, or has expired.",
+  },
+  {
+    rule: ["PodRestarts"],
+    series: {
+      'kube_pod_container_status_restarts_total{namespace="wiki",pod="p",container="c"}': [
+        "0",
+        "0+1",
+      ],
+    },
+    summary: "Container c of wiki/p keeps restarting.",
+  },
+  {
+    rule: ["WorkloadDown"],
+    series: {
+      'kube_deployment_status_replicas_available{namespace="wiki",deployment="wiki"}': fails,
+      'kube_deployment_spec_replicas{namespace="wiki",deployment="wiki"}': ["1"],
+      'kube_deployment_status_replicas_available{deployment="stopped"}': ["0"],
+      'kube_deployment_spec_replicas{deployment="stopped"}': ["0"],
+    },
+    summary: "wiki/wiki has no ready pod.",
+  },
+  {
+    rule: ["HostnameDown"],
+    series: { 'probe_success{job="hostname",instance="www.example.org"}': fails },
+    summary: "https://www.example.org/ does not answer, or returns an error.",
+  },
+  {
+    rule: ["MetricsMissing"],
+    series: {
+      'up{job="vault",instance="openbao-0",node="b"}': fails,
+      'up{job="etcd",node="b"}': ["0"],
+      'up{job="kubelet",node="a"}': ["0"],
+      [node("a", "home")]: ["0"],
+    },
+    summary: "Prometheus cannot read the metrics of vault from openbao-0.",
+  },
+  {
+    rule: ["AlertsNotDelivered"],
+    series: { 'alertmanager_notifications_failed_total{integration="email"}': ["0", "0+1"] },
+    summary: "Alertmanager cannot send by email.",
+  },
+  {
+    rule: ["QuorumAtRisk", "etcd"],
+    series: {
+      [node("a", "home", "controlplane")]: fails,
+      'up{job="etcd",node="a"}': fails,
+      'up{job="etcd",node="not rebooted"}': ["0"],
+      [node("b", "home")]: ["0"],
+    },
+    summary: `etcd ${atRisk}`,
+  },
+  {
+    rule: ["QuorumAtRisk", "etcd"],
+    series: { [node("a", "vps", "controlplane")]: ["1"], 'up{job="etcd",node="a"}': fails },
+    summary: `etcd ${atRisk}`,
+  },
+  ...Object.entries({ vault: "Vault", dns: "Galera" }).map(([namespace, service]): Scenario => ({
+    rule: ["QuorumAtRisk", `"${namespace}"`],
+    series: { [`kube_statefulset_status_replicas_ready{namespace="${namespace}"}`]: ["3", "2"] },
+    summary: `${service} ${atRisk}`,
+  })),
+  {
+    rule: ["QuorumAtRisk", "cnpg"],
+    series: {
+      [pg("cnpg_collector_up", 1)]: ["1"],
+      [pg("cnpg_collector_up", 2)]: ["1"],
+      [pg("cnpg_collector_up", 3)]: ["1", "_"],
+      'cnpg_collector_up{pod="wiki-1"}': ["1"],
+    },
+    summary: `PostgreSQL ${atRisk}`,
+  },
+  {
+    rule: ["BackupTooOld", "etcd-backup"],
+    series: { [cron(success, "etcd-backup", "etcd-snapshot")]: stale },
+    summary: `No backup of etcd ${age}`,
+  },
+  {
+    rule: ["BackupTooOld", "vault"],
+    // It has never succeeded.
+    series: {
+      [cron(success, "vault", "vault-snapshot")]: ["time", "_"],
+      [cron("created", "vault", "vault-snapshot")]: ["-144000"],
+    },
+    summary: `No backup of Vault ${age}`,
+  },
+  {
+    rule: ["BackupTooOld", "PhysicalBackup"],
+    series: {
+      'kube_job_status_completion_time{namespace="dns",job_name="galera-1"}': stale,
+      'kube_job_owner{namespace="dns",job_name="galera-1",owner_kind="PhysicalBackup"}': ["1"],
+      'kube_job_status_completion_time{namespace="dns",job_name="signing"}': ["time"],
+      'kube_statefulset_created{namespace="dns"}': ["-999999"],
+    },
+    summary: `No backup of the DNS database ${age}`,
+  },
+  {
+    rule: ["BackupTooOld", "wiki"],
+    series: {
+      [cron(success, "wiki", "backup")]: stale,
+      [cron("created", "wiki", "restore")]: ["-999999"],
+    },
+    summary: `No backup of the volumes of wiki ${age}`,
+  },
+  {
+    rule: ["BackupTooOld", "barman"],
+    // The plugin reports 0 until the first backup.
+    series: {
+      [pg("barman_cloud_cloudnative_pg_io_last_available_backup_timestamp", 1)]: ["time", "0"],
+      [pg("cnpg_pg_postmaster_start_time", 1)]: ["-144000"],
+    },
+    summary: `No backup of PostgreSQL postgres ${age}`,
+  },
+  {
+    rule: ["WalArchiveBehind"],
+    series: {
+      [pg("cnpg_collector_pg_wal_archive_status", 1, ',value="ready"')]: ["0", "7"],
+      [pg("cnpg_collector_pg_wal_archive_status", 1, ',value="done"')]: ["9"],
+      [pg("cnpg_pg_replication_in_recovery", 1)]: ["0"],
+    },
+    summary: "7 WAL segments of postgres wait for the bucket.",
+  },
+  {
+    rule: ["PostgresDown"],
+    series: {
+      [pg("cnpg_pg_replication_in_recovery", 1)]: ["0", "_"],
+      [pg("cnpg_pg_replication_in_recovery", 2)]: ["1"],
+    },
+    summary: "The PostgreSQL cluster postgres has no primary.",
+  },
+  {
+    rule: ["GpuGone"],
+    series: {
+      'kube_node_info{node="talos-pve-gpu-0"}': ["1"],
+      'kube_node_info{node="talos-pve-worker-0"}': ["1"],
+      'kube_node_status_allocatable{node="talos-pve-gpu-0",resource="nvidia_com_gpu"}': fails,
+    },
+    summary: "Node talos-pve-gpu-0 has lost its GPU.",
+  },
+  {
+    rule: ["GpuGone"],
+    series: { 'nvidia_smi_command_exit_code{node="a"}': ["0", "15"] },
+    summary: "Node a has lost its GPU.",
+  },
+];

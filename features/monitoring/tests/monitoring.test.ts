@@ -1,0 +1,197 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { parse } from "yaml";
+import { features } from "../..";
+import { renderedFiles } from "../../../cli/render/renderedFiles";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { memoryOnOneVps } from "../../../config/planning/memory";
+import { root } from "../../../config/root";
+import { exampleInput } from "../../../tests/support/examples";
+import { recordStack } from "../../../tests/support/featureExamples";
+import { alertmanagerConfiguration } from "../alertmanager";
+import { collectedMetrics } from "../collection/targets";
+import { ownTargets } from "../prometheus";
+import { alertNames, backupTooOld, type MonitoringRequest } from "../requests";
+import { monitoringSchema } from "../schema";
+import { completeStack, fileIn, objectIn, planIn, problemsWith, settingsWith } from "./stack";
+
+const hybrid = exampleInput("hybrid");
+const complete = settingsWith(completeStack);
+const app = { name: "shop", image: "ghcr.io/me/shop:1.0", site: "home" };
+
+const rules = ["prometheus", "watcher"]
+  .flatMap((name) => objectsAt(fileIn(planIn(complete), name, "rules.yaml"), "groups"))
+  .flatMap((group) => objectsAt(group, "rules"));
+
+const jobsIn = (sections: object): readonly JsonObject[] => {
+  const plan = planIn(settingsWith({ ...hybrid, monitoring: {}, ...sections }));
+  return objectsAt(fileIn(plan, "prometheus", "prometheus.yaml"), "scrape_configs");
+};
+
+describe("the alerts", () => {
+  it("each have a section in the runbook, which has no other", () => {
+    const page = readFileSync(path.join(root, "docs/runbooks/alerts.md"), "utf8");
+    const names = new Set(rules.map((rule) => textAt(rule, "alert")));
+    expect([...names].sort()).toEqual([...alertNames, "Heartbeat"].sort());
+    expect(page.match(/(?<=^## )\w+$/gm)?.sort()).toEqual([...names, "Test"].sort());
+  });
+
+  it("name only metrics that are collected", () => {
+    const requested = (complete.features ?? [])
+      .flatMap(({ plan }) => (plan.requests?.["monitoring"] ?? []) as MonitoringRequest[])
+      .flatMap(({ targets = [] }) => targets);
+    const collected = [...ownTargets, ...requested].flatMap(({ metrics }) => metrics);
+    const named = rules.flatMap((rule) => {
+      const bare = textAt(rule, "expr").replaceAll(/\{[^}]*\}|"[^"]*"|(by|on) \([^)]*\)/g, "");
+      return bare.match(/\b[a-z]+_\w+\b(?!\()/g) ?? [];
+    });
+    expect(named).toContain("kubelet_volume_stats_available_bytes");
+    const known = new Set([...collected, ...collectedMetrics(complete)]);
+    expect(named.filter((name) => !known.has(name))).toEqual([]);
+  });
+
+  it.each([
+    ["23 */6 * * *", 30],
+    ["0 3 * * sun", 174],
+    ["0 3 31 * *", 1_494],
+  ])("allow a backup with the schedule '%s' %i hours", (cron, hours) => {
+    expect(backupTooOld("etcd", "newest", cron).expr).toContain(`> ${hours} * 3600`);
+  });
+});
+
+describe("the placement", () => {
+  it.each([
+    ["hybrid", "home", "vps"],
+    ["entry", "home", "vps"],
+    ["home", "home", "home"],
+    ["vps", "vps", "vps"],
+    ["one-vm", "home", ""],
+    ["one-vps", "vps", ""],
+  ])("in the example %s has Prometheus at '%s' and the watcher at '%s'", (name, ...sites) => {
+    const plan = planIn(settingsWith({ ...exampleInput(name), monitoring: {} }));
+    const selector = ["spec", "template", "spec", "nodeSelector", "hybrid.cluster/site"];
+    const siteOf = (one: string): string => textAt(objectIn(plan, "Deployment", one), ...selector);
+    expect(["prometheus", "watcher"].map(siteOf)).toEqual(sites);
+  });
+
+  it("requests at most 350 MiB on a VPS of a hybrid cluster", () => {
+    const requested = (sections: object): number =>
+      memoryOnOneVps(settingsWith({ ...hybrid, ...sections })).requestsMiB;
+    const added = requested({ monitoring: {} }) - requested({});
+    expect(added).toBeGreaterThan(200);
+    expect(added).toBeLessThanOrEqual(350);
+  });
+});
+
+describe("the scrapes", () => {
+  it.each([
+    [{ port: 8080, metrics: "/stats?format=prometheus" }, "/stats", 8080],
+    [{ metrics: { port: 9090 } }, "/metrics", 9090],
+  ])("include an application with %j", (keys, file, port) => {
+    const job = jobsIn({ apps: [{ ...app, ...keys }] }).find(
+      (one) => one["job_name"] === "app/shop",
+    );
+    expect(job?.["metrics_path"]).toBe(file);
+    expect(JSON.stringify(job)).toContain(`:${port}"`);
+  });
+
+  it("are not switched on by the key of an application", () => {
+    const apps = [{ ...app, port: 8080, metrics: "/metrics" }];
+    expect(settingsWith({ ...hybrid, apps }).features ?? []).toEqual([]);
+  });
+
+  it("probe the public host names, and not those of the LAN", () => {
+    const apps = [
+      { ...app, port: 80, hostname: "shop.example.org" },
+      { ...app, name: "lan", port: 80, hostname: "lan.home.example.org", access: "home" },
+    ];
+    const job = jobsIn({ apps }).find((one) => one["job_name"] === "hostname");
+    expect(job?.["static_configs"]).toEqual([{ targets: ["shop.example.org"] }]);
+  });
+
+  it("switch on the metrics of Cilium", () => {
+    const file = renderedFiles(complete).find(({ name }) => name.endsWith("/cilium.yaml"));
+    expect(JSON.stringify(file)).toMatch(/\\nprometheus:\\n +enabled: true/);
+  });
+});
+
+describe("the checks reject", () => {
+  it.each([
+    [{ monitoring: { alerts: { email: "ops@example.org" } } }, "smtp: is missing"],
+    [{ monitoring: { alerts: { mute: ["nodedown"] } } }, "mute[0]: expected the name of an alert"],
+    [{ monitoring: {}, apps: [{ ...app, metrics: "/m" }] }, "apps[0].metrics: expected a port"],
+    [
+      { monitoring: {}, apps: [{ ...app, site: "vps", ports: [{ port: 9100, publish: true }] }] },
+      "serves metrics on port 9100",
+    ],
+    [{ telemetry: { endpoint: "otel.example.org:4318" } }, "begins with https://"],
+    [{ telemetry: { endpoint: "https://otel.example.org:4317" } }, "the port of gRPC"],
+    [{ telemetry: { endpoint: "https://otel.example.org/v1/logs" } }, "the base URL"],
+    [{ telemetry: { endpoint: "https://me:word@otel.example.org" } }, "(not shown)"],
+  ])("%j", (sections, message) => {
+    expect(problemsWith({ ...hybrid, ...sections })).toEqual([expect.stringContaining(message)]);
+  });
+
+  it("a site without nodes", () => {
+    expect(problemsWith({ ...exampleInput("one-vps"), monitoring: { site: "home" } })).toEqual([
+      expect.stringContaining("monitoring.site: expected a site with a node"),
+    ]);
+  });
+});
+
+describe("the URL of ntfy", () => {
+  const { alerts } = monitoringSchema.parse({ alerts: { ntfy: true } });
+  const configured = (url: string): string =>
+    alertmanagerConfiguration(alerts, complete, { monitoringNtfyUrl: url });
+
+  it("gets the template, and keeps its token", () => {
+    const [owner] = objectsAt(
+      parse(configured("https://ntfy.sh/a?auth=b\r\n")) as JsonObject,
+      "receivers",
+    );
+    expect(objectsAt(owner, "webhook_configs").map((one) => one["url"])).toEqual([
+      "https://ntfy.sh/a?auth=b&template=alertmanager",
+    ]);
+  });
+
+  it("is not shown if it is no URL", () => {
+    expect(() => configured("my-topic")).toThrow(/^hybrid:monitoringNtfyUrl: (?!.*my-topic)/);
+  });
+});
+
+describe("Grafana", () => {
+  const variablesOf = (sections: object): Readonly<Record<string, string>> => {
+    const plan = planIn(settingsWith({ ...completeStack, ...sections }));
+    const pod = objectAt(objectIn(plan, "Deployment", "grafana"), "spec", "template", "spec");
+    const env = objectsAt(objectsAt(pod, "containers")[0], "env");
+    return Object.fromEntries(env.map((one) => [textAt(one, "name"), textAt(one, "value")]));
+  };
+
+  it("admits only the administrators of the login, if that is on", () => {
+    const login = {
+      provider: { issuer: "https://sso.example.net/realms/main" },
+      adminGroup: "ops",
+    };
+    expect(variablesOf({})).not.toHaveProperty("GF_AUTH_GENERIC_OAUTH_ENABLED");
+    expect(variablesOf({ login })).toMatchObject({
+      GF_AUTH_GENERIC_OAUTH_ROLE_ATTRIBUTE_PATH: expect.stringContaining("'ops'") as string,
+      GF_AUTH_GENERIC_OAUTH_ROLE_ATTRIBUTE_STRICT: "true",
+    });
+  });
+});
+
+it("the program restarts Alertmanager with its secret, and creates Galera's exporter after DNS", async () => {
+  const { requests } = await recordStack(completeStack, features);
+  const resource = (name: string, kind: string) =>
+    requests.find((one) => one.name.endsWith(name) && one.type.endsWith(kind));
+  const annotationsOf = (name: string): readonly string[] => {
+    const { properties } = resource(`monitoring/${name}`, ":Deployment") ?? {};
+    return Object.keys(objectAt(properties, "spec", "template", "metadata", "annotations"));
+  };
+  expect(["prometheus", "watcher", "loki"].map((name) => annotationsOf(name).length)).toEqual([
+    2, 2, 1,
+  ]);
+  expect(resource("-monitoring-monitoring", ":Namespace")?.dependsOn).toContainEqual(
+    expect.stringMatching(/MariaDB|GaleraDns/),
+  );
+});

@@ -1,0 +1,64 @@
+import { topologyOf } from "../../config/planning/topology";
+import type { CoreSettings } from "../../config/schema";
+import {
+  type Alert,
+  backupTooOld,
+  type MonitoringRequest,
+  quorumAtRisk,
+} from "../monitoring/requests";
+import { namespace, sharedCluster } from "./databases";
+import type { Postgres } from "./schema";
+
+const lastBackup = "barman_cloud_cloudnative_pg_io_last_available_backup_timestamp";
+const started = "cnpg_pg_postmaster_start_time";
+
+/** The pods of a cluster have its name and a number. */
+const byCluster = (series: string, aggregation = "max"): string =>
+  `${aggregation} by (database) (label_replace(${series}, "database", "$1", "pod", "(.+)-[0-9]+"))`;
+
+const down: Alert = {
+  name: "PostgresDown",
+  expr: `${byCluster("cnpg_collector_up")} == 0 or ${byCluster("cnpg_pg_replication_in_recovery", "min")} == 1`,
+  minutes: 5,
+  severity: "critical",
+  summary: "The PostgreSQL cluster {{ $labels.database }} has no primary.",
+};
+
+const walWaits: Alert = {
+  name: "WalArchiveBehind",
+  expr: `${byCluster('cnpg_collector_pg_wal_archive_status{value="ready"} and on (pod) cnpg_pg_replication_in_recovery == 0')} > 0`,
+  minutes: 30,
+  severity: "critical",
+  summary: "{{ $value }} WAL segments of {{ $labels.database }} wait for the bucket.",
+};
+
+export function monitoringOf({ backup }: Postgres, core: CoreSettings): MonitoringRequest {
+  const healthy = `sum(cnpg_collector_up{pod=~"${sharedCluster}-[0-9]+"})`;
+  const newest = `${byCluster(lastBackup)} > 0 or ${byCluster(started)}`;
+  const metrics = [
+    "collector_up",
+    "collector_pg_wal_archive_status",
+    "backends_total",
+    "pg_database_size_bytes",
+    "pg_replication_lag",
+    "pg_replication_in_recovery",
+  ].map((name) => `cnpg_${name}`);
+  return {
+    targets: [
+      {
+        job: "postgres",
+        namespace,
+        labels: { "cnpg.io/podRole": "instance" },
+        port: 9_187,
+        metrics: [...metrics, started, lastBackup],
+      },
+    ],
+    alerts: [
+      down,
+      ...quorumAtRisk("PostgreSQL", healthy, topologyOf(core).quorum.length),
+      ...(backup
+        ? [walWaits, backupTooOld("PostgreSQL {{ $labels.database }}", newest, backup.cron)]
+        : []),
+    ],
+  };
+}
