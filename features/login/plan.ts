@@ -1,4 +1,4 @@
-import type { FeatureRequest } from "../../config/features/feature";
+import type { EnabledSection, FeatureRequest } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
 import type { CoreSettings } from "../../config/schema";
 import { monitored } from "../monitoring/requests";
@@ -13,6 +13,7 @@ export function planLogin(
   own: LoginSettings,
   core: CoreSettings,
   received: readonly FeatureRequest[],
+  enabled?: readonly EnabledSection[],
 ): Plan {
   const clients = clientsOf(own, core, received);
   const proxies = requestsOf(own, core, received)
@@ -30,7 +31,7 @@ export function planLogin(
     pods: parts.flatMap(({ pods = [] }) => pods),
     requests: {
       ...authentik.requests,
-      ...monitored({ hostnames: own.hostname === undefined ? [] : [own.hostname] }),
+      ...monitored({ hostnames: own.hostname === undefined ? [] : [own.hostname] }, enabled),
     },
     storedSecrets: clients
       .filter(({ login, isPublic }) => !login.isOwn && !isPublic)

@@ -1,6 +1,7 @@
+import type { EnabledSection } from "../../config/features/feature";
 import type { JsonObject } from "../../config/json";
 
-/* What other features bring to the monitoring. Their plans have `requests: { ...monitored({ … }) }`. */
+/* What other features bring to the monitoring. Their plans have `requests: monitored({ … }, enabled)`. */
 
 /** The metrics of a job that are stored. Each series costs memory. */
 export interface Collected {
@@ -71,11 +72,20 @@ export interface MonitoringRequest {
   readonly dashboards?: Readonly<Record<string, JsonObject>>;
 }
 
-/** The same request to both ways of monitoring. `hybrid:telemetry` uses only targets and host names. */
-export const monitored = (request: MonitoringRequest) => ({
-  monitoring: [request],
-  telemetry: [request],
-});
+/**
+ * The request to each way of monitoring that is on. `hybrid:telemetry` uses only targets and host names.
+ *
+ * @param enabled the last argument of `plan`
+ */
+export const monitored = (
+  request: MonitoringRequest,
+  enabled: readonly EnabledSection[] | undefined,
+): Record<string, readonly MonitoringRequest[]> =>
+  Object.fromEntries(
+    (enabled ?? [])
+      .filter(({ key }) => key === "monitoring" || key === "telemetry")
+      .map(({ key }) => [key, [request]]),
+  );
 
 /** An upper bound of the hours between two runs of a cron line. */
 function periodHours(cron: string): number {

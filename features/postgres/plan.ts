@@ -167,6 +167,7 @@ export function planPostgres(
   own: Postgres,
   core: CoreSettings,
   requests: readonly FeatureRequest[],
+  enabled?: readonly EnabledSection[],
 ): Plan {
   const clusters = clustersOf(own, core, databasesOf(core, requests));
   const { backup } = own;
@@ -190,7 +191,7 @@ export function planPostgres(
       ]),
     ],
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
-    requests: monitored(monitoringOf(own, core)),
+    requests: monitored(monitoringOf(own, core), enabled),
     pods: clusters.map((cluster) => podsOf(cluster, own)),
     fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
     summary: clusters.flatMap((cluster) => summaryOf(cluster, core)),
