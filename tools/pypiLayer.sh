@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# pypiLayer.sh <directory> pypi <requirement…>
+# pypiLayer.sh <directory> pypi python=<version> <requirement…>
 #
 # As imageLayer.sh, for packages of PyPI. They are in /opt/conda, with the Python of conda-forge.
 set -euo pipefail
-target=$1
-shift 2
+target=$1 python=$3
+shift 3
 mkdir -p "${target%/*}"
 exec 9>"$target.lock"
 flock 9
@@ -18,7 +18,7 @@ umask 022
 prefix=$work/root/opt/conda
 mkdir -p "$work/result"
 
-tools/condaForge.sh "$prefix" /opt/conda 'python=3.13' pip
+tools/condaForge.sh "$prefix" /opt/conda "$python" pip
 "$prefix/bin/python" -m pip install --disable-pip-version-check --root-user-action ignore --prefer-binary "$@"
 # pip has written the present path of Python into each command.
 grep -rlIF "$prefix" "$prefix/bin" | xargs -r sed -i "s|$prefix|/opt/conda|g"

@@ -46,7 +46,7 @@ export const packagesOf = ({
   basePackages,
   ...(debian ? [{ source: "debian", names: debian } as const] : []),
   ...(conda ? [{ source: "conda", names: conda } as const] : []),
-  ...(pypi ? [{ source: "pypi", names: pypi } as const] : []),
+  ...(pypi ? [{ source: "pypi", names: ["python=3.13", ...pypi] } as const] : []),
 ];
 
 /** The name under which containerd looks for an image. */
