@@ -7,7 +7,9 @@ import { completeAppIn } from "../config/planning/apps";
 import { isHomeOnly } from "../config/planning/homeAccess";
 import { withClusterServices } from "../config/planning/readyMade";
 import { withReadyMade } from "../config/planning/readyMadeSettings";
+import { entryOf, isOn } from "../config/planning/readyMadeSettings";
 import type { Settings } from "../config/schema";
+import { valueAt } from "../config/values";
 import { placementOf } from "../config/planning/placement";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
@@ -75,6 +77,9 @@ export class App extends pulumi.ComponentResource {
       site: app.site,
       ...(isHomeOnly(app) && { access, hostnames }),
       ...declaredPrivileges(app),
+      // For `withDeployedDatabases`.
+      ...(entryOf(entry)?.wasReleasedWithoutDatabase &&
+        isOn(valueAt(entry, "database")) && { database: true }),
     };
     super("hybrid:app:App", name, inputs, opts);
     const child = { parent: this };

@@ -7,6 +7,7 @@ import type { PartialSettings } from "./checks/check";
 import { dnsTokenProblems } from "./checks/dnsProvider";
 import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
+import { stateReader, withDeployedDatabases } from "./deployedDatabases";
 import { withDeployedVersions } from "./deployedVersions";
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./features/enabled";
 import type { Features } from "./features/feature";
@@ -132,9 +133,14 @@ export function loadConfig(
   const file = writtenFile(stack, features);
   // The engine starts the program in the directory of the stack file.
   const { sections, locate } = withFilesBeside(".", readSections(config, features));
+  const ofState: Problem[] = [];
   if (pulumi.runtime.getEngine() !== undefined && "cluster" in sections) {
     const name = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
     sections["cluster"] = withDeployedVersions(sections["cluster"], name);
+    // Without the features, no application has a database.
+    const deployed = features && withDeployedDatabases(sections, stateReader(name));
+    Object.assign(sections, deployed?.sections);
+    ofState.push(...(deployed?.problems ?? []));
   }
   const { settings, problems: settingProblems, warnings } = validate(sections, features);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
@@ -149,6 +155,7 @@ export function loadConfig(
   );
   const found = [
     ...warnings,
+    ...ofState,
     ...(file === undefined ? [] : encryptionWarnings(file)),
     ...unknownKeys(features),
     ...settingProblems,

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { ConfigError, joinProblems } from "./configError";
+import { stateReader, type ReadState, withDeployedDatabases } from "./deployedDatabases";
 import { decryptSettings, encryptedPaths } from "./encryptedSettings";
 import type { Features } from "./features/feature";
 import { withFilesBeside } from "./filesBeside";
@@ -24,6 +25,7 @@ const notDecrypted = (path: string): Problem => ({
  * @param warn receives the problems that do not stop a command
  * @param directory of the stack file, for the files beside it
  * @param features default: only the sections of the core are valid
+ * @param readState default: the stack is new
  * @throws ConfigError with all problems of the file
  */
 export function parseSettings(
@@ -32,10 +34,13 @@ export function parseSettings(
   warn: (message: string) => void = () => undefined,
   directory: string = projectDirectory(),
   features?: Features,
+  readState: ReadState = () => [],
 ): Settings {
   const file = parseStackFile(text, features);
   const { sections, locate } = withFilesBeside(directory, file.sections);
-  const { settings, problems, warnings } = validate(sections, features);
+  const deployed =
+    features === undefined ? sections : withDeployedDatabases(sections, readState).sections;
+  const { settings, problems, warnings } = validate(deployed, features);
   const encrypted = encryptedPaths(file).map((path) => z.core.toDotPath(path));
   const causes = new Set(
     problems.map(
@@ -66,6 +71,7 @@ export const loadSettings = (root: string, stack: string, features?: Features): 
     printWarning,
     root,
     features,
+    stateReader(stack, root),
   );
 
 /** Earlier name of `loadSettings`. */

@@ -1,38 +1,132 @@
-import type { EntryFacts, ReadyMade } from "./entry";
+import { type EntryFacts, type ReadyMade, untilStopped } from "./entry";
+
+/* Without a database and a login, these are the settings of the first releases: an existing Gitea depends on them. */
 
 /** At each start, the image writes the variables `GITEA__…` to app.ini, and exits if it cannot. */
 const hasOwnIni = ({ files }: EntryFacts): boolean =>
   files.some((path) => path.endsWith("/app.ini"));
 
-const variables = ({ hostname }: EntryFacts): Record<string, string> => ({
-  // The installer would make its first visitor the administrator.
-  GITEA__security__INSTALL_LOCK: "true",
-  // As the installer does. Only a new app.ini takes this variable.
-  LFS_START_SERVER: "true",
-  GITEA__service__DISABLE_REGISTRATION: "true",
-  // A second way to register, which the installer has switched on.
-  GITEA__openid__ENABLE_OPENID_SIGNUP: "false",
-  ...(hostname !== undefined && {
-    GITEA__server__ROOT_URL: `https://${hostname}/`,
-    GITEA__server__DOMAIN: hostname,
-    GITEA__server__SSH_DOMAIN: hostname,
-  }),
-});
+const setsSection = ({ variables }: EntryFacts, section: string): boolean =>
+  variables.some((name) => name.toLowerCase().startsWith(`gitea__${section}__`));
+
+const protocols = { starttls: "smtp+starttls", tls: "smtps", none: "smtp" };
+
+const relayOf = (facts: EntryFacts) =>
+  facts.database && !setsSection(facts, "mailer") ? facts.relay : undefined;
+
+function variablesOf(facts: EntryFacts): Record<string, string> {
+  const { hostname, database, login } = facts;
+  const relay = relayOf(facts);
+  return {
+    // The installer would make its first visitor the administrator.
+    GITEA__security__INSTALL_LOCK: "true",
+    // As the installer does. Only a new app.ini takes this variable.
+    LFS_START_SERVER: "true",
+    GITEA__service__DISABLE_REGISTRATION: "true",
+    // A second way to register, which the installer has switched on.
+    GITEA__openid__ENABLE_OPENID_SIGNUP: "false",
+    ...(hostname !== undefined && {
+      GITEA__server__ROOT_URL: `https://${hostname}/`,
+      GITEA__server__DOMAIN: hostname,
+      GITEA__server__SSH_DOMAIN: hostname,
+    }),
+    ...(database && {
+      GITEA__database__DB_TYPE: "postgres",
+      GITEA__database__HOST: "$(PGHOST):$(PGPORT)",
+      GITEA__database__NAME: "$(PGDATABASE)",
+      GITEA__database__USER: "$(PGUSER)",
+      GITEA__database__PASSWD: "$(PGPASSWORD)",
+      GITEA__database__SSL_MODE: "require",
+      GITEA__database__MAX_OPEN_CONNS: "20",
+    }),
+    ...(login && {
+      GITEA__oauth2_client__ENABLE_AUTO_REGISTRATION: "true",
+      GITEA__oauth2_client__USERNAME: "preferred_username",
+    }),
+    ...(relay && {
+      GITEA__mailer__ENABLED: "true",
+      GITEA__mailer__PROTOCOL: protocols[relay.security],
+      GITEA__mailer__SMTP_ADDR: "$(SMTP_HOST)",
+      GITEA__mailer__SMTP_PORT: "$(SMTP_PORT)",
+      GITEA__mailer__USER: "$(SMTP_USERNAME)",
+      GITEA__mailer__PASSWD: "$(SMTP_PASSWORD)",
+      GITEA__mailer__FROM: "$(SMTP_FROM)",
+    }),
+  };
+}
+
+const administrator = "gitea_admin";
+const sqliteFile = "/var/lib/gitea/data/gitea.db";
+
+/** Volumes outlive their entry and the state, so only the pod can see that they belong to a Gitea with SQLite. */
+const install = `if [ -e ${sqliteFile} ]; then
+  echo "${sqliteFile}: expected no SQLite database beside PostgreSQL, got one. Fix: add 'database: false' to the entry in hybrid:apps" >&2
+  exit 1
+fi
+/usr/local/bin/docker-setup.sh
+gitea migrate
+gitea admin user list --admin | grep -q '^[0-9]* ' ||
+  gitea admin user create --admin --username ${administrator} --email ${administrator}@localhost.invalid \\
+    --password "$ADMIN_PASSWORD" --must-change-password=false`;
+
+/** Gitea stores a provider only after it has read its discovery document. */
+const storeLogin = `store_login() {
+  set -- --name login --provider openidConnect --key "$OIDC_CLIENT_ID" --secret "$OIDC_CLIENT_SECRET" \\
+    --auto-discover-url "$OIDC_DISCOVERY_URL" --scopes "$OIDC_SCOPES" \\
+    --group-claim-name "$OIDC_GROUPS_CLAIM" --admin-group "$OIDC_ADMIN_GROUP"
+  sources=$(gitea admin auth list) || return
+  id=$(echo "$sources" | awk '$2 == "login" { print $1 }')
+  if [ -n "$id" ]; then set -- update-oauth --id "$id" "$@"; else set -- add-oauth "$@"; fi
+  timeout 30 gitea admin auth "$@"
+}`;
+
+/** The server reads a changed secret only at its start. It also starts while the provider is down. */
+const loginStep = { name: "login", script: `${storeLogin}\nstore_login || true` };
+const loginRetries = {
+  name: "login-retries",
+  command: untilStopped(
+    `${storeLogin}\nuntil store_login; do sleep 30; done\nwhile :; do sleep 86400; done`,
+  ),
+  inheritEnv: true,
+  memoryMiB: 16,
+  memoryLimitMiB: 384,
+};
 
 export const gitea: ReadyMade = {
   title: "Gitea",
   purpose: "Git hosting",
   repositories: ["docker.gitea.com/gitea", "docker.io/gitea/gitea"],
+  tested: "1.25.5: push, PostgreSQL, login",
+  database: "postgres",
+  isDatabaseOptional: true,
+  wasReleasedWithoutDatabase: true,
+  hasOwnDatabase: (facts) => hasOwnIni(facts) || setsSection(facts, "database"),
+  login: { mode: "oidc", redirects: ["/user/oauth2/login/callback"] },
+  firstLogin: { user: administrator, secret: "ADMIN_PASSWORD", path: "/user/login" },
   volumesAreReplaced: true,
-  settings: (facts) => ({
-    image: "docker.gitea.com/gitea:1.27.3-rootless",
-    site: "home",
-    port: 3000,
-    env: hasOwnIni(facts) ? {} : variables(facts),
-    volumes: { "/var/lib/gitea": 20, "/etc/gitea": 1 },
-    user: 1000,
-    memoryMiB: 256,
-    memoryLimitMiB: 1024,
-    health: "/api/healthz",
-  }),
+  settings(facts) {
+    const { database, login } = facts;
+    const setup = [
+      ...(database ? [{ name: "install", script: install }] : []),
+      ...(login ? [loginStep] : []),
+    ];
+    return {
+      image: "docker.gitea.com/gitea:1.27.3-rootless",
+      site: "home",
+      port: 3000,
+      env: hasOwnIni(facts) ? {} : variablesOf(facts),
+      // Only a new app.ini takes SECRET_KEY, so the key stays with the data that it encrypts.
+      ...(database && {
+        secrets: { ADMIN_PASSWORD: { generate: 24 }, SECRET_KEY: { generate: 64 } },
+      }),
+      ...(relayOf(facts) && { smtp: true }),
+      ...(setup.length > 0 && { setup }),
+      ...(login && { containers: [loginRetries] }),
+      volumes: { "/var/lib/gitea": database ? 50 : 20, "/etc/gitea": 1 },
+      user: 1000,
+      memoryMiB: 256,
+      memoryLimitMiB: 1024,
+      health: "/api/healthz",
+    };
+  },
 };

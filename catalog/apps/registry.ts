@@ -5,5 +5,8 @@ export const registry: ReadyMade = {
   title: "CNCF Distribution",
   purpose: "container images, and a cache for the nodes",
   repositories: ["docker.io/library/registry"],
+  firstLogin: {
+    note: "The user is admin. Its password is the stack output registryPassword: docs/apps.md#registry.",
+  },
   settings: () => settings,
 };

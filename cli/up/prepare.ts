@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { placeholderProblems } from "../../config/checks/placeholders";
 import { ConfigError } from "../../config/configError";
+import { stateReader } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { type Json, objectsAt } from "../../config/json";
 import { resourceType } from "../../config/resourceTypes";
@@ -54,7 +55,7 @@ export function settingsOf(directory: string, stack: string): Settings {
   const ignore = (): void => undefined;
   refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
   const text = decryptSettings(directory, stack, written, features);
-  return parseSettings(text, stack, ignore, directory, features);
+  return parseSettings(text, stack, ignore, directory, features, stateReader(stack, directory));
 }
 
 /** The program refuses them too, but only after the snapshot was created. */

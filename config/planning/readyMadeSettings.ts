@@ -1,6 +1,8 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
-import type { EntryFacts, ReadyMade, Sibling } from "../../catalog/apps/entry";
+import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../catalog/apps/entry";
 import type { AppSettings } from "../appSchema";
+import { cleanForm } from "../cleanForm";
+import { smtpOf, smtpSchema } from "../smtp";
 import { privateNetworks } from "../specialNetworks";
 import { isRecord, valueAt } from "../values";
 
@@ -42,10 +44,18 @@ function gatewayNetworks(cluster: object): readonly string[] {
     : [podCidr];
 }
 
+function relayOf(section: unknown): Relay | undefined {
+  if (section === undefined) return undefined;
+  const smtp = smtpOf({ smtp: smtpSchema.safeParse(cleanForm(smtpSchema, section)).data });
+  if (smtp === undefined) return undefined;
+  return { security: smtp.security, hasUser: smtp.username !== undefined, from: smtp.from };
+}
+
 /** @param cluster the sections of the stack file, or its settings */
 export function factsOf(own: Keys, cluster: object): EntryFacts {
   const { name, hostname } = identityOf(own);
   const mode = loginModeOf(own["login"]);
+  const relay = own["smtp"] === false ? undefined : relayOf(valueAt(cluster, "smtp"));
   return {
     name,
     hostname,
@@ -55,7 +65,8 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
     gatewayNetworks: gatewayNetworks(cluster),
     database: isOn(own["database"]),
     login: mode !== undefined && mode === loginModeOf(entryOf(own)?.login),
-    smtp: valueAt(cluster, "smtp") !== undefined,
+    smtp: relay !== undefined,
+    ...(relay && { relay }),
     sharedStorage: valueAt(cluster, "sharedStorage") !== undefined,
     inferenceHostname: textOf(valueAt(cluster, "inference", "hostname")),
     hasModelKeys: valueAt(cluster, "inference", "proxy", "kind") !== "oauth2-proxy",

@@ -71,6 +71,19 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     expect(losses(preview.steps)).toEqual([]);
   });
 
+  it("gives no application a database or another volume size", () => {
+    const isOfData = ({ urn, op }: Step): boolean =>
+      op === "create" ? urn.includes(":Database::") : /App\$.*:PersistentVolumeClaim::/.test(urn);
+    const changed = preview.steps.filter(isOfData).filter(
+      ({ op, detailedDiff }) =>
+        op === "create" ||
+        Object.keys(detailedDiff ?? {})
+          .join()
+          .includes("storage"),
+    );
+    expect(changed.map(({ urn }) => urn)).toEqual([]);
+  });
+
   it("keeps every deletion protection", () => {
     expect(unprotected(preview)).toEqual([]);
   });

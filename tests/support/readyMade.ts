@@ -8,7 +8,12 @@ export function everyEntrySettings(): readonly EntrySettings[] {
     use,
     hostname: `${use}.example.org`,
   }));
-  const cluster = { apps, smtp: {}, sharedStorage: {}, inference: { hostname: "llm.example.org" } };
+  const cluster = {
+    apps,
+    smtp: { host: "smtp.example.net", from: "cluster@example.org" },
+    sharedStorage: {},
+    inference: { hostname: "llm.example.org" },
+  };
   return Object.entries(readyMadeEntries).flatMap(([use, entry], index) => [
     entry.settings(factsOf({ use }, {})),
     entry.settings(

@@ -87,12 +87,12 @@ it("finds every image of the program with all features, and of the catalogue", a
     return !isFound(name, tag);
   });
   // Each tag needs a pin of its own, also if another image has the same version.
-  const unused = inSources
-    .filter(
-      ({ datasource, name, version }) =>
-        datasource === "docker" && !named.includes(`${name}:${version}`),
-    )
-    .map(({ version }) => `:${version}`);
+  const pins = inSources
+    .filter(({ datasource }) => datasource === "docker")
+    .map(({ name, version }) => `${name}:${version}`);
+  const unused = pins
+    .filter((pin, index) => !named.includes(pin) || pins.indexOf(pin) < index)
+    .map((pin) => pin.slice(pin.lastIndexOf(":")));
   for (const tag of all.filter((image) => image.startsWith(":"))) {
     if (unused.includes(tag)) unused.splice(unused.indexOf(tag), 1);
     else missed.push(tag);

@@ -1,0 +1,46 @@
+import { type EntryFacts, type ReadyMade, siblingOf } from "./entry";
+
+const configFile = "/app/config.json";
+
+/** The owner's server, or else the Synapse of the stack. */
+function serverOf(facts: EntryFacts): string | undefined {
+  if (facts.variables.includes("HOMESERVER_URL")) return "$(HOMESERVER_URL|json)";
+  const hostname = siblingOf(facts, "synapse")?.hostname;
+  return hostname === undefined ? undefined : `https://${hostname}`;
+}
+
+export const element: ReadyMade = {
+  title: "Element",
+  purpose: "Matrix client for the browser",
+  repositories: ["docker.io/vectorim/element-web", "ghcr.io/element-hq/element-web"],
+  missing: (facts) =>
+    serverOf(facts) !== undefined || facts.files.includes(configFile)
+      ? []
+      : [
+          {
+            key: "env.HOMESERVER_URL",
+            expected: "the URL of a Matrix server, or an application with 'use: synapse'",
+            edit: "add HOMESERVER_URL to 'env', such as https://matrix.example.org,",
+          },
+        ],
+  example: { env: { HOMESERVER_URL: "https://matrix.example.net" } },
+  settings: (facts) => ({
+    image: "docker.io/vectorim/element-web:v1.12.32",
+    site: "home",
+    port: 8080,
+    env: { ELEMENT_WEB_PORT: "8080" },
+    templates: {
+      [configFile]: JSON.stringify({
+        default_server_config: { "m.homeserver": { base_url: serverOf(facts) } },
+        disable_guests: true,
+        setting_defaults: { "UIFeature.registration": false },
+      }),
+    },
+    egress: "none",
+    // The image names its user: nginx.
+    user: 101,
+    memoryMiB: 32,
+    memoryLimitMiB: 128,
+    health: "/config.json",
+  }),
+};

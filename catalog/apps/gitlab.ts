@@ -1,0 +1,82 @@
+import type { EntryFacts, ReadyMade, Relay } from "./entry";
+
+const marker = "/var/opt/gitlab/sign-up-closed";
+
+/** Sign-up is a setting in the database. The probe waits for the marker, so no visitor sees it open. */
+const closeSignUp = `[ -e ${marker} ] || { gitlab-rails runner 'Gitlab::CurrentSettings.update!(signup_enabled: false)' && touch ${marker}; }`;
+
+const withLogin = `gitlab_rails['omniauth_allow_single_sign_on'] = ['openid_connect']
+gitlab_rails['omniauth_block_auto_created_users'] = false
+gitlab_rails['omniauth_providers'] = [{
+  name: 'openid_connect', label: 'Login',
+  args: {
+    name: 'openid_connect', scope: ENV['OIDC_SCOPES'].split, response_type: 'code', pkce: true,
+    issuer: ENV['OIDC_ISSUER'], discovery: true, client_auth_method: 'basic',
+    client_options: {
+      identifier: ENV['OIDC_CLIENT_ID'], secret: ENV['OIDC_CLIENT_SECRET'], redirect_uri: ENV['OIDC_REDIRECT_URI']
+    }
+  }
+}]
+`;
+
+const withUser = `gitlab_rails['smtp_authentication'] = 'login'
+gitlab_rails['smtp_user_name'] = ENV['SMTP_USERNAME']
+gitlab_rails['smtp_password'] = ENV['SMTP_PASSWORD']
+`;
+
+const withRelay = ({ security, hasUser }: Relay): string => `gitlab_rails['smtp_enable'] = true
+gitlab_rails['smtp_address'] = ENV['SMTP_HOST']
+gitlab_rails['smtp_port'] = ENV['SMTP_PORT'].to_i
+gitlab_rails['smtp_tls'] = ${String(security === "tls")}
+gitlab_rails['smtp_enable_starttls_auto'] = ${String(security === "starttls")}
+gitlab_rails['gitlab_email_from'] = ENV['SMTP_FROM']
+${hasUser ? withUser : ""}`;
+
+/** Ruby. /etc/gitlab/gitlab.rb on the volume overrides it. */
+const configuration = ({ login, relay }: EntryFacts): string => `external_url '$(HYBRID_URL)'
+letsencrypt['enable'] = false
+gitlab_rails['nginx']['listen_port'] = 80
+gitlab_rails['nginx']['listen_https'] = false
+gitlab_rails['nginx']['real_ip_trusted_addresses'] = ['$(HYBRID_PROXY_CIDR)']
+gitlab_rails['nginx']['real_ip_header'] = 'X-Forwarded-For'
+gitlab_rails['store_initial_root_password'] = false
+prometheus_monitoring['enable'] = false
+puma['worker_processes'] = 2
+sidekiq['concurrency'] = 10
+${login ? withLogin : ""}${relay ? withRelay(relay) : ""}`;
+
+export const gitlab: ReadyMade = {
+  title: "GitLab",
+  purpose: "Git hosting with CI",
+  repositories: ["docker.io/gitlab/gitlab-ce"],
+  login: { mode: "oidc", redirects: ["/users/auth/openid_connect/callback"] },
+  needsHostname: true,
+  firstLogin: { user: "root", secret: "GITLAB_ROOT_PASSWORD" },
+  settings: (facts) => ({
+    image: "docker.io/gitlab/gitlab-ce:19.3.0-ce.0",
+    site: "home",
+    port: 80,
+    env: {
+      GITLAB_OMNIBUS_CONFIG: configuration(facts),
+      GITLAB_POST_RECONFIGURE_SCRIPT: closeSignUp,
+    },
+    ...(facts.smtp && { smtp: true }),
+    secrets: { GITLAB_ROOT_PASSWORD: { generate: 24 } },
+    volumes: { "/etc/gitlab": 1, "/var/opt/gitlab": 100 },
+    scratch: ["/var/log/gitlab"],
+    shmMiB: 256,
+    podSecurity: "baseline",
+    user: 0,
+    memoryMiB: 4096,
+    memoryLimitMiB: 8192,
+    cpuCores: 0.5,
+    startSeconds: 1800,
+    stopSeconds: 120,
+    // Its health paths answer only on the loopback address.
+    healthCommand: [
+      "/bin/sh",
+      "-c",
+      `test -e ${marker} && /opt/gitlab/bin/gitlab-healthcheck --fail --max-time 4 --output /dev/null`,
+    ],
+  }),
+};

@@ -1,0 +1,95 @@
+import { type ReadyMade, type Relay, untilStopped } from "./entry";
+
+const wwwData = 33;
+const occ = "php /var/www/html/occ";
+
+/** The image tries the installation in one start only. After a failure, it would show the installer to everyone. */
+const install = `status=$(${occ} status --output=json)
+case $status in *'"installed":false'*)
+  ${occ} maintenance:install --no-interaction --admin-user=admin --admin-pass="$ADMIN_PASSWORD" \\
+    --database=pgsql --database-host="$PGHOST" --database-port="$PGPORT" --database-name="$PGDATABASE" \\
+    --database-user="$PGUSER" --database-pass="$PGPASSWORD"
+esac
+index=1
+for hostname in $TRUSTED_HOSTNAMES; do
+  ${occ} config:system:set trusted_domains $index --value="$hostname"
+  index=$((index + 1))
+done`;
+
+/**
+ * The app comes from Nextcloud's app store, so a failure must not stop the start. Only without `unique-uid` does the
+ * role `admin` become the group of that name.
+ */
+const storeLogin = `[ -n "$stored" ] || {
+    ${occ} app:enable user_oidc &&
+    ${occ} config:system:set allow_local_remote_servers --type=boolean --value=true &&
+    ${occ} user_oidc:provider Login --clientid="$OIDC_CLIENT_ID" --clientsecret="$OIDC_CLIENT_SECRET" \\
+      --discoveryuri="$OIDC_DISCOVERY_URL" --scope="$OIDC_SCOPES" --unique-uid=0 \\
+      --mapping-groups=roles --group-provisioning=1 --group-whitelist-regex='/^admin$/' && stored=1
+  }`;
+
+const cron = (login: boolean): string => `while :; do
+  ${login ? storeLogin : ""}
+  php -f /var/www/html/cron.php
+  sleep 300
+done`;
+
+/** It reads SMTP_HOST, SMTP_PORT and SMTP_PASSWORD as they are, and uses STARTTLS if the relay offers it. */
+const mailVariables = ({ security, from }: Relay): Record<string, string> => ({
+  SMTP_SECURE: security === "tls" ? "ssl" : "",
+  SMTP_NAME: "$(SMTP_USERNAME)",
+  MAIL_FROM_ADDRESS: from.slice(0, from.lastIndexOf("@")),
+  MAIL_DOMAIN: from.slice(from.lastIndexOf("@") + 1),
+});
+
+export const nextcloud: ReadyMade = {
+  title: "Nextcloud",
+  purpose: "files, calendars and contacts",
+  repositories: ["docker.io/library/nextcloud", "lscr.io/linuxserver/nextcloud"],
+  database: "postgres",
+  login: { mode: "oidc", redirects: ["/apps/user_oidc/code", "/index.php/apps/user_oidc/code"] },
+  needsHostname: true,
+  firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", path: "/login?direct=1" },
+  settings: ({ login, relay, own }) => ({
+    image: "docker.io/library/nextcloud:34.0.2-apache",
+    site: "home",
+    port: 80,
+    cache: "valkey",
+    env: {
+      TRUSTED_HOSTNAMES: [own["hostname"]].flat().join(" "),
+      OVERWRITEPROTOCOL: "https",
+      OVERWRITECLIURL: "$(HYBRID_URL)",
+      // Apache would believe the X-Real-IP of any client.
+      APACHE_DISABLE_REWRITE_IP: "1",
+      TRUSTED_PROXIES: "$(HYBRID_PROXY_CIDR)",
+      // Overrides config.php, which keeps the password of the installation.
+      NC_dbpassword: "$(PGPASSWORD)",
+      ...(relay && mailVariables(relay)),
+    },
+    ...(relay && { smtp: true }),
+    secrets: { ADMIN_PASSWORD: { generate: 24 } },
+    setup: [
+      // Copies the program into the volume, and upgrades an installation.
+      { name: "update", script: "NEXTCLOUD_UPDATE=1 /entrypoint.sh true" },
+      { name: "install", user: wwwData, script: install },
+    ],
+    containers: [
+      {
+        name: "cron",
+        command: untilStopped(cron(login)),
+        inheritEnv: true,
+        user: wwwData,
+        memoryMiB: 64,
+        memoryLimitMiB: 768,
+      },
+    ],
+    volumes: { "/var/www/html": 100 },
+    podSecurity: "baseline",
+    user: 0,
+    memoryMiB: 512,
+    memoryLimitMiB: 2048,
+    startSeconds: 900,
+    health: "/status.php",
+    healthHost: true,
+  }),
+};

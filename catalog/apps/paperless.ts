@@ -1,0 +1,76 @@
+import { allauthProviders } from "./allauth";
+import type { ReadyMade } from "./entry";
+
+const home = "/usr/src/paperless";
+
+/**
+ * A person without permissions cannot open the first page, and only groups that exist are synchronized. The web
+ * server starts after the migrations, which create the permissions.
+ */
+const groups = `curl -fsS -o /dev/null http://127.0.0.1:8000/
+cd ${home}/src
+python3 manage.py shell -c '
+import os
+from django.contrib.auth.models import Group, Permission
+models = "correspondent customfield document documenttype note paperlesstask savedview sharelink storagepath tag uisettings"
+of_users = Permission.objects.filter(content_type__app_label="documents", content_type__model__in=models.split())
+for variable, permissions in ("OIDC_ADMIN_GROUP", Permission.objects.all()), ("OIDC_USER_GROUP", of_users):
+    group, _ = Group.objects.get_or_create(name=os.environ[variable])
+    if not group.permissions.exists():
+        group.permissions.set(permissions)
+'`;
+
+export const paperless: ReadyMade = {
+  title: "Paperless-ngx",
+  purpose: "archive of scanned documents",
+  repositories: ["ghcr.io/paperless-ngx/paperless-ngx", "docker.io/paperlessngx/paperless-ngx"],
+  database: "postgres",
+  login: { mode: "oidc", redirects: ["/accounts/oidc/sso/login/callback/"] },
+  firstLogin: { user: "admin", secret: "PAPERLESS_ADMIN_PASSWORD" },
+  settings({ login, sharedStorage, own }) {
+    const hasInbox = sharedStorage && own["site"] !== "vps";
+    return {
+      image: "ghcr.io/paperless-ngx/paperless-ngx:3.0.5",
+      site: "home",
+      port: 8000,
+      cache: "valkey",
+      env: {
+        PAPERLESS_URL: "$(HYBRID_URL)",
+        PAPERLESS_PROXY_SSL_HEADER: '["HTTP_X_FORWARDED_PROTO", "https"]',
+        PAPERLESS_ALLAUTH_TRUSTED_PROXY_COUNT: "1",
+        PAPERLESS_REDIS: "$(REDIS_URL)",
+        PAPERLESS_DBENGINE: "postgresql",
+        PAPERLESS_DBHOST: "$(PGHOST)",
+        PAPERLESS_DBPORT: "$(PGPORT)",
+        PAPERLESS_DBNAME: "$(PGDATABASE)",
+        PAPERLESS_DBUSER: "$(PGUSER)",
+        PAPERLESS_DBPASS: "$(PGPASSWORD)",
+        // Without an account, the first visitor could sign up as the superuser.
+        PAPERLESS_ADMIN_USER: "admin",
+        // The image sets it only for root.
+        HOME: home,
+        // NFS reports no changes.
+        ...(hasInbox && { PAPERLESS_CONSUMER_POLLING_INTERVAL: "30" }),
+        ...(login && {
+          PAPERLESS_APPS: "allauth.socialaccount.providers.openid_connect",
+          PAPERLESS_SOCIALACCOUNT_PROVIDERS: allauthProviders,
+          PAPERLESS_SOCIAL_AUTO_SIGNUP: "true",
+          PAPERLESS_SOCIAL_ACCOUNT_SYNC_GROUPS: "true",
+          PAPERLESS_SOCIAL_ACCOUNT_SYNC_GROUPS_CLAIM: "$(OIDC_GROUPS_CLAIM)",
+        }),
+      },
+      secrets: {
+        PAPERLESS_SECRET_KEY: { generate: 64 },
+        PAPERLESS_ADMIN_PASSWORD: { generate: 24 },
+      },
+      ...(login && { setup: [{ name: "groups", when: "beforeRoute", script: groups }] }),
+      volumes: { [`${home}/data`]: 5, [`${home}/media`]: 50 },
+      ...(hasInbox && { shared: { [`${home}/consume`]: "paperless" } }),
+      user: 1000,
+      memoryMiB: 1024,
+      memoryLimitMiB: 3072,
+      startSeconds: 600,
+      health: "/accounts/login/",
+    };
+  },
+};

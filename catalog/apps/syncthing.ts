@@ -1,0 +1,32 @@
+import type { ReadyMade } from "./entry";
+
+/** Without a password, the web interface accepts everyone. A password that the owner has changed stays. */
+const password = `grep -qs '<password>[^<]' "$STHOMEDIR/config.xml" ||
+  echo "$ADMIN_PASSWORD" | syncthing generate --no-port-probing --gui-user=admin --gui-password=-`;
+
+export const syncthing: ReadyMade = {
+  title: "Syncthing",
+  purpose: "file synchronization",
+  repositories: ["docker.io/syncthing/syncthing", "lscr.io/linuxserver/syncthing"],
+  tested: "2.0.15: a file between two",
+  login: "proxy",
+  firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
+  settings: ({ hostname }) => ({
+    image: "docker.io/syncthing/syncthing:2.1.3",
+    site: "home",
+    port: 8384,
+    // Devices authenticate each other by their keys. Without these ports, they connect through public relays.
+    ports: ["tcp", "udp"].map((protocol) => ({
+      port: 22_000,
+      protocol,
+      publish: hostname !== undefined,
+    })),
+    secrets: { ADMIN_PASSWORD: { generate: 24 } },
+    setup: [{ name: "password", script: password }],
+    volumes: { "/var/syncthing": 100 },
+    user: 1000,
+    memoryMiB: 128,
+    memoryLimitMiB: 1024,
+    health: "/rest/noauth/health",
+  }),
+};

@@ -1,0 +1,53 @@
+import type { ReadyMade } from "./entry";
+
+const securities = { starttls: "starttls", tls: "force_tls", none: "off" };
+
+export const vaultwarden: ReadyMade = {
+  title: "Vaultwarden",
+  purpose: "password manager for Bitwarden's clients",
+  repositories: [
+    "docker.io/vaultwarden/server",
+    "ghcr.io/dani-garcia/vaultwarden",
+    "quay.io/vaultwarden/server",
+  ],
+  login: { mode: "oidc", redirects: ["/identity/connect/oidc-signin"] },
+  needsHostname: true,
+  firstLogin: {
+    secret: "ADMIN_TOKEN",
+    path: "/admin",
+    note: "Invite yourself under Users, then create your account on the first page.",
+  },
+  settings: ({ login, relay, own }) => ({
+    image: "docker.io/vaultwarden/server:1.37.2",
+    site: "home",
+    port: 8080,
+    env: {
+      ROCKET_PORT: "8080",
+      DOMAIN: "$(HYBRID_URL)",
+      SIGNUPS_ALLOWED: "false",
+      // Its rate limits take the first address, which a client can forge in the Gateway's X-Forwarded-For.
+      IP_HEADER: own["access"] === "home" ? "X-Forwarded-For" : "X-Envoy-External-Address",
+      ...(login && {
+        SSO_ENABLED: "true",
+        SSO_AUTHORITY: "$(OIDC_ISSUER)",
+        SSO_CLIENT_ID: "$(OIDC_CLIENT_ID)",
+        SSO_CLIENT_SECRET: "$(OIDC_CLIENT_SECRET)",
+        // Clients stay logged in while the provider is down.
+        SSO_AUTH_ONLY_NOT_SESSION: "true",
+      }),
+      // It reads the other variables of the relay as they are.
+      ...(relay && { SMTP_SECURITY: securities[relay.security] }),
+    },
+    ...(relay && { smtp: true }),
+    // It would log in at the relay with an empty name.
+    ...(relay?.hasUser === false && {
+      command: ["/bin/sh", "-c", "unset SMTP_USERNAME SMTP_PASSWORD; exec /start.sh"],
+    }),
+    secrets: { ADMIN_TOKEN: { generate: 48 } },
+    volumes: { "/data": 5 },
+    user: 1000,
+    memoryMiB: 64,
+    memoryLimitMiB: 256,
+    health: "/alive",
+  }),
+};

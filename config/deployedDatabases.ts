@@ -1,0 +1,84 @@
+import { appSchema } from "./appSchema";
+import { cleanForm } from "./cleanForm";
+import { editFix } from "./fix";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "./json";
+import { entryOf, factsOf } from "./planning/readyMadeSettings";
+import type { Problem } from "./problem";
+import { runPulumiSync } from "./pulumiCommand";
+import { isRecord } from "./values";
+
+/*
+ * `use: gitea` once meant SQLite, and now means PostgreSQL. Only the state tells an existing application from a new
+ * one: the component of one with a database has the input `database`.
+ */
+
+type Sections = Readonly<Record<string, unknown>>;
+
+/** The resources of an exported state; undefined if it cannot be read. */
+export type ReadState = () => readonly JsonObject[] | undefined;
+
+/** The engine returns the state only asynchronously, so this asks the CLI. */
+export const stateReader =
+  (stack: string, cwd?: string): ReadState =>
+  () => {
+    const { code, stdout } = runPulumiSync(["stack", "export"], { stack, ...(cwd && { cwd }) });
+    if (code !== 0) return undefined;
+    return objectsAt(JSON.parse(stdout) as Json, "deployment", "resources");
+  };
+
+function isDeployedWithoutDatabase(resources: readonly JsonObject[], name: string): boolean {
+  const namespace = resources.find(
+    (one) =>
+      textAt(one, "urn").includes("hybrid:app:App$kubernetes:core/v1:Namespace::") &&
+      textAt(one, "inputs", "metadata", "name") === name,
+  );
+  const app = namespace && resources.find(({ urn }) => urn === namespace["parent"]);
+  return app !== undefined && valueAt(app, "inputs", "database") !== true;
+}
+
+/**
+ * Adds `database: false` to each ready-made application that was deployed before its entry had a database, or
+ * may have been. It reads the state only for such entries.
+ *
+ * @returns also a warning for each; an error if the state cannot be read
+ */
+export function withDeployedDatabases(
+  sections: Sections,
+  readState: ReadState,
+): { readonly sections: Sections; readonly problems: readonly Problem[] } {
+  const written: readonly unknown[] = Array.isArray(sections["apps"]) ? sections["apps"] : [];
+  const undecided = written.flatMap((one, index) => {
+    if (!isRecord(one) || one["use"] === undefined || one["database"] !== undefined) return [];
+    const app = cleanForm(appSchema, one) as { readonly use: string; readonly name?: string };
+    const entry = entryOf(app);
+    if (!entry?.wasReleasedWithoutDatabase || entry.hasOwnDatabase?.(factsOf(app, {}))) return [];
+    return [{ index, title: entry.title, name: app.name ?? app.use }];
+  });
+  if (undecided.length === 0) return { sections, problems: [] };
+  const resources = readState();
+  const kept = undecided.filter(
+    ({ name }) => resources === undefined || isDeployedWithoutDatabase(resources, name),
+  );
+  const problems = kept.map(({ index, title, name }): Problem => {
+    const path = `apps[${index}]`;
+    if (resources === undefined) {
+      return {
+        path: `${path}.database`,
+        message: `is missing, expected it because 'pulumi stack export' fails: only the state shows which database '${name}' has`,
+        ...editFix(
+          `add 'database: false' for a ${title} with SQLite, or else 'database: postgres', at hybrid:${path}`,
+        ),
+      };
+    }
+    return {
+      path,
+      message: `'${name}' keeps its database and its volume sizes. A new ${title} gets PostgreSQL, and so would this one in a rebuilt cluster`,
+      ...editFix(`add 'database: false' at hybrid:${path}`),
+      isWarning: true,
+    };
+  });
+  const apps = written.map((app, index) =>
+    kept.some((one) => one.index === index) ? { ...(app as object), database: false } : app,
+  );
+  return { sections: { ...sections, apps }, problems };
+}

@@ -1,0 +1,44 @@
+import { firstLoginOf } from "../../cli/app/password";
+import type { Json } from "../../config/json";
+import { features } from "../../features";
+import { settingsWith } from "../support/plannedFeatures";
+
+const fromSecret = {
+  name: "ADMIN_PASSWORD",
+  valueFrom: { secretKeyRef: { name: "git", key: "admin" } },
+};
+
+/** The result for the entry `git`, whose main container has these variables. */
+function loginWith(own: object, env: readonly Json[], name = "git") {
+  const containers = [
+    { name: "other", env: [{ name: "ADMIN_PASSWORD", value: "other" }] },
+    { name: "git", env },
+  ];
+  const objects: Readonly<Record<string, Json>> = {
+    "/apis/apps/v1/namespaces/git/deployments/git": {
+      spec: { template: { spec: { containers } } },
+    },
+    "/api/v1/namespaces/git/secrets/git": { data: { admin: btoa("first") } },
+  };
+  const settings = settingsWith(features, { apps: [{ name: "git", use: "gitea", ...own }] });
+  return firstLoginOf(settings, name, { ask: ({ path }) => Promise.resolve(objects[path] ?? {}) });
+}
+
+it("reads the password from the Secret that the pod uses", async () => {
+  expect(await loginWith({ hostname: "git.example.org" }, [fromSecret])).toEqual({
+    address: "https://git.example.org/user/login",
+    user: "gitea_admin",
+    password: "first",
+  });
+});
+
+it("names no user and no password for an application without an account, and the way in without a host name", async () => {
+  expect(await loginWith({ database: false }, [])).toEqual({
+    address: "http://localhost:8080/user/login",
+    note: expect.stringMatching(/port-forward deployment\/git 8080:3000\n.*no account/) as string,
+  });
+});
+
+it("lists the applications for an unknown name", async () => {
+  await expect(loginWith({}, [], "gitea")).rejects.toThrow('got "gitea". Fix: choose from git');
+});

@@ -1,0 +1,221 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { readyMadeEntries } from "../../catalog/apps/entries";
+import type { ReadyMade } from "../../catalog/apps/entry";
+import { registry } from "../../catalog/registry";
+import { readyMadePage, withReadyMadeTable } from "../../cli/schema/readyMadeTable";
+import { stackSchemaOf } from "../../config/features/stackSchema";
+import { appSecretKeys, completeAppIn } from "../../config/planning/apps";
+import { loginModeOf } from "../../config/planning/readyMadeSettings";
+import { root } from "../../config/root";
+import { validate } from "../../config/validate";
+import { valueAt } from "../../config/values";
+import { features } from "../../features";
+import { packViolations } from "../features/packViolations";
+import { exampleInput } from "../support/examples";
+import { recordStack } from "../support/featureExamples";
+import { problemsWith, settingsWith } from "../support/plannedFeatures";
+import { everyEntrySettings } from "../support/readyMade";
+import { homeNode, prodNodes, settingsInput } from "../support/settings";
+
+/* What holds for every file of `catalog/apps/`. */
+
+const entries = Object.entries<ReadyMade>(readyMadeEntries);
+const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
+const smtp = { host: "smtp.example.net", username: "cluster", from: "cluster@example.org" };
+const sharedStorage = { server: "10.2.0.2", path: "/tank/shared" };
+
+/** All applications together exceed the default budget of volumes. */
+const policy = { rules: { "claims-per-site-are-bounded": { homeVolumes: 80, homeGib: 4_000 } } };
+
+const workers = [1, 3, 4, 5].map((number) =>
+  homeNode({
+    name: `worker-${number}`,
+    address: `10.2.2.${number}`,
+    vmId: 2_200 + number,
+    memoryMiB: 65_536,
+    localPathGiB: number === 1 ? 40 : 0,
+  }),
+);
+const nodes = [
+  prodNodes.vpsCp0,
+  prodNodes.vpsCp1,
+  prodNodes.homeCp0,
+  prodNodes.homeGpu0,
+  ...workers,
+];
+
+/** `use`, a host name, and the values that only the owner knows. */
+const smallest = (use: string, { example }: ReadyMade) => ({
+  use,
+  hostname: `${use}.example.org`,
+  ...example,
+});
+
+/** The same, and closed to strangers. */
+function safe(use: string, entry: ReadyMade, hasLogin: boolean) {
+  const isOpen =
+    entry.openToStrangers !== undefined && !(hasLogin && loginModeOf(entry.login) === "proxy");
+  return { ...smallest(use, entry), ...(isOpen && { access: "home" }) };
+}
+
+const pathsOf = (sections: object): readonly string[] =>
+  validate(settingsInput({ nodes, sharedStorage, ...sections }), features).problems.map(
+    ({ path: key }) => key,
+  );
+
+const resolved = (app: object, sections: object = {}) => {
+  const settings = settingsWith(features, { apps: [app], ...sections });
+  return { settings, app: settings.apps.map((one) => completeAppIn(settings, one))[0] };
+};
+
+it("has the clean form of the schema in each entry", () => {
+  for (const { setupScript: _script, ...settings } of everyEntrySettings()) {
+    // The keys of the registry's secrets have a dot, so that no owner has them.
+    const isRegistry = settings.image === registry.image;
+    const app = { name: "app", ...settings, ...(isRegistry && { secrets: {} }) };
+    const { data, error } = stackSchemaOf(features).core.shape.apps.safeParse([app]);
+    expect({ image: app.image, issues: error?.issues }).toEqual({ image: app.image });
+    // `completeAppIn` adds no default of the schema.
+    expect(data).toEqual([app]);
+  }
+});
+
+it("has each repository in one entry, and the current table in the docs", () => {
+  const repositories = entries.flatMap(([, entry]) => entry.repositories);
+  expect(repositories).toEqual([...new Set(repositories)]);
+  expect(repositories.filter((one) => !/^[a-z0-9-]+(\.[a-z0-9-]+)+\/[\w./-]+$/.test(one))).toEqual(
+    [],
+  );
+  // Fix: make schema
+  expect(readFileSync(path.join(root, readyMadePage), "utf8")).toBe(withReadyMadeTable());
+});
+
+describe.each(entries)("the ready-made application %s", (use, entry) => {
+  it("needs no other application, and stands for its own image", () => {
+    const { app } = resolved(safe(use, entry, false), { nodes, sharedStorage });
+    expect(entry.repositories).toContain(app?.image.split(":")[0]);
+    const { secret } = entry.firstLogin ?? {};
+    expect([undefined, ...Object.keys(app?.secrets ?? {})]).toContain(secret);
+  });
+
+  it("gets a public host name only if strangers cannot control it", () => {
+    const refused = entry.openToStrangers === undefined ? [] : ["apps[0].hostname"];
+    const app = { ...smallest(use, entry), access: "public" };
+    expect(pathsOf({ apps: [app] })).toEqual(refused);
+    expect(pathsOf({ apps: [{ ...app, login: false }], login })).toEqual(refused);
+    expect(pathsOf({ apps: [app], login })).toEqual(
+      loginModeOf(entry.login) === "proxy" ? [] : refused,
+    );
+  });
+});
+
+describe.each([
+  ["without other services", { sharedStorage }],
+  ["with the login and a relay", { sharedStorage, login, smtp }],
+])("all ready-made applications in one cluster %s", (_title, services) => {
+  const apps = entries.map(([use, entry]) => safe(use, entry, "login" in services));
+  const sections = settingsInput({ nodes, apps, policy, ...services });
+
+  it("pass the checks and the policy pack, and refer only to variables that they have", async () => {
+    const { settings, problems, warnings } = validate(sections, features);
+    expect([...problems, ...warnings.filter((one) => one.path.startsWith("apps"))]).toEqual([]);
+    const keys = [
+      ...appSecretKeys(settings?.apps ?? []),
+      ...entries.map(([use]) => `login-app-${use}`),
+    ];
+    const stored = Object.fromEntries(keys.map((key) => [`apps:${key}`, `stored-as-${key}`]));
+    const { requests } = await recordStack(sections, features, undefined, stored);
+    expect(await packViolations(sections, requests)).toEqual([]);
+
+    const pods = requests.filter(
+      ({ type, name }) => type.endsWith(":Deployment") && name.includes("-app-"),
+    );
+    expect(pods).toHaveLength(entries.length);
+    const unknown = pods.flatMap(({ name, properties }) => {
+      const text = JSON.stringify(properties);
+      const names = [...text.matchAll(/(?<!\$)\$\(([A-Z]\w+)\)/g)].map(
+        ([, variable = ""]) => variable,
+      );
+      return names
+        .filter((one) => !text.includes(`"name":"${one}"`))
+        .map((one) => `${name}: ${one}`);
+    });
+    const unfilled = requests
+      .filter(({ type, name }) => type.endsWith(":ConfigMap") && name.endsWith("-templates"))
+      .flatMap(
+        ({ properties }) => JSON.stringify(properties).match(/\$\([A-Z]\w+(\|json)?\)/g) ?? [],
+      );
+    expect([...unknown, ...unfilled]).toEqual([]);
+  });
+});
+
+describe("the keys of an entry", () => {
+  const gitea = { use: "gitea", hostname: "git.example.org" };
+  const keysOf = (app: object, sections?: object) =>
+    resolved(app, sections).settings.features?.map(({ key }) => key) ?? [];
+
+  it.each(["home", "vps"])("work in the example %s", (name) => {
+    const apps = [gitea, { use: "syncthing", hostname: "sync.example.org" }];
+    expect(validate({ ...exampleInput(name), apps }, features).problems).toEqual([]);
+  });
+
+  it("switch PostgreSQL on, but not the login", () => {
+    expect(keysOf(gitea)).toEqual(["postgres"]);
+    expect(resolved(gitea).app?.volumes).toEqual({ "/var/lib/gitea": 50, "/etc/gitea": 1 });
+  });
+
+  it.each([
+    { database: false },
+    { env: ["GITEA__DATABASE__DB_TYPE=mysql"] },
+    { files: { "/etc/gitea/app.ini": "" } },
+  ])("give Gitea no database with %j", (own) => {
+    expect(keysOf({ ...gitea, ...own })).toEqual([]);
+    expect(resolved({ ...gitea, ...own }).app).not.toHaveProperty("setup");
+  });
+
+  it.each([
+    [{}, { mode: "oidc", redirects: ["/user/oauth2/login/callback"] }],
+    [{ login: "oidc" }, { mode: "oidc", redirects: ["/user/oauth2/login/callback"] }],
+    [
+      { login: { groups: ["family"] } },
+      { mode: "oidc", redirects: ["/user/oauth2/login/callback"], groups: ["family"] },
+    ],
+    [{ login: "proxy" }, "proxy"],
+    [{ login: false }, false],
+    [{ hostname: undefined }, undefined],
+  ])("with the login, %j gives %j", (own, expected) => {
+    const { app } = resolved({ ...gitea, ...own }, { login });
+    expect(valueAt(app, "login")).toEqual(expected);
+    expect(app?.setup?.some(({ name }) => name === "login")).toBe(loginModeOf(expected) === "oidc");
+  });
+
+  it("keep the other volumes, secrets and files beside the owner's", () => {
+    const own = {
+      volumes: { "/extra": 1 },
+      env: { ADMIN_PASSWORD: "x" },
+      files: { "/config/homeserver.yaml": "" },
+    };
+    const { app } = resolved({ use: "synapse", hostname: "matrix.example.org", ...own });
+    expect(app).toMatchObject({
+      volumes: { "/data": 20, "/extra": 1 },
+      env: { SYNAPSE_CONFIG_PATH: "/config" },
+    });
+    expect([app?.secrets, app?.templates]).toEqual([{}, {}]);
+  });
+
+  it.each([
+    [{ use: "synapse" }, "apps[0].hostname: is missing, expected the host name of Synapse"],
+    [{ use: "element" }, "apps[0].env.HOMESERVER_URL: is missing"],
+    [{ use: "guacamole" }, "apps[0].egress: is missing, expected the computers"],
+    [{ use: "paperless", database: false }, "apps[0].database: expected PostgreSQL"],
+  ])("name what %j lacks", (app, message) => {
+    expect(problemsWith(features, { apps: [app] })).toEqual([expect.stringContaining(message)]);
+  });
+
+  it("need the features for a database, except those of Gitea", () => {
+    expect(problemsWith(undefined, { apps: [gitea, { use: "paperless" }] })).toEqual([
+      expect.stringContaining("apps[1].use: expected an application without a database"),
+    ]);
+  });
+});
