@@ -22,6 +22,8 @@ const services = {
   volumes: "volume backups with real restic and S3: retention, damage, newer data, Ctrl-C",
   pods: "real pods on a real node: applications, jobs, backups, the name servers, Vault",
   verify: "'hybrid verify' on two real nodes: it passes, and names each planted fault",
+  "ready-made":
+    "real Syncthing, Gitea and Synapse as rendered: first password, strangers, the login",
 };
 
 /** A drill that is a program with namespaces of its own. @param file its path in the project */

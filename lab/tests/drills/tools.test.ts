@@ -44,6 +44,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["etcd", etcdNeeds.programs],
   ["mesh", meshNeeds.programs],
   ["pods", [...realNodeNeeds.programs, ...podNeeds.programs]],
+  ["ready-made", realNodeNeeds.programs],
   ["real-node", realNodeNeeds.programs],
   ["rfc2136", rfc2136Needs.programs],
   ["state", stateNeeds.programs],

@@ -1,0 +1,112 @@
+import { createHash } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import { readyMadeEntries, type ReadyMadeName } from "../../catalog/apps/entries";
+import type { FirstLogin } from "../../cli/app/password";
+import { App } from "../../components/app";
+import { createFeatures } from "../../components/features/createFeatures";
+import { type JsonObject, textAt } from "../../config/json";
+import { factsOf } from "../../config/planning/readyMadeSettings";
+import { outputOf } from "../../config/processes";
+import { program } from "../../config/root";
+import { validate } from "../../config/validate";
+import { features } from "../../features";
+import { record } from "../../tests/support/record";
+import { settingsInput } from "../../tests/support/settings";
+import { objectsOf } from "../daemons/renderedApp";
+import type { Context } from "../pods/podDrill";
+import { createDatabases } from "./postgres";
+import { clientSecret, issuer } from "./provider";
+
+export type Entry = JsonObject & { readonly use: ReadyMadeName };
+
+export const imageOf = (use: ReadyMadeName): string =>
+  readyMadeEntries[use].settings(factsOf({ use }, {})).image;
+
+const sectionsOf = (apps: readonly Entry[]) => ({
+  ...settingsInput(),
+  login: { provider: { issuer } },
+  apps,
+});
+
+/** Each generated secret differs, and keeps its value in the next deployment. */
+const generated = ({ name, inputs }: pulumi.runtime.MockResourceArgs) => ({
+  result: createHash("sha512")
+    .update(name)
+    .digest("hex")
+    .slice(0, (inputs as { readonly length?: number }).length),
+});
+
+/** The objects of the applications, and of the features that they switch on. */
+async function render(apps: readonly Entry[]): Promise<readonly JsonObject[]> {
+  const { settings, problems } = validate(sectionsOf(apps), features);
+  if (settings === undefined) throw new Error(JSON.stringify(problems));
+  const stored = settings.apps.map(
+    ({ name }) => [`apps:login-app-${name}`, pulumi.secret(clientSecret)] as const,
+  );
+  const secrets = { features: Object.fromEntries(stored) };
+  const recorded = await record(
+    (opts) => {
+      const provider = new k8s.Provider("cluster", {}, opts);
+      const { components } = createFeatures(
+        { settings, secrets },
+        { ...opts, provider, dependsOn: [] },
+      );
+      const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
+      for (const app of settings.apps) {
+        new App(app.name, { app, settings, featureSecrets }, opts);
+      }
+    },
+    { outputs: generated },
+  );
+  return objectsOf(recorded);
+}
+
+/** Applies the rendered objects of these entries, in a cluster with the login. */
+export async function deploy(context: Context, ...apps: readonly Entry[]): Promise<void> {
+  const objects = await render(apps);
+  await createDatabases(context, objects);
+  const names = apps.map(({ name, use }) => name ?? use);
+  const isOfApp = (object: JsonObject): boolean =>
+    names.includes(
+      textAt(object, "metadata", object["kind"] === "Namespace" ? "name" : "namespace"),
+    );
+  await context.stage.apply(objects.filter(isOfApp));
+}
+
+/** Runs `hybrid app password` in a project with this entry. */
+export async function firstLogin({ stage }: Context, entry: Entry): Promise<FirstLogin> {
+  const cwd = mkdtempSync(path.join(tmpdir(), "project-"));
+  try {
+    const config = Object.entries(sectionsOf([entry])).map(
+      ([key, value]) => [`hybrid:${key}`, value] as const,
+    );
+    writeFileSync(path.join(cwd, "package.json"), "{}");
+    writeFileSync(path.join(cwd, "Pulumi.yaml"), "name: hybrid\nruntime: nodejs\n");
+    writeFileSync(
+      path.join(cwd, "Pulumi.drill.yaml"),
+      JSON.stringify({ config: Object.fromEntries(config) }),
+    );
+    const command = ["app", "password", textAt(entry, "name") || entry.use, "--json"];
+    const env = { ...process.env, KUBECONFIG: stage.kubeconfigFile };
+    const output = await outputOf(process.execPath, [...program("cli/main.ts"), ...command], {
+      cwd,
+      env,
+    });
+    return JSON.parse(output) as FirstLogin;
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+/** Replaces the pod of an application, and waits until the old one is gone. */
+export async function replacePod({ stage }: Context, name: string): Promise<void> {
+  await stage.kubectl("delete", "pod", "--all", "-n", name);
+}
+
+export async function stop({ stage }: Context, name: string): Promise<void> {
+  await stage.kubectl("delete", "deployment", name, "-n", name, "--cascade=foreground");
+}
