@@ -2,8 +2,11 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
+import { coreLoginOf } from "../config/features/coreLogin";
 import type { Settings } from "../config/schema";
-import { createClientSecrets } from "./inference/clientSecrets";
+import { clientSecretIn } from "./features/clientSecret";
+import type { SharedSecret } from "./features/context";
+import { createClientSecrets, createLoginSecret } from "./inference/clientSecrets";
 import { createGpuStack } from "./inference/gpuStack";
 import { deploymentSpec, pullSpec } from "./inference/modelServer";
 import {
@@ -15,7 +18,7 @@ import {
   proxyConfigMap,
   proxyPort,
 } from "./inference/names";
-import { gatewayEgress, networkPolicies } from "./inference/networkPolicies";
+import { gatewayEgress, loginEgress, networkPolicies } from "./inference/networkPolicies";
 import { proxyFileTexts } from "./inference/proxyFiles";
 import { routeSpec } from "./inference/route";
 import { operatorObject } from "./platform/operatorObject";
@@ -25,9 +28,12 @@ import { hasGpu } from "../config/nodeLabels";
 
 export interface GpuInferenceArgs extends Dependencies {
   /** A validated stack file with a GPU node. */
-  readonly settings: Pick<Settings, "inference" | "nodes" | "gateway" | "vault">;
+  readonly settings: Pick<Settings, "inference" | "nodes" | "gateway" | "vault"> &
+    Partial<Pick<Settings, "features">>;
   /** Host name of the model API. */
   readonly hostname: string;
+  /** What the features have generated. Required if the proxy uses `hybrid:login`. */
+  readonly featureSecrets?: readonly SharedSecret[];
 }
 
 /** For objects that need the GPU: a failed GPU must not stop the deployment. */
@@ -42,7 +48,7 @@ export class GpuInference extends pulumi.ComponentResource {
   public readonly url: string;
 
   public constructor(name: string, args: GpuInferenceArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { settings, hostname } = args;
+    const { settings, hostname, featureSecrets = [] } = args;
     const dependsOn = dependenciesOf(args);
     const { inference, gateway, vault, nodes } = settings;
     super("hybrid:inference:GpuInference", name, { hostname }, opts);
@@ -74,6 +80,7 @@ export class GpuInference extends pulumi.ComponentResource {
       );
     }
     const { proxy } = inference;
+    const login = coreLoginOf(settings, "inference");
     if (proxy.kind === "oauth2-proxy") {
       operatorObject(
         `${name}-gateway-egress`,
@@ -81,13 +88,16 @@ export class GpuInference extends pulumi.ComponentResource {
           apiVersion: "cilium.io/v2",
           kind: "CiliumNetworkPolicy",
           ...metadata("gateway-egress"),
-          spec: gatewayEgress,
+          spec: login ? loginEgress(login) : gatewayEgress,
         },
         inNamespace,
       );
     }
-    const secrets = createClientSecrets(name, proxy, vault.refresh, inNamespace);
-    const files = proxyFileTexts(proxy);
+    const clientSecret = login && clientSecretIn(featureSecrets, inferenceNamespace, login);
+    const secrets = clientSecret
+      ? [createLoginSecret(name, login, clientSecret, inNamespace)]
+      : createClientSecrets(name, proxy, vault.refresh, inNamespace);
+    const files = proxyFileTexts(proxy, login);
     const configuration = new k8s.core.v1.ConfigMap(
       `${name}-proxy`,
       { metadata: metadata(proxyConfigMap), data: files },
@@ -114,7 +124,7 @@ export class GpuInference extends pulumi.ComponentResource {
       `${name}-server`,
       {
         metadata: { ...metadata(inferenceName), annotations: skipAwait },
-        spec: deploymentSpec(inference, hostname, digestOf(files)),
+        spec: deploymentSpec(inference, hostname, digestOf(files), login),
       },
       { ...child, dependsOn: [...gpu, configuration, models, ...secrets] },
     );

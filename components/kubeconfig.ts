@@ -15,15 +15,15 @@ export function apiUrl({ address }: Pick<KubernetesEndpoint, "address">): string
  * Creates a kubeconfig with one context for each endpoint; the first one is current. Each context
  * works without the other nodes.
  *
- * @returns YAML with the administrator's key: a secret
+ * @param prefix of the names of its contexts
  */
-export function kubeconfig(
-  clusterName: string,
+export function kubeconfigOf(
+  prefix: string,
   endpoints: readonly KubernetesEndpoint[],
-  { caCertificate, clientCertificate, clientKey }: EncodedCredentials,
+  caCertificate: string,
+  user: { readonly name: string; readonly user: object },
 ): string {
-  const contextName = ({ name }: KubernetesEndpoint): string => `${clusterName}-${name}`;
-  const user = `${clusterName}-admin`;
+  const contextName = ({ name }: KubernetesEndpoint): string => `${prefix}-${name}`;
   return stringify({
     apiVersion: "v1",
     kind: "Config",
@@ -37,13 +37,19 @@ export function kubeconfig(
     })),
     contexts: endpoints.map((endpoint) => ({
       name: contextName(endpoint),
-      context: { cluster: contextName(endpoint), user },
+      context: { cluster: contextName(endpoint), user: user.name },
     })),
-    users: [
-      {
-        name: user,
-        user: { "client-certificate-data": clientCertificate, "client-key-data": clientKey },
-      },
-    ],
+    users: [user],
   });
 }
+
+/** @returns YAML with the administrator's key: a secret */
+export const kubeconfig = (
+  clusterName: string,
+  endpoints: readonly KubernetesEndpoint[],
+  { caCertificate, clientCertificate, clientKey }: EncodedCredentials,
+): string =>
+  kubeconfigOf(clusterName, endpoints, caCertificate, {
+    name: `${clusterName}-admin`,
+    user: { "client-certificate-data": clientCertificate, "client-key-data": clientKey },
+  });

@@ -23,6 +23,7 @@ import { withHelmValues } from "./platform/charts";
 import { sharedGateway } from "./platform/sharedGateway";
 import { ProviderDns } from "./providerDns";
 import { Vault } from "./vault";
+import { createLoginJob } from "./vault/loginJob";
 import { vendorProviders } from "./vendorProviders";
 
 /** The outputs of the stack, by name. */
@@ -94,20 +95,26 @@ export function createProgram(features: Features): StackOutputs {
     { settings, backupKeys, dependsOn: platform },
     inCluster,
   );
+
+  const enabled = createFeatures(
+    { settings, secrets, namespaceOwners: { dns } },
+    { ...inCluster, dependsOn: [...platform, vault] },
+  );
+  const featureSecrets = enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets);
+  createLoginJob(`${cluster.name}-vault-login`, settings, featureSecrets, {
+    ...inCluster,
+    dependsOn: [vault, ...enabled.components],
+  });
+
   const { hostname } = settings.inference;
   const inference =
     hostname === undefined
       ? undefined
       : new GpuInference(
           `${cluster.name}-inference`,
-          { settings, hostname, dependsOn: [...platform, ...vault.ready] },
+          { settings, hostname, featureSecrets, dependsOn: [...platform, ...vault.ready] },
           inCluster,
         );
-
-  const enabled = createFeatures(
-    { settings, secrets, namespaceOwners: { dns } },
-    { ...inCluster, dependsOn: [...platform, vault] },
-  );
 
   const registry = registryCredentials(`${cluster.name}-registry`, settings);
   const smtpPassword = secrets.features[smtpPasswordKey];
@@ -118,7 +125,7 @@ export function createProgram(features: Features): StackOutputs {
       ...registry?.configSecrets,
       ...(smtpPassword && { [fullKey(smtpPasswordKey)]: smtpPassword }),
     },
-    featureSecrets: enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets),
+    featureSecrets,
     backupSecrets: secrets.backup && { ...secrets.backup, password: auth.appBackupPassword },
   };
   const appOptions = {

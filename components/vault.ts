@@ -2,6 +2,7 @@ import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
+import { coreLoginOf } from "../config/features/coreLogin";
 import type { Settings } from "../config/schema";
 import type { BackupSecretKey, VaultSecretKey } from "../config/secrets";
 import { rootsFor } from "../config/planning/hostnames";
@@ -122,6 +123,7 @@ export class Vault extends pulumi.ComponentResource {
           flavor,
           { storage, oidc },
           oidc && rootsFor(oidc.issuer, settings),
+          coreLoginOf(settings, "vault") !== undefined,
         ),
         isUnsealedManually: !hasAutoUnseal,
         needsIdentityProvider: flavor.name === "vault" && oidc !== undefined,

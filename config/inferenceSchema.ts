@@ -96,12 +96,20 @@ const proxy = z.discriminatedUnion("kind", [
     kind: z.literal("oauth2-proxy"),
     issuerUrl: z
       .url({ protocol: /^https$/, error: "an https:// URL" })
-      .describe("OpenID Connect issuer URL."),
-    clientId: z.string().min(1).describe("Client id of the proxy at the identity provider."),
+      .optional()
+      .describe("OpenID Connect issuer URL. Default: the provider of `hybrid:login`."),
+    clientId: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("Client id of the proxy at the identity provider. Required with `issuerUrl`."),
     adminGroup: z
       .string()
       .regex(/^[A-Za-z0-9 ._:/@-]+$/, "the name of a group such as 'admins'")
-      .describe("Group whose members can manage models, from the claim `groups`."),
+      .optional()
+      .describe(
+        "Group whose members can manage models, from the claim `groups`. Required with `issuerUrl`. Default: the administrators of `hybrid:login`.",
+      ),
     limits: limits.prefault({}).describe("Limits of each client."),
     ...commonSettings,
   }),

@@ -1,5 +1,6 @@
 import { withAbsentHome } from "./absentKeys";
 import { checks } from "./checks";
+import { modelProviderProblems } from "./checks/inference";
 import type { PartialSettings } from "./checks/check";
 import { featureHelmValues } from "./checks/helmValues";
 import { unknownServerTypes } from "./checks/serverLocations";
@@ -65,6 +66,11 @@ function evaluate(
     ...ofSchema.map((one) => ofTypes.find(({ path }) => path === one.path) ?? one),
     ...checks.flatMap((check) => check(settings)),
     ...featureHelmValues(settings, enabled, features),
+    // An invalid value is not missing.
+    ...modelProviderProblems(
+      settings,
+      enabled.some(({ key }) => key === "login"),
+    ).filter(({ path }) => !ofSchema.some((one) => one.path === path)),
     ...missing,
     ...checked.flatMap(({ problems }) => problems),
   ];

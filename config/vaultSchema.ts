@@ -5,6 +5,12 @@ import { bucket } from "./bucketSchema";
 /** Vault policies for users. `components/vault/policies.ts` defines them. */
 export const vaultRoles = ["admin", "editor", "viewer"] as const;
 
+/** OIDC redirect URIs of the Vault CLI, and of the web UI through `kubectl port-forward`. */
+export const vaultRedirectUris = [
+  "http://localhost:8250/oidc/callback",
+  "https://localhost:8200/ui/vault/auth/oidc/oidc/callback",
+] as const;
+
 const storage = z.discriminatedUnion("backend", [
   /** Each pod stores all data on a local-path volume. */
   z.strictObject({
@@ -153,7 +159,9 @@ export const vaultSchema = z.strictObject({
     .describe(
       "The previous unseal method, only while Vault migrates to another one. While it is set, pods do not unseal themselves.",
     ),
-  oidc: oidc.optional().describe("Login through an identity provider."),
+  oidc: oidc
+    .optional()
+    .describe("Login through an identity provider. Default: that of `hybrid:login`."),
   snapshots: bucket({ prefix: "vault", cron: "47 2 * * *" })
     .optional()
     .describe("Nightly Raft snapshots in a bucket. Default: none."),

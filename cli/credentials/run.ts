@@ -1,4 +1,4 @@
-import { chmodSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { administratorValidity } from "../../components/certificates/validity";
 import type { Settings } from "../../config/schema";
@@ -6,6 +6,7 @@ import { loadSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import type { Invocation } from "../commandLine/definition";
 import { exportState, filesFromState } from "./fromState";
+import { loginFile, loginKubeconfig } from "./loginKubeconfig";
 
 function writePrivateFile(file: string, text: string): void {
   writeFileSync(file, text, { mode: 0o600 });
@@ -13,21 +14,33 @@ function writePrivateFile(file: string, text: string): void {
   chmodSync(file, 0o600);
 }
 
-/** Writes kubeconfig and talosconfig into a project. @returns the last day of their client certificates */
+/**
+ * Writes kubeconfig and talosconfig into a project, and the kubeconfig of the login if the stack has one.
+ *
+ * @returns the last day of their client certificates
+ */
 export async function writeCredentials(
   directory: string,
   stack: string,
   settings: Settings = loadSettings(directory, stack, features),
 ): Promise<string> {
   const now = new Date();
-  const files = await filesFromState(stack, settings, await exportState(stack), now);
+  const state = await exportState(stack);
+  const files = await filesFromState(stack, settings, state, now);
   writePrivateFile(path.join(directory, "kubeconfig"), files.kubeconfig);
   writePrivateFile(path.join(directory, "talosconfig"), files.talosconfig);
+  const forPeople = loginKubeconfig(stack, settings, state);
+  // That of another stack must not stay beside the new files.
+  if (forPeople === undefined) rmSync(path.join(directory, loginFile), { force: true });
+  else writeFileSync(path.join(directory, loginFile), forPeople);
   return administratorValidity(now).notAfter.toISOString().slice(0, 10);
 }
 
 export async function run({ stack }: Pick<Invocation, "stack">): Promise<number> {
   const end = await writeCredentials(".", stack);
   console.log(`wrote kubeconfig and talosconfig; their client certificates are valid until ${end}`);
+  if (existsSync(loginFile)) {
+    console.log(`wrote ${loginFile}, which has no secret: give it to people (docs/kubectl.md)`);
+  }
   return 0;
 }

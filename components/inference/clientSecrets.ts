@@ -1,4 +1,7 @@
+import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
+import type { CoreLogin } from "../../config/features/coreLogin";
 import { modelKeySecret } from "../../config/planning/appSecrets";
 import type { Settings } from "../../config/schema";
 import { operatorObject } from "../platform/operatorObject";
@@ -9,6 +12,7 @@ import {
   externalSecretSpec,
 } from "../secrets/serviceSecret";
 import { defaultKeyNames, inferenceNamespace, keySecrets, oauth2Secret } from "./names";
+import { oauth2Secrets } from "./oauth2Proxy";
 import type { Proxy } from "./proxyFiles";
 
 /**
@@ -70,4 +74,21 @@ export function createModelKey(
     },
     opts,
   );
+}
+
+/** Creates the Secret of oauth2-proxy for the login of a feature. The proxy reads a new client secret without a restart. */
+export function createLoginSecret(
+  name: string,
+  { secret, roots }: CoreLogin,
+  clientSecret: pulumi.Output<string>,
+  opts: pulumi.CustomResourceOptions,
+): pulumi.Resource {
+  const cookie = new random.RandomPassword(`${name}-cookie`, { length: 32, special: false }, opts);
+  const stringData = {
+    [oauth2Secrets.clientSecret]: clientSecret,
+    [oauth2Secrets.cookieSecret]: cookie.result,
+    ...(roots !== undefined && { [oauth2Secrets.roots]: roots }),
+  };
+  const metadata = { name: secret.name, namespace: inferenceNamespace };
+  return new k8s.core.v1.Secret(`${name}-login`, { metadata, stringData }, opts);
 }

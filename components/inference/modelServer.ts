@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import type { CoreLogin } from "../../config/features/coreLogin";
 import type { Settings } from "../../config/schema";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
@@ -109,6 +110,7 @@ export function deploymentSpec(
   inference: Inference,
   hostname: string,
   filesHash: string,
+  login?: CoreLogin,
 ): k8s.types.input.apps.v1.DeploymentSpec {
   return {
     replicas: 1,
@@ -124,8 +126,8 @@ export function deploymentSpec(
         runtimeClassName,
         // Time to complete running responses.
         terminationGracePeriodSeconds: 60,
-        containers: [modelServer(inference), ...proxyContainers(inference.proxy, hostname)],
-        volumes: [...modelVolumes, ...proxyVolumes(inference.proxy)],
+        containers: [modelServer(inference), ...proxyContainers(inference.proxy, hostname, login)],
+        volumes: [...modelVolumes, ...proxyVolumes(inference.proxy, login)],
       },
     },
   };

@@ -1,4 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
+import type { CoreLogin } from "../../config/features/coreLogin";
+import { isAddress } from "../../config/planning/hostnames";
 import { inferenceLabels, metricsPort, proxyPort } from "./names";
 
 type Spec = k8s.types.input.networking.v1.NetworkPolicySpec;
@@ -64,3 +66,37 @@ export const gatewayEgress = {
     },
   ],
 } as const;
+
+const podsIn = (namespace: string, labels: Readonly<Record<string, string>>) => [
+  { matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels } },
+];
+
+/** The same for the login of a feature, whose provider can also be in a private network or have another port. */
+export function loginEgress({ hosts, pods }: CoreLogin) {
+  const names = hosts.filter((host) => !isAddress(host));
+  const addresses = hosts.filter(isAddress);
+  const byName = [
+    // Cilium learns the addresses of host names only from queries that a DNS rule matches.
+    {
+      toEndpoints: podsIn("kube-system", { "k8s-app": "kube-dns" }),
+      toPorts: [
+        { ports: [{ port: "53", protocol: "ANY" }], rules: { dns: [{ matchPattern: "*" }] } },
+      ],
+    },
+    { toFQDNs: names.map((matchName) => ({ matchName })) },
+  ];
+  // For a client on its own node, the Gateway applies the client's policy to the backend (cilium#47768).
+  const backend = pods && {
+    toEndpoints: podsIn(pods.namespace, pods.labels),
+    toPorts: [{ ports: [{ port: String(pods.port), protocol: "TCP" }] }],
+  };
+  return {
+    ...gatewayEgress,
+    egress: [
+      ...gatewayEgress.egress,
+      ...(names.length > 0 ? byName : []),
+      ...(addresses.length > 0 ? [{ toCIDR: addresses.map((address) => `${address}/32`) }] : []),
+      ...(backend ? [backend] : []),
+    ],
+  };
+}

@@ -1,10 +1,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
+import type { CoreLogin } from "../../config/features/coreLogin";
 import { oauth2Port } from "./names";
 import { images } from "../../catalog/images";
 import { sessionCookie } from "./proxy/sessionCookie";
-import type { Proxy } from "./proxyFiles";
+import { noProvider, type Proxy } from "./proxyFiles";
 
 type OidcProxy = Extract<Proxy, { readonly kind: "oauth2-proxy" }>;
 
@@ -13,13 +14,34 @@ export const oauth2Secrets = {
   directory: "/etc/oauth2-proxy",
   clientSecret: "client-secret",
   cookieSecret: "cookie-secret",
+  /** Only with a login whose certificate has a private root. */
+  roots: "ca.crt",
 } as const;
+
+/** The proxy starts without the provider, whose name may not resolve yet. */
+const loginArguments = (login: CoreLogin): readonly string[] => [
+  "--skip-oidc-discovery=true",
+  `--login-url=${login.authorization}`,
+  `--redeem-url=${login.token}`,
+  `--oidc-jwks-url=${login.jwks}`,
+  `--scope=${login.scopes.join(" ")}`,
+  "--code-challenge-method=S256",
+  `--oidc-groups-claim=${login.groupsClaim}`,
+  // Each value is a line of CSV.
+  ...login.groups.map((group) => `--allowed-group="${group.replaceAll('"', '""')}"`),
+  ...(login.roots === undefined
+    ? []
+    : [`--provider-ca-file=${oauth2Secrets.directory}/${oauth2Secrets.roots}`]),
+];
 
 /** Arguments of oauth2-proxy 7.15, which verifies sessions and tokens for nginx in the same pod. */
 export function oauth2ProxyArguments(
-  { issuerUrl, clientId }: OidcProxy,
+  proxy: OidcProxy,
   hostname: string,
+  login?: CoreLogin,
 ): readonly string[] {
+  const { issuerUrl = login?.issuer, clientId = login?.clientId } = proxy;
+  if (issuerUrl === undefined || clientId === undefined) throw new RangeError(noProvider);
   const { directory, clientSecret, cookieSecret } = oauth2Secrets;
   return [
     "--provider=oidc",
@@ -46,16 +68,18 @@ export function oauth2ProxyArguments(
     "--email-domain=*",
     "--insecure-oidc-allow-unverified-email=true",
     "--skip-provider-button=true",
+    ...(login === undefined ? [] : loginArguments(login)),
   ];
 }
 
 export const oauth2ProxyContainer = (
   proxy: OidcProxy,
   hostname: string,
+  login?: CoreLogin,
 ): k8s.types.input.core.v1.Container => ({
   name: "oauth2-proxy",
   image: images.oauth2Proxy,
-  args: [...oauth2ProxyArguments(proxy, hostname)],
+  args: [...oauth2ProxyArguments(proxy, hostname, login)],
   resources: resourcesOf(containers.oauth2Proxy),
   securityContext: {
     allowPrivilegeEscalation: false,

@@ -1,6 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
+import type { CoreLogin } from "../../config/features/coreLogin";
 import { keySecrets, metricsPort, oauth2Secret, proxyConfigMap, proxyPort } from "./names";
 import { images } from "../../catalog/images";
 import { oauth2ProxyContainer } from "./oauth2Proxy";
@@ -16,10 +17,15 @@ const user = 101;
 
 const roles = ["client", "admin"] as const;
 
-export const proxyVolumes = ({ kind }: Proxy): Volume[] => [
+export const proxyVolumes = ({ kind }: Proxy, login?: CoreLogin): Volume[] => [
   { name: "proxy", configMap: { name: proxyConfigMap } },
   ...(kind === "oauth2-proxy"
-    ? [{ name: "oauth2", secret: { secretName: oauth2Secret, defaultMode: 0o440 } }]
+    ? [
+        {
+          name: "oauth2",
+          secret: { secretName: login?.secret.name ?? oauth2Secret, defaultMode: 0o440 },
+        },
+      ]
     : roles.map((role) => ({
         name: keyDirectories[role],
         secret: { secretName: keySecrets[role], defaultMode: 0o440 },
@@ -35,7 +41,7 @@ const imageAndCommand = ({ kind }: Proxy): Pick<Container, "image" | "command"> 
 };
 
 /** The proxy, and oauth2-proxy if it is configured. */
-export const proxyContainers = (proxy: Proxy, hostname: string): Container[] => [
+export const proxyContainers = (proxy: Proxy, hostname: string, login?: CoreLogin): Container[] => [
   {
     name: "proxy",
     ...imageAndCommand(proxy),
@@ -77,5 +83,5 @@ export const proxyContainers = (proxy: Proxy, hostname: string): Container[] => 
       { name: "state", mountPath: directories.state },
     ],
   },
-  ...(proxy.kind === "oauth2-proxy" ? [oauth2ProxyContainer(proxy, hostname)] : []),
+  ...(proxy.kind === "oauth2-proxy" ? [oauth2ProxyContainer(proxy, hostname, login)] : []),
 ];

@@ -1,3 +1,4 @@
+import type { CoreLogin } from "../../config/features/coreLogin";
 import type { Settings } from "../../config/schema";
 import { metricsPort, modelServerPort, oauth2Port, proxyPort } from "./names";
 import { caddyConfiguration } from "./proxy/caddy";
@@ -6,6 +7,9 @@ import { nginxConfiguration } from "./proxy/nginx";
 import type { ProxyEnvironment } from "./proxy/settings";
 
 export type Proxy = Settings["inference"]["proxy"];
+
+export const noProvider =
+  "hybrid:inference.proxy: expected issuerUrl, clientId and adminGroup, or hybrid:login";
 
 /** Mount paths in the proxy container. */
 export const directories = {
@@ -19,7 +23,7 @@ const clientTimeouts = { headerTimeoutSeconds: 10, bodyTimeoutSeconds: 30 } as c
 export const fileNames = { nginx: "nginx.conf", script: "keys.js", caddy: "caddy.json" } as const;
 
 /** Configuration files of the proxy. They contain no secrets. */
-export function proxyFileTexts(proxy: Proxy): Readonly<Record<string, string>> {
+export function proxyFileTexts(proxy: Proxy, login?: CoreLogin): Readonly<Record<string, string>> {
   const environment: ProxyEnvironment = {
     listen: `0.0.0.0:${String(proxyPort)}`,
     listenMetrics: `0.0.0.0:${String(metricsPort)}`,
@@ -43,14 +47,17 @@ export function proxyFileTexts(proxy: Proxy): Readonly<Record<string, string>> {
           { ...environment, keys: directories.keys, reader: "readFile" },
         ),
       };
-    case "oauth2-proxy":
+    case "oauth2-proxy": {
+      const { adminGroup = login?.adminGroup } = proxy;
+      if (adminGroup === undefined) throw new RangeError(noProvider);
       return {
         [fileNames.nginx]: nginxConfiguration({ ...proxy, ...clientTimeouts }, environment, {
           by: "sessions",
           oauth2Proxy: `127.0.0.1:${String(oauth2Port)}`,
-          adminGroup: proxy.adminGroup,
+          adminGroup,
           socket: `${directories.state}/models.sock`,
         }),
       };
+    }
   }
 }

@@ -1,10 +1,9 @@
 import { charts } from "../../catalog";
 import type { Settings } from "../../config/schema";
-import { vaultRoles } from "../../config/vaultSchema";
+import { vaultRedirectUris, vaultRoles } from "../../config/vaultSchema";
 import { type Flavor, vaultServerCount } from "./flavors";
 import {
   accounts,
-  apiPort,
   breakGlassMount,
   externalSecretsAccounts,
   servicesMount,
@@ -79,11 +78,7 @@ const kubernetesRole = ({ name, namespace, policy: policyName }: Account): Confi
   },
 });
 
-/** OIDC redirect URIs of the Vault CLI, and of the web UI through `kubectl port-forward`. */
-export const redirectUris = [
-  "http://localhost:8250/oidc/callback",
-  `https://localhost:${String(apiPort)}/ui/vault/auth/oidc/oidc/callback`,
-] as const;
+export const redirectUris = vaultRedirectUris;
 
 const isKeycloak = (issuer: string): boolean =>
   /^(\/auth)?\/realms\//.test(new URL(issuer).pathname);
@@ -127,8 +122,11 @@ function oidcRole(
   ];
 }
 
+/** The file with the client secret, in the Secret that a job mounts. */
+export const oidcSecretFile = "vaultOidcClientSecret";
+
 /** Configures the OIDC login of the stack file, and deletes roles that it no longer contains. */
-function oidcSteps(
+export function oidcSteps(
   flavor: Flavor,
   oidc: VaultSettings["oidc"],
   roots: string | undefined,
@@ -152,7 +150,7 @@ function oidcSteps(
         // check.
         ...(flavor.name === "openbao" && { skip_jwks_validation: true }),
       },
-      secretField: { field: "oidc_client_secret", file: "vaultOidcClientSecret" },
+      secretField: { field: "oidc_client_secret", file: oidcSecretFile },
     },
     ...roles.flatMap(([name, groupNames]) => oidcRole(name, groupNames, oidc)),
     ...vaultRoles
@@ -179,6 +177,8 @@ export function configurationSteps(
   { storage, oidc }: Pick<VaultSettings, "storage" | "oidc">,
   /** Roots of the identity provider's certificate, if they are not public. */
   oidcRoots?: string,
+  /** Whether another job configures the OIDC login. */
+  hasLoginJob = false,
 ): readonly ConfigurationStep[] {
   const rootSteps: readonly ConfigurationStep[] = [
     // First, so that the audit log contains all other steps.
@@ -200,6 +200,6 @@ export function configurationSteps(
     ...otherAccounts.map(kubernetesRole),
     enable("mounts", servicesMount, { type: "kv", options: { version: "2" } }),
     ...(storage.backend === "raft" ? [autopilot] : []),
-    ...oidcSteps(flavor, oidc, oidcRoots),
+    ...(hasLoginJob ? [] : oidcSteps(flavor, oidc, oidcRoots)),
   ];
 }

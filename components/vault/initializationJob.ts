@@ -35,7 +35,7 @@ export interface InitializationJobArgs extends Pick<
   readonly stepSecret?: StepSecret | undefined;
 }
 
-const directories = {
+export const jobDirectories = {
   files: "/etc/initialization",
   secrets: "/etc/initialization-secrets",
   memory: "/run/initialization",
@@ -65,9 +65,15 @@ export const caVolume = (flavor: Flavor) => ({
   secret: { secretName: tlsSecret(flavor), items: [{ key: "ca.crt", path: "ca.crt" }] },
 });
 
-function jobSpec(
-  { flavor, stepSecret, placement = hybridPlacement }: InitializationJobArgs,
+/** A job that runs the script in a ConfigMap, with the service account that may configure Vault. */
+export function jobSpec(
+  {
+    flavor,
+    stepSecret,
+    placement = hybridPlacement,
+  }: Pick<InitializationJobArgs, "flavor" | "stepSecret" | "placement">,
   configMap: string,
+  labels: Readonly<Record<string, string>> = {},
 ): k8s.types.input.batch.v1.JobSpec {
   const secretVolume =
     stepSecret === undefined ? [] : [{ name: "secrets", secret: { secretName: stepSecret.name } }];
@@ -76,7 +82,7 @@ function jobSpec(
     backoffLimit: 20,
     template: {
       metadata: {
-        labels: vaultClientLabel,
+        labels: { ...vaultClientLabel, ...labels },
         ...(stepSecret && { annotations: { [configHashKey]: stepSecret.digest } }),
       },
       spec: {
@@ -89,17 +95,17 @@ function jobSpec(
           {
             name: "initialize",
             image: imageOf(flavor),
-            command: [...initializationCommand({ directories })],
-            env: [...clientVariables(flavor), { name: "HOME", value: directories.memory }],
+            command: [...initializationCommand({ directories: jobDirectories })],
+            env: [...clientVariables(flavor), { name: "HOME", value: jobDirectories.memory }],
             resources: resourcesOf(jobs.vaultInitialization),
             securityContext: unprivileged,
             volumeMounts: [
-              { name: "files", mountPath: directories.files, readOnly: true },
+              { name: "files", mountPath: jobDirectories.files, readOnly: true },
               { name: "tls", mountPath: serverDirectories.tls, readOnly: true },
-              { name: "memory", mountPath: directories.memory },
+              { name: "memory", mountPath: jobDirectories.memory },
               ...secretVolume.map(({ name }) => ({
                 name,
-                mountPath: directories.secrets,
+                mountPath: jobDirectories.secrets,
                 readOnly: true,
               })),
             ],
@@ -128,7 +134,7 @@ export function createInitializationJob(
     dependsOn,
   }: { readonly parent: pulumi.Resource; readonly dependsOn: readonly pulumi.Resource[] },
 ): k8s.batch.v1.Job {
-  const files = initializationFiles({ ...args, directories, accountTokenFile });
+  const files = initializationFiles({ ...args, directories: jobDirectories, accountTokenFile });
   const objectName = `vault-initialization-${digestOf(files)}`;
   const metadata = { name: objectName, namespace: vaultNamespace };
   const configMap = new k8s.core.v1.ConfigMap(

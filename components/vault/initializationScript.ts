@@ -60,11 +60,32 @@ function initializeCommands({ flavor, isUnsealedManually }: InitializationArgs):
   mv "$result.new" "$result"`;
 }
 
+type StepsArgs = Pick<InitializationArgs, "flavor" | "steps" | "directories" | "accountTokenFile">;
+
+/** The shell function that runs the lines of `table`. */
+function runStepsFunction({ flavor: { binary }, directories }: StepsArgs): string {
+  const { files, secrets } = directories;
+  return `run_steps() {
+  while read -r verb list entry path body field file; do
+    if [ "$list" != - ] && ${binary} read -field="$entry" "$list" >/dev/null 2>&1; then continue; fi
+    if [ "$verb" = delete ]; then
+      echo "deleting $path"
+      ${binary} delete "$path" >/dev/null
+      continue
+    fi
+    set -- "@${files}/$body"
+    if [ "$field" != - ]; then set -- "$@" "$field=@${secrets}/$file"; fi
+    echo "writing $path"
+    ${binary} write "$path" "$@" >/dev/null
+  done
+}`;
+}
+
 /** Shell script for the images of Vault and OpenBao, which have no JSON parser. */
 function script(args: InitializationArgs): string {
   const { flavor, directories, accountTokenFile, isUnsealedManually } = args;
   const { binary, variablePrefix } = flavor;
-  const { files, secrets, memory } = directories;
+  const { files, memory } = directories;
   const retryLogin = isUnsealedManually
     ? `    echo "waiting for the initial root token, see ${runbook}"`
     : `    attempt=$((attempt + 1))
@@ -141,20 +162,7 @@ ${retryLogin}
   done
 }
 
-run_steps() {
-  while read -r verb list entry path body field file; do
-    if [ "$list" != - ] && ${binary} read -field="$entry" "$list" >/dev/null 2>&1; then continue; fi
-    if [ "$verb" = delete ]; then
-      echo "deleting $path"
-      ${binary} delete "$path" >/dev/null
-      continue
-    fi
-    set -- "@${files}/$body"
-    if [ "$field" != - ]; then set -- "$@" "$field=@${secrets}/$file"; fi
-    echo "writing $path"
-    ${binary} write "$path" "$@" >/dev/null
-  done
-}
+${runStepsFunction(args)}
 
 wait_for_login
 if [ -n "$is_root" ]; then
@@ -171,15 +179,45 @@ echo "done"
 `;
 }
 
+const bodyFiles = (steps: readonly ConfigurationStep[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(steps.map(({ body }, index) => [bodyFile(index), JSON.stringify(body)]));
+
 /** Files of the initialization job: the script, the lists of steps, and the body of each step. */
 export function initializationFiles(args: InitializationArgs): Readonly<Record<string, string>> {
-  const bodies = args.steps.map(({ body }, index) => [bodyFile(index), JSON.stringify(body)]);
   return {
     [scriptFile]: script(args),
     [rootStepsFile]: table(args.steps, ({ usesRootToken }) => usesRootToken === true),
     [stepsFile]: table(args.steps, () => true),
-    ...(Object.fromEntries(bodies) as Record<string, string>),
+    ...bodyFiles(args.steps),
   };
+}
+
+/** Files of a job that repeats steps until they succeed. It never initializes Vault. */
+export function laterStepsFiles(args: StepsArgs): Readonly<Record<string, string>> {
+  const { flavor, directories, steps, accountTokenFile } = args;
+  const { binary, variablePrefix } = flavor;
+  const laterScript = `#!/bin/sh
+set -eu
+# Each attempt is a process of its own: a shell ignores set -e within a condition.
+if [ $# -eq 0 ]; then
+  until /bin/sh "$0" attempt; do
+    echo "trying again in 30 s"
+    sleep 30
+  done
+  echo "done"
+  exit
+fi
+
+${runStepsFunction(args)}
+
+export ${variablePrefix}_CLIENT_TIMEOUT=30s
+${variablePrefix}_TOKEN=$(${binary} write -field=token auth/kubernetes/login \\
+  role=configuration jwt=@${accountTokenFile})
+export ${variablePrefix}_TOKEN
+trap '${binary} token revoke -self >/dev/null' EXIT
+run_steps <${directories.files}/${stepsFile}
+`;
+  return { [scriptFile]: laterScript, [stepsFile]: table(steps, () => true), ...bodyFiles(steps) };
 }
 
 /** Command that runs the script. */

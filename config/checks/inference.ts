@@ -1,4 +1,4 @@
-import { editFix, removalFix, settingFix } from "../fix";
+import { editFix, placeholder, removalFix, settingFix } from "../fix";
 import { memoryBudget } from "../planning/modelMemory";
 import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
@@ -51,6 +51,37 @@ function hostnameProblems(hostname: string, { gateway }: PartialSettings): reado
   const message = `expected one of gateway.hostnames, got ${formatValue(hostname)}`;
   const fix = settingFix(`gateway.hostnames[${hostnames.length}]`, hostname);
   return [{ path: "inference.hostname", message, ...fix }];
+}
+
+const providerKeys = {
+  issuerUrl: "https:// URL of the issuer",
+  clientId: "client id",
+  adminGroup: "group name",
+} as const;
+
+/** oauth2-proxy needs all keys of its own provider, unless it uses `hybrid:login`. */
+export function modelProviderProblems(
+  settings: PartialSettings,
+  hasLogin: boolean,
+): readonly Problem[] {
+  const proxy = settings.inference?.proxy;
+  if (proxy?.kind !== "oauth2-proxy") return [];
+  const hasOwnProvider = proxy.issuerUrl !== undefined || proxy.clientId !== undefined;
+  if (hasLogin && !hasOwnProvider) return [];
+  const keys = ["issuerUrl", "clientId", "adminGroup"] as const;
+  const expected = hasOwnProvider ? "a string" : "it or the section hybrid:login";
+  return keys
+    .filter((key) => (hasOwnProvider ? proxy[key] === undefined : key === "issuerUrl"))
+    .map((key) => {
+      const path = `inference.proxy.${key}`;
+      const message = `is missing, expected ${expected}`;
+      return {
+        path,
+        message,
+        cause: "missing",
+        ...settingFix(path, placeholder(providerKeys[key])),
+      };
+    });
 }
 
 /** The largest valid `modelsAtOnce` for a GPU; 0 if the largest model does not fit. */

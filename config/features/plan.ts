@@ -3,6 +3,7 @@ import type { ContainerSize } from "../../catalog/chart";
 import type { ChartValues } from "../../catalog/values";
 import type { BucketSettings } from "../bucketSchema";
 import type { JsonObject } from "../json";
+import type { CoreLogins } from "./coreLogin";
 
 /** An object with this annotation stays in the cluster when its feature is switched off. */
 export const keepAnnotation = { "hybrid.cluster/keep": "true" } as const;
@@ -133,6 +134,8 @@ export interface Plan {
   /** Merged into the values of Cilium. A change restarts its agents, one at a time. */
   readonly ciliumValues?: ChartValues;
   readonly backups?: readonly PlannedBackup[];
+  /** OIDC clients for services of the core. */
+  readonly coreLogins?: CoreLogins;
   /**
    * What it asks of other features, by their keys: a database, a login client, alerts. A request has no
    * effect while its provider is off. List a provider in `needs` to require it, or to switch an implied one on.

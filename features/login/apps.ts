@@ -2,6 +2,7 @@ import type { AppExtension } from "../../config/features/plan";
 import type { App } from "../../config/planning/apps";
 import type { CoreSettings } from "../../config/schema";
 import { appClient, appLoginsOf, type Client } from "./clients";
+import { appBindings } from "./kubernetes";
 import { proxyOf } from "./proxy";
 import type { LoginSettings } from "./schema";
 
@@ -27,7 +28,7 @@ function variablesOf({ login, groups, redirectUris }: Client): Readonly<Record<s
 }
 
 /** The variables of its client, or a proxy in its pod. */
-export function extendApp(
+function loginExtension(
   app: App,
   own: LoginSettings,
   core: CoreSettings,
@@ -45,4 +46,16 @@ export function extendApp(
     wanted.open,
   );
   return { proxy: container, objects: [configMap], hosts };
+}
+
+/** Its login, and the roles of groups in its namespace. */
+export function extendApp(
+  app: App,
+  own: LoginSettings,
+  core: CoreSettings,
+): AppExtension | undefined {
+  const extension = loginExtension(app, own, core);
+  const bindings = appBindings(own, app.name);
+  if (bindings.length === 0) return extension;
+  return { ...extension, objects: [...(extension?.objects ?? []), ...bindings] };
 }

@@ -8,6 +8,7 @@ import type { CoreSettings } from "../../config/schema";
 import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../config/specialNetworks";
 import type { ValidParts } from "../../config/validParts";
 import { appLoginsOf, type LoginOfApp } from "./clients";
+import { kubectlProblems } from "./kubernetesCheck";
 import { clientPlaceholder, endpointsOf, isAuthentik } from "./provider";
 import type { LoginSettings } from "./schema";
 
@@ -172,5 +173,6 @@ function appProblems(one: LoginOfApp, { provider }: Own, core: Core): readonly P
 export const checkLogin = (own: Own, core: Core): readonly Problem[] => [
   ...sectionProblems(own, core),
   ...providerProblems(own, core),
+  ...kubectlProblems(own, core),
   ...appLoginsOf(core).flatMap((one) => appProblems(one, own, core)),
 ];

@@ -2,6 +2,7 @@ import type { FeatureRequest } from "../../config/features/feature";
 import type { CoreSettings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
 import { valueAt } from "../../config/values";
+import { coreRequests } from "./coreClients";
 import { isAuthentik } from "./provider";
 import { type Login, loginFor, type LoginRequest, namespace } from "./requests";
 import { type AppLogin, appLoginSchema, type LoginSettings } from "./schema";
@@ -103,10 +104,13 @@ export function requestedClient(
 
 /** What the platform and the other features ask of the login. */
 export const requestsOf = (
-  _own: LoginSettings,
-  _core: CoreSettings,
+  own: LoginSettings,
+  core: CoreSettings,
   received: readonly FeatureRequest[],
-): readonly LoginRequest[] => received.map(({ content }) => content as LoginRequest);
+): readonly LoginRequest[] => [
+  ...coreRequests(own, core),
+  ...received.map(({ content }) => content as LoginRequest),
+];
 
 /** All clients: those of the requests, then those of the applications. */
 export const clientsOf = (

@@ -8,7 +8,11 @@ import { planLogin } from "./plan";
 import { appLoginSchema, loginSchema, type LoginSettings } from "./schema";
 
 const inPlace = { kind: "in place" } as const;
-const newIdentities = { ...inPlace, note: "Applications can take everybody for a new person." };
+const nodeByNode = { kind: "node by node", note: "Restarts each API server." } as const;
+const newIdentities = {
+  ...nodeByNode,
+  note: "Restarts each API server. Applications can take everybody for a new person.",
+};
 
 /** One login: Authentik, or another OIDC provider. */
 export const login: Feature<LoginSettings> = {
@@ -28,9 +32,9 @@ export const login: Feature<LoginSettings> = {
     "login.provider.endpoints.userinfo": inPlace,
     "login.provider.endpoints.jwks": inPlace,
     "login.provider.endpoints.logout": inPlace,
-    "login.provider.groupsClaim": inPlace,
+    "login.provider.groupsClaim": nodeByNode,
     "login.provider.scopes": inPlace,
-    "login.provider.ca": inPlace,
+    "login.provider.ca": nodeByNode,
     "login.adminGroup": {
       ...inPlace,
       note: "In Authentik, delete the former group: it keeps its rights there.",
@@ -40,6 +44,10 @@ export const login: Feature<LoginSettings> = {
     "login.people[].email": inPlace,
     "login.people[].name": inPlace,
     "login.people[].groups": inPlace,
+    "login.kubectl.enabled": nodeByNode,
+    "login.kubectl.roles[].group": inPlace,
+    "login.kubectl.roles[].role": inPlace,
+    "login.kubectl.roles[].apps": inPlace,
     "apps[].login.mode": inPlace,
     "apps[].login.groups": inPlace,
     "apps[].login.redirects": inPlace,

@@ -4,6 +4,8 @@ import type { CoreSettings } from "../../config/schema";
 import { monitored } from "../monitoring/requests";
 import { planAuthentik } from "./authentik/plan";
 import { clientsOf, requestedClient, requestsOf, storedSecretOf } from "./clients";
+import { coreLoginsOf } from "./coreClients";
+import { kubectlBindings, kubectlPatches } from "./kubernetes";
 import { namespace } from "./requests";
 import type { LoginSettings } from "./schema";
 import { serviceProxy } from "./serviceProxy";
@@ -26,7 +28,9 @@ export function planLogin(
     ...authentik,
     namespaces: [namespace],
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
-    objects: parts.flatMap(({ objects = [] }) => objects),
+    objects: [...parts.flatMap(({ objects = [] }) => objects), ...kubectlBindings(own)],
+    talosPatches: { controlplane: kubectlPatches(own, core) },
+    coreLogins: coreLoginsOf(clients),
     routes: parts.flatMap(({ routes = [] }) => routes),
     pods: parts.flatMap(({ pods = [] }) => pods),
     requests: {

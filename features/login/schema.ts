@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { dnsName, httpsUrl } from "../../config/formats";
+import { dnsLabel, dnsName, httpsUrl } from "../../config/formats";
 import { spelt, words } from "../../config/spellings";
 
 /** Lists of groups are separated by commas in variables and headers. */
@@ -59,6 +59,24 @@ const person = z.strictObject({
     .describe("Groups of the person. Default: the group of users."),
 });
 
+const kubectl = z.strictObject({
+  enabled: z.boolean().default(true).describe("Whether the API servers accept the login."),
+  roles: z
+    .array(
+      z.strictObject({
+        group: groupName.describe("The group that gets the role."),
+        role: z.enum(["view", "edit", "admin", "cluster-admin"]).describe("A role of Kubernetes."),
+        apps: z
+          .array(dnsLabel)
+          .min(1)
+          .optional()
+          .describe("Applications in whose namespaces it applies. Default: the whole cluster."),
+      }),
+    )
+    .default([])
+    .describe("Roles besides `cluster-admin` for the administrators."),
+});
+
 export const loginSchema = z
   .strictObject({
     hostname: dnsName.optional().describe("Host name of Authentik. Required without `provider`."),
@@ -66,6 +84,7 @@ export const loginSchema = z
     adminGroup: groupName.default("admins").describe("The group of administrators."),
     userGroup: groupName.default("users").describe("The group of all other people."),
     people: z.array(person).default([]).describe("People in Authentik."),
+    kubectl: kubectl.prefault({}).describe("`kubectl` by person (docs/kubectl.md)."),
   })
   .describe("One login for applications, Vault and kubectl (docs/login.md).");
 

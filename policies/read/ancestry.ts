@@ -37,6 +37,7 @@ const programComponents: readonly string[] = [
   "hybrid:dns:ProviderDns",
   "hybrid:inference:GpuInference",
   "hybrid:secrets:Vault",
+  "hybrid:secrets:VaultLogin",
 ];
 
 export const isCoreResource = (resource: Resource): boolean =>

@@ -25,7 +25,7 @@ export type Authentication =
 
 type SessionAuthentication = Extract<Authentication, { readonly by: "sessions" }>;
 
-const escapeRegExp = (text: string): string => text.replaceAll(/[^\w ]/g, String.raw`\$&`);
+const escapeRegExp = (text: string): string => text.replaceAll(/[^\w ]/gu, String.raw`\$&`);
 
 /** Headers from the public to the internal server. The public server replaces those of the client. */
 const sessionHeaders = { user: "X-Session-User", groups: "X-Session-Groups" } as const;

@@ -1,0 +1,17 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { CoreLogin } from "../../config/features/coreLogin";
+import type { SharedSecret } from "./context";
+
+/** The client secret of a service of the core, from the Secrets that the features share. */
+export function clientSecretIn(
+  shared: readonly SharedSecret[],
+  namespace: string,
+  { secret: { name, key } }: CoreLogin,
+): pulumi.Output<string> {
+  const found = shared.find((one) => one.namespace === namespace && one.name === name);
+  const value = found?.stringData[key];
+  if (value !== undefined) return pulumi.secret(value);
+  throw new pulumi.RunError(
+    `hybrid:login: the program passes no client secret to ${namespace}. Fix: call hybridStack() in index.ts`,
+  );
+}
