@@ -1,9 +1,12 @@
 import { accessSync, constants } from "node:fs";
 import path from "node:path";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, BrowserContext, Page } from "playwright-core";
 import { CannotRunError } from "./drills/drill";
 
 /* Headless Chromium for drills. Their tools in the Makefile include `$(LAB_PACKAGES)`. */
+
+/** For drills outside of `lab/`, where the package does not resolve. */
+export type { Browser, BrowserContext, Page };
 
 export interface BrowserOptions {
   /** The address, or `<address>:<port>`, of each host name or pattern such as `*.example.org`. No other name resolves. */

@@ -1,9 +1,13 @@
 import { ControlPlane } from "./controlPlane";
 import { newSecrets } from "./newSecrets";
+import type { Flags } from "./programs";
 import { timings } from "./timing";
 
 /** Starts a control plane without nodes, and waits until it is ready. */
-export async function startAlone(directory: string): Promise<ControlPlane> {
+export async function startAlone(
+  directory: string,
+  apiServerFlags: Flags = {},
+): Promise<ControlPlane> {
   const controlPlane = await ControlPlane.start(
     {
       machineSecrets: await newSecrets(),
@@ -12,7 +16,7 @@ export async function startAlone(directory: string): Promise<ControlPlane> {
       etcdHasQuorum: true,
       bootstrapId: "drill",
     },
-    { directory, timing: timings.fast, onExit: () => undefined },
+    { directory, timing: timings.fast, onExit: () => undefined, apiServerFlags },
   );
   await controlPlane.becomeReady();
   return controlPlane;

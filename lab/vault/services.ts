@@ -4,7 +4,7 @@ import { charts } from "../../catalog";
 import { redirectUris } from "../../components/vault/configurationSteps";
 import { accountTokenFile } from "../../components/vault/initializationJob";
 import { accounts, externalSecretsAccounts } from "../../components/vault/names";
-import { startAlone } from "../controlPlane/alone";
+import type { ControlPlane } from "../controlPlane/controlPlane";
 import { programOf } from "../daemons/prerequisites";
 import { Daemon, drillAddress, type Host } from "../daemons/segment";
 import { Service } from "../daemons/service";
@@ -68,9 +68,11 @@ const namespaceOf = new Map<string, string>([
   ),
 ]);
 
-/** Starts an API server with the program's service accounts. @returns a function that issues their tokens */
-export async function startKubernetes(): Promise<(account: string) => Promise<string>> {
-  const { adminKubeconfig, ports } = await startAlone(at("kubernetes"));
+/** Gives an API server the program's service accounts. @returns a function that issues their tokens */
+export async function connectKubernetes({
+  adminKubeconfig,
+  ports,
+}: ControlPlane): Promise<(account: string) => Promise<string>> {
   await Service.open(drillAddress, 443, "127.0.0.1", ports.api);
   const kubectl = (command: string): Promise<string> =>
     runStep(`kubectl ${command}`, { KUBECONFIG: adminKubeconfig });

@@ -11,6 +11,7 @@ import {
 } from "../../components/vault/initializationScript";
 import { accounts, apiPort } from "../../components/vault/names";
 import { systemCaFile } from "../../components/vault/seal";
+import { startAlone } from "../controlPlane/alone";
 import { drillAddress, type Host, Segment } from "../daemons/segment";
 import { Service } from "../daemons/service";
 import type { Drill } from "../drills/drill";
@@ -18,7 +19,7 @@ import type { Variables } from "../runbooks/runCommands";
 import { vaultPodLost, vaultRoot } from "../runbooks/services";
 import { at, autoUnsealed, externalVault, flavor, jobDirectories, runStep } from "./configuration";
 import { VaultClient, VaultServer } from "./server";
-import { externalVaultEnvironment, startExternalVault, startKubernetes } from "./services";
+import { connectKubernetes, externalVaultEnvironment, startExternalVault } from "./services";
 
 export type VaultDrill = Drill<VaultStage>;
 export type VaultContext = Parameters<VaultDrill["run"]>[0];
@@ -26,14 +27,14 @@ export type VaultContext = Parameters<VaultDrill["run"]>[0];
 const pollMilliseconds = 200;
 
 /** Replaces a system file in the mount namespace of the drill. */
-async function replaceFile(target: string, text: string): Promise<void> {
+export async function replaceFile(target: string, text: string): Promise<void> {
   const file = at(path.basename(target));
   writeFileSync(file, text);
   await runStep(`mount --bind ${file} ${target}`);
 }
 
 /** Creates a certificate that is its own CA, in the files that cert-manager mounts. */
-async function createCertificate(): Promise<void> {
+export async function createCertificate(): Promise<void> {
   const spec = certificateObjects(flavor).at(-1)?.spec as { dnsNames: readonly string[] };
   const names = spec.dnsNames.map((name) => `DNS:${name}`);
   const commands = `
@@ -79,7 +80,7 @@ export class VaultStage {
     const externalCa = readFileSync(externalVaultEnvironment.VAULT_CACERT, "utf8");
     await replaceFile(systemCaFile, externalCa);
     setDefaultCACertificates([readFileSync(at("tls", "ca.crt"), "utf8"), externalCa]);
-    const issueToken = await startKubernetes();
+    const issueToken = await connectKubernetes(await startAlone(at("kubernetes")));
     const settings = autoUnsealed(clientId);
     const servers = serverHosts.map((host) => new VaultServer(host));
     const service = await Service.open(drillAddress, apiPort, "127.0.0.254");

@@ -1,0 +1,13 @@
+DRILL_login := $(LAB_PACKAGES) $(VAULT_TOOLS) $(LAB_TOOLS) $(addprefix $(BIN)/,kubectl oauth2-proxy kubectl-oidc_login) \
+	.tools/keycloak/ready
+
+$(BIN)/oauth2-proxy: tools/login/go.mod tools/login/go.sum | go
+	@$(STEP) oauth2-proxy "building oauth2-proxy" "$(AGAIN)" \
+		$(call go_build,tools/login,-ldflags "-s -w" github.com/oauth2-proxy/oauth2-proxy/v7)
+
+$(BIN)/kubectl-oidc_login: tools/login/go.mod tools/login/go.sum | go
+	@$(STEP) kubelogin "building kubelogin" "$(AGAIN)" \
+		$(call go_build,tools/login,-ldflags "-s -w" github.com/int128/kubelogin)
+
+.tools/keycloak/ready: features/login/drill/keycloak.sh
+	@$(STEP) keycloak "installing Keycloak (a minute, once)" "$(AGAIN)" $< "$(CURDIR)/$(@D)"

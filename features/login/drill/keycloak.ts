@@ -1,0 +1,137 @@
+import path from "node:path";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { Daemon, type Host } from "../../../lab/daemons/segment";
+import { at } from "../../../lab/vault/configuration";
+import { toolDirectory } from "../../../simulation/installation";
+import type { Client } from "../clients";
+import { clientSecret, hostnames, type Name, people, realm } from "./stack";
+
+export const keycloakDirectory = path.join(toolDirectory, "..", "keycloak");
+export const keycloakPort = 8_080;
+
+const javaHome = path.join(keycloakDirectory, "jdk");
+/** A short run gains nothing from the optimizing compiler. */
+const javaOptions = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx768m"];
+const admin = { username: "admin", password: "admin" };
+
+/** A client as an owner creates it from the list of the preview. */
+const clientDocument = ({ login, isPublic, redirectUris }: Client) => ({
+  id: login.clientId,
+  clientId: login.clientId,
+  publicClient: isPublic,
+  ...(!isPublic && { secret: clientSecret(login.clientId, 0) }),
+  attributes: isPublic ? { "pkce.code.challenge.method": "S256" } : {},
+  redirectUris,
+  protocolMappers: [
+    {
+      name: "groups",
+      protocol: "openid-connect",
+      protocolMapper: "oidc-group-membership-mapper",
+      config: { "claim.name": login.groupsClaim, "full.path": "false", "id.token.claim": "true" },
+    },
+  ],
+});
+
+const userDocument = ([name, groups]: readonly [string, readonly string[]]) => ({
+  id: name,
+  username: name,
+  enabled: true,
+  email: `${name}@example.org`,
+  firstName: name,
+  lastName: name,
+  groups,
+  realmRoles: [`default-roles-${realm}`],
+  credentials: [{ type: "password", value: name }],
+});
+
+/** Keycloak, and its database as a process of its own. */
+export class Keycloak {
+  public readonly database: Daemon;
+  public readonly server: Daemon;
+
+  public constructor(private readonly host: Host) {
+    const jars = path.join(keycloakDirectory, "lib/lib/main/*");
+    const h2 = ["-cp", jars, "org.h2.tools.Server", "-tcp", "-ifNotExists"];
+    this.database = Daemon.start(
+      host,
+      [`${javaHome}/bin/java`, ...javaOptions, ...h2],
+      at("database.log"),
+    );
+    const options = [
+      "--optimized",
+      "--cache=local",
+      "--http-enabled=true",
+      "--proxy-headers=xforwarded",
+      `--hostname=https://${hostnames.provider}`,
+      "--db-url=jdbc:h2:tcp://127.0.0.1/mem:keycloak;NON_KEYWORDS=VALUE;DB_CLOSE_DELAY=-1",
+    ];
+    this.server = Daemon.start(
+      host,
+      [path.join(keycloakDirectory, "bin/kc.sh"), "start", ...options],
+      at("keycloak.log"),
+      {
+        JAVA_HOME: javaHome,
+        JAVA_OPTS: javaOptions.join(" "),
+        KC_BOOTSTRAP_ADMIN_USERNAME: admin.username,
+        KC_BOOTSTRAP_ADMIN_PASSWORD: admin.password,
+      },
+    );
+  }
+
+  get #url(): string {
+    return `http://${this.host.address}:${String(keycloakPort)}`;
+  }
+
+  /** Empty while Keycloak starts. */
+  public async adminToken(): Promise<string> {
+    const response = await fetch(`${this.#url}/realms/master/protocol/openid-connect/token`, {
+      method: "POST",
+      body: new URLSearchParams({ ...admin, grant_type: "password", client_id: "admin-cli" }),
+    });
+    return response.ok ? textAt((await response.json()) as Json, "access_token") : "";
+  }
+
+  async #request(method: string, target: string, body?: object): Promise<Json> {
+    const response = await fetch(`${this.#url}/admin/realms${target}`, {
+      method,
+      headers: {
+        authorization: `Bearer ${await this.adminToken()}`,
+        "content-type": "application/json",
+      },
+      body: body === undefined ? null : JSON.stringify(body),
+    });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`Keycloak: ${method} ${target}: ${response.status} ${text}`);
+    return text === "" ? null : (JSON.parse(text) as Json);
+  }
+
+  public async createRealm(clients: readonly Client[]): Promise<void> {
+    await this.#request("POST", "", {
+      realm,
+      enabled: true,
+      groups: [...new Set(Object.values(people).flat())].map((name) => ({ name })),
+      users: Object.entries(people).map(userDocument),
+      clients: clients.map(clientDocument),
+    });
+  }
+
+  /** Applies to tokens that are issued later. */
+  public async setTokenLifetime(seconds: number): Promise<void> {
+    await this.#request("PUT", `/${realm}`, { accessTokenLifespan: seconds });
+  }
+
+  public async setSecret(clientId: string, secret: string): Promise<void> {
+    await this.#request("PUT", `/${realm}/clients/${clientId}`, { clientId, secret });
+  }
+
+  public async disable(name: Name): Promise<void> {
+    await this.#request("PUT", `/${realm}/users/${name}`, { enabled: false });
+  }
+
+  public async removeFromGroups(name: Name): Promise<void> {
+    const target = `/${realm}/users/${name}/groups`;
+    for (const group of objectsAt(await this.#request("GET", target))) {
+      await this.#request("DELETE", `${target}/${textAt(group, "id")}`);
+    }
+  }
+}

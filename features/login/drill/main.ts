@@ -1,0 +1,42 @@
+import { existsSync } from "node:fs";
+import { messageOf } from "../../../config/messageOf";
+import { findChromium, withBrowser } from "../../../lab/browser";
+import { runInside } from "../../../lab/daemons/inside";
+import { missingPrerequisites } from "../../../lab/daemons/prerequisites";
+import { keepLogs, runDrills } from "../../../lab/daemons/run";
+import { directory, vaultNeeds } from "../../../lab/vault/configuration";
+import { applications, firstRun, kubectl, models, vault } from "./access";
+import { outages, removal, rotation } from "./failures";
+import { gatewayAddress } from "./gateway";
+import { keycloakDirectory } from "./keycloak";
+import { hostnames } from "./stack";
+import { LoginStage } from "./stage";
+
+/* `node start.js features/login/drill/main.ts [--logs <directory>]`. Exit codes: 0 passed, 1 failed, 3 cannot run. */
+
+function missing(): readonly string[] {
+  const found = missingPrerequisites({
+    commands: { ...vaultNeeds.commands, nginx: "nginx" },
+    programs: [...(vaultNeeds.programs ?? []), "oauth2-proxy", "kubectl-oidc_login"],
+  });
+  if (!existsSync(`${keycloakDirectory}/ready`)) found.push(".tools/keycloak: missing; make setup");
+  try {
+    findChromium();
+  } catch (error) {
+    found.push(messageOf(error));
+  }
+  return found;
+}
+
+const hosts = Object.fromEntries(Object.values(hostnames).map((name) => [name, gatewayAddress]));
+const drills = [firstRun, applications, kubectl, vault, models, rotation, removal, outages];
+
+runInside(__filename, missing, () =>
+  withBrowser({ hosts }, async (browser) => {
+    try {
+      return await runDrills(await LoginStage.open(browser), drills);
+    } finally {
+      keepLogs(directory);
+    }
+  }),
+);
