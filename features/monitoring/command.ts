@@ -3,11 +3,12 @@ import type { FeatureCommand } from "../../cli/feature/featureCommand";
 import { ensureTools } from "../../cli/tools/ensureTools";
 import { placementOf } from "../../config/planning/placement";
 import { formatValue } from "../../config/problem";
+import { exportDashboards } from "./dashboards/export";
 import { prometheusName, watcherName, watcherSite } from "./prometheus";
 import type { Monitoring } from "./schema";
 import { sendTestAlerts } from "./testAlert";
 
-const usage = "hybrid feature monitoring test";
+const usage = "hybrid feature monitoring test, or hybrid feature monitoring dashboards";
 
 const test: FeatureCommand<Monitoring> = async ({ own, settings, interruption }) => {
   const { email, ntfy, webhook } = own.alerts;
@@ -31,6 +32,10 @@ const test: FeatureCommand<Monitoring> = async ({ own, settings, interruption })
 const command: FeatureCommand<Monitoring> = (context) => {
   const { args } = context;
   if (args.join(" ") === "test") return test(context);
+  if (args.join(" ") === "dashboards") {
+    exportDashboards(context.directory, context.stack, context.settings);
+    return Promise.resolve(exitCodes.success);
+  }
   throw new UsageError(
     `monitoring: expected a command, got ${formatValue(args.join(" "))}. Fix: ${usage}`,
   );

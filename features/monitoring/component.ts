@@ -4,7 +4,7 @@ import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
 import { alertmanagerConfiguration, alertmanagerSecret } from "./alertmanager";
-import { requestsOf } from "./collection/collection";
+import { dashboardFiles } from "./dashboards";
 import { adminSecret, dashboardsName } from "./grafana";
 import { prometheusName, watcherName } from "./prometheus";
 import { type Monitoring, namespace } from "./schema";
@@ -27,10 +27,7 @@ const component: FeatureComponent<Monitoring> = (context) => {
     { length: 32, special: false },
     opts,
   );
-  const requested = requestsOf(context.requests).flatMap(({ dashboards = {} }) =>
-    Object.entries(dashboards),
-  );
-  const data = Object.fromEntries(requested.map(([file, json]) => [file, JSON.stringify(json)]));
+  const data = dashboardFiles(settings);
   const metadata = { name: dashboardsName, namespace };
   return {
     dependencies: [

@@ -87,6 +87,7 @@ export function grafana({ hostname }: Monitoring, site: Site, login: Login | und
       ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: "false",
       // An update unloads the data sources, and then fails on the read-only image (grafana#132528).
       PLUGINS_PREINSTALL_AUTO_UPDATE: "false",
+      DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: `${dashboards}/cluster.json`,
       NEWS_NEWS_FEED_ENABLED: "false",
       SECURITY_DISABLE_GRAVATAR: "true",
       SNAPSHOTS_EXTERNAL_ENABLED: "false",

@@ -1,5 +1,5 @@
 import type { EnabledSection } from "../../config/features/feature";
-import type { JsonObject } from "../../config/json";
+import type { Dashboard } from "./dashboards/dashboard";
 
 /* What other features bring to the monitoring. Their plans have `requests: monitored({ … }, enabled)`. */
 
@@ -68,8 +68,7 @@ export interface MonitoringRequest {
   readonly alerts?: readonly Alert[];
   /** Host names that must answer. Those of `routes` are not added by themselves. */
   readonly hostnames?: readonly string[];
-  /** Grafana dashboards by file name. The data sources have the UIDs `prometheus` and `loki`. */
-  readonly dashboards?: Readonly<Record<string, JsonObject>>;
+  readonly dashboards?: readonly Dashboard[];
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   type MonitoringRequest,
   quorumAtRisk,
 } from "../monitoring/requests";
+import { dashboard } from "./dashboard";
 import { namespace, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";
 
@@ -53,6 +54,7 @@ export function monitoringOf({ backup }: Postgres, core: CoreSettings): Monitori
         metrics: [...metrics, started, lastBackup],
       },
     ],
+    dashboards: [dashboard],
     alerts: [
       down,
       ...quorumAtRisk("PostgreSQL", healthy, topologyOf(core).quorum.length),

@@ -1,0 +1,16 @@
+import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
+import type { FeatureCommand } from "../../cli/feature/featureCommand";
+import { formatValue } from "../../config/problem";
+import { exportDashboards } from "../monitoring/dashboards/export";
+
+const command: FeatureCommand = ({ args, directory, stack, settings }) => {
+  if (args.join(" ") !== "dashboards") {
+    throw new UsageError(
+      `telemetry: expected a command, got ${formatValue(args.join(" "))}. Fix: hybrid feature telemetry dashboards`,
+    );
+  }
+  exportDashboards(directory, stack, settings);
+  return Promise.resolve(exitCodes.success);
+};
+
+export default command;
