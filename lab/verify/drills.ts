@@ -166,7 +166,7 @@ const interrupted = scenario(
 );
 
 const network = scenario(
-  "network",
+  "network faults",
   "a cut link, a small MTU, lost segments, Services and DNS",
   async (context) => {
     const home = nodeOf(context, "home-0");
@@ -220,7 +220,7 @@ const network = scenario(
 );
 
 const policies = scenario(
-  "policy",
+  "policy faults",
   "a controller that runs but allows everything",
   async (context) => {
     const { nodes } = context.stage;
@@ -236,7 +236,7 @@ const policies = scenario(
 );
 
 const volumes = scenario(
-  "volumes",
+  "volume faults",
   "a class without its driver, and a missing class",
   async (context) => {
     const { stage } = context;
@@ -253,7 +253,7 @@ const volumes = scenario(
 );
 
 const gateway = scenario(
-  "gateway",
+  "gateway faults",
   "with a stand-in for Envoy: no controller, 503 on the same node, a firewall",
   async (context) => {
     const call = { args: [...only("gateway"), ...shortTimeout] };
@@ -292,7 +292,7 @@ const gateway = scenario(
 );
 
 const registry = scenario(
-  "registry",
+  "registry faults",
   "with stand-ins for the caches: down, not on loopback, without their upstream",
   async (context) => {
     const call = { args: only("registry"), changes: { "hybrid:apps": [{ use: "registry" }] } };
@@ -316,7 +316,7 @@ const registry = scenario(
 );
 
 const vault = scenario(
-  "vault",
+  "vault faults",
   "with a stand-in for External Secrets: no operator, sealed, healthy",
   async (context) => {
     const call = { args: [...only("vault"), "--timeout", "15"] };
@@ -336,7 +336,7 @@ const vault = scenario(
 
 /** The last one: a node loses its image. */
 const nodes = scenario(
-  "nodes",
+  "node faults",
   "a node without the image, one that is off, and one that has not joined",
   async (context) => {
     await context.stage.client.apply(
