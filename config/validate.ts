@@ -61,7 +61,7 @@ function evaluate(
   const ofTypes = unknownServerTypes(parts, input);
   const ofSchema = schemaProblems(withRequestedSections(input, features), features);
   const missing = missingNeeds(enabled, features);
-  const checked = enabled.map((one) => ({ ...one, problems: ownProblems(one, parts) }));
+  const checked = enabled.map((one) => ({ ...one, problems: ownProblems(one, parts, enabled) }));
   const problemsOf = (settings: PartialSettings): readonly Problem[] => [
     ...ofSchema.map((one) => ofTypes.find(({ path }) => path === one.path) ?? one),
     ...checks.flatMap((check) => check(settings)),

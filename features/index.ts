@@ -1,9 +1,10 @@
 import type { Features } from "../config/features/feature";
 import { gitops } from "./gitops";
+import { hubble } from "./hubble";
 import { login } from "./login";
 import { monitoring } from "./monitoring";
 import { postgres } from "./postgres";
 import { telemetry } from "./telemetry";
 
 /** Every optional feature, by the name of its folder and of its section in the stack file. */
-export const features: Features = { gitops, postgres, login, monitoring, telemetry };
+export const features: Features = { gitops, hubble, postgres, login, monitoring, telemetry };

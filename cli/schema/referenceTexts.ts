@@ -31,7 +31,7 @@ export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
     - machine: { sysctls: { vm.max_map_count: "262144" } }`,
   helmValues: `
   cilium:
-    hubble: { enabled: true }`,
+    debug: { enabled: true }`,
   dns: `
   nameServers:
     - { host: ns1.example.org, node: vps-0 }

@@ -105,7 +105,7 @@ export function ciliumValues(
       ...(proxy && { xffNumTrustedHops: proxy.hops }),
     },
     ...(address !== undefined && { l2announcements: { enabled: true } }),
-    // Enabled by default, with certificates that expire after one year and are not renewed.
+    // Enabled by default, with certificates that are not renewed. `hybrid:hubble` has its own.
     hubble: { enabled: false },
     // The default is five minutes, also for routes with a longer timeout. The chart's value
     // `envoy.streamIdleTimeoutDurationSeconds` does not affect the Gateway (cilium#43814).

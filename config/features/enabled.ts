@@ -128,7 +128,9 @@ export function missingNeeds(
 export function ownProblems(
   enabled: EnabledFeature,
   core: ValidParts<CoreSettings>,
+  all: readonly EnabledFeature[] = [enabled],
 ): readonly Problem[] {
+  const keys = all.map(({ key }) => key);
   const own = validOwn(enabled);
-  return own === undefined ? [] : (enabled.feature.check?.(own, core) ?? []);
+  return own === undefined ? [] : (enabled.feature.check?.(own, core, keys) ?? []);
 }

@@ -58,7 +58,12 @@ export interface Feature<Own = unknown> {
   readonly scrapesApps?: true;
   /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */
   readonly changes?: Readonly<Record<string, ChangeRule>>;
-  check?(own: ValidParts<Own>, core: ValidParts<CoreSettings>): readonly Problem[];
+  /** @param enabled the keys of all enabled features */
+  check?(
+    own: ValidParts<Own>,
+    core: ValidParts<CoreSettings>,
+    enabled?: readonly string[],
+  ): readonly Problem[];
   /**
    * @param requests what the plans of the enabled features ask of this one
    * @param enabled for the functions in the `requests.ts` of other features
