@@ -79,7 +79,9 @@ function panelOf(panel: Panel) {
 }
 
 /** The JSON model that Grafana provisions or imports. */
+// oxlint-disable-next-line typescript/no-deprecated -- older versions of Grafana import only this model
 export function buildDashboard({ name, title, filter, rows }: Dashboard): grafana.Dashboard {
+  // oxlint-disable-next-line typescript/no-deprecated -- as above
   const builder = new grafana.DashboardBuilder(title)
     .uid(`${tag}-${name}`)
     .tags([tag])

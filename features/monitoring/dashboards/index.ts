@@ -21,7 +21,12 @@ export function dashboardsOf(settings: Settings): readonly Dashboard[] {
     ...(hasGalera(settings) ? [dnsDashboard(settings)] : []),
     ...(hasGpu(settings) ? [modelsDashboard] : []),
     ...features
-      .flatMap(({ plan }) => (plan.requests?.["monitoring"] ?? []) as readonly MonitoringRequest[])
+      .flatMap(
+        ({ plan }) =>
+          (plan.requests?.["monitoring"] ??
+            plan.requests?.["telemetry"] ??
+            []) as readonly MonitoringRequest[],
+      )
       .flatMap(({ dashboards = [] }) => dashboards),
   ];
 }
