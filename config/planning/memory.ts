@@ -76,7 +76,9 @@ function podMemory(workload: ChartWorkload, memory: (size: ContainerSize) => num
 }
 
 /** The pods of a workload that run permanently. */
-function podsOf(workload: ChartWorkload): readonly Omit<InstalledPods, "section" | "site">[] {
+function podsOf(
+  workload: ChartWorkload,
+): readonly (PlannedPods & Pick<InstalledPods, "isDaemonSet">)[] {
   const { kind, name, placement, isSpread, replicas } = workload;
   if (kind === "Job" || kind === "CronJob") return [];
   const size = {

@@ -1,4 +1,5 @@
 import type { InstalledChart } from "../../catalog/chart";
+import type { EnabledSection } from "../../config/features/feature";
 import type {
   AppExtension,
   FeatureRequest,
