@@ -97,7 +97,7 @@ export function createProgram(features: Features): StackOutputs {
   );
 
   const enabled = createFeatures(
-    { settings, secrets, namespaceOwners: { dns } },
+    { settings, secrets, seed: auth.unsealKeys[0], namespaceOwners: { dns } },
     { ...inCluster, dependsOn: [...platform, vault] },
   );
   const featureSecrets = enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets);

@@ -1,5 +1,6 @@
 import type { Features } from "../config/features/feature";
 import { gitops } from "./gitops";
+import { harbor } from "./harbor";
 import { hubble } from "./hubble";
 import { login } from "./login";
 import { monitoring } from "./monitoring";
@@ -7,4 +8,12 @@ import { postgres } from "./postgres";
 import { telemetry } from "./telemetry";
 
 /** Every optional feature, by the name of its folder and of its section in the stack file. */
-export const features: Features = { gitops, hubble, postgres, login, monitoring, telemetry };
+export const features: Features = {
+  gitops,
+  hubble,
+  postgres,
+  login,
+  monitoring,
+  telemetry,
+  harbor,
+};

@@ -13,6 +13,8 @@ export interface FeatureContext<Own = unknown> {
   readonly requests: readonly FeatureRequest[];
   /** The secrets that enabled features declare, by key. */
   readonly secrets: Readonly<Record<string, pulumi.Output<string>>>;
+  /** A secret from which it can derive others. It stays the same when the feature is switched off and on again. */
+  readonly seed?: pulumi.Output<string> | undefined;
   /** Options of a resource of the feature: it is created after the namespaces of the plan. */
   readonly opts: { readonly parent: pulumi.Resource; readonly dependsOn: pulumi.Resource[] };
 }

@@ -1,3 +1,4 @@
+import { createHmac } from "node:crypto";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
@@ -9,6 +10,8 @@ import { FeatureResources } from "./featureResources";
 export interface FeaturesArgs {
   readonly settings: Settings;
   readonly secrets: { readonly features?: FeatureContext["secrets"] };
+  /** A secret that outlives every feature. Each gets another one that is derived from it. */
+  readonly seed?: pulumi.Output<string> | undefined;
   /** The folder that contains `features`. If it has none, as in a project that installs the package, hybrid's own. */
   readonly directory?: string;
   /** Components by their namespace. A feature with objects there is created after them. */
@@ -23,7 +26,7 @@ export interface EnabledFeatures {
 
 /** Creates the component of each enabled feature, after those of the features that it needs. */
 export function createFeatures(
-  { settings, secrets, directory, namespaceOwners = {} }: FeaturesArgs,
+  { settings, secrets, seed: root, directory, namespaceOwners = {} }: FeaturesArgs,
   opts: {
     readonly provider: pulumi.ProviderResource;
     readonly dependsOn: readonly pulumi.Resource[];
@@ -35,6 +38,7 @@ export function createFeatures(
     const { key, needs = [] } = feature;
     const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
     const needed = needs.flatMap((other) => created.get(other) ?? []);
+    const seed = root?.apply((text) => createHmac("sha256", text).update(key).digest("hex"));
     const offered = needed.flatMap(({ sharedSecrets }) => sharedSecrets);
     const owners = new Set(
       feature.plan.objects?.flatMap(
@@ -45,7 +49,7 @@ export function createFeatures(
       key,
       new FeatureResources(
         `${settings.cluster.name}-${key}`,
-        { feature, component, settings, secrets: secrets.features ?? {}, offered },
+        { feature, component, settings, secrets: secrets.features ?? {}, seed, offered },
         { ...opts, dependsOn: [...opts.dependsOn, ...needed, ...owners] },
       ),
     );

@@ -9,7 +9,10 @@ import { installChart, withHelmValues } from "../platform/charts";
 import type { FeatureComponent, FeatureContext, SharedSecret } from "./context";
 import { PlannedResource } from "./plannedResource";
 
-export interface FeatureResourcesArgs extends Pick<FeatureContext, "settings" | "secrets"> {
+export interface FeatureResourcesArgs extends Pick<
+  FeatureContext,
+  "settings" | "secrets" | "seed"
+> {
   readonly feature: PlannedFeature;
   /** The default export of the feature's `component.ts`, if it has one. */
   readonly component: FeatureComponent | undefined;
@@ -54,7 +57,7 @@ export class FeatureResources extends pulumi.ComponentResource {
 
   public constructor(
     name: string,
-    { feature, component, settings, secrets, offered = [] }: FeatureResourcesArgs,
+    { feature, component, settings, secrets, seed, offered = [] }: FeatureResourcesArgs,
     opts: Omit<pulumi.ComponentResourceOptions, "dependsOn"> & {
       readonly dependsOn: pulumi.Resource[];
     },
@@ -73,7 +76,7 @@ export class FeatureResources extends pulumi.ComponentResource {
     };
 
     createInOrder(namespacesOf(plan));
-    const context: FeatureContext = { name, own, settings, requests, secrets, opts: child() };
+    const context: FeatureContext = { name, own, settings, requests, secrets, seed, opts: child() };
     const {
       dependencies = [],
       outputs,

@@ -133,6 +133,8 @@ export interface Plan {
   >;
   /** Merged into the values of Cilium. A change restarts its agents, one at a time. */
   readonly ciliumValues?: ChartValues;
+  /** By upstream registry, a mirror that the nodes try after those of the stack file. */
+  readonly mirrors?: Readonly<Record<string, string>>;
   readonly backups?: readonly PlannedBackup[];
   /** OIDC clients for services of the core. */
   readonly coreLogins?: CoreLogins;

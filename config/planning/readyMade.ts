@@ -15,18 +15,21 @@ export const registryParts = (own: Partial<AppSettings>) => ({
 });
 
 /**
- * Mirrors of the nodes: those of the stack file, then the caches of the registry. Cilium serves node ports on
+ * Mirrors of the nodes: those of the stack file and of features, then the caches of the registry. Cilium serves node ports on
  * the loopback address. Before Cilium runs, the connection is refused at once; a Service address would time out.
  */
 export function nodeMirrors({
   registryMirrors,
   apps,
-}: Pick<Settings, "registryMirrors" | "apps">): Settings["registryMirrors"] {
-  if (registryOf(apps) === undefined) return registryMirrors;
+  features = [],
+}: Pick<Settings, "registryMirrors" | "apps" | "features">): Settings["registryMirrors"] {
+  const caches = registryOf(apps) === undefined ? [] : registryCaches;
+  const added = [
+    ...features.flatMap(({ plan }) => Object.entries(plan.mirrors ?? {})),
+    ...caches.map(({ upstream, port }) => [upstream, `http://127.0.0.1:${port}`] as const),
+  ];
   const mirrors = { ...registryMirrors };
-  for (const { upstream, port } of registryCaches) {
-    mirrors[upstream] = [...(mirrors[upstream] ?? []), `http://127.0.0.1:${port}`];
-  }
+  for (const [upstream, url] of added) mirrors[upstream] = [...(mirrors[upstream] ?? []), url];
   return mirrors;
 }
 

@@ -21,7 +21,9 @@ export function planFaults(
       .filter((name) => !charts.some((chart) => chart.name === name))
       .map((name) => `chart ${name}: is not in 'charts'`),
     ...charts
-      .filter(({ name }) => Object.values(coreCharts).some((chart) => chart.name === name))
+      .filter(({ name }) =>
+        Object.values(coreCharts).some((chart) => chart.name === name && "release" in chart),
+      )
       .map(({ name }) => `chart ${name}: belongs to the core`),
     ...repeated(objects).map((name) => `${name}: is planned twice`),
     ...objects

@@ -1,0 +1,93 @@
+import type { EnabledSection } from "../../config/features/feature";
+import type { Plan, PlannedObject } from "../../config/features/plan";
+import { placementOf } from "../../config/planning/placement";
+import type { CoreSettings } from "../../config/schema";
+import { loginOf, type LoginRequest } from "../login/requests";
+import { harborChart, namespace } from "./chart";
+import { mirrorLabels, mirrorName, mirrorObjects, mirrorPort, mirrors, mirrorSize } from "./mirror";
+import type { Harbor } from "./schema";
+import { databaseAt, harborValues } from "./values";
+
+export const client = "harbor";
+
+const entry = { labels: { "app.kubernetes.io/name": "harbor", component: "nginx" }, port: 8_080 };
+
+const policy = (name: string, matchLabels: object, rule: object): PlannedObject => ({
+  apiVersion: "cilium.io/v2",
+  kind: "CiliumNetworkPolicy",
+  metadata: { name, namespace },
+  spec: { endpointSelector: { matchLabels }, ingress: [rule] },
+});
+
+const from = (fromEntities: readonly string[], port: number) => ({
+  fromEntities,
+  toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
+});
+
+/** Redis and the mirror have no login. */
+const networkPolicies = [
+  policy("harbor", {}, { fromEndpoints: [{}] }),
+  policy("harbor-gateway", entry.labels, from(["ingress"], entry.port)),
+  policy(mirrorName, mirrorLabels, from(["host", "remote-node"], mirrorPort)),
+];
+
+const steps = "replicate the images to another registry and back (docs/harbor.md#move-it)";
+
+export const refusals = {
+  site: { reason: "its volumes and its database do not move", steps },
+  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;
+
+export function planHarbor(
+  own: Harbor,
+  core: CoreSettings,
+  _: unknown,
+  enabled?: readonly EnabledSection[],
+): Plan {
+  const { hostname, site = placementOf(core).bulkSite } = own;
+  // On a VPS, the default storage budget covers no more.
+  const { sizeGiB = site === "home" ? 100 : 10 } = own;
+  const url = `https://${hostname}`;
+  const login = loginOf(enabled, client, core);
+  const loginRequest: LoginRequest = {
+    mode: "oidc",
+    client,
+    title: "Harbor",
+    url,
+    redirectUris: [`${url}/c/oidc/callback`],
+    scopes: ["offline_access"],
+    namespace,
+  };
+  const workloads = harborChart.workloads.map((one) => ({ ...one, placement: site }));
+  const { requestMiB, limitMiB } = mirrorSize;
+  return {
+    namespaces: [namespace],
+    namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
+    prerequisites: networkPolicies,
+    releases: [
+      {
+        chart: { ...harborChart, workloads },
+        values: harborValues({ ...own, sizeGiB }, site, login),
+      },
+    ],
+    objects: mirrorObjects(site, Math.floor((sizeGiB * 2 ** 30) / 5)),
+    routes: [{ hostname, namespace, service: "harbor", port: 80, pods: entry }],
+    mirrors,
+    pods: [
+      {
+        name: mirrorName,
+        placement: site,
+        size: { requestMiB: 2 * requestMiB, limitMiB: 2 * limitMiB },
+      },
+    ],
+    requests: { postgres: [databaseAt(site)], login: [loginRequest] },
+    followsBulkSite: own.site === undefined,
+    fixedSettings: [
+      { path: "site", value: site, ...refusals.site },
+      { path: "sizeGiB", value: sizeGiB, reason: refusals.sizeGiB.reason, steps, mayGrow: true },
+    ],
+    outputs: { url },
+    summary: [`${url}; the password of admin: pulumi stack output harbor --show-secrets`],
+    kept: "Harbor's images and database stay. The nodes pull from the upstreams.",
+  };
+}

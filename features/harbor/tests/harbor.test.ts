@@ -1,0 +1,93 @@
+import { registryMirrors } from "../../../components/talos/registries";
+import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { nodeMirrors } from "../../../config/planning/readyMade";
+import type { Settings } from "../../../config/schema";
+import { validate } from "../../../config/validate";
+import { packViolations } from "../../../tests/features/packViolations";
+import { exampleInput } from "../../../tests/support/examples";
+import { recordStack } from "../../../tests/support/featureExamples";
+import { login } from "../../login";
+import { postgres } from "../../postgres";
+import { harbor } from "..";
+
+const features = { harbor, login, postgres };
+const hostname = "harbor.example.org";
+
+const sectionsWith = (own: object = {}, more: object = {}, example = "hybrid") => ({
+  ...exampleInput(example),
+  harbor: { hostname, ...own },
+  ...more,
+});
+
+function settingsWith(...args: Parameters<typeof sectionsWith>): Settings {
+  const { settings, problems } = validate(sectionsWith(...args), features);
+  if (settings === undefined) throw new Error(JSON.stringify(problems));
+  return settings;
+}
+
+const valuesOf = ({ features: planned = [] }: Settings) =>
+  planned.find(({ key }) => key === "harbor")?.plan.releases?.[0]?.values as JsonObject;
+
+it("gives the nodes its proxy projects after their own mirrors, and before the upstream", () => {
+  const own = { registryMirrors: { "ghcr.io": ["https://mirror.example.org"] } };
+  const documents = registryMirrors(nodeMirrors(settingsWith({}, own)));
+  expect(documents.find(({ name }) => name === "ghcr.io")?.endpoints).toEqual([
+    { url: "https://mirror.example.org" },
+    { url: "http://127.0.0.1:30055/v2/ghcr-io", overridePath: true },
+    { url: "https://ghcr.io" },
+  ]);
+});
+
+it.each([
+  ["hybrid", {}, "harbor-db-rw", "proxmox"],
+  ["hybrid", { site: "vps" }, "postgres-rw", "hcloud-volumes"],
+  ["vps", {}, "postgres-rw", "hcloud-volumes"],
+])(
+  "has its database and volume at its site in the example %s with %j",
+  (example, own, host, storageClass) => {
+    expect(valuesOf(settingsWith(own, {}, example))).toMatchObject({
+      database: { external: { host: `${host}.databases.svc` } },
+      persistence: { persistentVolumeClaim: { registry: { storageClass } } },
+    });
+  },
+);
+
+it("rejects a site without nodes", () => {
+  const { problems } = validate(sectionsWith({ site: "home" }, {}, "vps"), features);
+  expect(problems.map(({ path }) => path)).toEqual(["harbor.site"]);
+});
+
+describe("with the login", () => {
+  const more = {
+    login: { provider: { issuer: "https://sso.example.net/realms/main" }, adminGroup: "admins" },
+  };
+
+  it("uses OIDC, and otherwise its own accounts", () => {
+    const [, variable] = objectsAt(valuesOf(settingsWith({}, more)), "core", "extraEnvVars");
+    expect(JSON.parse(textAt(variable, "value"))).toMatchObject({
+      auth_mode: "oidc_auth",
+      oidc_client_secret: "$(CLIENT_SECRET)",
+      oidc_admin_group: "admins",
+      oidc_scope: expect.stringContaining("offline_access") as string,
+    });
+    expect(valuesOf(settingsWith())).not.toHaveProperty("core.extraEnvVars");
+  });
+
+  it("gets its three Secrets before its release, and passes the pack", async () => {
+    const sections = sectionsWith({ scanner: true }, more);
+    const { requests } = await recordStack(sections, features, undefined, {
+      "apps:login-harbor": "a-client-secret",
+      "apps:login-vault": "another-client-secret",
+    });
+    const secrets = requests.filter(
+      ({ type, kind, properties }) =>
+        kind === "inputs" &&
+        type.endsWith(":Secret") &&
+        textAt(properties, "metadata", "namespace") === "harbor",
+    );
+    expect(secrets.map(({ properties }) => textAt(properties, "metadata", "name"))).toEqual(
+      expect.arrayContaining(["database-credentials", "harbor-generated", "login-harbor"]),
+    );
+    expect(await packViolations(sections, requests)).toEqual([]);
+  });
+});

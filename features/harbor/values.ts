@@ -1,0 +1,92 @@
+import type { ChartValues } from "../../catalog/chart";
+import type { Site } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import type { Login } from "../login/requests";
+import { connectionOf, type DatabaseRequest, databaseSecret } from "../postgres/requests";
+import { namespace, rootsSecret, secretName } from "./chart";
+import type { Harbor } from "./schema";
+
+/** A request makes many queries, which must not cross the internet. */
+export const databaseAt = (site: Site): DatabaseRequest => ({
+  namespace,
+  ...(site === "home" && { site }),
+});
+
+/** The variable that sets the login. Kubernetes inserts the secret. */
+function loginVariables(login: Login): readonly object[] {
+  const settings = {
+    auth_mode: "oidc_auth",
+    // Harbor admits every user of the provider. Without a project, a user can store nothing.
+    project_creation_restriction: "adminonly",
+    oidc_name: "Login",
+    oidc_endpoint: login.issuer,
+    oidc_client_id: login.clientId,
+    // The secret of `docker login` is valid as long as Harbor can refresh the user's token.
+    oidc_scope: [...new Set([...login.scopes, "offline_access"])].join(","),
+    oidc_groups_claim: login.groupsClaim,
+    oidc_admin_group: login.adminGroup,
+    oidc_user_claim: "preferred_username",
+    oidc_auto_onboard: true,
+    oidc_verify_cert: true,
+  };
+  const fields = JSON.stringify(settings).replaceAll("$", "\\u0024").slice(1);
+  return [
+    { name: "CLIENT_SECRET", valueFrom: { secretKeyRef: login.secret } },
+    { name: "CONFIG_OVERWRITE_JSON", value: `{"oidc_client_secret":"$(CLIENT_SECRET)",${fields}` },
+  ];
+}
+
+export function harborValues(
+  own: Harbor & { readonly sizeGiB: number },
+  site: Site,
+  login: Login | undefined,
+): ChartValues {
+  const placed = { nodeSelector: onSite(site) };
+  const storageClass = site === "home" ? "proxmox" : "hcloud-volumes";
+  // Hetzner has no smaller volume.
+  const smallest = site === "home" ? "2Gi" : "10Gi";
+  const { host, port, username, database } = connectionOf(databaseAt(site));
+  return {
+    externalURL: `https://${own.hostname}`,
+    // The Gateway terminates TLS.
+    expose: { type: "clusterIP", tls: { enabled: false } },
+    ipFamily: { ipv6: { enabled: false } },
+    updateStrategy: { type: "Recreate" },
+    existingSecretAdminPassword: secretName,
+    existingSecretSecretKey: secretName,
+    ...(login?.roots !== undefined && { caBundleSecretName: rootsSecret }),
+    persistence: {
+      persistentVolumeClaim: {
+        registry: { storageClass, size: `${own.sizeGiB}Gi` },
+        redis: { storageClass, size: smallest },
+        trivy: { storageClass, size: "10Gi" },
+      },
+    },
+    database: {
+      type: "external",
+      external: {
+        host,
+        port: String(port),
+        username,
+        coreDatabase: database,
+        existingSecret: databaseSecret,
+        sslmode: "require",
+      },
+      // Of the core and of the job service each. The defaults exceed `max_connections`.
+      maxIdleConns: 5,
+      maxOpenConns: 30,
+    },
+    nginx: placed,
+    portal: placed,
+    core: {
+      ...placed,
+      podAnnotations: { "reloader.stakater.com/auto": "true" },
+      existingSecret: secretName,
+      ...(login && { extraEnvVars: loginVariables(login) }),
+    },
+    jobservice: { ...placed, existingSecret: secretName, jobLoggers: ["database"] },
+    registry: { ...placed, relativeurls: true, credentials: { existingSecret: secretName } },
+    redis: { internal: placed },
+    trivy: { ...placed, enabled: own.scanner },
+  };
+}
