@@ -123,6 +123,7 @@ describe.each([
     const keys = [
       ...appSecretKeys(settings?.apps ?? []),
       ...entries.map(([use]) => `login-app-${use}`),
+      "login-vault",
     ];
     const stored = Object.fromEntries(keys.map((key) => [`apps:${key}`, `stored-as-${key}`]));
     const { requests } = await recordStack(sections, features, undefined, stored);
