@@ -1,7 +1,7 @@
 CNPG_MODULES := github.com/cloudnative-pg
 BARMAN := .tools/postgres/barman-3.19.1-py3-none-any.whl
 
-DRILL_postgres := $(REAL_NODE_TOOLS) $(STATE_TOOLS) $(BARMAN) \
+DRILL_postgres := $(REAL_NODE_TOOLS) $(STATE_TOOLS) .tools/postgres/barman.zip \
 	.tools/postgres/cloudnative-pg.yaml .tools/postgres/plugin-barman-cloud.yaml \
 	$(BIN)/cloudnative-pg \
 	$(call controller,plugin-barman-cloud,$(CNPG_MODULES)/plugin-barman-cloud/cmd/manager,config/crd/bases)
@@ -21,3 +21,8 @@ MANIFEST_plugin-barman-cloud := manifest.yaml
 $(BARMAN):
 	@$(STEP) barman "downloading Barman" "install python3-pip, then $(AGAIN)" \
 		python3 -m pip download --no-deps --only-binary :all: --dest $(@D) barman==$(word 2,$(subst -, ,$(@F)))
+
+# Python would compile the modules of a wheel again for each WAL file.
+.tools/postgres/barman.zip: $(BARMAN)
+	@rm -rf $@.d && python3 -m zipfile -e $< $@.d && python3 -m compileall -qq -b --invalidation-mode unchecked-hash $@.d/barman
+	@python3 -m zipfile -c $@ $@.d/barman && rm -r $@.d

@@ -64,7 +64,7 @@ const archiverImage: Image = {
   debian: ["python3-boto3", "python3-psycopg2"],
   files: {
     "/manager": programOf("plugin-barman-cloud"),
-    "/barman.whl": path.join(files, "barman-3.19.1-py3-none-any.whl"),
+    "/barman.zip": path.join(files, "barman.zip"),
   },
   texts: {
     ...postgresImage.texts,
@@ -76,7 +76,7 @@ const archiverImage: Image = {
     ),
   },
   env: {
-    PYTHONPATH: "/barman.whl",
+    PYTHONPATH: "/barman.zip",
     // The packages have no compiled files.
     PYTHONPYCACHEPREFIX: "/controller/python",
     AWS_CA_BUNDLE: "/etc/ssl/certs/ca-certificates.crt",
