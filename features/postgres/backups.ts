@@ -11,7 +11,7 @@ import { cnpgApi, majorVersionOf, namespace } from "./databases";
 
 export const barmanApi = "barmancloud.cnpg.io/v1";
 export const pluginName = "barman-cloud.cloudnative-pg.io";
-const storeName = "backups";
+export const storeName = "backups";
 
 export const bucketSecret: PlannedSecret = {
   name: "bucket",

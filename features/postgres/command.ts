@@ -5,7 +5,7 @@ import { ensureTools } from "../../cli/tools/ensureTools";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";
 import { formatValue } from "../../config/problem";
-import { baseBackup } from "./backups";
+import { baseBackup, storeName, storeSpec } from "./backups";
 import { type Cluster, clustersOf } from "./clusters";
 import { majorVersionOf } from "./databases";
 import { archiveNow } from "./recovery";
@@ -93,7 +93,21 @@ async function backUp(session: Session, { name }: Cluster): Promise<void> {
   console.log(`${name} is backed up`);
 }
 
-const command: FeatureCommand<Postgres> = async ({ own, settings, args, interruption }) => {
+/** KUBECONFIG may be that of another stack, whose databases would get the data of this one. @throws UsageError */
+async function requireOwnCluster(session: Session, bucket: BucketSettings, stack: string) {
+  const expected = storeSpec(bucket).configuration.destinationPath;
+  const get = ["get", `objectstores.barmancloud.cnpg.io/${storeName}`];
+  const found = await session.kubectl([
+    ...get,
+    "-o=jsonpath={.spec.configuration.destinationPath}",
+  ]);
+  if (found === expected) return;
+  throw new UsageError(
+    `postgres.backup: expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: run 'hybrid up' if you have changed the section; otherwise unset KUBECONFIG; hybrid credentials --stack ${stack}`,
+  );
+}
+
+const command: FeatureCommand<Postgres> = async ({ own, settings, stack, args, interruption }) => {
   const [verb, ...rest] = args;
   if (verb !== "restore" && (verb !== "backup" || rest.length > 0)) {
     throw new UsageError(
@@ -113,6 +127,7 @@ const command: FeatureCommand<Postgres> = async ({ own, settings, args, interrup
   const kubeconfig = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
   console.log(`using the cluster of ${kubeconfig}`);
   const session = new Session(kubeconfig, interruption);
+  await requireOwnCluster(session, backup, stack);
   if (request === undefined) {
     for (const cluster of clusters) await backUp(session, cluster);
     return exitCodes.success;

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { inPrimary } from "./backups";
 import type { Cluster } from "./clusters";
-import type { Database } from "./databases";
+import { type Database, majorVersionOf } from "./databases";
 import { recover, recoveryName, removeRecovery, type Source } from "./recovery";
 import type { Postgres } from "./schema";
 import type { Session } from "./session";
@@ -19,9 +19,13 @@ const dropCopy = (database: Database): readonly string[] => [
   `DROP ROLE IF EXISTS ${copyOf(database)}`,
 ];
 
-/** Arguments: host, database, copy. Standard input: both passwords. The extensions exist already. */
-const transfer = `set -o pipefail; read -r source; read -r target
-PGPASSWORD=$source pg_dump --format=custom --extension=plpgsql -h "$1" -U postgres "$2" |
+/** The extensions exist already. `--extension` also omits casts, and large objects unless they are asked for. */
+const withoutExtensions = ({ image }: Cluster): string =>
+  (majorVersionOf(image) ?? 0) >= 17 ? "--exclude-extension='*'" : "--extension=plpgsql --blobs";
+
+/** Arguments: host, database, copy. Standard input: both passwords. */
+const transfer = (cluster: Cluster): string => `set -o pipefail; read -r source; read -r target
+PGPASSWORD=$source pg_dump --format=custom ${withoutExtensions(cluster)} -h "$1" -U postgres "$2" |
   PGPASSWORD=$target pg_restore --exit-on-error --no-owner --no-privileges -h 127.0.0.1 -U "$3" -d "$3"`;
 
 async function copy(session: Session, cluster: Cluster, database: Database): Promise<void> {
@@ -41,8 +45,8 @@ async function copy(session: Session, cluster: Cluster, database: Database): Pro
   await session.sql(cluster.name, await session.sql(past, [extensions], name), target);
   const secret = ["get", `secret/${past}-superuser`, "-o=jsonpath={.data.password}"];
   const superuser = Buffer.from(await session.kubectl(secret), "base64").toString();
-  const script = inPrimary(cluster.name, "bash", "-c", transfer, "-", `${past}-rw`, name, target);
-  await session.kubectl(script, `${superuser}\n${password}\n`);
+  const script = ["bash", "-c", transfer(cluster), "-", `${past}-rw`, name, target];
+  await session.kubectl(inPrimary(cluster.name, ...script), `${superuser}\n${password}\n`);
   const handOver = [`REASSIGN OWNED BY ${target} TO ${name}`, `DROP ROLE ${target}`];
   await session.sql(cluster.name, [...handOver, "ANALYZE"], target);
 }

@@ -105,6 +105,16 @@ async function killPrimary(context: Context): Promise<void> {
   await nothingIsLost(context);
 }
 
+/** As the manual advises before a drain by hand. */
+async function deletePrimary(context: Context): Promise<void> {
+  const [{ pod, node } = { pod: "", node: "" }] = await withRole(context, "primary");
+  await context.stage.kubectl("delete", "-n", namespace, `pod/${pod}`);
+  await writesContinue(context);
+  await becomesHealthy(context, "postgres", 3);
+  context.check("the primary is elsewhere", (await primaryNode(context)) === node, false);
+  await nothingIsLost(context);
+}
+
 /** As `hybrid replace-node` and the manual do. */
 async function deleteStandby(context: Context): Promise<void> {
   const [{ pod } = { pod: "" }] = await withRole(context, "replica");
@@ -147,6 +157,7 @@ export const failures: Drill<RealNodeStage> = {
     await measureMemory(context);
     await context.step("drain", () => drainPrimary(context));
     await context.step("power failure", () => killPrimary(context));
+    await context.step("the pod of the primary is deleted", () => deletePrimary(context));
     await context.step("a standby loses its volume", () => deleteStandby(context));
     await inWiki(context)("touch /tmp/stop");
   },

@@ -33,12 +33,16 @@ async function toMoment(context: Context): Promise<void> {
   await bot(
     "CREATE TABLE notes (id serial, text text, v vector(1)); INSERT INTO notes (text) VALUES ('kept')",
   );
+  const file = await bot("SELECT lo_from_bytea(0, 'file')");
   await seconds(2);
   const moment = new Date().toISOString();
   await seconds(2);
   await bot("DELETE FROM notes; INSERT INTO notes (text) VALUES ('newer')");
   await wiki("CREATE TABLE later AS SELECT 'untouched'");
 
+  const foreign = await hybrid(context, "yes", "--other-stack", "restore", moment, "chat-bot");
+  const isRefused = foreign.output.includes("expected a cluster that backs up to");
+  context.check("with the file of another stack", [isRefused, await bot(notes)], [true, "newer"]);
   const declined = await hybrid(context, "no", "restore", moment, "chat-bot");
   context.check("after the answer no", [declined.code, await bot(notes)], [1, "newer"]);
   const tooEarly = await hybrid(context, "yes", "restore", "2020-01-01T00:00Z", "chat-bot");
@@ -49,6 +53,7 @@ async function toMoment(context: Context): Promise<void> {
   context.check("exit code", code, 0);
   const write = "INSERT INTO notes (text) VALUES ('again'); ALTER TABLE notes ADD more int";
   context.check("restored, and writable", await bot(`${write}; ${notes}`), "kept again");
+  context.check("its large object", await bot(`SELECT encode(lo_get(${file}), 'escape')`), "file");
   context.check("the other database", await wiki("TABLE later"), "untouched");
   const former = /app_chat_bot_\d+/.exec(output)?.[0] ?? "";
   const kept = await context.stage.kubectl(

@@ -1,18 +1,23 @@
 import { runFeatureCommand } from "../../../cli/feature/featureCommand";
 import { messageOf } from "../../../config/messageOf";
+import { appBackups } from "../../../lab/volumes/bucket";
 import { settingsWith, upgradedApps } from "./deployment";
 
 /* `hybrid feature postgres …` with the settings of the drill, which has no stack. */
 
+const args = process.argv.slice(2).filter((one) => one !== "--other-stack");
+const backup = process.argv.includes("--other-stack")
+  ? { ...appBackups, prefix: "other" }
+  : appBackups;
 const { signal: interruption } = new AbortController();
 const context = {
   directory: ".",
   stack: "drill",
-  settings: settingsWith(upgradedApps),
+  settings: settingsWith(upgradedApps, { backup }),
   interruption,
 };
 
-runFeatureCommand("postgres", { ...context, args: process.argv.slice(2) }).then(
+runFeatureCommand("postgres", { ...context, args }).then(
   (code) => (process.exitCode = code),
   (error: unknown) => {
     console.error(messageOf(error));
