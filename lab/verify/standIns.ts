@@ -89,7 +89,8 @@ export async function startProxy(
   const answer = async (host: string): Promise<readonly [number, string]> => {
     const routes = await client.list(gatewayApi, "HTTPRoute");
     const route = routes.find((one) => [valueAt(one, "spec", "hostnames")].flat().includes(host));
-    if (route === undefined) return [404, ""];
+    // As the rendered route without host names does.
+    if (route === undefined) return [301, ""];
     const parentRef = objectsAt(route, "spec", "parentRefs")[0] ?? {};
     const accepted = {
       type: "Accepted",
