@@ -5,15 +5,17 @@ import { routeSpec } from "../apps/network";
 
 /** The HTTPRoute of a feature's route. */
 export function routeObject(
-  { hostname, namespace, service: name, port }: PlannedRoute,
+  { hostname, namespace, service: name, port, removedHeaders: remove }: PlannedRoute,
   settings: Pick<Settings, "dns" | "gateway">,
 ): PlannedObject {
   const hostnames = [hostname];
   const listeners = listenersFor(settings, hostnames);
+  const spec = routeSpec({ name, hostnames }, listeners, [port], settings.gateway);
+  const filters = remove && [{ type: "RequestHeaderModifier", requestHeaderModifier: { remove } }];
   return {
     apiVersion: "gateway.networking.k8s.io/v1",
     kind: "HTTPRoute",
     metadata: { name, namespace },
-    spec: routeSpec({ name, hostnames }, listeners, [port], settings.gateway),
+    spec: { ...spec, rules: spec.rules.map((rule) => ({ ...rule, ...(filters && { filters }) })) },
   };
 }

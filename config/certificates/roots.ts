@@ -19,12 +19,16 @@ function parse(block: string): X509Certificate | undefined {
 export const certificatesIn = (text: string): readonly (X509Certificate | undefined)[] =>
   text.split(begin).slice(1).map(parse);
 
+/** The certificates of a text in canonical PEM. */
+export const canonicalRoots = (text: string | undefined): string | undefined =>
+  text &&
+  certificatesIn(text)
+    .map((certificate) => certificate?.toString() ?? "")
+    .join("");
+
 /** The roots of the owner's authority in canonical PEM; undefined if the public roots apply. */
 export function privateRoots({
   acme,
 }: Pick<CoreSettings["certificates"], "acme">): string | undefined {
-  if (acme?.ca === undefined) return undefined;
-  return certificatesIn(acme.ca)
-    .map((certificate) => certificate?.toString() ?? "")
-    .join("");
+  return canonicalRoots(acme?.ca);
 }

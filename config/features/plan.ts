@@ -96,6 +96,8 @@ export interface PlannedRoute {
   readonly port: number;
   /** The pods of the Service with their own port, for the network policies of applications that call it. */
   readonly pods: { readonly labels: Readonly<Record<string, string>>; readonly port: number };
+  /** The Gateway removes them from each request. */
+  readonly removedHeaders?: readonly string[];
 }
 
 /** Everything that an enabled feature adds to a cluster, as data. */

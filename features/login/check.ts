@@ -1,3 +1,4 @@
+import { certificatesIn } from "../../config/certificates/roots";
 import { duplicates } from "../../config/checks/appEntries";
 import { contains } from "../../config/cidr";
 import { editFix, placeholder, removalFix, settingFix } from "../../config/fix";
@@ -89,6 +90,14 @@ function providerProblems({ provider }: Own, core: Core): readonly Problem[] {
   ];
 }
 
+function rootProblems({ provider }: Own): readonly Problem[] {
+  const number = certificatesIn(provider?.ca ?? "").indexOf(undefined) + 1;
+  if (number === 0) return [];
+  const path = "login.provider.ca";
+  const message = `expected certificates in PEM, got a text whose certificate ${number} is corrupted`;
+  return [{ path, message, ...settingFix(path, placeholder("root certificates in PEM")) }];
+}
+
 const unused = (path: string, reason: string): Problem => ({
   path,
   message: `has no effect ${reason}`,
@@ -173,6 +182,7 @@ function appProblems(one: LoginOfApp, { provider }: Own, core: Core): readonly P
 export const checkLogin = (own: Own, core: Core): readonly Problem[] => [
   ...sectionProblems(own, core),
   ...providerProblems(own, core),
+  ...rootProblems(own),
   ...kubectlProblems(own, core),
   ...appLoginsOf(core).flatMap((one) => appProblems(one, own, core)),
 ];

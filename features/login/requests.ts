@@ -1,4 +1,4 @@
-import { privateRoots } from "../../config/certificates/roots";
+import { canonicalRoots } from "../../config/certificates/roots";
 import type { EnabledSection } from "../../config/features/feature";
 import type { CoreSettings } from "../../config/schema";
 import { type Endpoints, endpointsOf, issuerOf } from "./provider";
@@ -103,7 +103,8 @@ export function loginFor(own: LoginSettings, client: string, core: Certificates 
     userGroup,
     hosts: [...new Set(called.map((url) => new URL(url).hostname))],
     isOwn: provider === undefined,
-    roots: provider?.ca ?? privateRoots(core.certificates ?? {}),
+    // Most clients trust only these, so the cluster's own authority must not apply to another provider.
+    roots: canonicalRoots(provider === undefined ? core.certificates?.acme?.ca : provider.ca),
   };
 }
 

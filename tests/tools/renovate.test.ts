@@ -110,6 +110,11 @@ it("finds the defaults of the stack file, the Gateway API and the Talos plugin",
   expect(isFound("pulumiverse/pulumi-talos", talosPlugin)).toBe(true);
 });
 
+it("finds the Keycloak of the drill", () => {
+  const keycloak = { name: "org.keycloak:keycloak-quarkus-dist", datasource: "maven" };
+  expect(dependenciesIn("features/login/drill/keycloak.sh")).toMatchObject([keycloak]);
+});
+
 it("reads every package.json, go.mod and pipeline", () => {
   const files = filesLike("{**/package.json,**/go.mod,docs/ci/*.yml}");
   expect(files).toContain("tools/helm/go.mod");

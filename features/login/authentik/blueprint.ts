@@ -35,7 +35,7 @@ function accounts(own: LoginSettings, clients: readonly Client[]): readonly Entr
       model: groupModel,
       id: `group ${name}`,
       identifiers: { name },
-      attrs: name === adminGroup ? { is_superuser: true } : {},
+      attrs: { is_superuser: name === adminGroup },
     })),
     {
       model: userModel,

@@ -69,6 +69,14 @@ const resetByMail: readonly Entry[] = [
   },
 ];
 
+/** Without the condition, Authentik can fail on the deletion of a flow that does not exist. */
+const noResetByMail: Entry = {
+  model: flowModel,
+  state: "absent",
+  conditions: [find(flowModel, "slug", resetFlow)],
+  identifiers: { slug: resetFlow },
+};
+
 /** The flow behind the links that set a password, and with a relay the one that mails such a link. */
 export const passwordFlows = (hasRelay: boolean): readonly Entry[] => [
   ...passwordFlow("hybrid-set-password", "Set your password"),
@@ -77,7 +85,5 @@ export const passwordFlows = (hasRelay: boolean): readonly Entry[] => [
     identifiers: { default: true },
     attrs: { flow_recovery: keyOf("hybrid-set-password") },
   },
-  ...(hasRelay
-    ? resetByMail
-    : [{ model: flowModel, state: "absent", identifiers: { slug: resetFlow } } as const]),
+  ...(hasRelay ? resetByMail : [noResetByMail]),
 ];

@@ -4,6 +4,7 @@ import { placementOf, withReplicas } from "../../../config/planning/placement";
 import type { CoreSettings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { smtpOf, smtpPasswordKey, smtpSecret } from "../../../config/smtp";
+import { privateNetworks } from "../../../config/specialNetworks";
 import { type DatabaseRequest, databaseSecret } from "../../postgres/requests";
 import type { Client } from "../clients";
 import { ingressPolicy } from "../network";
@@ -27,6 +28,8 @@ export const tokenVariable = "HYBRID_TOKEN";
 const applier = "authentik-blueprint";
 const applierLabels = { "app.kubernetes.io/name": applier };
 const applierSize = { requestMiB: 16, limitMiB: 96 };
+/** Authentik trusts the Gateway, which passes these on. A visitor must not choose the host of a mailed link. */
+const removedHeaders = ["Forwarded", "X-Forwarded-Host"];
 const reload = (...secrets: readonly string[]) => ({
   "secret.reloader.stakater.com/reload": secrets.join(","),
 });
@@ -48,6 +51,8 @@ function variablesOf(hostname: string, core: CoreSettings): readonly object[] {
   const relay = smtpOf(core);
   const values = {
     AUTHENTIK_WEB__BASE_URL: `https://${hostname}`,
+    // The Gateway has an address of the pod network, which need not be among Authentik's defaults.
+    AUTHENTIK_LISTEN__TRUSTED_PROXY_CIDRS: privateNetworks.map(({ cidr }) => cidr).join(","),
     AUTHENTIK_DISABLE_UPDATE_CHECK: true,
     AUTHENTIK_DISABLE_STARTUP_ANALYTICS: true,
     HYBRID_URL: `http://127.0.0.1:${authentikPods.port}`,
@@ -206,7 +211,9 @@ export function planAuthentik(
     ],
     releases: [{ chart: authentik, values: valuesOf(hostname, core) }],
     objects: applierObjects(own, core, clients),
-    routes: [{ hostname, namespace, service: serverName, port: 80, pods: { labels, port } }],
+    routes: [
+      { hostname, namespace, service: serverName, port: 80, pods: { labels, port }, removedHeaders },
+    ],
     pods: [{ name: applier, placement: "vps", size: applierSize }],
     outputs: { url: `https://${hostname}` },
     kept: "The database of Authentik keeps all people and their passwords.",

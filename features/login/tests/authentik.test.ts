@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parse, type Tags } from "yaml";
+import { routeObject } from "../../../components/features/routeObject";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { memoryOnOneVps } from "../../../config/planning/memory";
 import { exampleInput } from "../../../tests/support/examples";
@@ -64,6 +65,20 @@ describe("the section with a host name", () => {
     expect(summaryWith("production")).not.toContain("No login works yet");
   });
 
+  it("needs nothing at home, with its database", () => {
+    const settings = settingsWith({ login });
+    const plans = JSON.stringify([planOf(settings), planOf(settings, "postgres")]);
+    const sites = [...plans.matchAll(/"nodeSelector":\{[^}]*:"(\w+)"\}/g)].map(([, site]) => site);
+    expect(new Set(sites)).toEqual(new Set(["vps"]));
+  });
+
+  it("lets no visitor name the host of a link", () => {
+    const settings = settingsWith({ login });
+    const routes = planOf(settings).routes?.map((route) => routeObject(route, settings));
+    const filter = { requestHeaderModifier: { remove: ["Forwarded", "X-Forwarded-Host"] } };
+    expect(routes).toMatchObject([{ spec: { rules: [{ filters: [filter] }] } }]);
+  });
+
   it("requests at most 1050 MiB of a VPS besides PostgreSQL, and fits the example", () => {
     const { apps } = exampleInput("hybrid");
     const requestsWith = (more: object) =>
@@ -100,6 +115,7 @@ describe("the blueprint", () => {
     });
     const superusers = entries.filter((one) => valueAt(one, "attrs", "is_superuser") === true);
     expect(superusers).toMatchObject([{ identifiers: { name: "admins" } }]);
+    expect(attrsOf(entries, "group users")).toEqual({ is_superuser: false });
   });
 
   it("lets a client without redirects return to its own host only", () => {
@@ -113,7 +129,10 @@ describe("the blueprint", () => {
     const isReset = (one: JsonObject) =>
       textAt(one, "identifiers", "slug") === "hybrid-reset-password";
     expect(entries.find(isReset)).not.toHaveProperty("state");
-    expect(entriesWith({}).find(isReset)).toHaveProperty("state", "absent");
+    expect(entriesWith({}).find(isReset)).toMatchObject({
+      state: "absent",
+      conditions: [["authentik_flows.flow", ["slug", "hybrid-reset-password"]]],
+    });
   });
 });
 

@@ -36,6 +36,19 @@ describe("kubectl by person", () => {
     expect(patches.filter((patch) => "machine" in patch)).toEqual([]);
   });
 
+  it("trusts the cluster's authority only for Authentik, and reads roots on one line", async () => {
+    const ca = await privateRoot();
+    const acme = { directory: "https://ca.example.org/acme/directory", ca };
+    const certificates = { email: "me@example.org", acme };
+    const rootsWith = (login: object) =>
+      planOf(settingsWith({ login, certificates })).coreLogins?.vault?.roots?.trim();
+    const withCa = (text: string) => ({ provider: { ...keycloak.provider, ca: text } });
+    expect(rootsWith({ hostname: "login.example.org" })).toBe(ca.trim());
+    expect(rootsWith(keycloak)).toBeUndefined();
+    expect(rootsWith(withCa(ca.replaceAll("\n", " ")))).toBe(ca.trim());
+    expect(problemsOf({ login: withCa(ca.slice(0, 200)) })).toContain("1 is corrupted");
+  });
+
   it("leaves no trace when it is switched off", () => {
     const off = withKubectl({ enabled: false, roles });
     expect(configsOf(off, "controlplane")).toBe(configsOf({}, "controlplane"));
