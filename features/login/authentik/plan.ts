@@ -212,7 +212,14 @@ export function planAuthentik(
     releases: [{ chart: authentik, values: valuesOf(hostname, core) }],
     objects: applierObjects(own, core, clients),
     routes: [
-      { hostname, namespace, service: serverName, port: 80, pods: { labels, port }, removedHeaders },
+      {
+        hostname,
+        namespace,
+        service: serverName,
+        port: 80,
+        pods: { labels, port },
+        removedHeaders,
+      },
     ],
     pods: [{ name: applier, placement: "vps", size: applierSize }],
     outputs: { url: `https://${hostname}` },

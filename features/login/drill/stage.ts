@@ -150,7 +150,11 @@ export class LoginStage {
   public async initializeVault(files?: Readonly<Record<string, string>>): Promise<void> {
     const job = await this.#startVaultJob("vault-initialization", files);
     await job.process.ended;
-    if (!job.log().endsWith("done\n")) throw new Error(`Vault's initialization: ${job.log()}`);
+    // The last line reaches the file a moment later.
+    await waitFor(
+      () => Promise.resolve(job.log().endsWith("done\n")),
+      () => `Vault's initialization: ${job.log()}`,
+    );
   }
 
   public startVaultLoginJob() {
