@@ -33,6 +33,18 @@ if [ -z "$INVENTREE_COMMIT_HASH" ] || ! grep -qsx "$INVENTREE_COMMIT_HASH" $mark
   echo "$INVENTREE_COMMIT_HASH" >$marker
 fi`;
 
+/** The server derives the permissions from these roles when it starts. It also starts without them. */
+const adminGroup = `python3 "$INVENTREE_BACKEND_DIR/InvenTree/manage.py" shell -c '
+import os
+from django.contrib.auth.models import Group
+from users.models import RuleSet
+from users.ruleset import RULESET_NAMES
+group, _ = Group.objects.get_or_create(name=os.environ["OIDC_ADMIN_GROUP"])
+rights = dict(can_view=True, can_add=True, can_change=True, can_delete=True)
+for name in RULESET_NAMES:
+    RuleSet.objects.update_or_create(group=group, name=name, defaults=rights)
+' || echo "The group $OIDC_ADMIN_GROUP got no roles. Give them to it as admin." >&2`;
+
 export const inventree: ReadyMade = {
   title: "InvenTree",
   purpose: "inventory of parts",
@@ -41,7 +53,7 @@ export const inventree: ReadyMade = {
   login: { mode: "oidc", redirects: ["/accounts/sso/login/callback/"] },
   needsHostname: true,
   firstLogin: { user: "admin", secret: "INVENTREE_ADMIN_PASSWORD" },
-  settings: ({ login, relay }) => ({
+  settings: ({ login, relay, variables }) => ({
     image: "docker.io/inventree/inventree:1.5.7",
     site: "home",
     port: 8000,
@@ -68,7 +80,18 @@ export const inventree: ReadyMade = {
           LOGIN_ENABLE_SSO: true,
           LOGIN_ENABLE_SSO_REG: true,
           LOGIN_SIGNUP_SSO_AUTO: true,
+          LOGIN_ENABLE_SSO_GROUP_SYNC: true,
+          SSO_GROUP_KEY: "$(OIDC_GROUPS_CLAIM)",
+          SSO_GROUP_MAP: JSON.stringify({
+            "$(OIDC_ADMIN_GROUP)": "$(OIDC_ADMIN_GROUP)",
+            "$(OIDC_USER_GROUP)": "$(OIDC_USER_GROUP)",
+          }),
         }),
+        // It creates no account without a way to send mail. This one discards it.
+        ...(!relay &&
+          !variables.includes("INVENTREE_EMAIL_HOST") && {
+            INVENTREE_EMAIL_BACKEND: "django.core.mail.backends.dummy.EmailBackend",
+          }),
       }),
       ...(relay && {
         INVENTREE_EMAIL_HOST: "$(SMTP_HOST)",
@@ -83,7 +106,10 @@ export const inventree: ReadyMade = {
     ...(relay && { smtp: true }),
     secrets: { INVENTREE_ADMIN_PASSWORD: { generate: 24 } },
     files: { "/etc/caddy/Caddyfile": caddyfile },
-    setup: [{ name: "update", script: update }],
+    setup: [
+      { name: "update", script: update },
+      ...(login ? [{ name: "groups", script: adminGroup }] : []),
+    ],
     containers: [
       { name: "worker", args: ["invoke", "worker"], inheritEnv: true, memoryMiB: 512 },
       { name: "files", image: images.caddy, port: filesPort, memoryMiB: 32, memoryLimitMiB: 128 },

@@ -3,13 +3,17 @@ import { type ReadyMade, type Relay, untilStopped } from "./entry";
 const wwwData = 33;
 const occ = "php /var/www/html/occ";
 
-/** The image tries the installation in one start only. After a failure, it would show the installer to everyone. */
+/**
+ * The image tries an installation or an upgrade in one start only. After a failure, it would show the installer or
+ * the updater to everyone.
+ */
 const install = `status=$(${occ} status --output=json)
 case $status in *'"installed":false'*)
   ${occ} maintenance:install --no-interaction --admin-user=admin --admin-pass="$ADMIN_PASSWORD" \\
     --database=pgsql --database-host="$PGHOST" --database-port="$PGPORT" --database-name="$PGDATABASE" \\
     --database-user="$PGUSER" --database-pass="$PGPASSWORD"
 esac
+case $status in *'"needsDbUpgrade":true'*) ${occ} upgrade --no-interaction ;; esac
 index=1
 for hostname in $TRUSTED_HOSTNAMES; do
   ${occ} config:system:set trusted_domains $index --value="$hostname"
@@ -57,6 +61,8 @@ export const nextcloud: ReadyMade = {
     cache: "valkey",
     env: {
       TRUSTED_HOSTNAMES: [own["hostname"]].flat().join(" "),
+      // The image upgrades as www-data with root's HOME. libpq refuses TLS if it cannot look for a certificate there.
+      HOME: "/var/www",
       OVERWRITEPROTOCOL: "https",
       OVERWRITECLIURL: "$(HYBRID_URL)",
       // Apache would believe the X-Real-IP of any client.

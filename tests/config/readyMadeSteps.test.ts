@@ -1,0 +1,48 @@
+import { execFileSync } from "node:child_process";
+import type { EntryFacts, ReadyMade } from "../../catalog/apps/entry";
+import { inventree } from "../../catalog/apps/inventree";
+import { nextcloud } from "../../catalog/apps/nextcloud";
+
+const settingsOf = (entry: ReadyMade, facts: Partial<EntryFacts> = {}) =>
+  entry.settings({
+    name: "app",
+    hostname: "app.example.org",
+    own: {},
+    files: [],
+    variables: [],
+    gatewayNetworks: [],
+    database: true,
+    login: false,
+    smtp: false,
+    sharedStorage: false,
+    inferenceHostname: undefined,
+    hasModelKeys: false,
+    homeNetwork: undefined,
+    siblings: [],
+    ...facts,
+  });
+
+it.each([
+  [{ installed: false, needsDbUpgrade: false }, ["maintenance:install"]],
+  [{ installed: true, needsDbUpgrade: true }, ["upgrade"]],
+  [{ installed: true, needsDbUpgrade: false }, []],
+])("completes a Nextcloud with the status %j by %j", (status, commands) => {
+  const steps = settingsOf(nextcloud)["setup"] as readonly { name: string; script: string }[];
+  const step = steps.find(({ name }) => name === "install");
+  const php = 'php() { if [ "$2" = status ]; then echo "$STATUS"; else echo "$2"; fi; }';
+  const output = execFileSync("/bin/sh", ["-ec", `${php}\n${step?.script ?? ""}`], {
+    env: { STATUS: JSON.stringify(status), TRUSTED_HOSTNAMES: "app.example.org" },
+    encoding: "utf8",
+  });
+  expect(output.trim().split("\n")).toEqual([...commands, "config:system:set"]);
+});
+
+it.each([
+  [{ login: true }, true],
+  [{ login: false }, false],
+  [{ login: true, variables: ["INVENTREE_EMAIL_HOST"] }, false],
+  [{ login: true, relay: { security: "tls", hasUser: true, from: "a@example.org" } }, false],
+] as const)("discards the mail of an InvenTree with %j: %s", (facts, isDiscarded) => {
+  const { env = {} } = settingsOf(inventree, facts);
+  expect("INVENTREE_EMAIL_BACKEND" in env).toBe(isDiscarded);
+});
