@@ -66,7 +66,6 @@ function servicesOf(
     return [{ name, ...outcome, reason: outcome.reason || `${size} of ${plural(size, "pod")}` }];
   };
   const ofApps = outcomes.filter((_, index) => workloads[index]?.kind === "app");
-  const answering = impact.dnsOn.filter((name) => isNameServer(settings, name));
   const controlPlanes = count(({ role }) => role === "controlplane");
   return [
     counted("Kubernetes API", impact.etcdMembers, controlPlanes, "member", impact.etcdHasQuorum),
@@ -78,7 +77,7 @@ function servicesOf(
       ? [
           counted(
             "DNS",
-            answering.length,
+            impact.dnsOn.length,
             count(({ name }) => isNameServer(settings, name)),
             "server",
           ),

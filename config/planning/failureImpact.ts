@@ -44,7 +44,11 @@ export interface FailureImpact {
 
 type ImpactSettings = Omit<TopologySettings, "nodes"> & {
   readonly nodes: readonly NodeSettings[];
-  readonly dns?: { readonly zones: readonly unknown[] };
+  readonly dns?: {
+    readonly zones: readonly unknown[];
+    /** Default: one on each VPS. */
+    readonly nameServers?: readonly { readonly node: string }[];
+  };
   readonly vault?: { readonly storage: { readonly backend: string } };
 };
 
@@ -111,7 +115,9 @@ export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
     // A node announces the address only while it can renew a Lease.
     ingressOn: namesOf(entry.nodes.filter(entry.mode === "l2" ? isManaged : isRunning)),
     homeIngressOn: namesOf(homeEntry.filter(isRunning)),
-    dnsOn: namesOf(runningAt("vps")),
+    dnsOn: namesOf(runningAt("vps")).filter(
+      (name) => settings.dns?.nameServers?.some(({ node }) => node === name) ?? true,
+    ),
     databaseMembers: connectedQuorum.length,
     databaseIsWritable: connectedQuorum.length >= majorityOf(quorum),
     homePods: podsAt("home"),

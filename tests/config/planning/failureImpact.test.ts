@@ -138,6 +138,11 @@ describe("failureImpact", () => {
     },
   );
 
+  it("counts only the VPS with a name server as DNS", () => {
+    const dns = { zones: [{}], nameServers: vps.slice(1).map((node) => ({ node })) };
+    expect(failureImpact({ nodes, dns }, {}).dnsOn).toEqual(vps.slice(1));
+  });
+
   it("returns no writable control plane without quorum", () => {
     expect(failureImpact(nodes, { siteLink: true }).writableOn).toEqual(vps);
     expect(failureImpact(nodes, { nodes: vps }).writableOn).toEqual([]);
