@@ -23,7 +23,8 @@ const siteDown = critical(
   "SiteDown",
   2,
   "No node of the site {{ $labels.site }} answers. The site or the link to it is down.",
-  'max by (site) (up{job="node"}) == 0',
+  // A busy node still accepts a connection, and one without its exporter has a kubelet.
+  'max by (site) (up{job=~"node|kubelet"} or probe_success{job="link"}) == 0',
 );
 const nodeDown = critical("NodeDown", 5, "Node {{ $labels.node }} does not answer.", nodeIsDown);
 

@@ -91,7 +91,12 @@ export function grafana({ hostname }: Monitoring, site: Site, login: Login | und
       NEWS_NEWS_FEED_ENABLED: "false",
       SECURITY_DISABLE_GRAVATAR: "true",
       SNAPSHOTS_EXTERNAL_ENABLED: "false",
-      ...(hostname !== undefined && { SERVER_ROOT_URL: `https://${hostname}/` }),
+      // `/metrics` needs no login.
+      METRICS_ENABLED: "false",
+      ...(hostname !== undefined && {
+        SERVER_ROOT_URL: `https://${hostname}/`,
+        SECURITY_COOKIE_SECURE: "true",
+      }),
     }),
     secretVariable("GF_SECURITY_ADMIN_PASSWORD", adminSecret),
     ...(login === undefined

@@ -14,12 +14,15 @@ const lastBackup = "barman_cloud_cloudnative_pg_io_last_available_backup_timesta
 const started = "cnpg_pg_postmaster_start_time";
 
 /** The pods of a cluster have its name and a number. */
-const byCluster = (series: string, aggregation = "max"): string =>
-  `${aggregation} by (database) (label_replace(${series}, "database", "$1", "pod", "(.+)-[0-9]+"))`;
+const byCluster = (series: string): string =>
+  `max by (database) (label_replace(${series}, "database", "$1", "pod", "(.+)-[0-9]+"))`;
+
+/** Also those that are pending, or serve no metrics. */
+const instances = `kube_pod_info{namespace="${namespace}",created_by_kind="Cluster"}`;
 
 const down: Alert = {
   name: "PostgresDown",
-  expr: `${byCluster("cnpg_collector_up")} == 0 or ${byCluster("cnpg_pg_replication_in_recovery", "min")} == 1`,
+  expr: `${byCluster(instances)} unless ${byCluster("cnpg_pg_replication_in_recovery == 0 and on (pod) cnpg_collector_up == 1")}`,
   minutes: 5,
   severity: "critical",
   summary: "The PostgreSQL cluster {{ $labels.database }} has no primary.",

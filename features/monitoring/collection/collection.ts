@@ -1,7 +1,10 @@
+import ipaddr from "ipaddr.js";
+import { completeAppsOf } from "../../../config/checks/appEntries";
+import { homeNodesOf } from "../../../config/checks/check";
 import type { FeatureRequest, Privileges } from "../../../config/features/feature";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { editFix, settingFix } from "../../../config/fix";
-import { publicPortsOf } from "../../../config/planning/appPorts";
+import { type AppPort, publishedPortsOf } from "../../../config/planning/appPorts";
 import { publicHostnames } from "../../../config/planning/homeAccess";
 import { isUntainted } from "../../../config/planning/topology";
 import type { Problem } from "../../../config/problem";
@@ -14,6 +17,7 @@ import { nodeJob, podJob, probeJobs, type ScrapeConfig, type Scraper } from "./s
 import {
   appName,
   ciliumMetricsPort,
+  envoyMetricsPort,
   etcdMetricsPort,
   kubernetesTargets,
   nodeExporterTarget,
@@ -133,21 +137,46 @@ export function collectionPlan(collection: Collection, core: CoreSettings): Plan
   };
 }
 
-/** A site without a node for the pods, metrics without a port, and published ports that would serve metrics to the internet. */
+/** Ports that the stack file publishes, and that would serve metrics to their clients. */
+function portProblems(key: string, ports: readonly number[], core: ValidParts<CoreSettings>) {
+  const published = [
+    ...(core.network?.publishedPorts ?? []),
+    ...completeAppsOf(core).flatMap(({ app }) => publishedPortsOf(app)),
+  ].flatMap((one): readonly Partial<AppPort>[] => (one?.protocol === "tcp" ? [one] : []));
+  return ports
+    .filter((own) => published.some(({ port = 0, to = port }) => port <= own && own <= to))
+    .map((port): Problem => ({
+      path: key,
+      message: `serves metrics on port ${port} of the nodes, which the stack file publishes`,
+      ...editFix(`publish another port than ${port} in hybrid:apps or hybrid:network`),
+    }));
+}
+
+/** The nodes at home have no firewall. */
+function addressProblems(key: string, ports: readonly number[], core: ValidParts<CoreSettings>) {
+  const names = homeNodesOf(core).flatMap(({ node: { name, address } }) =>
+    address !== undefined && ipaddr.parse(address).range() === "unicast" ? (name ?? address) : [],
+  );
+  if (names.length === 0) return [];
+  const problem: Problem = {
+    path: key,
+    message: `serves metrics without a login on the public address of ${names.join(", ")}`,
+    isWarning: true,
+    ...editFix(`close the TCP ports ${ports.join(", ")} in a firewall in front of the home nodes`),
+  };
+  return [problem];
+}
+
+/** A site without a node for the pods, metrics without a port, and ways from the internet to the metrics. */
 export function collectionProblems(
   { namespace: key, nodePort }: Pick<Scraper, "namespace" | "nodePort">,
   site: Site | undefined,
-  { nodes = [], network, apps = [] }: ValidParts<CoreSettings>,
+  core: ValidParts<CoreSettings>,
 ): readonly Problem[] {
+  const { nodes = [], apps = [] } = core;
   const sites = nodes.flatMap((node) => (node?.site && isUntainted(node) ? [node.site] : []));
   const [other] = sites;
-  const published = [
-    ...(network?.publishedPorts ?? []),
-    ...apps.flatMap((app) => publicPortsOf([app ?? {}] as Parameters<typeof publicPortsOf>[0])),
-  ];
-  const exposed = [nodePort, etcdMetricsPort, ciliumMetricsPort].filter((port) =>
-    published.some((one) => one?.port === port && one.protocol !== "udp"),
-  );
+  const ports = [etcdMetricsPort, nodePort, ciliumMetricsPort, envoyMetricsPort];
   return [
     ...(site === undefined || other === undefined || sites.includes(site)
       ? []
@@ -167,10 +196,7 @@ export function collectionProblems(
           }
         : [],
     ),
-    ...exposed.map((port) => ({
-      path: key,
-      message: `serves metrics on port ${port} of the nodes, which the stack file opens to the internet`,
-      ...editFix(`publish another port than ${port} in hybrid:apps or hybrid:network`),
-    })),
+    ...portProblems(key, ports, core),
+    ...addressProblems(key, ports, core),
   ];
 }

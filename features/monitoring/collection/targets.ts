@@ -20,6 +20,7 @@ const named = (prefix: string, words: string): readonly string[] =>
 export const appName = "app.kubernetes.io/name";
 export const etcdMetricsPort = 2_381;
 export const ciliumMetricsPort = 9_962;
+export const envoyMetricsPort = 9_964;
 export const exporterPorts = { state: 8_080, galera: 9_104, gpu: 9_835, prober: 9_115 } as const;
 
 const secured = { isTls: true, isAuthenticated: true } as const;
@@ -111,7 +112,7 @@ const platformTargets = (core: CoreSettings): readonly Target[] => [
     job: "gateway",
     namespace: charts.cilium.namespace,
     labels: { "k8s-app": "cilium-envoy" },
-    port: 9_964,
+    port: envoyMetricsPort,
     metrics: named(
       "envoy",
       `cluster_upstream_rq_total cluster_upstream_rq_xx cluster_upstream_rq_time_bucket

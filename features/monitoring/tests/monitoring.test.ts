@@ -6,6 +6,7 @@ import { renderedFiles } from "../../../cli/render/renderedFiles";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { memoryOnOneVps } from "../../../config/planning/memory";
 import { root } from "../../../config/root";
+import { validate } from "../../../config/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
 import { alertmanagerConfiguration } from "../alertmanager";
@@ -124,6 +125,14 @@ describe("the checks reject", () => {
       { monitoring: {}, apps: [{ ...app, site: "vps", ports: [{ port: 9100, publish: true }] }] },
       "serves metrics on port 9100",
     ],
+    [
+      { monitoring: {}, apps: [{ ...app, ports: [{ port: 9090, to: 9110, publish: true }] }] },
+      "serves metrics on port 9100",
+    ],
+    [
+      { monitoring: {}, apps: [{ ...app, access: "home", ports: [{ port: 80, publish: 9964 }] }] },
+      "serves metrics on port 9964",
+    ],
     [{ telemetry: { endpoint: "otel.example.org:4318" } }, "begins with https://"],
     [{ telemetry: { endpoint: "https://otel.example.org:4317" } }, "the port of gRPC"],
     [{ telemetry: { endpoint: "https://otel.example.org/v1/logs" } }, "the base URL"],
@@ -137,6 +146,15 @@ describe("the checks reject", () => {
       expect.stringContaining("monitoring.site: expected a site with a node"),
     ]);
   });
+});
+
+it("warns of home nodes with a public address", () => {
+  const text = JSON.stringify({ ...hybrid, monitoring: {} });
+  const isWarned = (network: string): boolean =>
+    validate(JSON.parse(text.replaceAll("192.168.1.", network)), features).warnings.some(
+      ({ message }) => message.includes("without a login on the public address"),
+    );
+  expect(["192.168.1.", "11.0.0."].map(isWarned)).toEqual([false, true]);
 });
 
 describe("the URL of ntfy", () => {
@@ -166,6 +184,13 @@ describe("Grafana", () => {
     const env = objectsAt(objectsAt(pod, "containers")[0], "env");
     return Object.fromEntries(env.map((one) => [textAt(one, "name"), textAt(one, "value")]));
   };
+
+  it("serves no metrics under its host name, and sends its cookie only by HTTPS", () => {
+    expect(variablesOf({})).toMatchObject({
+      GF_METRICS_ENABLED: "false",
+      GF_SECURITY_COOKIE_SECURE: "true",
+    });
+  });
 
   it("admits only the administrators of the login, if that is on", () => {
     const login = {

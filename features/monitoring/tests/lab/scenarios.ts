@@ -27,11 +27,21 @@ const success = "status_last_successful_time";
 const stale = ["time", "-144000"] as const;
 const age = "for 1d 19h 55m 0s.";
 const atRisk = "has 2 of 3 members, and tolerates no further failure.";
+const ofCluster = ',namespace="databases",created_by_kind="Cluster"';
 const pg = (metric: string, pod: number, labels = ""): string =>
   `${metric}{pod="postgres-${pod}"${labels}}`;
 
 export const scenarios: readonly Scenario[] = [
   { rule: ["SiteDown"], series: homeFails, summary: homeIsDown },
+  {
+    rule: ["SiteDown"],
+    // While the node is only too busy for a scrape, its site is up.
+    series: {
+      [node("a", "home")]: ["0"],
+      'probe_success{job="link",node="a",site="home"}': fails,
+    },
+    summary: homeIsDown,
+  },
   { rule: ["NodeDown"], series: oneFails, summary: "Node a does not answer." },
   {
     rule: ["SiteDown"],
@@ -244,6 +254,20 @@ export const scenarios: readonly Scenario[] = [
     series: {
       [pg("cnpg_pg_replication_in_recovery", 1)]: ["0", "_"],
       [pg("cnpg_pg_replication_in_recovery", 2)]: ["1"],
+      [pg("cnpg_collector_up", 1)]: fails,
+      [pg("cnpg_collector_up", 2)]: ["1"],
+      [pg("kube_pod_info", 1, ofCluster)]: ["1"],
+      [pg("kube_pod_info", 2, ofCluster)]: ["1"],
+    },
+    summary: "The PostgreSQL cluster postgres has no primary.",
+  },
+  {
+    rule: ["PostgresDown"],
+    // The only pod is pending, or crashes before it serves metrics.
+    series: {
+      [pg("cnpg_pg_replication_in_recovery", 1)]: ["0", "_"],
+      [pg("cnpg_collector_up", 1)]: ["1", "_"],
+      [pg("kube_pod_info", 1, ofCluster)]: ["1"],
     },
     summary: "The PostgreSQL cluster postgres has no primary.",
   },
