@@ -4,7 +4,7 @@ import { homeNodesOf } from "../../../config/checks/check";
 import type { FeatureRequest, Privileges } from "../../../config/features/feature";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { editFix, settingFix } from "../../../config/fix";
-import { type AppPort, publishedPortsOf } from "../../../config/planning/appPorts";
+import { eachPort, publishedPortsOf } from "../../../config/planning/appPorts";
 import { publicHostnames } from "../../../config/planning/homeAccess";
 import { isUntainted } from "../../../config/planning/topology";
 import type { Problem } from "../../../config/problem";
@@ -139,12 +139,11 @@ export function collectionPlan(collection: Collection, core: CoreSettings): Plan
 
 /** Ports that the stack file publishes, and that would serve metrics to their clients. */
 function portProblems(key: string, ports: readonly number[], core: ValidParts<CoreSettings>) {
-  const published = [
-    ...(core.network?.publishedPorts ?? []),
-    ...completeAppsOf(core).flatMap(({ app }) => publishedPortsOf(app)),
-  ].flatMap((one): readonly Partial<AppPort>[] => (one?.protocol === "tcp" ? [one] : []));
+  const listed = core.network?.publishedPorts ?? [];
+  const ofApps = completeAppsOf(core).flatMap(({ app }) => publishedPortsOf(app).flatMap(eachPort));
+  const published = [...listed, ...ofApps];
   return ports
-    .filter((own) => published.some(({ port = 0, to = port }) => port <= own && own <= to))
+    .filter((port) => published.some((one) => one?.port === port && one.protocol === "tcp"))
     .map((port): Problem => ({
       path: key,
       message: `serves metrics on port ${port} of the nodes, which the stack file publishes`,
