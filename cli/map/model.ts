@@ -97,7 +97,7 @@ export const kindOf = (
 ): MapWorkload["kind"] =>
   section === undefined ||
   isPerNode ||
-  /operator|webhook|agent|external-dns|plugin|cloudnative-pg|exporter|-metrics|metrics-|prober/.test(
+  /operator|webhook|agent|external-dns|plugin|cloudnative-pg|exporter|-metrics|metrics-|prober|-galera$/.test(
     name,
   )
     ? "system"

@@ -2,7 +2,7 @@ import type { App } from "../../config/planning/apps";
 import type { Failure, FailureImpact } from "../../config/planning/failureImpact";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { valueAt } from "../../config/values";
-import { appDatabases } from "../../features/postgres/databases";
+import { appDatabases, sharedCluster } from "../../features/postgres/databases";
 import {
   type ClusterMap,
   databaseTitle,
@@ -80,6 +80,7 @@ export function outcomesOf(
     if (running.length === 0) return lost === undefined ? down("no pod is ready") : replace(lost);
     const hasQuorum =
       (section === "dns" && name === quorumServices.dns) ||
+      (section === "postgres" && name === databaseTitle(sharedCluster)) ||
       (section === "vault" &&
         name === quorumServices.vault &&
         settings.vault.storage.backend === "raft");

@@ -89,6 +89,7 @@ describe("the estimate", () => {
     ["caller", "host-pve", "degraded: cannot reach public"],
     ["own-db", "site-vps", "up: "],
     ["PostgreSQL own-db-db", "node-home-1", "down: volume attached to a failed node"],
+    ["PostgreSQL", "site-vps", "down: no quorum"],
     ["Vault", "site-vps", "down: no quorum"],
     ["Vault", "link", "degraded: 2 of 3 pods"],
   ])("says for %s without %s: %s", (name, id, expected) => {
