@@ -151,9 +151,10 @@ describe("the checks reject", () => {
 it("warns of home nodes with a public address", () => {
   const text = JSON.stringify({ ...hybrid, monitoring: {} });
   const isWarned = (network: string): boolean =>
-    validate(JSON.parse(text.replaceAll("192.168.1.", network)) as JsonObject, features).warnings.some(
-      ({ message }) => message.includes("without a login on the public address"),
-    );
+    validate(
+      JSON.parse(text.replaceAll("192.168.1.", network)) as JsonObject,
+      features,
+    ).warnings.some(({ message }) => message.includes("without a login on the public address"));
   expect(["192.168.1.", "11.0.0."].map(isWarned)).toEqual([false, true]);
 });
 
