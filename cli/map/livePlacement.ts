@@ -64,8 +64,7 @@ function workloadName(pod: Json): string {
   if (selects({ matchLabels: pdnsLabels("server") }, pod)) return nameServers;
   const owner = textAt(controllerOf(pod), "name");
   if (ownerKind(pod) === "ReplicaSet") return owner.replace(/-[^-]+$/, "");
-  if (textAt(controllerOf(pod), "apiVersion").startsWith("postgresql.cnpg.io/"))
-    return databaseTitle(owner);
+  if (textAt(pod, "metadata", "labels", "cnpg.io/cluster") !== "") return databaseTitle(owner);
   if (ownerKind(pod) === "Node") return nameOf(pod).replace(`-${owner}`, "");
   return owner || nameOf(pod);
 }
