@@ -1,5 +1,6 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../catalog/apps/entry";
+import { homeSiteOf } from "../absentKeys";
 import type { AppSettings } from "../appSchema";
 import { cleanForm } from "../cleanForm";
 import { smtpOf, smtpSchema } from "../smtp";
@@ -70,7 +71,9 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
     sharedStorage: valueAt(cluster, "sharedStorage") !== undefined,
     inferenceHostname: textOf(valueAt(cluster, "inference", "hostname")),
     hasModelKeys: valueAt(cluster, "inference", "proxy", "kind") !== "oauth2-proxy",
-    homeNetwork: textOf(valueAt(cluster, "sites", "home", "lanCidr")),
+    homeNetwork: textOf(
+      valueAt(homeSiteOf({ sites: mapOf(valueAt(cluster, "sites")) }), "lanCidr"),
+    ),
     siblings: listOf(valueAt(cluster, "apps"))
       .filter((other) => entryOf(other) !== undefined)
       .map((other) => identityOf(mapOf(other)))

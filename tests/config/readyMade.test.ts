@@ -161,6 +161,12 @@ describe("the keys of an entry", () => {
     expect(validate({ ...exampleInput(name), apps }, features).problems).toEqual([]);
   });
 
+  it.each(["one-vps", "vps"])("need no section for home in the example %s", (name) => {
+    const apps = [{ use: "website", hostname: "site.example.org" }];
+    const { settings } = validate({ ...exampleInput(name), apps }, features);
+    expect(settings?.apps.map((app) => completeAppIn(settings, app).site)).toEqual(["vps"]);
+  });
+
   it("switch PostgreSQL on, but not the login", () => {
     expect(keysOf(gitea)).toEqual(["postgres"]);
     expect(resolved(gitea).app?.volumes).toEqual({ "/var/lib/gitea": 50, "/etc/gitea": 1 });
