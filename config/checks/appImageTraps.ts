@@ -3,6 +3,7 @@ import { mountsOf } from "../planning/appPaths";
 import type { App } from "../planning/apps";
 import {
   isMinecraft,
+  isOutboundVpn,
   isPostgres,
   isRedis,
   isVpnClient,
@@ -42,7 +43,7 @@ const cacheOnVolumeOfApp: Trap = (container, app) => {
   ];
 };
 
-const vpnWithoutCapability: Trap = (container) => {
+const vpnWithoutCapability: Trap = (container, app) => {
   if (!isVpnClient(container) || container.key === "vpn") return undefined;
   const isMain = container.role === "main";
   if (container.capabilities?.includes("NET_ADMIN") !== true) {
@@ -58,7 +59,14 @@ const vpnWithoutCapability: Trap = (container) => {
           "replace the container by 'vpn' (docs/apps.md#vpn)",
         ];
   }
-  if (isMain) return undefined;
+  if (isMain) {
+    if (app.containers.length === 0 || !isOutboundVpn(container)) return undefined;
+    return [
+      "containers",
+      "they can reach the internet before this VPN has started, and while it restarts",
+      "make one of them the application, and replace the VPN by 'vpn' (docs/apps.md#vpn),",
+    ];
+  }
   return [
     "image",
     "the application can reach the internet before this VPN container has started",

@@ -12,6 +12,8 @@ export const isDatabase = named(
   /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|mysql|mariadb|mongo|redis|valkey)$/,
 );
 export const isVpnClient = named(/(^|\/)(gluetun|wireguard|wg-easy|openvpn-client|nordlynx)$/);
+/** The others can also be servers. */
+export const isOutboundVpn = named(/(^|\/)(gluetun|openvpn-client|nordlynx)$/);
 export const isMinecraft = named(/(^|\/)itzg\/minecraft-server$/);
 
 /** Its init system, s6, starts as root and then becomes the user `PUID`. */

@@ -115,6 +115,7 @@ it.each<Case>([
   [{ port: 5_432 }, /as port 80 of a.a.*ports: \[5432\]/, { port: undefined, ports: [5_432] }],
   [{ ...data, ...one({ image: "redis:7.4" }) }, /also mounts \/data.*mounts: \[\]/, one({ image: "redis:7.4", mounts: [] })],
   [one({ image: "qmcgaw/gluetun:v3.41.1" }), /reaches the internet without it.*by 'vpn'/, { containers: [], vpn }],
+  [{ image: "qmcgaw/gluetun:v3.41.1", capabilities: ["NET_ADMIN"], podSecurity: "privileged", ...one({ image: "me/b:1.0.0" }) }, /^containers: .*before this VPN/, { image: "me/a:1.0.0", containers: [], vpn }],
   [{ port: 80, hostname: "a.example.org", health: "/", env: { ALLOWED_HOSTS: "a.example.org" } }, /healthHost: true/, { healthHost: true }],
   [{ image: "lscr.io/linuxserver/sonarr:4.0.15" }, /user: 0.*baseline.*PUID: 1000/, { user: 0, podSecurity: "baseline" }],
   [{ env: { ES_JAVA_OPTS: "-Xms1g -Xmx1g" } }, /heap of 1024 MiB, got 512.*to 1536/, { memoryLimitMiB: 1_536 }],
