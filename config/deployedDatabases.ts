@@ -36,6 +36,25 @@ function isDeployedWithoutDatabase(resources: readonly JsonObject[], name: strin
   return app !== undefined && valueAt(app, "inputs", "database") !== true;
 }
 
+const appsIn = ({ apps }: Sections): readonly unknown[] => (Array.isArray(apps) ? apps : []);
+
+/** The entries whose database depends on the state. */
+const undecidedApps = (sections: Sections) =>
+  appsIn(sections).flatMap((one, index) => {
+    if (!isRecord(one) || one["use"] === undefined || one["database"] !== undefined) return [];
+    const app = cleanForm(appSchema, one) as { readonly use: string; readonly name?: string };
+    const entry = entryOf(app);
+    if (!entry?.wasReleasedWithoutDatabase || entry.hasOwnDatabase?.(factsOf(app, {}))) return [];
+    return [{ index, title: entry.title, name: app.name ?? app.use }];
+  });
+
+/** For a failed offline preview, whose cause can be the memory, the cost or the namespace of PostgreSQL. */
+export const notesWithoutState = (sections: Sections): readonly string[] =>
+  undecidedApps(sections).map(
+    ({ index, title, name }) =>
+      `this preview has no state, so it plans '${name}' as a new ${title}, with PostgreSQL. If yours has SQLite, add 'database: false' at hybrid:apps[${index}]`,
+  );
+
 /**
  * Adds `database: false` to each ready-made application that was deployed before its entry had a database, or
  * may have been. It reads the state only for such entries.
@@ -46,14 +65,7 @@ export function withDeployedDatabases(
   sections: Sections,
   readState: ReadState,
 ): { readonly sections: Sections; readonly problems: readonly Problem[] } {
-  const written: readonly unknown[] = Array.isArray(sections["apps"]) ? sections["apps"] : [];
-  const undecided = written.flatMap((one, index) => {
-    if (!isRecord(one) || one["use"] === undefined || one["database"] !== undefined) return [];
-    const app = cleanForm(appSchema, one) as { readonly use: string; readonly name?: string };
-    const entry = entryOf(app);
-    if (!entry?.wasReleasedWithoutDatabase || entry.hasOwnDatabase?.(factsOf(app, {}))) return [];
-    return [{ index, title: entry.title, name: app.name ?? app.use }];
-  });
+  const undecided = undecidedApps(sections);
   if (undecided.length === 0) return { sections, problems: [] };
   const resources = readState();
   const kept = undecided.filter(
@@ -77,7 +89,7 @@ export function withDeployedDatabases(
       isWarning: true,
     };
   });
-  const apps = written.map((app, index) =>
+  const apps = appsIn(sections).map((app, index) =>
     kept.some((one) => one.index === index) ? { ...(app as object), database: false } : app,
   );
   return { sections: { ...sections, apps }, problems };

@@ -1,14 +1,15 @@
 import { placeholderProblems } from "../../config/checks/placeholders";
 import { ConfigError } from "../../config/configError";
+import type { ReadState } from "../../config/deployedDatabases";
 import type { Settings } from "../../config/schema";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { validateMachineConfigs } from "../render/machineConfigs";
 
 /** The settings of a stack file; undefined if it has problems, which the program reports. */
-function validSettings(text: string): Settings | undefined {
+function validSettings(text: string, readState?: ReadState): Settings | undefined {
   try {
-    return parseSettings(text, undefined, undefined, undefined, features);
+    return parseSettings(text, undefined, undefined, undefined, features, readState);
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;
@@ -34,9 +35,9 @@ function placeholderNote(settings: Settings): string | undefined {
 export async function checkBeforePreview(
   text: string,
   stack: string,
-  { isLive }: { readonly isLive: boolean },
+  { isLive, readState }: { readonly isLive: boolean; readonly readState?: ReadState },
 ): Promise<Settings | undefined> {
-  const settings = validSettings(text);
+  const settings = validSettings(text, readState);
   if (settings === undefined) return undefined;
   const notes = [
     await validateMachineConfigs(settings, stack),

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { formatProblem } from "../../config/configError";
+import { notesWithoutState, stateReader } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { checkWithEngine } from "../../config/engineParser";
 import { type Json, objectAt } from "../../config/json";
@@ -102,9 +103,7 @@ export async function livePreview(request: PreviewRequest): Promise<number> {
   const settings = await checkBeforePreview(
     decryptSettings(root, stack, written, features),
     stack,
-    {
-      isLive: true,
-    },
+    { isLive: true, readState: stateReader(request.stack, root) },
   );
   return runPreview(request, settings, [], process.env);
 }
@@ -149,5 +148,8 @@ export async function preview(request: PreviewRequest): Promise<number> {
   });
   const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
   writeFileSync(configFile, dummyStackFile(text, salt, features));
-  return runPreview(request, settings, ["--config-file", configFile], env);
+  const code = await runPreview(request, settings, ["--config-file", configFile], env);
+  const notes = code === 0 ? [] : notesWithoutState(parseStackFile(text, features).sections);
+  for (const note of notes) process.stderr.write(`note: ${note}\n`);
+  return code;
 }

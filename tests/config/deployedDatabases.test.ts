@@ -1,4 +1,8 @@
-import { type ReadState, withDeployedDatabases } from "../../config/deployedDatabases";
+import {
+  notesWithoutState,
+  type ReadState,
+  withDeployedDatabases,
+} from "../../config/deployedDatabases";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
 import { features } from "../../features";
 import { recordStack } from "../support/featureExamples";
@@ -48,6 +52,12 @@ it("reports a state that cannot be read", () => {
   expect(decide(git, () => undefined)).toEqual([[{ ...git, database: false }], ["error"]]);
 });
 
+it("names the key for a preview without a state", () => {
+  expect(notesWithoutState({ apps: [{ use: "jellyfin" }, git] })).toEqual([
+    expect.stringContaining("add 'database: false' at hybrid:apps[1]"),
+  ]);
+});
+
 it.each([
   { ...git, database: "postgres" },
   { ...git, env: { GITEA__database__DB_TYPE: "mysql" } },
@@ -56,4 +66,5 @@ it.each([
   const readState = jest.fn(() => released);
   expect(decide(app, readState)).toEqual([[app], []]);
   expect(readState).not.toHaveBeenCalled();
+  expect(notesWithoutState({ apps: [app] })).toEqual([]);
 });
