@@ -37,7 +37,7 @@ export function replaceAddresses(
 }
 
 /** `DB_PORT` for `DB_HOST`. */
-export const portVariableOf = (variable: string): string => variable.replace(hostVariable, "PORT");
+const portVariableOf = (variable: string): string => variable.replace(hostVariable, "PORT");
 
 /** The other services that a service names in its variables and arguments. */
 export function addressesIn(caller: Service, services: readonly Service[]): readonly Address[] {

@@ -1,3 +1,4 @@
+import { isPostgres } from "../../config/planning/knownImages";
 import { isRecord, textOrEmpty, valueAt } from "../../config/values";
 import type { Entries } from "./composeFile";
 import type { Draft } from "./draft";
@@ -94,9 +95,16 @@ export function probeOf(draft: Draft, service: Service, port: number | undefined
   return {};
 }
 
+/** PostgreSQL refuses the root of a volume, which contains `lost+found`. */
+function withDataDirectory({ image, mounts }: Service, env: Record<string, string>): Entries {
+  const directory = env["PGDATA"] ?? "/var/lib/postgresql/data";
+  const isRoot = isPostgres({ image }) && mounts.some(({ target }) => target === directory);
+  return isRoot ? { ...env, PGDATA: `${directory}/pgdata` } : env;
+}
+
 export const programOf = (draft: Draft, service: Service): Entries => ({
   image: imageOf(draft, service),
   command: argumentsOf(draft, service, service.entrypoint),
   args: argumentsOf(draft, service, service.command),
-  env: environmentOf(draft, service),
+  env: withDataDirectory(service, environmentOf(draft, service)),
 });

@@ -33,14 +33,19 @@ function portsOf(draft: Draft): readonly Entries[] {
     draft.note(service, "ports", `only other applications reach ${names}. ${fix}`);
   }
   const called = pod.calledPorts.map((port): Port => ({ port, protocol: "tcp" }));
-  const all = [...running.flatMap(({ ports }) => ports), ...called].filter((one) => !isHttp(one));
+  // Callers keep the number of the HTTP port, which also leads past the proxy of a login.
+  const all = [...running.flatMap(({ ports }) => ports).filter((one) => !isHttp(one)), ...called];
   const unique = new Map(all.map((one) => [`${one.port}/${one.protocol}`, one]));
-  if (pod.port !== undefined && unique.delete("80/tcp")) {
+  if (pod.port !== undefined && unique.delete("80/tcp") && pod.port !== 80) {
     draft.note(
       pod.main,
       "ports",
       `80 is the port of the Service for ${pod.port}. If 80 serves the pages, set 'port: 80'`,
     );
+  }
+  const isCalled = draft.pods.some(({ callees }) => callees.includes(pod.main));
+  if (isCalled && pod.port === undefined && unique.size === 0) {
+    draft.note(pod.main, "ports", "it has no address until you list its port in 'ports'");
   }
   return [...unique.values()].map(({ port, to, protocol }) => ({
     port,

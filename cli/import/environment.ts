@@ -1,4 +1,4 @@
-import { addressesIn, portVariableOf, replaceAddresses } from "./addresses";
+import { addressesIn, replaceAddresses } from "./addresses";
 import type { Draft } from "./draft";
 import { membersOf, type Pod } from "./pods";
 import { isPasswordFlag, isSecretVariable, variableNameOf } from "./secrets";
@@ -39,16 +39,14 @@ const podOf = ({ pods }: Draft, service: Service): Pod | undefined =>
 function withAddresses(draft: Draft, variable: string, text: string): string {
   const { pod } = draft;
   const replaced = replaceAddresses(text, variable, draft.pods.flatMap(membersOf), (address) => {
-    const { service, port, scheme } = address;
+    const { service, port } = address;
     const withPort = (host: string, number = String(port)): string =>
       port === undefined ? host : `${host}:${number}`;
     if (service === pod.database) return withPort("$(PGHOST)", "$(PGPORT)");
     if (service === pod.cache) return withPort("$(REDIS_HOST)", "$(REDIS_PORT)");
     const other = podOf(draft, service);
     if (other === undefined || other === pod) return withPort("127.0.0.1");
-    const host = `${other.name}.${other.name}`;
-    if (port !== other.port) return withPort(host);
-    return scheme === "http" ? host : withPort(host, "80");
+    return withPort(`${other.name}.${other.name}`);
   });
   return withDatabaseLogin(replaced).replaceAll(/(?<=:\/\/)[^\s/]*@(?=\$\(REDIS_HOST\))/g, "");
 }
@@ -101,10 +99,6 @@ function valueOf(draft: Draft, service: Service, name: string, value: string): s
     const wanted = service === pod.main ? name : `${variableNameOf(service.name)}_${name}`;
     return `$(${secrets.add(pod, wanted, value)})`;
   }
-  // The Service of an application has its HTTP port as 80.
-  const host = [...service.env].find(([other]) => other !== name && portVariableOf(other) === name);
-  const callee = pod.callees.find(({ aliases }) => aliases.includes(host?.[1] ?? ""));
-  if (callee !== undefined && podOf(draft, callee)?.port === Number(value)) return "80";
   return translated(draft, service, name, value);
 }
 

@@ -59,7 +59,8 @@ export function takeName(wanted: string, taken: Set<string>, separator = "-"): s
 }
 
 /** Whether a mount belongs to the host itself, and not to a service. */
-export const isOfHost = ({ source }: Mount): boolean =>
+export const isOfHost = ({ source, isReadOnly }: Mount): boolean =>
+  (isReadOnly && /^\/var\/log(\/|$)/.test(source)) ||
   /^\/($|(dev|proc|sys|run|var\/run|lib\/modules|etc\/(localtime|timezone))(\/|$))/.test(source);
 
 const sharesVolume = (one: Service, other: Service): boolean =>
@@ -131,7 +132,7 @@ function httpPortOf(service: Service, image: ImageFacts | undefined): number | u
 
 /** Names that say nothing without that of the project. */
 const genericName =
-  /^(api|app|application|backend|client|core|frontend|main|nginx|server|service|ui|web|webserver)$/;
+  /^(api|app|application|backend|client|core|frontend|main|nginx|server|service|ui|web|web-?server)$/;
 
 export function podsOf(
   services: readonly Service[],
@@ -183,7 +184,7 @@ export function podsOf(
       port,
       hostnames:
         port === undefined ? [] : domain === undefined ? hostnamesOf(main) : [`${name}.${domain}`],
-      calledPorts: [...new Set(calledPorts)],
+      calledPorts: [...new Set([calledPorts, isCalled(main) ? (port ?? []) : []].flat())],
       callees: outside.filter((other) => group.some((one) => callees.get(one)?.includes(other))),
     };
   });

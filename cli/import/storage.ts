@@ -62,8 +62,13 @@ export function storageOf(draft: Draft): Storage {
     const copy = (key: string, source: string, at: string): void => {
       const file = takeName(`files/${pod.name}/${path.posix.basename(at)}`, copies);
       storage.files[at] = { file };
-      const from = shellWord(path.relative(".", local(source)));
-      draft.note(service, key, `copy ${from} to ${file} beside the stack file. It is read-only`);
+      const from = path.isAbsolute(source) ? local(source) : path.relative(".", local(source));
+      const caveat = "It is read-only. For a password in it, use 'templates' and 'secrets'";
+      draft.note(
+        service,
+        key,
+        `copy ${shellWord(from)} to ${file} beside the stack file. ${caveat}`,
+      );
     };
 
     // Docker creates a volume for each that the image declares.

@@ -140,6 +140,33 @@ it("keeps MariaDB as an application that shares its password", async () => {
   ]);
 });
 
+it("lets a caller keep the number of an HTTP port", async () => {
+  const result = await imported({
+    "compose.yaml": `services:
+  site: { image: "me/site:1", environment: { API_HOST: api, API_PORT: 8080, URL: "http://api:8080" } }
+  api: { image: "me/api:1", ports: ["80:8080"] }`,
+  });
+  expect(problemsOf(result)).toEqual([]);
+  expect(result.apps).toMatchObject([
+    { env: { API_HOST: "shop.shop", API_PORT: "8080", URL: "http://shop.shop:8080" } },
+    { name: "shop", port: 8080, ports: [{ port: 8080 }] },
+  ]);
+});
+
+it("moves the data of PostGIS below the root of its volume, and asks for an unknown port", async () => {
+  const result = await imported({
+    "compose.yaml": `services:
+  site: { image: "me/site:1", depends_on: [db, api] }
+  api: { image: "me/api:1" }
+  db: { image: "postgis/postgis:17-3.5", volumes: ["db:/var/lib/postgresql/data"] }`,
+  });
+  expect(problemsOf(result)).toEqual([]);
+  expect(result.apps[2]).toMatchObject({ env: { PGDATA: "/var/lib/postgresql/data/pgdata" } });
+  expect(result.text.match(/\w+\.ports: it has no address/g)).toEqual([
+    "api.ports: it has no address",
+  ]);
+});
+
 it.each([
   "command: serve --password hunter2",
   "command: [serve, --api-key=hunter2]",
@@ -161,6 +188,7 @@ it.each([
   ['volumes: ["/var/run/docker.sock:/var/run/docker.sock"]', "the nodes do not run Docker"],
   ['volumes: ["./site:/site:ro"]', "/site would be an empty volume"],
   ['volumes: ["./app.conf:/etc/app.conf"]', "app.conf to files/shop/app.conf"],
+  ['volumes: ["/var/log/auth.log:/auth.log:ro"]', "cannot mount the files of its node"],
   ["env_file: none.env", "none.env does not exist"],
   ['environment: { A: "${B}" }', "web.A: B has no value"],
   ["environment: { a.b: 1 }", "web.a.b: a variable's name"],
