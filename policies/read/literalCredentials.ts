@@ -8,9 +8,9 @@ const referenceKey = /^existing|ref$|name$|path$|file$|(?:service)?accounttoken$
 /** In free text, "secretKey" is a field of a reference. */
 const lineWord =
   "(?:password|passwd|token|api[-_]?key|private[-_]?key|secret[-_]key|access[-_]key)";
-/** A line that sets a credential to a literal. `os.environ/NAME` is LiteLLM's reference to a variable. */
+/** A line that sets a credential to a literal other than a boolean. `os.environ/NAME` is LiteLLM's reference to a variable. */
 const credentialLine = new RegExp(
-  `^[^#\\n]*\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*["']?(?!os\\.environ/)[^\\s"'$\\\\{}<(\\[]`,
+  `^[^#\\n]*\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*(?!(?:true|false)(?:[\\s,}]|$))["']?(?!os\\.environ/)[^\\s"'$\\\\{}<(\\[]`,
   "im",
 );
 /** In a file of code, only quoted text is a literal. */

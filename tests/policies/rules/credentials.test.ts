@@ -30,6 +30,7 @@ describeRule(credentialsAreNotLiterals, {
           "role.json": '{"token_policies":["a"],"token_ttl":900,"secretKey":"db"}',
           "run.sh": 'VAULT_TOKEN=$(cat token)\nsed -n \'s/"root_token": "\\(.*\\)"/p\'',
           "litellm.yaml": 'api_key: os.environ/KEY\ntoken: "os.environ/TOKEN"',
+          "switches.yaml": '{"claims_in_id_token": true, "a": 1}\nask_password: false',
           "empty.yaml": "password:\nname: a",
           "app.conf": "hash-credentials=yes\n# password=x\npassword=${DB_PASSWORD}",
           tokenPath: "/var/run/token",
