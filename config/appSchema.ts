@@ -311,7 +311,14 @@ const entry = z.strictObject({
   healthCommand,
   metrics: z
     .union(
-      [urlPath, z.literal(false), z.strictObject({ path: urlPath.default("/metrics"), port })],
+      [
+        urlPath,
+        z.literal(false),
+        z.strictObject({
+          path: urlPath.default("/metrics").describe("Path of the metrics."),
+          port: port.describe("Port that serves them."),
+        }),
+      ],
       "a path such as '/metrics', {path: /metrics, port: 9090} or false",
     )
     .optional()

@@ -110,7 +110,11 @@ const examples: Readonly<
 
 it("has an example for every refusal but those of applications, which have their own tests", () => {
   const refused = Object.keys(changeRules).filter((key) => changeRules[key]?.refusal);
-  expect(refused.filter((key) => !(key in examples))).toEqual(["apps[].site", "apps[].volumes"]);
+  expect(refused.filter((key) => !(key in examples))).toEqual([
+    "apps[].site",
+    "apps[].volumes",
+    "apps[].datastores",
+  ]);
 });
 
 describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
