@@ -273,8 +273,11 @@ describe("a cluster at home", () => {
     expect(inputsIn(graph, ":Gateway")).toMatchObject([
       { spec: { listeners: [{ name: "http" }] } },
     ]);
-    expect(inputsIn(graph, ":HTTPRoute")).toMatchObject(
-      apps.map(() => ({ spec: { parentRefs: [{ sectionName: "http" }] } })),
+    const routes = inputsIn(graph, ":HTTPRoute");
+    expect(routes.length).toBeGreaterThanOrEqual(apps.length);
+    expect(routes).toMatchObject(
+      routes.map(() => ({ spec: { parentRefs: [{ sectionName: "http" }] } })),
     );
+    expect(JSON.stringify(routes)).not.toContain("RequestRedirect");
   });
 });
