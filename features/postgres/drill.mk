@@ -22,7 +22,7 @@ $(BARMAN):
 	@$(STEP) barman "downloading Barman" "install python3-pip, then $(AGAIN)" \
 		python3 -m pip download --no-deps --only-binary :all: --dest $(@D) barman==$(word 2,$(subst -, ,$(@F)))
 
-# Python would compile the modules of a wheel again for each WAL file.
+# Python would compile the modules of a wheel again for each WAL file. Barman finds a module by its path in the image.
 .tools/postgres/barman.zip: $(BARMAN)
-	@rm -rf $@.d && python3 -m zipfile -e $< $@.d && python3 -m compileall -qq -b --invalidation-mode unchecked-hash $@.d/barman
+	@rm -rf $@.d && python3 -m zipfile -e $< $@.d && python3 -m compileall -qq -b --invalidation-mode unchecked-hash -d /barman.zip/barman $@.d/barman
 	@python3 -m zipfile -c $@ $@.d/barman && rm -r $@.d

@@ -6,6 +6,7 @@ import { seconds } from "../../../lab/daemons/command";
 import type { Drill } from "../../../lab/drills/drill";
 import { type Context, shellOf } from "../../../lab/pods/podDrill";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
+import { storageClass } from "../../../lab/realNode/volumes";
 import { inPrimary } from "../backups";
 import { namespace } from "../databases";
 import doctor from "../doctor";
@@ -112,6 +113,13 @@ export const restores: Drill<RealNodeStage> = {
   name: "restores",
   description: "one database returns to a moment from the bucket, and no other data changes",
   run: async (context) => {
+    // Nothing adapts the objects that the command creates.
+    const retaining = (name: string) => ({
+      ...storageClass,
+      metadata: { name },
+      reclaimPolicy: "Retain",
+    });
+    await context.stage.apply(["local-path", "proxmox"].map(retaining));
     await context.step("to a moment", () => toMoment(context));
     await context.step("a major upgrade", () => majorUpgrade(context));
     await context.step("the doctor", () => walCheck(context));
