@@ -1,18 +1,34 @@
 import { jellyfinSetup } from "../jellyfinSetup";
 import type { EntryFacts, ReadyMade } from "./entry";
 
+const dataDirectory = `directory="\${JELLYFIN_DATA_DIR:-/config}"`;
+/** Exists from before the first start until the wizard is complete. Jellyfin refuses unknown files `.jellyfin-…`. */
+const mark = '"$directory/.new-installation"';
+
+/**
+ * An installation with users can have an open wizard too, which replaces the name and password of its first user. So
+ * only a volume without a database counts as new.
+ */
+const markIfNew = `${dataDirectory}
+for database in "$directory"/data/*.db; do [ ! -e "$database" ] || exit 0; done
+mkdir -p "$directory"
+: >${mark}`;
+
 /** Completes the wizard, whose first visitor would become the administrator. Its paths answer 200 only until then. */
-const administrator = (port: number): string => `ask() {
+const administrator = (port: number): string => `${dataDirectory}
+[ -e ${mark} ] || exit 0
+ask() {
   path=$1
   shift
   curl -s -m 60 -o /dev/null -w '%{http_code}' -H 'Content-Type: application/json' "$@" "http://127.0.0.1:${port}/Startup/$path"
 }
 status=$(ask User)
-case $status in 200) ;; 3?? | 4??) exit 0 ;; *) exit 1 ;; esac
+case $status in 200) ;; 3?? | 4??) exec rm ${mark} ;; *) exit 1 ;; esac
 status=$(printf '{"Name": "admin", "Password": "%s"}' "$ADMIN_PASSWORD" | ask User --data-binary @-)
-# 403: the user has a password already.
+# 403: an earlier attempt has set the password, and the version is 12 or later.
 case $status in 204 | 403) ;; *) exit 1 ;; esac
-[ "$(ask Complete -d '')" = 204 ]`;
+[ "$(ask Complete -d '')" = 204 ]
+rm ${mark}`;
 
 /** Selects NVENC where no acceleration is selected. Jellyfin adds the defaults to a new file. */
 const transcoding = `file=/config/config/encoding.xml
@@ -29,6 +45,7 @@ function setupSteps({ own, files }: EntryFacts) {
   const hasOwnFile = files.some((path) => path.endsWith("/encoding.xml"));
   return [
     ...(gpu === true && !hasOwnFile ? [{ name: "transcoding", script: transcoding }] : []),
+    { name: "installation", script: markIfNew, memoryLimitMiB: 64 },
     { name: "administrator", when: "beforeRoute", script },
   ];
 }

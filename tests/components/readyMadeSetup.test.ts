@@ -115,7 +115,8 @@ describe("Jellyfin", () => {
   it("sets itself up with its own image and volumes, and keeps its entry point", () => {
     const [main = {}] = objectsAt(pod, "containers");
     const { image, volumeMounts, securityContext } = main;
-    expect(pod["initContainers"]).toMatchObject([{ image, volumeMounts, securityContext }]);
+    const step = { image, volumeMounts, securityContext };
+    expect(pod["initContainers"]).toMatchObject([step, step]);
     expect(main).not.toHaveProperty("command");
   });
 
@@ -161,6 +162,7 @@ describe("Jellyfin", () => {
 
   it("does not edit the owner's read-only file", async () => {
     const files = { "/config/config/network.xml": seeded };
-    expect(await podOf({ ...jellyfin, files })).not.toHaveProperty("initContainers");
+    const { initContainers } = await podOf({ ...jellyfin, files });
+    expect(initContainers).toMatchObject([{ name: "installation" }]);
   });
 });
