@@ -31,7 +31,8 @@ export const mcpo: ReadyMade = {
           },
         ],
   settings: () => ({
-    image: "ghcr.io/open-webui/mcpo:0.0.20",
+    // Version 0.0.20. The images have only the tags of commits.
+    image: "ghcr.io/open-webui/mcpo:git-788ff92",
     site: "home",
     port: 8000,
     command: ["python", "-c", start],

@@ -17,10 +17,16 @@ async def app(scope, receive, send):
 const start = `uv run --no-sync alembic upgrade head
 exec uv run --no-sync uvicorn closed_server:app --host 0.0.0.0 --port 8000`;
 
-/** The first start creates this user with the password "admin". A wrong password gets 400. */
+/**
+ * The first start creates the first of `admin_emails`, or this user, with the password "admin". A wrong password
+ * gets 400.
+ */
 const administrator = "admin@example.com";
 const replacePassword = `api=http://127.0.0.1:8000/api/v1
-answer=$(curl -sS -m 60 -w '\\n%{http_code}' -d 'username=${administrator}&password=admin' $api/auth/jwt/login)
+curl -fsS -m 60 -o /dev/null $api/health
+user=$(uv run --no-sync python -c 'from media_manager.config import MediaManagerConfig
+print([*MediaManagerConfig().auth.admin_emails, "${administrator}"][0])')
+answer=$(curl -sS -m 60 -w '\\n%{http_code}' --data-urlencode "username=$user" -d password=admin $api/auth/jwt/login)
 [ "$(echo "$answer" | tail -n 1)" != 400 ] || exit 0
 token=$(echo "$answer" | sed -n 's/.*"access_token": *"\\([^"]*\\)".*/\\1/p')
 printf '{"password": "%s"}' "$ADMIN_PASSWORD" | curl -fsS -m 60 -o /dev/null -X PATCH -H @/dev/fd/3 \\
@@ -53,7 +59,11 @@ export const mediaManager: ReadyMade = {
   database: "postgres",
   login: { mode: "oidc", redirects: ["/api/v1/auth/oauth/callback"] },
   needsHostname: true,
-  firstLogin: { user: administrator, secret: "ADMIN_PASSWORD" },
+  firstLogin: {
+    user: administrator,
+    secret: "ADMIN_PASSWORD",
+    note: "With your own admin_emails, the user is the first of them.",
+  },
   settings: (facts) => {
     const services = mediaSiblings(facts, "prowlarr", "qbittorrent");
     return {
@@ -62,6 +72,8 @@ export const mediaManager: ReadyMade = {
       port: 8000,
       command: ["/bin/sh", "-ec", start],
       env: {
+        // Only the image's script creates the default directory.
+        LOG_FILE: "/tmp/media_manager.log",
         ...section("MISC", {
           FRONTEND_URL: "$(HYBRID_URL)",
           IMAGE_DIRECTORY: "/app/images",

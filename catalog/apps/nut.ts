@@ -47,7 +47,9 @@ export const nut: ReadyMade = {
   purpose: "server and dashboard for a UPS",
   repositories: ["docker.io/instantlinux/nut-upsd", "docker.io/brandawg93/peanut"],
   login: "proxy",
-  firstLogin: { user: "admin", secret: "WEB_PASSWORD" },
+  // In PeaNUT 6.0, its own login does not cover all requests of its pages.
+  openToStrangers: "switch off the UPS",
+  firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
   example: { env: { UPS_ADDRESS: "192.168.1.5" } },
   missing: (facts) =>
     hasDevice(facts) || facts.files.includes(upsFile) || facts.variables.includes("UPS_ADDRESS")
@@ -75,7 +77,7 @@ export const nut: ReadyMade = {
     secrets: {
       CONTROL_PASSWORD: { generate: 32 },
       MONITOR_PASSWORD: { generate: 32 },
-      WEB_PASSWORD: { generate: 24 },
+      ADMIN_PASSWORD: { generate: 24 },
     },
     files: { [`${directory}/upsd.conf`]: `LISTEN 0.0.0.0 ${nutPort}\n` },
     templates: { [upsFile]: hasDevice(facts) ? usb : snmp, [`${directory}/upsd.users`]: users },
@@ -90,15 +92,18 @@ export const nut: ReadyMade = {
           USERNAME: "peanut",
           PASSWORD: "$(CONTROL_PASSWORD)",
           DISABLE_VERSION_CHECK: "true",
+          // The default is below /app, which its user may not own.
+          AUTH_FILE_PATH: "/config/auth.yaml",
           // Without an account, its first visitor creates one.
           ...(facts.login
             ? { AUTH_DISABLED: "true" }
-            : { WEB_USERNAME: "admin", AUTH_URL: "$(HYBRID_URL)" }),
+            : {
+                WEB_USERNAME: "admin",
+                WEB_PASSWORD: "$(ADMIN_PASSWORD)",
+                AUTH_URL: "$(HYBRID_URL)",
+              }),
         },
-        secrets: {
-          AUTH_SECRET: { generate: 48 },
-          ...(!facts.login && { WEB_PASSWORD: { generate: 24 } }),
-        },
+        secrets: { AUTH_SECRET: { generate: 48 } },
         mounts: [],
         user: 1000,
         memoryMiB: 128,

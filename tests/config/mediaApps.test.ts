@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -77,7 +77,8 @@ async function run(use: AppSettings["use"], name: string, answers: Answers = {})
     (one) => [one, `<${one}>`] as const,
   );
   const env = {
-    PATH: process.env["PATH"],
+    PATH: `${directory}:${process.env["PATH"]}`,
+    JELLYFIN_DATA_DIR: directory,
     ...(app.env as Record<string, string>),
     ...Object.fromEntries(secrets),
   };
@@ -183,11 +184,23 @@ describe("Jellyfin", () => {
       "POST /Startup/User": toUser,
       "POST /Startup/Complete": 204,
     };
+    await run("jellyfin", "installation");
     const result = await run("jellyfin", "administrator", answers);
     expect([result.isDone, Object.keys(result.sent)]).toEqual([
       isDone,
       paths.map((one) => `POST /Startup/${one}`),
     ]);
+    // Only an unfinished step runs again.
+    const again = await run("jellyfin", "administrator", answers);
+    expect(again.keys.length > 0).toBe(!isDone);
+  });
+
+  it("with a database gets no request, and does not wait for one", async () => {
+    mkdirSync(path.join(directory, "data"));
+    writeFileSync(path.join(directory, "data", "jellyfin.db"), "");
+    expect((await run("jellyfin", "installation")).isDone).toBe(true);
+    const result = await run("jellyfin", "administrator", { "GET /Startup/User": 200 });
+    expect(result).toEqual({ isDone: true, sent: {}, keys: [] });
   });
 
   it.each([
@@ -251,7 +264,10 @@ it.each([
   [400, true, undefined],
   [500, false, undefined],
 ])("MediaManager answers %j to its known password", async (answer, isDone, change) => {
+  // Stands for the command that reads the first of `admin_emails`.
+  writeFileSync(path.join(directory, "uv"), "#!/bin/sh\necho me+a@example.org", { mode: 0o755 });
   const answers = {
+    "GET /api/v1/health": 200,
     "POST /api/v1/auth/jwt/login": answer,
     "PATCH /api/v1/users/me": typeof answer === "number" ? 401 : 200,
   };
@@ -260,6 +276,7 @@ it.each([
     ? result.sent["PATCH /api/v1/users/me"]
     : undefined;
   expect([result.isDone, accepted]).toEqual([isDone, change]);
+  expect(result.sent["POST /api/v1/auth/jwt/login"]).toMatch(/^username=me%2Ba%40example.org&/i);
 });
 
 it("qBittorrent reaches only its proxy, and needs a decision without one", () => {

@@ -93,7 +93,10 @@ describe("NUT", () => {
     const ups = { use: "nut", hostname: "ups.example.org", env: { UPS_ADDRESS: "10.2.0.5" } };
     const peanut = (own: object) => resolved([{ ...ups, ...own }], { login }).containers[0]?.env;
     expect(peanut({})).toHaveProperty("AUTH_DISABLED");
-    expect(peanut({ login: false })).not.toHaveProperty("AUTH_DISABLED");
+    expect(peanut({ login: false, access: "home" })).not.toHaveProperty("AUTH_DISABLED");
+    expect(problemsWith(features, { apps: [ups] })).toEqual([
+      expect.stringContaining("anyone could switch off the UPS"),
+    ]);
   });
 });
 
