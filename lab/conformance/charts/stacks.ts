@@ -2,7 +2,7 @@ import { rootCertificates } from "node:tls";
 import { parse } from "yaml";
 import { readyMadeApps } from "../../../catalog/apps";
 import type { Features } from "../../../config/features/feature";
-import { type Json, type JsonObject, mergeJson, objectAt } from "../../../config/json";
+import { type Json, type JsonObject, mergeJson, objectAt, objectsAt } from "../../../config/json";
 import { root } from "../../../config/root";
 import { readStackFile } from "../../../config/stackFile";
 
@@ -58,7 +58,11 @@ export function exampleStacks(features: Features): readonly JsonObject[] {
   const examples = Object.fromEntries(
     Object.entries(features).map(([key, { example }]) => [`hybrid:${key}`, parse(example) as Json]),
   );
-  return [{ ...everything, ...examples }, alternatives].map((sections) =>
+  // With all features, Hubble and both kinds of DNS, the lab's VPS are too small.
+  const nodes = objectsAt(base, "hybrid:nodes").map((node) =>
+    node["site"] === "vps" ? { ...node, serverType: "ccx23" } : node,
+  );
+  return [{ ...everything, ...examples, "hybrid:nodes": nodes }, alternatives].map((sections) =>
     objectAt(mergeJson(base, sections)),
   );
 }
