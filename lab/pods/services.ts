@@ -134,16 +134,16 @@ export const setup: PodDrill = {
   description: "an application gets no request until its setup steps have succeeded, in each pod",
   images: [appImage],
   run: async (context) => {
-    const claim = "echo try >>/work/log; test -e /work/go; wget -qO- http://127.0.0.1:8080/0";
+    const claim = "echo try >>/task/log; test -e /task/go; wget -qO- http://127.0.0.1:8080/0";
     await deploy(context, [
       {
         name: "photos",
         port: 8_080,
         env: { VERSION: "up" },
-        scratch: ["/work"],
+        scratch: ["/task"],
         setup: [
           { name: "claim", when: "beforeRoute", script: claim },
-          { name: "close", when: "beforeRoute", script: "echo close >>/work/log" },
+          { name: "close", when: "beforeRoute", script: "echo close >>/task/log" },
         ],
       },
     ]);
@@ -152,11 +152,11 @@ export const setup: PodDrill = {
       (await inPhotos("timeout 3 wget -qO- http://photos.photos/0")) === "up";
     const waiting = { running: ["claim", "close", "photos"], started: ["photos"] };
     await context.eventually("while a step fails", waiting, () => containersIn(context, "photos"));
-    await context.eventually("it is repeated", "try", () => inPhotos("sed -n 2p /work/log"));
+    await context.eventually("it is repeated", "try", () => inPhotos("sed -n 2p /task/log"));
     context.check("its Service answers", await page(), false);
-    await inPhotos("touch /work/go");
+    await inPhotos("touch /task/go");
     await context.eventually("after the steps, its Service answers", true, page);
-    context.check("their order", await inPhotos("uniq /work/log"), "try\nclose");
+    context.check("their order", await inPhotos("uniq /task/log"), "try\nclose");
     await context.stage.kubectl("delete", "pod", "-n=photos", "--all");
     await context.eventually("a new pod waits again", waiting, () =>
       containersIn(context, "photos"),
