@@ -6,6 +6,7 @@ import { login } from "./login";
 import { monitoring } from "./monitoring";
 import { postgres } from "./postgres";
 import { telemetry } from "./telemetry";
+import { tenants } from "./tenants";
 
 /** Every optional feature, by the name of its folder and of its section in the stack file. */
 export const features: Features = {
@@ -16,4 +17,5 @@ export const features: Features = {
   monitoring,
   telemetry,
   harbor,
+  tenants,
 };

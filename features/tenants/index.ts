@@ -1,0 +1,34 @@
+import type { Feature } from "../../config/features/feature";
+import { planTenants } from "./plan";
+import { type Tenants, tenantsSchema } from "./schema";
+
+const inPlace = { kind: "in place" } as const;
+const quota = { ...inPlace, note: "A lower value stops no pod and deletes no volume." };
+const prunes = { ...inPlace, note: "Flux deletes the objects that the new source lacks." };
+
+/** Other people on the cluster, each in an isolated namespace. */
+export const tenants: Feature<Tenants> = {
+  title: "Tenants",
+  schema: tenantsSchema,
+  example: "- name: alice\n  memoryGiB: 1\n  hostnames: [alice.example.net]\n",
+  charts: [],
+  precedesRequesters: true,
+  changes: {
+    tenants: { ...inPlace, note: "A removed tenant loses its access. Its namespace stays." },
+    "tenants[].name": { ...inPlace, note: "Another name is another tenant." },
+    "tenants[].memoryGiB": quota,
+    "tenants[].cpuCores": quota,
+    "tenants[].pods": quota,
+    "tenants[].storageGiB": quota,
+    "tenants[].domain": inPlace,
+    "tenants[].hostnames": inPlace,
+    "tenants[].group": inPlace,
+    "tenants[].site": { ...inPlace, note: "It applies to new pods. Volumes do not move." },
+    "tenants[].gitlab": inPlace,
+    "tenants[].git.url": prunes,
+    "tenants[].git.branch": prunes,
+    "tenants[].git.path": prunes,
+    "tenants[].git.hostKey": inPlace,
+  },
+  plan: planTenants,
+};

@@ -1,0 +1,89 @@
+import type { EnabledSection } from "../../config/features/feature";
+import { placementOf } from "../../config/planning/placement";
+import type { CoreSettings, Site } from "../../config/schema";
+import { tenantLabel } from "../../config/tenantLabel";
+import { type GitlabGroup, gitlabGroupOf } from "./gitlab";
+import type { Tenants, TenantSettings } from "./schema";
+
+/* What other features need to serve tenants. Their requests stand in `plan.requests.tenants`. */
+
+export { tenantLabel };
+
+/** Selects the namespaces of tenants. */
+export const tenantNamespaces = {
+  matchExpressions: [{ key: tenantLabel, operator: "Exists" }],
+} as const;
+
+/** Annotations of a tenant's namespace, for admission policies. */
+export const tenantAnnotations = {
+  /** The host names of its listeners, with commas between them: `*.alice.example.org,alice.org`. */
+  hostnames: "hybrid.cluster/hostnames",
+  site: "hybrid.cluster/site",
+  storageClass: "hybrid.cluster/storage-class",
+} as const;
+
+/** CEL: an annotation of the tenant's namespace. */
+export const annotationCel = (name: keyof typeof tenantAnnotations): string =>
+  `namespaceObject.metadata.?annotations[?'${tenantAnnotations[name]}'].orValue('')`;
+
+/** CEL: whether an expression is a host name of the tenant. */
+export const isOwnHostnameCel = (hostname: string): string =>
+  `${annotationCel("hostnames")}.split(',').exists(own, own == ${hostname} || ${hostname}.contains('.') && own == '*' + ${hostname}.substring(${hostname}.indexOf('.')))`;
+
+/** A tenant with all defaults. */
+export interface Tenant extends Omit<TenantSettings, "group" | "site" | "gitlab"> {
+  readonly namespace: string;
+  readonly group: string;
+  readonly site: Site;
+  readonly gitlab: GitlabGroup | undefined;
+  /** The host names of its listeners, which accept routes from its namespace only. `listenerFor` names them. */
+  readonly listeners: readonly string[];
+}
+
+export const namespaceOf = (name: string): string => `tenant-${name}`;
+
+export function completeTenants(own: Tenants, core: Pick<CoreSettings, "nodes">): Tenant[] {
+  const { bulkSite } = placementOf(core);
+  return own.map((one) => ({
+    ...one,
+    namespace: namespaceOf(one.name),
+    group: one.group ?? one.name,
+    site: one.site ?? bulkSite,
+    gitlab: one.gitlab === undefined ? undefined : gitlabGroupOf(one.gitlab),
+    listeners: [...(one.domain === undefined ? [] : [`*.${one.domain}`]), ...one.hostnames],
+  }));
+}
+
+/**
+ * The tenants of a stack; none while `hybrid:tenants` is off.
+ *
+ * @param enabled the last argument of `plan`, or `settings.features`
+ */
+export const tenantsOf = (
+  enabled: readonly EnabledSection[] | undefined,
+  core: Pick<CoreSettings, "nodes">,
+): readonly Tenant[] =>
+  completeTenants((enabled?.find(({ key }) => key === "tenants")?.own ?? []) as Tenants, core);
+
+export interface RoleRule {
+  readonly apiGroups: readonly string[];
+  readonly resources: readonly string[];
+  readonly verbs: readonly string[];
+}
+
+export const readVerbs = ["get", "list", "watch"] as const;
+export const writeVerbs = [...readVerbs, "create", "update", "patch", "delete"] as const;
+
+/**
+ * What a feature adds to every tenant. A feature that sends one is created after the namespaces of the tenants.
+ * A tenant can read each Secret of its namespace, and can give its pods any label and any ServiceAccount there.
+ */
+export interface TenantRequest {
+  /** Rules of the role. The feature guards the fields of these kinds by its own admission policy. */
+  readonly rules?: readonly RoleRule[];
+  /** Entries of the ResourceQuota, such as `count/buckets.example.org`. */
+  readonly quota?: Readonly<Record<string, string>>;
+  /** Rules of a CiliumNetworkPolicy for all pods of the namespace. */
+  readonly ingress?: readonly object[];
+  readonly egress?: readonly object[];
+}

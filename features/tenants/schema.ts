@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { dnsName } from "../../config/formats";
+import { gitopsSchema } from "../gitops/schema";
+import { groupName } from "../login/schema";
+
+const { url, branch, path, hostKey } = gitopsSchema.shape;
+
+const tenantSchema = z.strictObject({
+  name: z
+    .string()
+    .regex(
+      /^[a-z]([a-z0-9-]{0,28}[a-z0-9])?$/,
+      "1 to 30 lower-case letters, digits and '-', a letter first",
+    )
+    .describe("The namespace is `tenant-<name>`."),
+  memoryGiB: z
+    .number()
+    .min(0.25)
+    .max(1_024)
+    .describe(
+      "The sum of the memory requests of its containers. Their limits can be twice as high.",
+    ),
+  cpuCores: z
+    .number()
+    .min(0.1)
+    .max(256)
+    .default(1)
+    .describe("The sum of the CPU requests of its containers."),
+  pods: z.int().min(1).max(500).default(20).describe("How many pods it can have."),
+  storageGiB: z
+    .int()
+    .min(0)
+    .max(10_240)
+    .default(20)
+    .describe("The sum of the sizes of its volumes."),
+  domain: dnsName
+    .optional()
+    .describe("It gets all host names directly below this one. Needs a zone of `hybrid:dns`."),
+  hostnames: z
+    .array(dnsName)
+    .default([])
+    .describe("Single host names that it gets, such as the domain itself. They need no zone."),
+  group: groupName
+    .optional()
+    .describe("The group of `hybrid:login` whose members can use kubectl. Default: the name."),
+  site: z
+    .enum(["vps", "home"])
+    .optional()
+    .describe("Where its pods run. Default: `home` if a home node runs workloads, else `vps`."),
+  // `check.ts` checks the form: a message of the schema would print a password in it.
+  gitlab: z
+    .string()
+    .trim()
+    .optional()
+    .describe(
+      "The GitLab group whose pipelines deploy: its URL, or `peers/alice` on gitlab.com. Installs an agent.",
+    ),
+  git: z
+    .strictObject({ url, branch, path, hostKey })
+    .optional()
+    .describe("A repository that Flux applies with the rights of the tenant."),
+});
+
+export const tenantsSchema = z
+  .array(tenantSchema)
+  .describe("Other people on the cluster, each in an isolated namespace (docs/tenants.md).");
+
+export type TenantSettings = z.infer<typeof tenantSchema>;
+export type Tenants = readonly TenantSettings[];
