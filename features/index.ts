@@ -1,4 +1,5 @@
 import type { Features } from "../config/features/feature";
+import { admission } from "./admission";
 import { gitops } from "./gitops";
 import { harbor } from "./harbor";
 import { hubble } from "./hubble";
@@ -10,6 +11,7 @@ import { tenants } from "./tenants";
 
 /** Every optional feature, by the name of its folder and of its section in the stack file. */
 export const features: Features = {
+  admission,
   gitops,
   hubble,
   postgres,

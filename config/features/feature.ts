@@ -31,7 +31,10 @@ export interface Privileges {
 }
 
 /** The validated section of an enabled feature. */
-export type EnabledSection = Pick<PlannedFeature, "key" | "own">;
+export type EnabledSection = Pick<PlannedFeature, "key" | "own"> & {
+  /** Only for a feature with `readsPlans`. */
+  readonly plan?: Plan;
+};
 
 /** One optional capability. `Own` is its section of the stack file. */
 export interface Feature<Own = unknown> {
@@ -51,6 +54,8 @@ export interface Feature<Own = unknown> {
   implies?(written: unknown): readonly Feature[];
   /** Features that send it a request are created after it, so its `sharedSecrets` can be in their namespaces. */
   readonly precedesRequesters?: true;
+  /** It plans once more after all others, and then finds their plans in `enabled`. */
+  readonly readsPlans?: true;
   readonly secrets?: readonly FeatureSecret<Own>[];
   /** Optional keys of each entry of `hybrid:apps`. An application that sets one enables the feature. */
   readonly appKeys?: z.ZodRawShape;

@@ -83,5 +83,11 @@ export function plansOf(
       ...(appExtensions.length > 0 && { appExtensions }),
     };
   });
-  return inOrder(planned);
+  return inOrder(
+    planned.map((one) => {
+      const feature = features[one.key];
+      if (feature?.readsPlans === undefined) return one;
+      return { ...one, plan: feature.plan(one.own, core, one.received ?? [], planned) };
+    }),
+  );
 }

@@ -1,0 +1,91 @@
+import type { PlannedObject } from "../../config/features/plan";
+
+/** Resources of one API group, in every version. */
+export interface Resources {
+  /** "" is the core group. */
+  readonly group: string;
+  /** Plural names. A subresource, such as `pods/ephemeralcontainers`, matches only if it is listed. */
+  readonly resources: readonly string[];
+}
+
+/** A condition under which the API server refuses a request. */
+export interface Refusal {
+  /** CEL. */
+  readonly when: string;
+  /** CEL for `<what is wrong>. Fix: <change>`, on one line. `cel()` quotes a fixed text. */
+  readonly message: string;
+}
+
+/** A ValidatingAdmissionPolicy. */
+export interface AdmissionPolicy {
+  /** Of the policy and of its binding. */
+  readonly name: string;
+  readonly resources: readonly Resources[];
+  /** Default: CREATE and UPDATE. */
+  readonly operations?: readonly ("CREATE" | "UPDATE" | "DELETE" | "CONNECT")[];
+  /** A label selector. Default: all namespaces. */
+  readonly namespaceSelector?: object;
+  /** CEL by name. The policy ignores a request unless all hold. They cannot read variables or `namespaceObject`. */
+  readonly conditions?: Readonly<Record<string, string>>;
+  /** CEL by name. A variable can read those before it. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** An error in an expression admits the request. Default: it refuses it. */
+  readonly failsOpen?: true;
+  /** The API server reports the first that holds. */
+  readonly refusals: readonly Refusal[];
+}
+
+type Literal = string | number | boolean | readonly Literal[] | { readonly [key: string]: Literal };
+
+/** A value as a CEL literal. The elements of a list, and the values of a map, must have one type. */
+export const cel = (value: Literal): string => JSON.stringify(value);
+
+const oneLine = (expression: string): string => expression.replaceAll(/\s*\n\s*/g, " ");
+
+const named = (expressions: Readonly<Record<string, string>>): readonly object[] =>
+  Object.entries(expressions).map(([name, text]) => ({ name, expression: oneLine(text) }));
+
+/** The policy, and the binding that enforces it. */
+export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject[] {
+  const {
+    name,
+    operations = ["CREATE", "UPDATE"],
+    namespaceSelector,
+    conditions,
+    variables,
+  } = policy;
+  const apiVersion = "admissionregistration.k8s.io/v1";
+  // Kubernetes exempts admission policies from admission. Flux neither applies nor prunes an object with this.
+  const metadata = { name, annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } };
+  const resourceRules = policy.resources.map(({ group, resources }) => ({
+    apiGroups: [group],
+    apiVersions: ["*"],
+    resources,
+    operations,
+  }));
+  return [
+    {
+      apiVersion,
+      kind: "ValidatingAdmissionPolicy",
+      metadata,
+      spec: {
+        failurePolicy: policy.failsOpen ? "Ignore" : "Fail",
+        matchConstraints: { resourceRules, ...(namespaceSelector && { namespaceSelector }) },
+        ...(conditions && { matchConditions: named(conditions) }),
+        ...(variables && { variables: named(variables) }),
+        validations: policy.refusals.map(({ when, message }) => ({
+          expression: `!(${oneLine(when)})`,
+          messageExpression: oneLine(message),
+          // Flux takes `Invalid` for a change of an immutable field.
+          reason: "Forbidden",
+        })),
+      },
+    },
+    {
+      apiVersion,
+      kind: "ValidatingAdmissionPolicyBinding",
+      metadata,
+      spec: { policyName: name, validationActions: ["Deny"] },
+    },
+  ];
+}

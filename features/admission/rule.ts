@@ -1,0 +1,119 @@
+import type { PlannedObject } from "../../config/features/plan";
+import { tenantLabel } from "../../config/tenantLabel";
+import { admissionPolicy, cel, type Resources } from "./policy";
+import { containersOf, isNotFromKubernetes, podTemplateOf } from "./workloads";
+
+/** The annotation `exempt.hybrid.cluster/<rule>` exempts an object, or a namespace. Its value is the reason. */
+export const exemptionPrefix = "exempt.hybrid.cluster/";
+/** As for an exemption of the pack. */
+const shortestReason = 10;
+
+/** CEL for an object, before or after a request. The parts of a pod are empty for other kinds than workloads. */
+export interface Parts {
+  readonly object: string;
+  readonly spec: string;
+  readonly template: string;
+  readonly pod: string;
+  readonly containers: string;
+}
+
+/** A rule that one object can decide. */
+export interface Rule {
+  readonly name: string;
+  readonly resources: readonly Resources[];
+  /** CEL for a list of strings: what is wrong with an object. It never contains a credential. */
+  findings(parts: Parts): string;
+  readonly fix: string;
+  /** Namespaces of the platform in which it applies too, because the owner's objects are there. */
+  readonly alsoIn?: readonly string[];
+  /** It admits an object that exceeds the API server's cost limit for CEL. */
+  readonly failsOpen?: true;
+}
+
+/** CEL for a list with one finding, or with none. */
+export const finding = (when: string, text: string): string => `(${when} ? [${text}] : [])`;
+
+/** CEL: the field manager of a request. A client chooses it, so it proves nothing by itself. */
+const manager = "dyn(request).?options.?fieldManager.orValue('')";
+
+/** A condition: the request is not from the Pulumi program, whose objects the pack has checked. */
+export const isNotFromProgram = `!('system:masters' in request.userInfo.?groups.orValue([]) && ${manager} != ''
+  && (${manager}.startsWith('pulumi-')
+    || ${manager} == object.metadata.?annotations[?'pulumi.com/patchFieldManager'].orValue('')))`;
+
+/** CEL: an operator has derived the object from another one. */
+export const hasController =
+  "object.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false))";
+
+/** CEL: the user may create such objects in all namespaces, as the owner and operators may, and no tenant. */
+export const hasClusterRights =
+  "authorizer.group(request.resource.group).resource(request.resource.resource).check('create').allowed()";
+
+/** The variables for one state of the object, and their names. */
+function partsOf(source: string, prefix: string): readonly [Parts, Record<string, string>] {
+  const parts = {
+    object: `dyn(${source})`,
+    spec: `variables.${prefix}Spec`,
+    template: `variables.${prefix}Template`,
+    pod: `variables.${prefix}Pod`,
+    containers: `variables.${prefix}Containers`,
+  };
+  return [
+    parts,
+    {
+      [`${prefix}Spec`]: `dyn(${parts.object}.?spec.orValue({}))`,
+      [`${prefix}Template`]: podTemplateOf(source),
+      [`${prefix}Pod`]: `dyn(${parts.template}.?spec.orValue({}))`,
+      [`${prefix}Containers`]: containersOf(parts.pod),
+    },
+  ];
+}
+
+/** The policy of a rule. It refuses only what a request adds, so an older object can still be changed. */
+export function policyOf(rule: Rule, platform: readonly string[]): readonly PlannedObject[] {
+  const key = `${exemptionPrefix}${rule.name}`;
+  const reasonOf = (object: string): string =>
+    `(${object} == null ? '' : ${object}.metadata.?annotations[?${cel(key)}].orValue(''))`;
+  const hasReason = (object: string): string =>
+    `${reasonOf(object)}.trim().size() >= ${shortestReason}`;
+  const [after, variablesAfter] = partsOf("object", "new");
+  const [before, variablesBefore] = partsOf("oldObject", "old");
+  const skipped = platform.filter((name) => !rule.alsoIn?.includes(name));
+  const exempt = ` To accept it, give the object or its namespace the annotation ${key} with a reason of at least ${shortestReason} characters.`;
+  return admissionPolicy({
+    name: `hybrid-${rule.name}`,
+    resources: rule.resources,
+    namespaceSelector: {
+      matchExpressions: [
+        { key: "kubernetes.io/metadata.name", operator: "NotIn", values: skipped },
+      ],
+    },
+    ...(rule.failsOpen && { failsOpen: true }),
+    conditions: { "not-kubernetes": isNotFromKubernetes, "not-program": isNotFromProgram },
+    variables: {
+      ...variablesAfter,
+      ...variablesBefore,
+      isTenant: `namespaceObject != null && ${cel(tenantLabel)} in namespaceObject.metadata.?labels.orValue({})
+        && !${hasClusterRights}`,
+      isExempt: `${hasReason("namespaceObject")}
+        || (${hasReason("object")} || ${hasController}) && !variables.isTenant`,
+      found: rule.findings(after),
+      known: `oldObject == null ? [] : ${rule.findings(before)}`,
+      added: "variables.found.filter(one, !(one in variables.known))",
+    },
+    refusals: [
+      {
+        when: `!(${reasonOf("object")} in ['', ${reasonOf("oldObject")}]) && variables.isTenant`,
+        message: cel(
+          `metadata.annotations: only the owner of the cluster can set ${key}. Fix: remove it, or ask the owner.`,
+        ),
+      },
+      {
+        when: "variables.added.size() > 0 && !variables.isExempt",
+        // The API server drops a message of more than 5 KiB.
+        message: `variables.added.transformList(index, one, index < 10, one).join(', ') + ${cel(`. Fix: ${rule.fix}`)}
+          + (variables.isTenant ? '' : ${cel(exempt)})`,
+      },
+    ],
+  });
+}

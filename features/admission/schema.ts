@@ -1,0 +1,15 @@
+import { z } from "zod";
+
+const labelKey =
+  /^((?=[^/]{1,253}\/)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$/;
+
+export const admissionSchema = z
+  .strictObject({
+    requiredLabels: z
+      .array(z.string().trim().regex(labelKey, "the key of a label, such as 'owner'"))
+      .default([])
+      .describe("Labels that each new pod and pod template must have."),
+  })
+  .describe("The API server enforces the policy pack (docs/admission.md).");
+
+export type Admission = z.infer<typeof admissionSchema>;
