@@ -28,7 +28,8 @@ export function replaceAddresses(
 ): string {
   return text.replaceAll(addressPattern, (whole, ...groups: (string | undefined)[]) => {
     const [scheme, , key, driver, host = "", port] = groups;
-    const service = services.find(({ aliases }) => aliases.includes(host));
+    const name = host.toLowerCase().replace(/\.$/, "");
+    const service = services.find(({ aliases }) => aliases.includes(name));
     const isWhole = whole === text && hostVariable.test(variable);
     if (service === undefined || !(isWhole || (scheme ?? key ?? driver ?? port))) return whole;
     const start = whole.slice(0, -[host, port].filter(Boolean).join(":").length);

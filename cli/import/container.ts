@@ -25,8 +25,11 @@ export function seconds(value: unknown): number {
   );
 }
 
+/** A tag that is an unset variable counts as none. */
+export const writtenImage = (image: string): string => withoutUnset(image).replace(/:$/, "");
+
 function imageOf(draft: Draft, service: Service): string {
-  const image = withoutUnset(service.image).replace(/:$/, "");
+  const image = writtenImage(service.image);
   for (const name of unsetIn(service.image)) {
     draft.note(service, "image", `${name} has no value. Set it in .env`);
   }

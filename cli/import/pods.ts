@@ -1,5 +1,5 @@
 import { textOrEmpty } from "../../config/values";
-import { addressesIn } from "./addresses";
+import { type Address, addressesIn } from "./addresses";
 import type { ImageFacts } from "./registry";
 import { isCache, isPostgres, mayBeHttp, usualPortOf } from "./roles";
 import { asList, type Mount, type Service } from "./service";
@@ -75,9 +75,13 @@ const sharesVolume = (one: Service, other: Service): boolean =>
 const waitsForEnd = ({ dependsOn }: Service, { name }: Service): boolean =>
   dependsOn.get(name) === "service_completed_successfully";
 
-function calleesOf(caller: Service, services: readonly Service[]): readonly Service[] {
+function calleesOf(
+  caller: Service,
+  addresses: readonly Address[],
+  services: readonly Service[],
+): readonly Service[] {
   const links = asList(caller.written["links"]).map((link) => textOrEmpty(link).split(":")[0]);
-  const named = new Set(addressesIn(caller, services).map(({ service }) => service));
+  const named = new Set(addresses.map(({ service }) => service));
   return services.filter(
     (other) => named.has(other) || caller.dependsOn.has(other.name) || links.includes(other.name),
   );
@@ -138,8 +142,10 @@ export function podsOf(
   services: readonly Service[],
   { project, domain, images }: PodOptions,
 ): readonly Pod[] {
-  const callees = new Map(services.map((service) => [service, calleesOf(service, services)]));
   const addresses = new Map(services.map((service) => [service, addressesIn(service, services)]));
+  const callees = new Map(
+    [...addresses].map(([service, named]) => [service, calleesOf(service, named, services)]),
+  );
   const taken = new Set<string>();
   return groupsOf(services, callees).map((group) => {
     const hasUser = group.some((service) => !isPostgres(service) && !isCache(service));

@@ -6,12 +6,12 @@ import { formatValue } from "../../config/problem";
 import type { Invocation } from "../commandLine/definition";
 import { exitCodes, UsageError } from "../commandLine/exitCodes";
 import { isFile, readComposeFile } from "./composeFile";
+import { writtenImage } from "./container";
 import { printed } from "./print";
 import { type ImageFacts, inspectImage } from "./registry";
 import { isCache, isPostgres, omissionOf } from "./roles";
 import { type Service, serviceOf } from "./service";
 import { translate } from "./translate";
-import { withoutUnset } from "./variables";
 
 interface Options {
   readonly domain: string | undefined;
@@ -40,7 +40,7 @@ async function inspect(
   const failures = await Promise.all(
     names.map(async (image) => {
       try {
-        images.set(image, await inspectImage(withoutUnset(image).replace(/:$/, "")));
+        images.set(image, await inspectImage(writtenImage(image)));
         return [];
       } catch (error) {
         const reason = messageOf(error).replace(/.*(fetch failed|timeout).*/, "it is unreachable");

@@ -52,7 +52,7 @@ export class Secrets {
   private readonly byPod = new Map<Pod, Map<string, Secret>>();
   /** The variable of each shared password in each application. The first application owns it. */
   private readonly shared = new Map<string, Map<Pod, string>>();
-  private readonly passwords: ReadonlySet<string>;
+  private readonly passwords = new Set<string>();
   private readonly configKeys = new Set<string>();
   /** Passwords that are long enough to be recognized in any text, the longest first. */
   private readonly distinctive: readonly string[];
@@ -61,9 +61,9 @@ export class Secrets {
   public constructor(pods: readonly Pod[], variables: ReadonlyMap<string, string>) {
     const services = pods.flatMap(programsOf);
     const all = services.flatMap((service) => [...passwordsOf(service)]);
-    this.passwords = new Set(all);
     for (const value of all) {
-      if (all.indexOf(value) !== all.lastIndexOf(value)) this.shared.set(value, new Map());
+      if (this.passwords.has(value)) this.shared.set(value, new Map());
+      this.passwords.add(value);
     }
     const entries = [...variables, ...services.flatMap(({ env }) => [...env])];
     const valuesOf = (areSecret: boolean): readonly string[] =>
@@ -90,8 +90,7 @@ export class Secrets {
     const holders = value === undefined ? undefined : this.shared.get(value);
     const known = holders?.get(pod);
     if (known !== undefined) return known;
-    const secrets = new Map(this.of(pod));
-    const name = takeName(wanted, new Set(secrets.keys()), "_");
+    const name = this.freeName(pod, wanted);
     const [owner] = holders ?? [];
     const isGenerated =
       value !== undefined &&
@@ -102,17 +101,15 @@ export class Secrets {
       isGenerated
         ? { generate: length }
         : { config: takeName(configKeyOf(pod.name, name), this.configKeys, "") };
-    secrets.set(name, owner === undefined ? own() : { app: owner[0].name, secret: owner[1] });
-    this.byPod.set(pod, secrets);
+    this.store(pod, name, owner === undefined ? own() : { app: owner[0].name, secret: owner[1] });
     holders?.set(pod, name);
     return name;
   }
 
   /** Adds an entry of the compose file's `secrets`, which only the owner has. All applications get one value. */
   public addFile(pod: Pod, source: string, wanted: string): string {
-    const name = this.add(pod, wanted, undefined);
-    const config = configKeyOf("compose", source);
-    this.byPod.get(pod)?.set(name, { config });
+    const name = this.freeName(pod, wanted);
+    this.store(pod, name, { config: configKeyOf("compose", source) });
     return name;
   }
 
@@ -133,5 +130,13 @@ export class Secrets {
       (result, value) => result.replaceAll(value, reference),
       withFlags,
     );
+  }
+
+  private freeName(pod: Pod, wanted: string): string {
+    return takeName(wanted, new Set(this.of(pod).keys()), "_");
+  }
+
+  private store(pod: Pod, name: string, secret: Secret): void {
+    this.byPod.set(pod, (this.byPod.get(pod) ?? new Map<string, Secret>()).set(name, secret));
   }
 }

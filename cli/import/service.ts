@@ -130,7 +130,7 @@ export function serviceOf(compose: ComposeFile, name: string, written: Entries):
   }));
   return {
     name,
-    aliases: [...new Set(aliases.map(textOrEmpty).filter(Boolean))],
+    aliases: [...new Set(aliases.map((one) => textOrEmpty(one).toLowerCase()).filter(Boolean))],
     written,
     image: textOrEmpty(written["image"]).trim(),
     env: new Map([...fromFiles, ...textsOf(written["environment"], compose)]),

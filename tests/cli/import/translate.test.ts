@@ -249,3 +249,13 @@ it.each([
 ])("refuses an invalid file (%#)", async (text, message) => {
   await expect(imported({ "compose.yaml": text })).rejects.toThrow(message);
 });
+
+it("finds a service in another letter case, and with a final dot", async () => {
+  const { apps } = await imported({
+    "compose.yaml": `services:
+  site: { image: "me/site:1", environment: { A_URL: "http://SEARCH:8080", B_URL: "http://search.:8080" } }
+  Search: { image: "me/search:1", ports: [8080] }`,
+  });
+  const url = expect.stringMatching(/^http:\/\/search\.search/) as string;
+  expect(apps[0]).toMatchObject({ calls: ["search"], env: { A_URL: url, B_URL: url } });
+});
