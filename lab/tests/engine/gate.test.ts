@@ -96,14 +96,13 @@ it("changes the control planes one by one, then the workers", async () => {
 });
 
 it("stops at a control plane that a change breaks, and prints the command that repairs it", async () => {
-  const breakSecond = async (): Promise<void> => {
-    while (changed().includes(second)) await sleep(20);
-    new Outages(lab.world).begin(outage(second));
-  };
-  const [broken] = await Promise.all([
-    up(false, { timeoutSeconds: 15, settleSeconds: 6 }),
-    breakSecond(),
-  ]);
+  const running = up(false, { timeoutSeconds: 15, settleSeconds: 6 });
+  while (changed().includes(second)) {
+    // A run that has ended reaches the node no more.
+    expect(await Promise.race([running, sleep(20)])).toBeUndefined();
+  }
+  new Outages(lab.world).begin(outage(second));
+  const broken = await running;
   expect(broken.code).not.toBe(0);
   expect(broken.output).toContain(`${second}: control planes not ready (after-change)`);
   expect(changed()).toContain(third);
