@@ -84,12 +84,15 @@ export function placeholderProblems(
   // The free-form values can be passwords or the sample texts of a program.
   const {
     apps = [],
+    features = [],
     helmValues: _values,
     talosPatches: _patches,
     policy: _policy,
     ...rest
   } = settings;
-  const uses = usesIn({ ...rest, apps: apps.map((app) => ({ hostname: app?.hostname })) }, []);
+  const sections = Object.fromEntries(features.map((one) => [String(one?.key), one?.own]));
+  const hostnames = apps.map((app) => ({ hostname: app?.hostname }));
+  const uses = usesIn({ ...rest, ...sections, apps: hostnames }, []);
   const cidrs = settings.network?.adminCidrs ?? [];
   const admin = adminPlaceholders(cidrs);
   const [lockouts, others] = cidrs.some(givesAccess)

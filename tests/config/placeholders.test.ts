@@ -1,5 +1,7 @@
 import { placeholderProblems } from "../../config/checks/placeholders";
 import { settingsSchema } from "../../config/schema";
+import { validate } from "../../config/validate";
+import { features } from "../../features";
 import { merged, settingsInput } from "../support/settings";
 
 const own: unknown = JSON.parse(
@@ -39,6 +41,12 @@ it("a new cluster refuses an example domain where it cannot work, and warns once
     "error appBackups.endpoint",
     "warning apps[0].hostname[0]",
   ]);
+});
+
+it("names the section of a feature as the stack file does", () => {
+  const telemetry = { endpoint: "https://otel.example.org:4318" };
+  const { settings = {} } = validate({ ...(own as object), telemetry }, features);
+  expect(placeholderProblems(settings).map(({ path }) => path)).toEqual(["telemetry.endpoint"]);
 });
 
 it("a running cluster gets warnings for what it has run with", () => {
