@@ -3,6 +3,7 @@ import type { Plan, PlannedObject } from "../../config/features/plan";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { loginOf, type LoginRequest } from "../login/requests";
+import { monitored } from "../monitoring/requests";
 import { harborChart, namespace } from "./chart";
 import { mirrorLabels, mirrorName, mirrorObjects, mirrorPort, mirrors, mirrorSize } from "./mirror";
 import type { Harbor } from "./schema";
@@ -80,7 +81,11 @@ export function planHarbor(
         size: { requestMiB: 2 * requestMiB, limitMiB: 2 * limitMiB },
       },
     ],
-    requests: { postgres: [databaseAt(site)], login: [loginRequest] },
+    requests: {
+      postgres: [databaseAt(site)],
+      login: [loginRequest],
+      ...monitored({ hostnames: [hostname] }, enabled),
+    },
     followsBulkSite: own.site === undefined,
     fixedSettings: [
       { path: "site", value: site, ...refusals.site },

@@ -2,6 +2,7 @@ import type { Feature } from "../../config/features/feature";
 import type { PlannedObject } from "../../config/features/plan";
 import { placementOf } from "../../config/planning/placement";
 import { type LoginRequest, loginOf, proxyPodsOf } from "../login/requests";
+import { monitored } from "../monitoring/requests";
 import { certificates, namespace, serverSecret } from "./certificates";
 import type { Hubble } from "./schema";
 import { labelsOf, page, pageName, pods, ports, relay, relayName, servicePort } from "./workloads";
@@ -75,7 +76,10 @@ export const planHubble: Feature<Hubble>["plan"] = ({ hostname }, core, _, enabl
     ],
     objects: [...relay(bulkSite), ...page(bulkSite)],
     pods,
-    ...(proxy && { requests: { login: [proxy] }, outputs: { url: `https://${proxy.hostname}` } }),
+    ...(proxy && {
+      requests: { login: [proxy], ...monitored({ hostnames: [proxy.hostname] }, enabled) },
+      outputs: { url: `https://${proxy.hostname}` },
+    }),
     summary: [
       proxy
         ? `https://${proxy.hostname}, for the group ${login?.adminGroup ?? ""}`

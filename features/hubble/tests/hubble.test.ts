@@ -95,3 +95,10 @@ it("gives agents and relay the Secrets of cert-manager, from one authority", () 
   );
   expect(issuers).toEqual(["hubble-authority", "hubble-authority"]);
 });
+
+it("is probed by the monitoring, like the host name of Harbor", () => {
+  const harbor = { hostname: "registry.example.org" };
+  const { of } = stack({ hubble: { hostname }, login, harbor, monitoring: {} });
+  const files = of("ConfigMap").map((one) => textAt(one, "data", "prometheus.yaml"));
+  for (const name of [hostname, harbor.hostname]) expect(files.join("")).toContain(`- ${name}`);
+});
