@@ -43,6 +43,7 @@ export const bazarr: ReadyMade = {
   firstLogin: {
     user: "admin",
     secret: "ADMIN_PASSWORD",
+    isReplacedByLogin: true,
     note: "Choose languages and providers under Settings.",
   },
   settings: (facts) => {

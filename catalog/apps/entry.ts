@@ -113,6 +113,8 @@ export interface ReadyMade {
     readonly secret?: string;
     /** Path of the login page. Default: `/`. */
     readonly path?: string;
+    /** Whether the login of the entry switches this password off. */
+    readonly isReplacedByLogin?: boolean;
     /** The next step, as a sentence. `<name>` stands for the name of the application. */
     readonly note?: string;
   };

@@ -49,7 +49,7 @@ export const nut: ReadyMade = {
   login: "proxy",
   // In PeaNUT 6.0, its own login does not cover all requests of its pages.
   openToStrangers: "switch off the UPS",
-  firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
+  firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", isReplacedByLogin: true },
   example: { env: { UPS_ADDRESS: "192.168.1.5" } },
   missing: (facts) =>
     hasDevice(facts) || facts.files.includes(upsFile) || facts.variables.includes("UPS_ADDRESS")

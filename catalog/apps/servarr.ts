@@ -15,7 +15,7 @@ type Servarr = "radarr" | "sonarr" | "prowlarr";
 
 export const servarrLogin = {
   login: "proxy",
-  firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
+  firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", isReplacedByLogin: true },
 } as const satisfies Partial<ReadyMade>;
 
 /**

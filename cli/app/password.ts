@@ -1,7 +1,8 @@
 import { type Connection, isNotFound } from "../../components/kubernetes/connection";
+import type { PlannedAccount } from "../../config/features/plan";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { completeAppIn } from "../../config/planning/apps";
-import { entryOf } from "../../config/planning/readyMadeSettings";
+import { entryOf, factsOf } from "../../config/planning/readyMadeSettings";
 import { formatValue } from "../../config/problem";
 import type { Settings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
@@ -20,20 +21,34 @@ export interface FirstLogin {
 
 type Cluster = Pick<Connection, "ask">;
 
+const deployed = (
+  cluster: Cluster,
+  api: string,
+  namespace: string,
+  object: string,
+): Promise<Json> =>
+  cluster
+    .ask({ method: "GET", path: `/${api}/v1/namespaces/${namespace}/${object}` })
+    .catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+      throw new Error(`${namespace}: expected ${object} in the cluster, got none. Fix: hybrid up`);
+    });
+
+async function secretValue(
+  cluster: Cluster,
+  { namespace, name, key }: PlannedAccount["secret"],
+): Promise<string> {
+  const secret = await deployed(cluster, "api", namespace, `secrets/${name}`);
+  return Buffer.from(textAt(secret, "data", key), "base64").toString();
+}
+
 /** The value of a variable in the main container; undefined if it has none. */
 async function deployedValue(
   cluster: Cluster,
   app: string,
   variable: string,
 ): Promise<string | undefined> {
-  const get = (api: string, object: string): Promise<Json> =>
-    cluster
-      .ask({ method: "GET", path: `/${api}/v1/namespaces/${app}/${object}` })
-      .catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-        throw new Error(`${app}: expected ${object} in the cluster, got none. Fix: hybrid up`);
-      });
-  const deployment = await get("apis/apps", `deployments/${app}`);
+  const deployment = await deployed(cluster, "apis/apps", app, `deployments/${app}`);
   const containers = objectsAt(deployment, "spec", "template", "spec", "containers");
   const found = objectsAt(
     containers.find(({ name }) => name === app),
@@ -42,37 +57,51 @@ async function deployedValue(
   if (found === undefined) return undefined;
   const reference = (key: string): string => textAt(found, "valueFrom", "secretKeyRef", key);
   if (reference("name") === "") return textAt(found, "value");
-  const secret = await get("api", `secrets/${reference("name")}`);
-  return Buffer.from(textAt(secret, "data", reference("key")), "base64").toString();
+  return secretValue(cluster, { namespace: app, name: reference("name"), key: reference("key") });
 }
 
-function entryNamed({ apps }: Settings, name: string): Settings["apps"][number] {
-  const entry = apps.find((app) => app.name === name);
-  if (entry !== undefined) return entry;
-  const names = apps.map((app) => app.name).join(", ");
+type AppEntry = Settings["apps"][number];
+
+/** An entry of `hybrid:apps`, or else the account of a feature. */
+function targetNamed(
+  { apps, features: enabled = [] }: Settings,
+  name: string,
+): AppEntry | PlannedAccount {
+  const ofFeatures = enabled.filter(({ plan }) => plan.firstLogin !== undefined);
+  const target =
+    apps.find((app) => app.name === name) ??
+    ofFeatures.find(({ key }) => key === name)?.plan.firstLogin;
+  if (target !== undefined) return target;
+  const names = [...apps.map((app) => app.name), ...ofFeatures.map(({ key }) => key)].join(", ");
   const fix = names === "" ? "add the application to hybrid:apps" : `choose from ${names}`;
   throw new Error(`<app>: expected a name in hybrid:apps, got ${formatValue(name)}. Fix: ${fix}`);
 }
 
-export async function firstLoginOf(
+async function firstLoginOfApp(
   settings: Settings,
-  name: string,
+  entry: AppEntry,
   cluster: Cluster,
 ): Promise<FirstLogin> {
-  const entry = entryNamed(settings, name);
+  const { name } = entry;
   const {
     hostnames: [hostname],
     port,
   } = completeAppIn(settings, entry);
-  const { user, secret, path = "/", note } = entryOf(entry)?.firstLogin ?? {};
-  const password = secret === undefined ? undefined : await deployedValue(cluster, name, secret);
-  const hasLogin = password !== undefined || (secret === undefined && note !== undefined);
+  const { user, secret, path = "/", note, isReplacedByLogin } = entryOf(entry)?.firstLogin ?? {};
+  const isByLogin = isReplacedByLogin === true && factsOf(entry, settings).login;
+  const password =
+    secret === undefined || isByLogin ? undefined : await deployedValue(cluster, name, secret);
+  const hasLogin =
+    isByLogin || password !== undefined || (secret === undefined && note !== undefined);
   const notes = [
     ...(hostname === undefined && port !== undefined
       ? [
           `It has no host name. Reach it with: kubectl -n ${name} port-forward deployment/${name} 8080:${port}`,
         ]
       : []),
+    isByLogin
+      ? "It has no password of its own: log in with your account of hybrid:login."
+      : undefined,
     hasLogin
       ? note?.replaceAll("<name>", name)
       : "The cluster has created no account in it: see docs/ready-made.md.",
@@ -85,11 +114,22 @@ export async function firstLoginOf(
   };
 }
 
+export async function firstLoginOf(
+  settings: Settings,
+  name: string,
+  cluster: Cluster,
+): Promise<FirstLogin> {
+  const target = targetNamed(settings, name);
+  if (!("secret" in target)) return firstLoginOfApp(settings, target, cluster);
+  const { secret, ...account } = target;
+  return { ...account, password: await secretValue(cluster, secret) };
+}
+
 export function run(
   invocation: AppInvocation<{ readonly json: boolean }> & Pick<Invocation, "directory" | "stack">,
 ): Promise<number> {
   const settings = loadSettings(invocation.directory, invocation.stack, features);
-  entryNamed(settings, invocation.args[0] ?? "");
+  targetNamed(settings, invocation.args[0] ?? "");
   return withApplication(invocation, async ({ name, connection }) => {
     const login = await firstLoginOf(settings, name, connection);
     const { note = "", ...values } = login;

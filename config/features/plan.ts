@@ -100,6 +100,14 @@ export interface PlannedRoute {
   readonly removedHeaders?: readonly string[];
 }
 
+/** The administrator's account in the web interface of a feature. */
+export interface PlannedAccount {
+  readonly address: string;
+  readonly user: string;
+  /** Has the first password. */
+  readonly secret: { readonly namespace: string; readonly name: string; readonly key: string };
+}
+
 /** Everything that an enabled feature adds to a cluster, as data. */
 export interface Plan {
   /** Created first. No application can have one of these names. */
@@ -145,6 +153,8 @@ export interface Plan {
    * effect while its provider is off. List a provider in `needs` to require it, or to switch an implied one on.
    */
   readonly requests?: Readonly<Record<string, readonly unknown[]>>;
+  /** For `hybrid app password <key of the feature>`. */
+  readonly firstLogin?: PlannedAccount;
   /** Lines for the summary of a preview. */
   readonly summary?: readonly string[];
 }

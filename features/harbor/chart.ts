@@ -5,6 +5,7 @@ export const namespace = "harbor";
 
 /** The generated secrets. The chart's defaults are public. */
 export const secretName = "harbor-generated";
+export const adminPasswordKey = "HARBOR_ADMIN_PASSWORD";
 
 /** The roots of a login provider with a private certificate. */
 export const rootsSecret = "harbor-roots";

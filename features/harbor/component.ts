@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
 import { loginOf } from "../login/requests";
-import { namespace, rootsSecret, secretName } from "./chart";
+import { adminPasswordKey, namespace, rootsSecret, secretName } from "./chart";
 import { client } from "./plan";
 import type { Harbor } from "./schema";
 
@@ -35,7 +35,7 @@ const component: FeatureComponent<Harbor> = ({ name, settings, seed, opts }) => 
   );
   const adminPassword = derived("admin", 32);
   const generated = secret(secretName, {
-    HARBOR_ADMIN_PASSWORD: adminPassword,
+    [adminPasswordKey]: adminPassword,
     // Harbor requires this length.
     secretKey: derived("encryption", 16),
     secret: derived("core", 16),

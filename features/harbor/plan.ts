@@ -4,7 +4,7 @@ import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { loginOf, type LoginRequest } from "../login/requests";
 import { monitored } from "../monitoring/requests";
-import { harborChart, namespace } from "./chart";
+import { adminPasswordKey, harborChart, namespace, secretName } from "./chart";
 import { mirrorLabels, mirrorName, mirrorObjects, mirrorPort, mirrors, mirrorSize } from "./mirror";
 import type { Harbor } from "./schema";
 import { databaseAt, harborValues } from "./values";
@@ -92,7 +92,12 @@ export function planHarbor(
       { path: "sizeGiB", value: sizeGiB, reason: refusals.sizeGiB.reason, steps, mayGrow: true },
     ],
     outputs: { url },
-    summary: [`${url}; the password of admin: pulumi stack output harbor --show-secrets`],
+    firstLogin: {
+      address: url,
+      user: "admin",
+      secret: { namespace, name: secretName, key: adminPasswordKey },
+    },
+    summary: [`${url}; the password of admin: hybrid app password harbor`],
     kept: "Harbor's images and database stay. The nodes pull from the upstreams.",
   };
 }

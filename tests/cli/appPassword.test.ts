@@ -9,7 +9,7 @@ const fromSecret = {
 };
 
 /** The result for the entry `git`, whose main container has these variables. */
-function loginWith(own: object, env: readonly Json[], name = "git") {
+function loginWith(own: object, env: readonly Json[], name = "git", sections: object = {}) {
   const containers = [
     { name: "other", env: [{ name: "ADMIN_PASSWORD", value: "other" }] },
     { name: "git", env },
@@ -19,8 +19,14 @@ function loginWith(own: object, env: readonly Json[], name = "git") {
       spec: { template: { spec: { containers } } },
     },
     "/api/v1/namespaces/git/secrets/git": { data: { admin: btoa("first") } },
+    "/api/v1/namespaces/harbor/secrets/harbor-generated": {
+      data: { HARBOR_ADMIN_PASSWORD: btoa("second") },
+    },
   };
-  const settings = settingsWith(features, { apps: [{ name: "git", use: "gitea", ...own }] });
+  const settings = settingsWith(features, {
+    ...sections,
+    apps: [{ name: "git", use: "gitea", ...own }],
+  });
   return firstLoginOf(settings, name, { ask: ({ path }) => Promise.resolve(objects[path] ?? {}) });
 }
 
@@ -36,6 +42,28 @@ it("names no user and no password for an application without an account, and the
   expect(await loginWith({ database: false }, [])).toEqual({
     address: "http://localhost:8080/user/login",
     note: expect.stringMatching(/port-forward deployment\/git 8080:3000\n.*no account/) as string,
+  });
+});
+
+it("prints no password that the login replaces", async () => {
+  const nut = { use: "nut", hostname: "ups.example.org", env: { UPS_ADDRESS: "192.168.1.5" } };
+  const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
+  expect(await loginWith(nut, [fromSecret], "git", { login })).toEqual({
+    address: "https://ups.example.org/",
+    note: expect.stringContaining("no password of its own") as string,
+  });
+  const { hostname: _, ...withoutLogin } = nut;
+  expect(await loginWith(withoutLogin, [fromSecret], "git", { login })).toMatchObject({
+    password: "first",
+  });
+});
+
+it("reads the password of Harbor", async () => {
+  const harbor = { hostname: "harbor.example.org" };
+  expect(await loginWith({}, [], "harbor", { harbor })).toEqual({
+    address: "https://harbor.example.org",
+    user: "admin",
+    password: "second",
   });
 });
 
