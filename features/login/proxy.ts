@@ -69,7 +69,9 @@ function configOf({ login, groups }: Client, upstream: string): string {
           emailClaim: "email",
           userIDClaim: "email",
           audienceClaims: ["aud"],
-          insecureSkipNonce: false,
+          // PKCE binds the code to the browser. Keycloak's renewed tokens have no nonce, so with this check one
+          // failed renewal would end a valid session.
+          insecureSkipNonce: true,
           // Groups decide. Keycloak and Authentik call the addresses that an administrator enters unverified.
           insecureAllowUnverifiedEmail: true,
         },

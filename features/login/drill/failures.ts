@@ -65,6 +65,7 @@ export const rotation: LoginDrill = {
     context.check("a new login with 'login: oidc'", await name(), "");
 
     await stage.deploySecrets(1);
+    context.check("a session from before the run", await reachOf(before), everything);
     const late = await logIn(stage, "dave");
     context.check("a new login after the run", await reachOf(late), everything);
     context.check("the same with 'login: oidc'", await name(), "dave");
@@ -121,13 +122,13 @@ export const outages: LoginDrill = {
       const token = await stage.vaultTokenOfAccount();
       context.check("Vault by the service account", await opensVault(token), true);
     };
-    for (const [what, daemon] of [
-      ["the database is down", keycloak.database],
-      ["the provider is down", keycloak.server],
+    const expiry = seconds(shortSeconds + cacheSeconds);
+    for (const [what, stop] of [
+      ["the database is down", () => keycloak.stopDatabase()],
+      ["the provider is down", () => keycloak.server.end("SIGTERM")],
     ] as const) {
       await context.step(what, async () => {
-        await daemon.end("SIGTERM");
-        await seconds(daemon === keycloak.database ? shortSeconds + cacheSeconds : 0);
+        await Promise.all([stop(), expiry]);
         context.check("a valid token", await reachOf(valid), everything);
         context.check("an expired token", await reachOf(expired), ["vault"]);
         const late = await logIn(stage, "dave");

@@ -12,6 +12,7 @@ export const keycloakPort = 8_080;
 const javaHome = path.join(keycloakDirectory, "jdk");
 /** A short run gains nothing from the optimizing compiler. */
 const javaOptions = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx768m"];
+const poolSize = 10;
 const admin = { username: "admin", password: "admin" };
 
 /** A client as an owner creates it from the list of the preview. */
@@ -46,13 +47,13 @@ const userDocument = ([name, groups]: readonly [string, readonly string[]]) => (
 
 /** Keycloak, and its database as a process of its own. */
 export class Keycloak {
-  public readonly database: Daemon;
+  readonly #database: Daemon;
   public readonly server: Daemon;
 
   public constructor(private readonly host: Host) {
     const jars = path.join(keycloakDirectory, "lib/lib/main/*");
     const h2 = ["-cp", jars, "org.h2.tools.Server", "-tcp", "-ifNotExists"];
-    this.database = Daemon.start(
+    this.#database = Daemon.start(
       host,
       [`${javaHome}/bin/java`, ...javaOptions, ...h2],
       at("database.log"),
@@ -60,6 +61,7 @@ export class Keycloak {
     const options = [
       "--optimized",
       "--cache=local",
+      `--db-pool-max-size=${String(poolSize)}`,
       "--http-enabled=true",
       "--proxy-headers=xforwarded",
       `--hostname=https://${hostnames.provider}`,
@@ -113,6 +115,12 @@ export class Keycloak {
       users: Object.entries(people).map(userDocument),
       clients: clients.map(clientDocument),
     });
+  }
+
+  /** Keycloak renews one more token for each connection in its pool. Logins use these connections up. */
+  public async stopDatabase(): Promise<void> {
+    await this.#database.end("SIGTERM");
+    await Promise.all(Array.from({ length: poolSize }, () => this.adminToken()));
   }
 
   /** Applies to tokens that are issued later. */
