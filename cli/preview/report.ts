@@ -22,6 +22,7 @@ const titles: Readonly<Record<string, string>> = {
   Vault: "Vault",
   EtcdSnapshots: "etcd snapshots",
   GpuInference: "Language models",
+  VaultLogin: "Vault",
 };
 
 const signs = { create: "+", update: "~", replace: "+-", delete: "-" } as const;

@@ -6,6 +6,8 @@ import { appBindings } from "./kubernetes";
 import { proxyOf } from "./proxy";
 import type { LoginSettings } from "./schema";
 
+export const rootsVariable = "OIDC_CA_PEM";
+
 function variablesOf({ login, groups, redirectUris }: Client): Readonly<Record<string, string>> {
   const redirect = redirectUris.find((uri) => !uri.endsWith("*"));
   return {
@@ -23,7 +25,7 @@ function variablesOf({ login, groups, redirectUris }: Client): Readonly<Record<s
     OIDC_USER_GROUP: login.userGroup,
     OIDC_ALLOWED_GROUPS: groups.join(","),
     ...(redirect !== undefined && { OIDC_REDIRECT_URI: redirect }),
-    ...(login.roots !== undefined && { OIDC_CA_PEM: login.roots }),
+    ...(login.roots !== undefined && { [rootsVariable]: login.roots }),
   };
 }
 

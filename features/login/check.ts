@@ -3,14 +3,16 @@ import { duplicates } from "../../config/checks/appEntries";
 import { contains } from "../../config/cidr";
 import { editFix, placeholder, removalFix, settingFix } from "../../config/fix";
 import { isAddress } from "../../config/planning/hostnames";
+import { entryOf, loginModeOf } from "../../config/planning/readyMadeSettings";
 import { topologyOf } from "../../config/planning/topology";
 import { formatValue, type Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
 import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../config/specialNetworks";
 import type { ValidParts } from "../../config/validParts";
+import { rootsVariable } from "./apps";
 import { appLoginsOf, type LoginOfApp } from "./clients";
 import { kubectlProblems } from "./kubernetesCheck";
-import { clientPlaceholder, endpointsOf, isAuthentik } from "./provider";
+import { clientPlaceholder, discoveryOf, endpointsOf, isAuthentik } from "./provider";
 import type { LoginSettings } from "./schema";
 
 type Own = ValidParts<LoginSettings>;
@@ -79,13 +81,14 @@ function providerProblems({ provider }: Own, core: Core): readonly Problem[] {
     return [{ path: issuerPath, message, ...anyIssuer }];
   }
   if (endpoints !== undefined || endpointsOf(issuer) !== undefined) return [];
-  const document = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
   return [
     {
       path: "login.provider.endpoints",
       message: "is missing, expected it for a provider other than Keycloak and Authentik",
       cause: "missing",
-      ...editFix(`add 'endpoints' with authorization, token, userinfo and jwks of ${document}`),
+      ...editFix(
+        `add 'endpoints' with authorization, token, userinfo and jwks of ${discoveryOf(issuer)}`,
+      ),
     },
   ];
 }
@@ -139,9 +142,8 @@ function sectionProblems(own: Own, core: Core): readonly Problem[] {
 }
 
 /** The Gateway sends the paths of `routes` to other ports than that of the proxy. */
-function bypasses({ app, path, open = [] }: LoginOfApp, { apps = [] }: Core): readonly Problem[] {
-  const { routes = {} } = apps.find((one) => one?.name === app) ?? {};
-  return Object.keys(routes)
+function bypasses({ entry, path, open = [] }: LoginOfApp): readonly Problem[] {
+  return Object.keys(entry.routes ?? {})
     .map((route) => `${route.replace(/\/$/, "")}/*`)
     .filter((paths) => !open.some((one) => one.endsWith("*") && paths.startsWith(one.slice(0, -1))))
     .map((paths) => ({
@@ -151,13 +153,32 @@ function bypasses({ app, path, open = [] }: LoginOfApp, { apps = [] }: Core): re
     }));
 }
 
-function appProblems(one: LoginOfApp, { provider }: Own, core: Core): readonly Problem[] {
+/** No ready-made application reads the roots. An owner who refers to their variable has passed them on. */
+function untrustedRoots({ path, entry }: LoginOfApp, own: Own, core: Core): readonly Problem[] {
+  const { title, login } = entryOf(entry) ?? {};
+  if (loginModeOf(login) !== "oidc" || JSON.stringify(entry).includes(rootsVariable)) return [];
+  const [key, roots] =
+    own.provider === undefined
+      ? ["certificates.acme.ca", core.certificates?.acme?.ca]
+      : ["login.provider.ca", own.provider.ca];
+  if (roots === undefined) return [];
+  return [
+    {
+      path: `${path}.login`,
+      message: `cannot work: ${title} trusts only public roots, not those of hybrid:${key} (docs/ready-made.md#a-private-authority)`,
+      isWarning: true,
+      ...settingFix(`${path}.login`, false),
+    },
+  ];
+}
+
+function appProblems(one: LoginOfApp, own: Own, core: Core): readonly Problem[] {
   const { path, mode, hostnames, groups } = one;
   const otherKeys = mode === "oidc" ? (["open"] as const) : (["redirects", "scopes"] as const);
   const problems = otherKeys
     .filter((key) => one[key] !== undefined)
     .map((key) => unused(`${path}.login.${key}`, `with 'mode: ${mode}'`));
-  if (mode === "proxy") problems.push(...bypasses(one, core));
+  problems.push(...(mode === "proxy" ? bypasses(one) : untrustedRoots(one, own, core)));
   if (hostnames.length === 0) {
     problems.push({
       path: `${path}.hostname`,
@@ -166,7 +187,7 @@ function appProblems(one: LoginOfApp, { provider }: Own, core: Core): readonly P
       ...settingFix(`${path}.hostname`, placeholder("host name")),
     });
   }
-  if (provider !== undefined && mode === "oidc" && groups !== undefined) {
+  if (own.provider !== undefined && mode === "oidc" && groups !== undefined) {
     problems.push({
       path: `${path}.login.groups`,
       message: "only the provider or the application can enforce it; hybrid configures neither",

@@ -10,7 +10,8 @@ import { type AppLogin, appLoginSchema, type LoginSettings } from "./schema";
 /** The key `login` of an application. */
 export interface LoginOfApp extends AppLogin {
   readonly app: string;
-  /** Of the application in the stack file. */
+  readonly entry: ValidParts<CoreSettings["apps"][number]>;
+  /** Of the entry in the stack file. */
   readonly path: string;
   readonly hostnames: readonly string[];
 }
@@ -39,12 +40,13 @@ export const appLoginsOf = ({
   apps.flatMap((entry, index) => {
     const app = entry?.name ?? entry?.use;
     const { data } = appLoginSchema.safeParse(valueAt(entry, "login"));
-    if (app === undefined || data === undefined || data === false) return [];
+    if (entry === undefined || app === undefined || data === undefined || data === false) return [];
     return {
       ...(typeof data === "string" ? { mode: data } : data),
       app,
+      entry,
       path: `apps[${index}]`,
-      hostnames: [entry?.hostname ?? []].flat().filter((name) => name !== undefined),
+      hostnames: [entry.hostname ?? []].flat().filter((name) => name !== undefined),
     };
   });
 

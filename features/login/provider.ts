@@ -18,6 +18,9 @@ export const issuerOf = (
   provider?.issuer.replaceAll(clientPlaceholder, client) ??
   `https://${hostname}/application/o/${client}/`;
 
+export const discoveryOf = (issuer: string): string =>
+  `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
+
 const authentikIssuer = /^(.+\/application\/o)\/[^/]+\/$/;
 
 /** The endpoints of Authentik and Keycloak follow from the issuer, so no client needs discovery to start. */

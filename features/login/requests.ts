@@ -1,7 +1,7 @@
 import { canonicalRoots } from "../../config/certificates/roots";
 import type { EnabledSection } from "../../config/features/feature";
 import type { CoreSettings } from "../../config/schema";
-import { type Endpoints, endpointsOf, issuerOf } from "./provider";
+import { discoveryOf, type Endpoints, endpointsOf, issuerOf } from "./provider";
 import type { LoginSettings } from "./schema";
 
 /* What other features need to use the login. Their requests stand in `plan.requests.login`. */
@@ -96,7 +96,7 @@ export function loginFor(own: LoginSettings, client: string, core: Certificates 
     clientId: client,
     secret: clientSecretOf(client),
     issuer,
-    discovery: `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`,
+    discovery: discoveryOf(issuer),
     scopes: [...new Set(["openid", "profile", "email", ...(provider?.scopes ?? [])])],
     groupsClaim: provider?.groupsClaim ?? "groups",
     adminGroup,

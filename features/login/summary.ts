@@ -33,13 +33,17 @@ function notesOf(own: LoginSettings, core: CoreSettings): readonly string[] {
       : []),
     ...appLoginsOf(core).flatMap(({ app: name, mode }) => {
       const { access, ports = [] } = core.apps.find((app) => app.name === name) ?? {};
+      const published = ports
+        .filter(({ publish = false }) => publish !== false)
+        .map(({ port, to }) => (to === undefined ? String(port) : `${port}-${to}`));
       return [
         ...(isAway && access === "home"
           ? [`${name} has 'access: home', but nobody can log in while the internet is down`]
           : []),
-        ...(mode === "proxy" && ports.length > 0
-          ? [`${name}: the proxy protects 'port', not ${ports.map(({ port }) => port).join(", ")}`]
-          : []),
+        ...[...new Set(mode === "proxy" ? published : [])].map(
+          (port) =>
+            `${name}: port ${port} is open to the ${access === "home" ? "LAN" : "internet"} without the login`,
+        ),
       ];
     }),
   ];
