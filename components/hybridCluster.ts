@@ -1,4 +1,4 @@
-import type * as k8s from "@pulumi/kubernetes";
+import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Role, Settings, Site } from "../config/schema";
 import type { HeldVersions } from "../config/upgradeRun";
@@ -14,6 +14,7 @@ import { CertManager } from "./platform/certManager";
 import { featureCiliumValues } from "./platform/ciliumValues";
 import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
+import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
 
@@ -145,7 +146,16 @@ export class HybridCluster extends pulumi.ComponentResource {
       },
       inCluster,
     );
-    this.platform = [...podNetwork, storage, certificates];
+    const gvisor = gvisorRuntime(settings);
+    const runtimes = gvisor
+      ? [
+          new k8s.node.v1.RuntimeClass(`${name}-gvisor`, gvisor, {
+            ...inCluster,
+            dependsOn: configured,
+          }),
+        ]
+      : [];
+    this.platform = [...podNetwork, storage, certificates, ...runtimes];
 
     this.endpoints = access.endpoints;
     this.kubeconfig = access.kubeconfig;

@@ -36,11 +36,18 @@ export function nvidiaExtensions(branch: DriverBranch): readonly string[] {
   ];
 }
 
+export const gvisorExtension = "siderolabs/gvisor";
+
+/** The system extensions of a node, or of all VPS. */
+export function extensionsOf(settings: Settings, node: NodeSettings | "vps"): readonly string[] {
+  if (node === "vps" || node.site === "vps") return settings.sites.vps.extensions;
+  const gpu = node.gpu === undefined ? [] : nvidiaExtensions(node.gpu.driverBranch);
+  return [...settings.sites.home.extensions, ...gpu];
+}
+
 /** The schematic of a node, or of all VPS. */
 export function nodeSchematic(settings: Settings, node: NodeSettings | "vps"): Schematic {
-  if (node === "vps" || node.site === "vps") return schematic(settings.sites.vps.extensions);
-  const gpu = node.gpu === undefined ? [] : nvidiaExtensions(node.gpu.driverBranch);
-  return schematic([...settings.sites.home.extensions, ...gpu]);
+  return schematic(extensionsOf(settings, node));
 }
 
 /** Key of a node's image; nodes with the same key boot the same image. */

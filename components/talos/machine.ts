@@ -1,6 +1,12 @@
 import type { NodeSettings, Settings } from "../../config/schema";
 import { etcdBackupNamespace, etcdBackupRole } from "../etcd/names";
-import { installerImage, nodeSchematic, type Platform } from "../schematic";
+import {
+  extensionsOf,
+  gvisorExtension,
+  installerImage,
+  nodeSchematic,
+  type Platform,
+} from "../schematic";
 import { gpuLabelKey, hasGpu, nodeLabels, topology } from "../../config/nodeLabels";
 
 interface Taint {
@@ -23,6 +29,7 @@ export interface MachinePatch {
       readonly extraConfig?: { readonly registerWithTaints: readonly Taint[] };
     };
     readonly kernel?: { readonly modules: readonly { readonly name: string }[] };
+    readonly sysctls?: Readonly<Record<string, string>>;
     readonly features: {
       readonly kubePrism: { readonly enabled: true; readonly port: number };
       readonly kubernetesTalosAPIAccess?: {
@@ -41,6 +48,8 @@ const platforms: Readonly<Record<NodeSettings["site"], Platform>> = {
   home: "nocloud",
 };
 const gpuModules = ["nvidia", "nvidia_uvm", "nvidia_drm", "nvidia_modeset"];
+/** gVisor needs user namespaces, of which Talos allows none. The limit is that of the extension's documentation. */
+const gvisorSysctls = { "user.max_user_namespaces": "11255" };
 
 function kubelet(node: NodeSettings, sites: Settings["sites"]): MachinePatch["machine"]["kubelet"] {
   if (node.site === "vps") return undefined;
@@ -66,6 +75,12 @@ export function machinePatch(settings: Settings, node: NodeSettings): MachinePat
     cluster.talosVersion,
   );
   const kubeletPatch = kubelet(node, sites);
+  const extensions = extensionsOf(settings, node);
+  const modules = [
+    ...(hasGpu(node) ? gpuModules : []),
+    // The service of the extension waits for /dev/zfs. Without the module, the boot times out and the node reboots.
+    ...(extensions.includes("siderolabs/zfs") ? ["zfs"] : []),
+  ];
   return {
     machine: {
       // Nodes boot a disk image, so this image is used for upgrades only. `grubUseUKICmdline` takes the
@@ -73,7 +88,8 @@ export function machinePatch(settings: Settings, node: NodeSettings): MachinePat
       install: { disk: "/dev/sda", image, grubUseUKICmdline: true },
       nodeLabels: nodeLabels(node, sites),
       ...(kubeletPatch && { kubelet: kubeletPatch }),
-      ...(hasGpu(node) && { kernel: { modules: gpuModules.map((name) => ({ name })) } }),
+      ...(modules.length > 0 && { kernel: { modules: modules.map((name) => ({ name })) } }),
+      ...(extensions.includes(gvisorExtension) && { sysctls: gvisorSysctls }),
       features: {
         kubePrism: { enabled: true, port: kubePrismPort },
         ...(node.role === "controlplane" && {

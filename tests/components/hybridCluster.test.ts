@@ -87,12 +87,30 @@ const plain = <T>(output: pulumi.Output<T>): Promise<T> =>
 const isSecret = (output: pulumi.Output<unknown>): Promise<boolean> => pulumi.isSecret(output);
 
 describe("HybridCluster", () => {
+  const gvisor = { extensions: ["siderolabs/qemu-guest-agent", "siderolabs/gvisor"] };
+
   it("creates the shared Gateway and its namespace by default", async () => {
     const { resources } = await build();
     const names = resources.map(({ name }) => name);
     expect(names).toEqual(
       expect.arrayContaining(["hybrid-network-gateway", "hybrid-network-shared-gateway"]),
     );
+  });
+
+  it.each([
+    ["no site", {}, []],
+    ["one site", { home: gvisor }, [{ nodeSelector: { "hybrid.cluster/site": "home" } }]],
+    ["both sites", { home: gvisor, vps: gvisor }, [undefined]],
+  ])("has the RuntimeClass gvisor for the nodes with its extension: %s", async (_, sites, all) => {
+    const classes = ofType(
+      await build(settings({ sites })),
+      "kubernetes:node.k8s.io/v1:RuntimeClass",
+    );
+    const inputs = classes.map((resource) => resource.inputs);
+    expect(inputs).toMatchObject(
+      all.map(() => ({ metadata: { name: "gvisor" }, handler: "runsc" })),
+    );
+    expect(inputs.map(({ scheduling }) => scheduling)).toEqual(all);
   });
 
   let built: Built;

@@ -2,6 +2,7 @@ import { parse } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
 import { mtuChain } from "../../../config/planning/mtuChain";
 import { serializeDocument } from "../../../components/talos/document";
+import { machinePatch } from "../../../components/talos/machine";
 import { addressDocument, machineDocuments } from "../../../components/talos/machineDocuments";
 import type { NodeSettings, Settings } from "../../../config/schema";
 import { homeNode, prodNodes, settings } from "../../support/settings";
@@ -287,5 +288,29 @@ describe("addressDocument", () => {
     expect(addressDocument(prodNodes.homeWorker0, "10.2.2.1")).toEqual({
       machine: { kubelet: { nodeIP: { validSubnets: ["10.2.2.1/32"] } } },
     });
+  });
+});
+
+describe("extensions that need a machine config", () => {
+  const extensions = ["siderolabs/qemu-guest-agent", "siderolabs/zfs", "siderolabs/gvisor"];
+  const stack = settings({ sites: { home: { extensions } } });
+  const machines = stack.nodes.map((node) => machinePatch(stack, node).machine);
+
+  it("loads the module of ZFS at its site only, also beside those of a GPU", () => {
+    expect(machines.map(({ kernel }) => kernel?.modules.map(({ name }) => name))).toEqual([
+      undefined,
+      undefined,
+      ["zfs"],
+      ["zfs"],
+      ["nvidia", "nvidia_uvm", "nvidia_drm", "nvidia_modeset", "zfs"],
+    ]);
+  });
+
+  it("allows user namespaces only at the site of gVisor", () => {
+    expect(machines.map(({ sysctls }) => sysctls)).toEqual(
+      stack.nodes.map(({ site }) =>
+        site === "home" ? { "user.max_user_namespaces": "11255" } : undefined,
+      ),
+    );
   });
 });
