@@ -12,6 +12,7 @@ import { ciliumTunnelsWithVxlan } from "./network/ciliumTunnelsWithVxlan";
 import { ciliumVersionIsSupported } from "./network/ciliumVersionIsSupported";
 import { clusterEndpointIsKubePrism } from "./network/clusterEndpointIsKubePrism";
 import { homeApplicationsStayInTheLan } from "./network/homeApplicationsStayInTheLan";
+import { ingressesAreServed } from "./network/ingressesAreServed";
 import { kubeSpanEndpointsAreFiltered } from "./network/kubeSpanEndpointsAreFiltered";
 import { kubeSpanIsEnabled } from "./network/kubeSpanIsEnabled";
 import { kubeSpanPortIsOpen } from "./network/kubeSpanPortIsOpen";
@@ -144,6 +145,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   publishedNamesHaveCertificates,
   homeApplicationsStayInTheLan,
   loadBalancersAreServed,
+  ingressesAreServed,
   certificatesComeFromOneAuthority,
   nameServersOwnNoDatabase,
   zonesAreNotTransferred,

@@ -60,6 +60,7 @@ describe("the pack's rules", () => {
       "heavy-services-stay-at-home",
       "hetzner-volumes-are-few",
       "images-are-pinned",
+      "ingresses-are-served",
       "monthly-cost-is-shown",
       "node-leftovers-are-absent",
       "rejected-networks-are-absent",

@@ -114,6 +114,10 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
     property(ofType("Service"), ["spec", "type"], "LoadBalancer"),
     added(release("nextcloud", { service: { type: "LoadBalancer" } })),
   ),
+  "ingresses-are-served": all(
+    added(object("networking.k8s.io/v1:Ingress", { rules: [{ host: "a.example.org" }] })),
+    added(release("nextcloud", { ingress: { enabled: true } })),
+  ),
   "zones-are-proved-by-dns": property(
     ofType("ClusterIssuer"),
     ["spec", "acme", "solvers"],
