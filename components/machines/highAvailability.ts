@@ -19,7 +19,12 @@ export function highAvailability(
     replacementTrigger: identity,
     deleteBeforeReplace: true,
   });
-  const managed = new proxmox.Haresource(name, { resourceId, state: "started" }, following(vm));
+  const managed = new proxmox.Haresource(
+    name,
+    // With the default of one each, Proxmox gives up a VM that fails to start before it has tried a third host.
+    { resourceId, state: "started", maxRestart: 3, maxRelocate: 2 },
+    following(vm),
+  );
   new proxmox.Harule(
     name,
     {

@@ -75,6 +75,8 @@ export interface HaResource {
   readonly state: string;
   /** Whether the VM returns to the preferred host of its rule. */
   readonly failsBack: boolean;
+  /** Those of `maxRestart` and `maxRelocate` that are set. No simulated start fails. */
+  readonly attempts?: Readonly<Record<string, number>>;
 }
 
 /** A node affinity rule. */

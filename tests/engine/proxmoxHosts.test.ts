@@ -60,6 +60,10 @@ it("returns a VM to its host when HA is switched on", async () => {
   expect(await up(stack(true, 4))).toBe("succeeded");
   expect(vms()).toEqual(["100#1 atlas 4", "101#1 borealis 4", "102#1 castor 4"]);
   expect(rules()).toEqual(["vm:100 atlas", "vm:101 borealis", "vm:102 castor"]);
+  expect(cluster.objects("haResource").get("vm:100")?.attempts).toEqual({
+    maxRestart: 3,
+    maxRelocate: 2,
+  });
 });
 
 it("refuses to update a VM that HA has moved, until the command of the message has run", async () => {

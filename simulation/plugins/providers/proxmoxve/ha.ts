@@ -13,6 +13,12 @@ const resourceOf = (
   id,
   state: text(inputs["state"]) ?? "started",
   failsBack: flag(inputs["failback"], true),
+  attempts: Object.fromEntries(
+    ["maxRestart", "maxRelocate"].flatMap((key) => {
+      const count = number(inputs[key]);
+      return count === undefined ? [] : [[key, count]];
+    }),
+  ),
   group: text(inputs["group"]),
 });
 
@@ -34,7 +40,9 @@ export const haResource: VendorResource<ProxmoxCluster> = {
     }),
   read: (cluster, id) => {
     const found = cluster.objects("haResource").get(id);
-    return found && { resourceId: id, type: "vm", state: found.state, failback: found.failsBack };
+    if (found === undefined) return undefined;
+    const { state, failsBack, attempts } = found;
+    return { resourceId: id, type: "vm", state, failback: failsBack, ...attempts };
   },
 };
 
