@@ -8,6 +8,7 @@ export const containers = {
   inferenceProxy: size(50, 64, 256),
   oauth2Proxy: size(20, 32, 128),
   homeProxy: size(50, 64, 256),
+  csiProvider: size(10, 32, 128),
   /** Talos creates two pods. The home resolver has the same size. */
   coreDns: size(100, 70, 170),
 } as const;

@@ -16,6 +16,8 @@ export const images = {
   busybox: "docker.io/library/busybox:1.37.0-musl",
   /** `cache` of an application. */
   valkey: "docker.io/valkey/valkey:9.1.3",
+  /** Reads `secretFiles` from OpenBao or Vault. */
+  openbaoCsiProvider: "quay.io/openbao/openbao-csi-provider:2.0.3",
   /** `vpn` of an application. */
   gluetun: "ghcr.io/qdm12/gluetun:v3.41.1",
 } as const;

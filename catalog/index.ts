@@ -20,6 +20,7 @@ import { powerDnsOperator } from "./powerDnsOperator";
 import { proxmoxCsi } from "./proxmoxCsi";
 import { reloader } from "./reloader";
 import { sealedSecrets } from "./sealedSecrets";
+import { secretsStoreCsi } from "./secretsStoreCsi";
 import { openbao, vault } from "./vault";
 
 export type { Chart, ChartContainer, ChartWorkload, InstalledChart, Placement } from "./chart";
@@ -42,6 +43,7 @@ export const charts = {
   reloader,
   openbao,
   vault,
+  secretsStoreCsi,
   nvidiaDevicePlugin,
   gpuOperator,
 } as const;

@@ -31,6 +31,7 @@ import type { SharedSecret } from "./features/context";
 import { homeAccessLabel } from "./home/names";
 import { operatorObject } from "./platform/operatorObject";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
+import { servicesMountOf } from "./vault/external";
 
 export interface AppArgs {
   /** As an entry of `hybrid:apps`. */
@@ -147,6 +148,7 @@ export class App extends pulumi.ComponentResource {
       configSecrets: args.configSecrets ?? {},
       settings,
       refresh: settings.vault.refresh,
+      mount: servicesMountOf(settings.vault),
       opts: inNamespace,
     });
     needs.push(...configuration.resources);

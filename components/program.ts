@@ -162,6 +162,7 @@ export function createProgram(features: Features): StackOutputs {
     nameServers: dns?.nameServers,
     dsCommands: dns?.dsCommands,
     backups: { dns: dns?.backups, secrets: vault.backups, etcd: etcd.backups },
+    vaultSetup: vault.setup,
     inferenceUrl: inference?.url,
     registryPassword: registry?.password,
     appUrls: Object.fromEntries(apps.map(([name, { urls }]) => [name, urls])),

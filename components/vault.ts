@@ -13,10 +13,12 @@ import { bucketSecretKeys } from "./platform/bucketUpload";
 import { installChart } from "./platform/charts";
 import { openDigest } from "./platform/storageSecrets";
 import { reloaderValues } from "./secrets/chartValues";
+import { createCsi } from "./secrets/csi";
 import { createSealedSecrets } from "./secrets/sealedSecrets";
 import { createSecretStores } from "./secrets/stores";
 import { createCertificates } from "./vault/certificates";
 import { configurationSteps } from "./vault/configurationSteps";
+import { externalVaultOf, serviceAccountPublicKey, setupScript } from "./vault/external";
 import { type Flavor, flavors } from "./vault/flavors";
 import { createInitializationJob } from "./vault/initializationJob";
 import { accounts, vaultNamespace } from "./vault/names";
@@ -35,139 +37,178 @@ export interface VaultArgs extends Dependencies {
     Partial<
       Pick<Settings, "helmValues" | "cluster" | "certificates" | "gateway" | "apps" | "features">
     >;
-  readonly auth: Pick<PersistentAuth, "unsealKeys" | "sealingCertificate" | "sealingPrivateKey">;
+  readonly auth: Pick<PersistentAuth, "unsealKeys" | "sealingCertificate" | "sealingPrivateKey"> &
+    Partial<Pick<PersistentAuth, "machineSecrets">>;
   /** Secrets that the configured seal, storage and OIDC login require. */
   readonly secrets: Readonly<Partial<Record<VaultSecretKey, pulumi.Output<string>>>>;
   /** Required if the stack file configures snapshots. */
   readonly backupKeys?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
 }
 
-/** Vault or OpenBao on the quorum nodes, External Secrets, Sealed Secrets and Reloader. */
+/** Creates the cluster's own servers, and their snapshots. @returns the job that initializes them */
+function createServers(
+  name: string,
+  args: VaultArgs,
+  namespace: pulumi.Resource,
+  parent: pulumi.Resource,
+): pulumi.Resource {
+  const { settings, auth, secrets, backupKeys } = args;
+  const dependsOn = dependenciesOf(args);
+  const { storage, unseal, oidc, snapshots, csi } = settings.vault;
+  const flavor: Flavor = flavors[settings.vault.flavor];
+  const child = { parent };
+  const placement = placementOf(settings);
+  const serverCount = topologyOf(settings).quorum.length;
+  const inNamespace = { ...child, dependsOn: [namespace] };
+  for (const [policy, spec] of Object.entries(networkPolicies(flavor))) {
+    new k8s.networking.v1.NetworkPolicy(
+      `${name}-${policy}`,
+      { metadata: { name: policy, namespace: vaultNamespace }, spec },
+      inNamespace,
+    );
+  }
+  const createAccount = (accountName: string): k8s.core.v1.ServiceAccount =>
+    new k8s.core.v1.ServiceAccount(
+      `${name}-${accountName}`,
+      { metadata: { name: accountName, namespace: vaultNamespace } },
+      inNamespace,
+    );
+  const createSecret = (
+    noun: string,
+    objectName: string,
+    stringData: Readonly<Record<string, pulumi.Output<string>>>,
+  ): k8s.core.v1.Secret =>
+    new k8s.core.v1.Secret(
+      `${name}-${noun}`,
+      { metadata: { name: objectName, namespace: vaultNamespace }, stringData },
+      inNamespace,
+    );
+
+  const { vaultOidcClientSecret, ...serverSecrets } = secrets;
+  const start = createSecret("start", startSecret, {
+    // Includes all former keys: a restored snapshot needs the unseal key of its time.
+    ...(usesStaticKeys(settings.vault) &&
+      Object.fromEntries(auth.unsealKeys.map((key, index) => [keyFile(index + 1), key]))),
+    ...(serverSecrets as Readonly<Record<string, pulumi.Output<string>>>),
+  });
+  const certificate = createCertificates(name, flavor, {
+    parent,
+    dependsOn: [...dependsOn, namespace],
+  });
+  const servers = installChart(`${name}-members`, flavor.chart, vaultValues(settings), {
+    ...child,
+    dependsOn: [...dependsOn, namespace, start, ...certificate],
+  });
+  createRollout(name, settings, { ...child, dependsOn: [servers] });
+  const stepSecret =
+    vaultOidcClientSecret && createSecret("login", loginSecret, { vaultOidcClientSecret });
+  const initialization = createInitializationJob(
+    name,
+    {
+      flavor,
+      placement,
+      serverCount,
+      steps: configurationSteps(
+        flavor,
+        { storage, oidc, csi },
+        oidc && rootsFor(oidc.issuer, settings),
+        coreLoginOf(settings, "vault") !== undefined,
+      ),
+      isUnsealedManually: unseal.by === "shamir",
+      needsIdentityProvider: flavor.name === "vault" && oidc !== undefined,
+      stepSecret: vaultOidcClientSecret && {
+        name: loginSecret,
+        digest: openDigest(vaultOidcClientSecret),
+      },
+    },
+    {
+      parent,
+      dependsOn: [
+        servers,
+        createAccount(accounts.configuration),
+        createAccount(accounts.admin),
+        ...(stepSecret ? [stepSecret] : []),
+      ],
+    },
+  );
+  if (snapshots !== undefined && backupKeys !== undefined) {
+    const keys = createSecret("snapshot", snapshotSecret, {
+      [bucketSecretKeys.accessKeyId]: backupKeys.backupAccessKeyId,
+      [bucketSecretKeys.secretKey]: backupKeys.backupSecretKey,
+    });
+    new k8s.batch.v1.CronJob(
+      `${name}-snapshot`,
+      {
+        metadata: { name: "vault-snapshot", namespace: vaultNamespace },
+        spec: snapshotSpec(flavor, snapshots, placement),
+      },
+      { ...child, dependsOn: [initialization, keys, createAccount(accounts.snapshot)] },
+    );
+  }
+  return initialization;
+}
+
+/** Vault or OpenBao on the quorum nodes unless it is external, External Secrets, Sealed Secrets and Reloader. */
 export class Vault extends pulumi.ComponentResource {
   /** Dependencies of the secrets of services. */
   public readonly ready: readonly pulumi.Resource[];
   /** Snapshot target, or what is lost without snapshots. */
   public readonly backups: string;
+  /** With `vault.external`: the shell script that configures it. */
+  public readonly setup: pulumi.Output<string> | undefined;
 
   public constructor(name: string, args: VaultArgs, opts?: pulumi.ComponentResourceOptions) {
-    const { settings, auth, secrets, backupKeys } = args;
+    const { settings, auth } = args;
     const dependsOn = dependenciesOf(args);
-    const { storage, unseal, oidc, snapshots } = settings.vault;
+    const { storage, unseal, csi } = settings.vault;
     const flavor: Flavor = flavors[settings.vault.flavor];
-    const hasAutoUnseal = unseal.by !== "shamir";
+    const external = externalVaultOf(settings);
     super(
       "hybrid:secrets:Vault",
       name,
-      { flavor: flavor.name, backend: storage.backend, unseal: unseal.by },
+      external
+        ? { external: external.url }
+        : { flavor: flavor.name, backend: storage.backend, unseal: unseal.by },
       opts,
     );
     const child = { parent: this };
     const placement = placementOf(settings);
-    const serverCount = topologyOf(settings).quorum.length;
 
+    // Also with an external OpenBao: it keeps the volumes of former servers.
     const namespace = new k8s.core.v1.Namespace(
       name,
-      { metadata: { name: vaultNamespace } },
+      {
+        metadata: {
+          name: vaultNamespace,
+          ...(csi === true && { labels: { "pod-security.kubernetes.io/enforce": "privileged" } }),
+        },
+      },
       { ...child, dependsOn: [...dependsOn], protect: true },
     );
-    const inNamespace = { ...child, dependsOn: [namespace] };
-    for (const [policy, spec] of Object.entries(networkPolicies(flavor))) {
-      new k8s.networking.v1.NetworkPolicy(
-        `${name}-${policy}`,
-        { metadata: { name: policy, namespace: vaultNamespace }, spec },
-        inNamespace,
-      );
-    }
-    const createAccount = (accountName: string): k8s.core.v1.ServiceAccount =>
-      new k8s.core.v1.ServiceAccount(
-        `${name}-${accountName}`,
-        { metadata: { name: accountName, namespace: vaultNamespace } },
-        inNamespace,
-      );
-    const createSecret = (
-      noun: string,
-      objectName: string,
-      stringData: Readonly<Record<string, pulumi.Output<string>>>,
-    ): k8s.core.v1.Secret =>
-      new k8s.core.v1.Secret(
-        `${name}-${noun}`,
-        { metadata: { name: objectName, namespace: vaultNamespace }, stringData },
-        inNamespace,
-      );
-
-    const { vaultOidcClientSecret, ...serverSecrets } = secrets;
-    const start = createSecret("start", startSecret, {
-      // Includes all former keys: a restored snapshot needs the unseal key of its time.
-      ...(usesStaticKeys(settings.vault) &&
-        Object.fromEntries(auth.unsealKeys.map((key, index) => [keyFile(index + 1), key]))),
-      ...(serverSecrets as Readonly<Record<string, pulumi.Output<string>>>),
-    });
-    const certificate = createCertificates(name, flavor, {
-      parent: this,
-      dependsOn: [...dependsOn, namespace],
-    });
-    const servers = installChart(`${name}-members`, flavor.chart, vaultValues(settings), {
-      ...child,
-      dependsOn: [...dependsOn, namespace, start, ...certificate],
-    });
-    createRollout(name, settings, { ...child, dependsOn: [servers] });
-    const stepSecret =
-      vaultOidcClientSecret && createSecret("login", loginSecret, { vaultOidcClientSecret });
-    const initialization = createInitializationJob(
+    const initialization = external ? undefined : createServers(name, args, namespace, this);
+    // The owner configures an external OpenBao after the run.
+    const hasAutoUnseal = external === undefined && unseal.by !== "shamir";
+    const stores = createSecretStores(
       name,
-      {
-        flavor,
-        placement,
-        serverCount,
-        steps: configurationSteps(
-          flavor,
-          { storage, oidc },
-          oidc && rootsFor(oidc.issuer, settings),
-          coreLoginOf(settings, "vault") !== undefined,
-        ),
-        isUnsealedManually: !hasAutoUnseal,
-        needsIdentityProvider: flavor.name === "vault" && oidc !== undefined,
-        stepSecret: vaultOidcClientSecret && {
-          name: loginSecret,
-          digest: openDigest(vaultOidcClientSecret),
-        },
-      },
-      {
-        parent: this,
-        dependsOn: [
-          servers,
-          createAccount(accounts.configuration),
-          createAccount(accounts.admin),
-          ...(stepSecret ? [stepSecret] : []),
-        ],
-      },
-    );
-    if (snapshots !== undefined && backupKeys !== undefined) {
-      const keys = createSecret("snapshot", snapshotSecret, {
-        [bucketSecretKeys.accessKeyId]: backupKeys.backupAccessKeyId,
-        [bucketSecretKeys.secretKey]: backupKeys.backupSecretKey,
-      });
-      new k8s.batch.v1.CronJob(
-        `${name}-snapshot`,
-        {
-          metadata: { name: "vault-snapshot", namespace: vaultNamespace },
-          spec: snapshotSpec(flavor, snapshots, placement),
-        },
-        { ...child, dependsOn: [initialization, keys, createAccount(accounts.snapshot)] },
-      );
-    }
-
-    this.ready = createSecretStores(
-      name,
-      { flavor, hasAutoUnseal, dependsOn, initialization, placement },
+      { flavor, hasAutoUnseal, dependsOn, initialization, external, placement },
       this,
     );
+    const afterServers = { ...child, dependsOn: [...dependsOn, initialization ?? namespace] };
+    this.ready = [...stores, ...(csi ? createCsi(name, flavor, external, afterServers) : [])];
     createSealedSecrets(name, auth, { parent: this, dependsOn }, placement);
     installChart(`${name}-reloader`, charts.reloader, reloaderValues(placement), {
       ...child,
       dependsOn: [...dependsOn],
     });
-    this.backups = snapshotSummary(settings.vault, serverCount);
+    const setup =
+      external &&
+      auth.machineSecrets?.apply(({ certs }) =>
+        setupScript(external, flavor.name, serviceAccountPublicKey(certs.k8sServiceaccount.key)),
+      );
+    this.setup = setup && pulumi.unsecret(setup);
+    this.backups = external
+      ? `left to the owner of ${external.url}`
+      : snapshotSummary(settings.vault, topologyOf(settings).quorum.length);
     this.registerOutputs({ backups: this.backups });
   }
 }

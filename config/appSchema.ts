@@ -70,7 +70,7 @@ const mounts = z
   )
   .optional()
   .describe(
-    "What the container mounts of `volumes`, `shared`, `scratch`, `files` and `templates`: a list of their paths, or a map from a path in the container to such a path or a directory below it. Default: all of them.",
+    "What the container mounts of `volumes`, `shared`, `scratch`, `files`, `templates` and `secretFiles`: a list of their paths, or a map from a path in the container to such a path or a directory below it. Default: all of them.",
   );
 
 const capabilities = z
@@ -233,6 +233,20 @@ const entry = z.strictObject({
     .optional()
     .describe(
       "As `files`, but the pod replaces each `$(NAME)` by that variable or secret when it starts. `$(NAME|json)` escapes the value for a text in double quotes.",
+    ),
+  secretFiles: z
+    .record(
+      containerPath,
+      z.strictObject({
+        vault: z
+          .string()
+          .regex(/^[A-Za-z0-9._-]{1,253}$/, "a key of the application's entry, such as 'token'")
+          .describe("Key of the entry `services/<name>` in Vault."),
+      }),
+    )
+    .optional()
+    .describe(
+      "Files by path whose content a starting pod reads from Vault, such as `{/run/secrets/token: {vault: token}}`. It is never stored in etcd. Needs `vault.csi`.",
     ),
   volumes: z
     .record(directoryPath, spelt(z.int().min(1).max(10_000), numbers("GiB")))

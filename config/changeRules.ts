@@ -81,6 +81,10 @@ const otherSeal = {
   ...inPlace,
   note: "Restarted pods stay sealed until you migrate the seal (docs/runbooks/vault-keys.md#change-the-seal).",
 };
+const otherEntries = {
+  ...inPlace,
+  note: "The entries stay in the old place. Those in the new one replace the Secrets, and missing keys for the models are generated again (docs/runbooks/external-vault.md).",
+} as const;
 const oldBackupsStay = { ...inPlace, note: "Existing backups stay in the old place." };
 const restartsModels = { ...inPlace, note: "Restarts the model server." };
 
@@ -349,6 +353,18 @@ const rules = {
   "vault.oidc.groups.editor": inPlace,
   "vault.oidc.groups.viewer": inPlace,
   ...bucket("vault.snapshots"),
+  "vault.csi": inPlace,
+  "vault.external.url": {
+    ...otherEntries,
+    refusal: {
+      when: "a cluster that runs its own Vault",
+      reason: "the applications would lose their entries",
+      steps: "copy the entries (docs/runbooks/external-vault.md)",
+    },
+  },
+  "vault.external.mount": otherEntries,
+  "vault.external.caFile": inPlace,
+  "vault.external.ca": inPlace,
   "vault.refresh.apiKeySeconds": inPlace,
   "vault.refresh.otherHours": inPlace,
 
@@ -449,6 +465,7 @@ const rules = {
   "apps[].ports[].to": inPlace,
   "apps[].routes": inPlace,
   "apps[].templates": inPlace,
+  "apps[].secretFiles": inPlace,
   "apps[].scratch": inPlace,
   "apps[].shmMiB": inPlace,
   "apps[].mounts": inPlace,

@@ -93,22 +93,24 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
     return { ...rest, records: [...(own as readonly unknown[]), ...added] };
   };
 
-  const withRoots = (acme: Entries): Entries => {
-    const name = textOrEmpty(acme["caFile"]);
-    if (name === "") return acme;
-    if (acme["ca"] === undefined) {
-      const ca = read(["certificates", "acme", "caFile"], name, maximumRootBytes);
-      return ca === undefined ? acme : { ...acme, ca };
+  const withRoots = (server: Entries, keys: readonly string[]): Entries => {
+    const name = textOrEmpty(server["caFile"]);
+    if (name === "") return server;
+    if (server["ca"] === undefined) {
+      const ca = read([...keys, "caFile"], name, maximumRootBytes);
+      return ca === undefined ? server : { ...server, ca };
     }
-    const at = "certificates.acme.ca";
+    const at = `${keys.join(".")}.ca`;
     problems.push({ path: at, message: "expected ca or caFile, got both", ...removalFix(at) });
-    return acme;
+    return server;
   };
 
   const sections = { ...written };
-  const { apps, certificates, dns } = written;
-  if (isRecord(certificates) && isRecord(certificates["acme"])) {
-    sections["certificates"] = { ...certificates, acme: withRoots(certificates["acme"]) };
+  const { apps, dns } = written;
+  for (const [name, key] of Object.entries({ certificates: "acme", vault: "external" })) {
+    const section = written[name];
+    if (!isRecord(section) || !isRecord(section[key])) continue;
+    sections[name] = { ...section, [key]: withRoots(section[key], [name, key]) };
   }
   if (Array.isArray(apps))
     sections["apps"] = apps.map(withTexts("files")).map(withTexts("templates"));

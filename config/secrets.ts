@@ -192,6 +192,7 @@ interface SecretConsumers {
         readonly storage?: { readonly backend?: string | undefined } | undefined;
         readonly oidc?: unknown;
         readonly snapshots?: unknown;
+        readonly external?: unknown;
       }
     | undefined;
 }
@@ -216,12 +217,14 @@ export function requiredSecrets({
       appBackups,
       ...ofFeatures,
     ].some((bucket) => bucket !== undefined),
-    vault: [
-      ...unsealSecrets[vault?.unseal?.by ?? "static"],
-      ...unsealSecrets[vault?.formerUnseal?.by ?? "static"],
-      ...(vault?.storage?.backend === "postgresql" ? (["vaultPostgresUrl"] as const) : []),
-      ...(vault?.oidc === undefined ? [] : (["vaultOidcClientSecret"] as const)),
-    ],
+    vault: vault?.external
+      ? []
+      : [
+          ...unsealSecrets[vault?.unseal?.by ?? "static"],
+          ...unsealSecrets[vault?.formerUnseal?.by ?? "static"],
+          ...(vault?.storage?.backend === "postgresql" ? (["vaultPostgresUrl"] as const) : []),
+          ...(vault?.oidc === undefined ? [] : (["vaultOidcClientSecret"] as const)),
+        ],
   };
 }
 

@@ -143,6 +143,26 @@ const oidc = z.strictObject({
     ),
 });
 
+const external = z.strictObject({
+  url: httpsUrl.describe("Its address, such as `https://bao.example.org:8200`."),
+  caFile: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "File beside the stack file with the roots of its certificate in PEM. Default: `ca`.",
+    ),
+  ca: z
+    .string()
+    .optional()
+    .describe(
+      "The roots of its certificate in PEM, in place of `caFile`. Default: the public roots.",
+    ),
+  mount: dnsLabel
+    .default("services")
+    .describe("Its KV mount for this cluster, which can read and write every entry there."),
+});
+
 /** Vault, and the operator that copies its secrets into the cluster. */
 export const vaultSchema = z.strictObject({
   flavor: z
@@ -165,6 +185,17 @@ export const vaultSchema = z.strictObject({
   snapshots: bucket({ prefix: "vault", cron: "47 2 * * *" })
     .optional()
     .describe("Nightly Raft snapshots in a bucket. Default: none."),
+  csi: z
+    .boolean()
+    .optional()
+    .describe(
+      "Installs the Secrets Store CSI driver on every node, for `secretFiles` of applications (docs/secrets.md). Default: false.",
+    ),
+  external: external
+    .optional()
+    .describe(
+      "An OpenBao or Vault outside the cluster, in place of the cluster's own (docs/secrets.md). `memoryMiB`, `storage` and `unseal` then have no effect. Default: none.",
+    ),
   refresh: z
     .strictObject({
       apiKeySeconds: z

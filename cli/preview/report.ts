@@ -232,7 +232,9 @@ export function previewReport(
     .find(({ policy }) => policy === costPolicy)
     ?.message.split("\n")
     .slice(1);
-  const hasRaft = textAt(outputs, "fixedSettings", "vault.storage.backend") !== "postgresql";
+  const hasRaft =
+    textAt(outputs, "fixedSettings", "vault.storage.backend") !== "postgresql" &&
+    !settings?.vault.external;
   const members = [...(hasGalera ? ["Galera"] : []), ...(hasRaft ? ["Vault"] : [])];
   const impact = new Map<string, string[]>();
   for (const [what, effect] of Object.entries(objectAt(outputs, "survival"))) {

@@ -8,6 +8,7 @@ import {
   reloaderValues,
   sealedSecretsValues,
 } from "../../components/secrets/chartValues";
+import { csiDriverValues } from "../../components/secrets/csi";
 import { flavors } from "../../components/vault/flavors";
 import { vaultValues } from "../../components/vault/values";
 import {
@@ -71,7 +72,7 @@ const valuesOf =
 /** Chart values and custom resources of the platform by file name. */
 function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<string, object>> {
   const placement = placementOf(settings);
-  const { dns, gateway, inference, nodes, sites } = settings;
+  const { dns, gateway, inference, nodes, sites, vault } = settings;
   const defaultClass = defaultStorageClass(nodes);
   const values = valuesOf(settings);
   return {
@@ -113,7 +114,12 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
     "external-secrets": values(charts.externalSecrets, externalSecretsValues(placement)),
     "sealed-secrets": values(charts.sealedSecrets, sealedSecretsValues(placement)),
     reloader: values(charts.reloader, reloaderValues(placement)),
-    vault: values(flavors[settings.vault.flavor].chart, vaultValues(settings)),
+    ...(vault.external === undefined && {
+      vault: values(flavors[vault.flavor].chart, vaultValues(settings)),
+    }),
+    ...(vault.csi === true && {
+      "secrets-store-csi": values(charts.secretsStoreCsi, csiDriverValues),
+    }),
     "cluster-issuer": issuerSpecOf(settings),
     gateway: gatewaySpec(listenerHostnames(settings), gateway),
     ...(gateway.address !== undefined && gatewayAddressObjects(gateway.address)),

@@ -86,6 +86,18 @@ function dnsTasks({ settings, stack, outputs, status }: Result): readonly string
   ];
 }
 
+/** Where `hybrid up` writes the stack output `vaultSetup`, below the project. */
+export const vaultSetupFile = (stack: string): string => `dist/vault-setup-${stack}.sh`;
+
+function vaultTasks({ settings, stack, outputs }: Result): readonly string[] {
+  const url = settings.vault.external?.url;
+  if (url === undefined || textAt(outputs, "vaultSetup") === "") return [];
+  return withLines(
+    `If ${url} is not configured for this cluster yet, run this as its administrator:`,
+    [`sh ${vaultSetupFile(stack)}`],
+  );
+}
+
 function keyTasks({ directory, stack }: Result): readonly string[] {
   const files = [passphraseFile(directory, stack), identityFile(directory)]
     .filter((file) => existsSync(file))
@@ -113,6 +125,7 @@ export function resultScreen(result: Result): string {
   const { task } = result.backup;
   const tasks = [
     ...dnsTasks(result),
+    ...vaultTasks(result),
     ...keyTasks(result),
     ...(task ? [task] : []),
     ...bucketTasks(result),

@@ -1,3 +1,4 @@
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Json, textAt } from "../../config/json";
 import type { Invocation } from "../commandLine/definition";
@@ -11,7 +12,7 @@ import { clusterStatus } from "./cluster";
 import type { UpContext } from "./context";
 import { deploy } from "./deploy";
 import { prepare, type Prepared, settingsOf } from "./prepare";
-import { isMissingBucket, resultScreen } from "./result";
+import { isMissingBucket, resultScreen, vaultSetupFile } from "./result";
 import { LeftoverError } from "./temporaryServers";
 import { offerVerification } from "./verification";
 
@@ -40,6 +41,13 @@ function contextOf({ directory, stack, options, interruption }: UpInvocation): U
   };
 }
 
+function writeVaultSetup({ directory, stack }: UpContext, script: string): void {
+  if (script === "") return;
+  const file = path.join(directory, vaultSetupFile(stack));
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, script);
+}
+
 /** The backup comes first: it alone cannot be repeated after the state is lost. */
 async function finish(context: UpContext, { hasChanges, findings }: Prepared): Promise<number> {
   const { directory, stack, settings, progress, interruption } = context;
@@ -49,6 +57,7 @@ async function finish(context: UpContext, { hasChanges, findings }: Prepared): P
     const screen = await progress.phase("writing the credentials", async () => {
       await writeCredentials(directory, stack, settings);
       const outputs = (await createContext(directory, stack, settings).outputs()) as Json;
+      writeVaultSetup(context, textAt(outputs, "vaultSetup"));
       const status = await clusterStatus(textAt(outputs, "kubeconfig"));
       const buckets = findings.filter(isMissingBucket);
       return resultScreen({ ...context, outputs, status, backup, findings: buckets });

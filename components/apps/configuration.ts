@@ -10,12 +10,16 @@ import { PlannedResource } from "../features/plannedResource";
 import { createModelKey } from "../inference/clientSecrets";
 import { configHashKey, openDigest } from "../platform/storageSecrets";
 import { createServiceSecret } from "../secrets/serviceSecret";
+import { servicesMount } from "../vault/names";
 import { fileKey, filesName, programSecret, pullSecret } from "./names";
+import { hasSecretFiles, secretProviderClass } from "./secretFiles";
 import { type SecretSources, secretValues } from "./secrets";
 import { templateScript, templateScriptKey } from "./templates";
 
 interface Context extends SecretSources {
   readonly refresh: Settings["vault"]["refresh"];
+  /** The KV mount with the entries. */
+  readonly mount?: string;
   readonly opts: pulumi.CustomResourceOptions & { readonly parent: pulumi.Resource };
 }
 
@@ -30,7 +34,7 @@ export interface AppConfiguration {
 export function appConfiguration(
   name: string,
   app: App,
-  { refresh, opts, ...sources }: Context,
+  { refresh, mount = servicesMount, opts, ...sources }: Context,
 ): AppConfiguration {
   const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
   const { secrets, configSecret, randomText } = secretValues(name, app, sources, opts.parent);
@@ -66,9 +70,15 @@ export function appConfiguration(
     };
     resources.push(new k8s.core.v1.Secret(`${name}-pull`, args, opts));
   }
-  const readsVault = secretsOf(app).some(({ source }) => "vault" in source);
+  const vaultKeys = secretsOf(app).flatMap(({ source }) => ("vault" in source ? source.vault : []));
+  const readsVault = vaultKeys.length > 0;
+  const mountsVault = hasSecretFiles(app);
+  const providerClass = mountsVault ? secretProviderClass(app, mount) : undefined;
+  if (providerClass) resources.push(new PlannedResource(name, providerClass, opts));
   if (readsVault) {
-    const secret = { service: app.name, namespace: app.name, refresh, skipAwait: true };
+    // The whole entry would take the content of the files to etcd.
+    const keys = mountsVault ? [...new Set(vaultKeys)] : undefined;
+    const secret = { service: app.name, namespace: app.name, refresh, keys, skipAwait: true };
     resources.push(
       createServiceSecret(`${name}-vault`, { ...secret, secretClass: "apiKey" }, opts),
     );
@@ -98,16 +108,21 @@ export function appConfiguration(
   const salt = hasSecrets ? randomText("digest-salt", 32) : pulumi.output("");
   const content = pulumi
     .all([salt, files, secrets])
-    .apply((parts) => JSON.stringify(parts) + (script ?? ""));
+    .apply(
+      (parts) =>
+        JSON.stringify(parts) +
+        (script ?? "") +
+        (mountsVault ? JSON.stringify(app.secretFiles) : ""),
+    );
   return {
     resources,
     podAnnotations:
-      hasSecrets || hasFiles || script !== undefined
+      hasSecrets || hasFiles || mountsVault || script !== undefined
         ? { [configHashKey]: openDigest(content) }
         : {},
     workloadAnnotations: {
       // The owner fills the entry in Vault, or unseals it, after the run, which must not wait for the pods.
-      ...((readsVault || readsModelKey) && { "pulumi.com/skipAwait": "true" }),
+      ...((readsVault || mountsVault || readsModelKey) && { "pulumi.com/skipAwait": "true" }),
       ...(reloaded.size > 0 && { "secret.reloader.stakater.com/reload": [...reloaded].join(",") }),
     },
   };

@@ -3,6 +3,7 @@ import type { AppContainer } from "../../config/planning/appContainers";
 import { type AppPath, isFileKey, mountsOf } from "../../config/planning/appPaths";
 import type { App } from "../../config/planning/apps";
 import { fileKey, filesName, volumeName } from "./names";
+import { hasSecretFiles, secretFilesSource } from "./secretFiles";
 import { sharedMounts, sharedVolumes } from "./sharedVolume";
 
 type Volume = k8s.types.input.core.v1.Volume;
@@ -14,6 +15,8 @@ export const podVolume = (noun: string, index?: number): string =>
 
 /** The filled templates. They are in memory, so no secret reaches a disk. */
 export const filledVolume = podVolume("filled");
+
+const secretsVolume = podVolume("secrets");
 
 /** Where a path of the application is; undefined for a shared directory without an export. */
 function placeOf(
@@ -29,6 +32,8 @@ function placeOf(
       return { name: filesName, subPath: fileKey(path) };
     case "templates":
       return { name: filledVolume, subPath: fileKey(path) };
+    case "secretFiles":
+      return { name: secretsVolume, subPath: fileKey(path) };
     case "scratch":
       return { name: podVolume("scratch", app.scratch?.indexOf(path)) };
   }
@@ -68,6 +73,7 @@ export function appVolumes(app: App): Volume[] {
       persistentVolumeClaim: { claimName: volumeName(path) },
     })),
     ...(Object.keys(files).length > 0 ? [{ name: filesName, configMap: { name: filesName } }] : []),
+    ...(hasSecretFiles(app) ? [{ name: secretsVolume, csi: secretFilesSource }] : []),
     ...scratch.map((_, index) => ({ name: podVolume("scratch", index), emptyDir: {} })),
     ...(shmMiB === undefined
       ? []

@@ -54,11 +54,12 @@ export function createModelKey(
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
   const service = modelKeySecret.name;
-  const { dataFrom: _all, ...spec } = externalSecretSpec({
+  const spec = externalSecretSpec({
     service,
     namespace,
     secretClass: "apiKey",
     refresh,
+    keys: [],
   });
   const remoteRef = { key: keySecrets.client, property: defaultKeyNames.client };
   const data = [{ secretKey: modelKeySecret.key, remoteRef }];

@@ -37,6 +37,8 @@ export interface ServiceSecretArgs {
    * Secret.
    */
   readonly skipAwait?: boolean;
+  /** The keys to copy. Default: all. */
+  readonly keys?: readonly string[] | undefined;
 }
 
 const awaited = ({ skipAwait = false }: Pick<ServiceSecretArgs, "skipAwait">) =>
@@ -52,8 +54,8 @@ export function refreshInterval(
 
 const storeRef = (name: string) => ({ name, kind: "ClusterSecretStore" });
 
-/** Copies all keys of a service's entry to a Secret. */
-export function externalSecretSpec({ service, secretClass, refresh }: ServiceSecretArgs) {
+/** Copies the keys of a service's entry to a Secret. */
+export function externalSecretSpec({ service, secretClass, refresh, keys }: ServiceSecretArgs) {
   return {
     refreshPolicy: "Periodic",
     refreshInterval: refreshInterval(secretClass, refresh),
@@ -64,7 +66,11 @@ export function externalSecretSpec({ service, secretClass, refresh }: ServiceSec
       // Keeps the Secret if the entry is deleted in Vault.
       deletionPolicy: "Retain",
     },
-    dataFrom: [{ extract: { key: service } }],
+    ...(keys === undefined
+      ? { dataFrom: [{ extract: { key: service } }] }
+      : {
+          data: keys.map((key) => ({ secretKey: key, remoteRef: { key: service, property: key } })),
+        }),
   };
 }
 

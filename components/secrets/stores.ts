@@ -5,8 +5,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import { installChart } from "../platform/charts";
 import { operatorObject } from "../platform/operatorObject";
 import { tlsSecret } from "../vault/certificates";
+import type { ExternalVault } from "../vault/external";
 import { activeUrl, type Flavor } from "../vault/flavors";
-import { externalSecretsAccounts, servicesMount, vaultNamespace } from "../vault/names";
+import {
+  externalSecretsAccounts,
+  servicesMount,
+  tokenAudience,
+  vaultNamespace,
+} from "../vault/names";
 import { externalSecretsValues } from "./chartValues";
 import { externalSecretsApi, readsSecretsLabel, secretStoreNames } from "./serviceSecret";
 
@@ -14,39 +20,44 @@ type StoreRole = keyof typeof secretStoreNames;
 
 const { namespace } = charts.externalSecrets;
 
-function secretStoreSpec(flavor: Flavor, role: StoreRole) {
-  return {
-    conditions: [{ namespaceSelector: { matchLabels: readsSecretsLabel } }],
-    provider: {
-      vault: {
-        server: activeUrl(flavor),
-        path: servicesMount,
-        version: "v2",
-        caProvider: {
-          type: "Secret",
-          name: tlsSecret(flavor),
-          namespace: vaultNamespace,
-          key: "ca.crt",
-        },
-        auth: {
-          kubernetes: {
-            mountPath: "kubernetes",
-            role,
-            serviceAccountRef: { name: externalSecretsAccounts[role], namespace },
-          },
-        },
+const accountOf = (role: StoreRole) => ({ name: externalSecretsAccounts[role], namespace });
+
+const ownServer = (flavor: Flavor, role: StoreRole) => ({
+  server: activeUrl(flavor),
+  path: servicesMount,
+  caProvider: { type: "Secret", name: tlsSecret(flavor), namespace: vaultNamespace, key: "ca.crt" },
+  auth: { kubernetes: { mountPath: "kubernetes", role, serviceAccountRef: accountOf(role) } },
+});
+
+/** The settings of a ClusterSecretStore for an external OpenBao. */
+export const externalServer = ({ url, mount, roots, login }: ExternalVault, role: StoreRole) => ({
+  server: url,
+  path: mount,
+  ...(roots !== undefined && { caBundle: Buffer.from(roots).toString("base64") }),
+  auth: {
+    jwt: {
+      path: login,
+      role,
+      kubernetesServiceAccountToken: {
+        serviceAccountRef: { ...accountOf(role), audiences: [tokenAudience] },
       },
     },
-  };
-}
+  },
+});
+
+const secretStoreSpec = (server: object) => ({
+  conditions: [{ namespaceSelector: { matchLabels: readsSecretsLabel } }],
+  provider: { vault: { ...server, version: "v2" } },
+});
 
 interface SecretStoresArgs {
   readonly flavor: Flavor;
   /** With auto-unseal, the deployment waits until the stores are ready. */
   readonly hasAutoUnseal: boolean;
   readonly dependsOn: readonly pulumi.Resource[];
-  /** The job that initializes Vault. */
-  readonly initialization: pulumi.Resource;
+  /** The job that initializes the cluster's own Vault. */
+  readonly initialization?: pulumi.Resource | undefined;
+  readonly external?: ExternalVault | undefined;
   readonly placement?: ClusterPlacement;
 }
 
@@ -62,6 +73,7 @@ export function createSecretStores(
     hasAutoUnseal,
     dependsOn,
     initialization,
+    external,
     placement = hybridPlacement,
   }: SecretStoresArgs,
   parent: pulumi.Resource,
@@ -92,12 +104,12 @@ export function createSecretStores(
         apiVersion: externalSecretsApi,
         kind: "ClusterSecretStore",
         name: objectName,
-        spec: secretStoreSpec(flavor, role),
+        spec: secretStoreSpec(external ? externalServer(external, role) : ownServer(flavor, role)),
         awaited: hasAutoUnseal ? "condition=Ready" : undefined,
       },
       {
         ...child,
-        dependsOn: [operator, initialization, serviceAccount],
+        dependsOn: [operator, ...(initialization ? [initialization] : []), serviceAccount],
         // The initialization job may still run, and External Secrets retries with a growing delay.
         customTimeouts: { create: "30m" },
       },

@@ -6,10 +6,19 @@ import {
   accounts,
   breakGlassMount,
   externalSecretsAccounts,
+  namespaceRole,
   servicesMount,
+  tokenAudience,
   vaultNamespace,
 } from "./names";
-import { oidcMethod, type PolicyName, policyNames, policyText } from "./policies";
+import {
+  namespacePolicyText,
+  namespaceTokens,
+  oidcMethod,
+  type PolicyName,
+  policyNames,
+  policyText,
+} from "./policies";
 
 /** An idempotent request to the Vault API. */
 export interface ConfigurationStep {
@@ -159,6 +168,25 @@ export function oidcSteps(
   ];
 }
 
+/** The login of the pods that mount secrets. */
+const namespaceSteps: readonly ConfigurationStep[] = [
+  {
+    path: `sys/policies/acl/${namespaceRole}`,
+    body: { policy: namespacePolicyText(servicesMount, "service_account_namespace") },
+  },
+  {
+    path: `auth/kubernetes/role/${namespaceRole}`,
+    body: {
+      bound_service_account_names: ["*"],
+      bound_service_account_namespaces: ["*"],
+      audience: tokenAudience,
+      token_policies: [namespaceRole],
+      token_ttl: minutes(15),
+      ...namespaceTokens,
+    },
+  },
+];
+
 /** Removes failed servers from the Raft cluster after a day, but keeps at least three. */
 const autopilot: ConfigurationStep = {
   path: "sys/storage/raft/autopilot/configuration",
@@ -174,7 +202,7 @@ const autopilot: ConfigurationStep = {
 /** Requests that configure an unsealed Vault, in this order. */
 export function configurationSteps(
   flavor: Flavor,
-  { storage, oidc }: Pick<VaultSettings, "storage" | "oidc">,
+  { storage, oidc, csi }: Pick<VaultSettings, "storage" | "oidc" | "csi">,
   /** Roots of the identity provider's certificate, if they are not public. */
   oidcRoots?: string,
   /** Whether another job configures the OIDC login. */
@@ -199,6 +227,7 @@ export function configurationSteps(
     ...policyNames.filter((name) => name !== "configuration").map(policy),
     ...otherAccounts.map(kubernetesRole),
     enable("mounts", servicesMount, { type: "kv", options: { version: "2" } }),
+    ...(csi === true ? namespaceSteps : []),
     ...(storage.backend === "raft" ? [autopilot] : []),
     ...(hasLoginJob ? [] : oidcSteps(flavor, oidc, oidcRoots)),
   ];

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { ConfigurationStep } from "./configurationSteps";
 import { type Flavor, vaultUrls } from "./flavors";
 import { breakGlassMount } from "./names";
+import { accessorMark } from "./policies";
 
 export interface InitializationArgs {
   readonly flavor: Flavor;
@@ -63,8 +64,16 @@ function initializeCommands({ flavor, isUnsealedManually }: InitializationArgs):
 type StepsArgs = Pick<InitializationArgs, "flavor" | "steps" | "directories" | "accountTokenFile">;
 
 /** The shell function that runs the lines of `table`. */
-function runStepsFunction({ flavor: { binary }, directories }: StepsArgs): string {
-  const { files, secrets } = directories;
+function runStepsFunction({ flavor: { binary }, directories, steps }: StepsArgs): string {
+  const { files, secrets, memory } = directories;
+  const fillIn = steps.some(({ body }) => JSON.stringify(body).includes(accessorMark))
+    ? `
+    if grep -q ${accessorMark} "${files}/$body"; then
+      accessor=$(${binary} read -field=accessor sys/auth/kubernetes)
+      sed "s/${accessorMark}/$accessor/" "${files}/$body" >${memory}/body.json
+      set -- @${memory}/body.json
+    fi`
+    : "";
   return `run_steps() {
   while read -r verb list entry path body field file; do
     if [ "$list" != - ] && ${binary} read -field="$entry" "$list" >/dev/null 2>&1; then continue; fi
@@ -73,7 +82,7 @@ function runStepsFunction({ flavor: { binary }, directories }: StepsArgs): strin
       ${binary} delete "$path" >/dev/null
       continue
     fi
-    set -- "@${files}/$body"
+    set -- "@${files}/$body"${fillIn}
     if [ "$field" != - ]; then set -- "$@" "$field=@${secrets}/$file"; fi
     echo "writing $path"
     ${binary} write "$path" "$@" >/dev/null

@@ -13,6 +13,10 @@ export const vaultClientLabel = { "hybrid.cluster/vault-client": "true" } as con
 
 /** KV mount with one entry for each service. */
 export const servicesMount = "services";
+/** Role and policy with which any service account reads the entry that has the name of its namespace. */
+export const namespaceRole = "namespace";
+/** Audience of the tokens for that role, and for an external OpenBao. The API server rejects them. */
+export const tokenAudience = "vault";
 /** KV mount with the recovery key. Only the policy `admin` can read it. */
 export const breakGlassMount = "break-glass";
 

@@ -68,5 +68,20 @@ const document = (policy: Policy): HclBody => ({
   })),
 });
 
-/** A policy in HCL. */
-export const policyText = (name: PolicyName): string => hcl(document(policies[name]));
+/** A policy in HCL. @param mount in place of `servicesMount` */
+export const policyText = (name: PolicyName, mount: string = servicesMount): string =>
+  hcl(document(policies[name])).replaceAll(`"${servicesMount}/`, `"${mount}/`);
+
+/** Stands for the accessor of a login, which Vault generates. */
+export const accessorMark = "@accessor@";
+
+/**
+ * The policy of `namespaceRole`, with `accessorMark`. `hcl` rejects its template.
+ *
+ * @param field of the login's metadata that has the namespace
+ */
+export const namespacePolicyText = (mount: string, field: string): string =>
+  `path "${mount}/data/{{identity.entity.aliases.${accessorMark}.metadata.${field}}}" {\n  capabilities = ["read"]\n}\n`;
+
+/** Any pod can get such a token, so Vault stores none, and none can write to a cubbyhole. */
+export const namespaceTokens = { token_type: "batch", token_no_default_policy: true } as const;

@@ -51,7 +51,7 @@ function containerProblems(
     const known = pathsOf(app).map((one) => one.path);
     refuse(
       "mounts",
-      `expected a path of 'volumes', 'shared', 'scratch', 'files' or 'templates', got ${formatValue(written)}`,
+      `expected a path of 'volumes', 'shared', 'scratch', 'files', 'templates' or 'secretFiles', got ${formatValue(written)}`,
       `${known.length > 0 ? `choose from ${known.join(", ")}, or ` : ""}add it to 'volumes'`,
     );
   }

@@ -12,6 +12,7 @@ const nouns = {
   shared: "a shared directory",
   files: "a file",
   templates: "a template",
+  secretFiles: "a secret file",
   scratch: "a scratch directory",
   shmMiB: "the shared memory of 'shmMiB'",
   devices: "a device",

@@ -14,6 +14,7 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
     volumes: Object.keys(app.volumes),
     files: Object.keys(app.files),
     templates: Object.keys(app.templates ?? {}),
+    secretFiles: Object.keys(app.secretFiles ?? {}),
   };
   const sameName = (key: keyof typeof paths, nameOf: (path: string) => string) =>
     duplicates(paths[key], nameOf).map(([one, earlier]) => {
@@ -51,6 +52,7 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
     ...unusable,
     ...sameName("files", fileKey),
     ...sameName("templates", fileKey),
+    ...sameName("secretFiles", fileKey),
     ...containers,
   ];
 }

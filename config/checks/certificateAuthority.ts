@@ -5,9 +5,13 @@ import type { Check } from "./check";
 import { credentialProblems } from "./endpoints";
 import { unreachableServer } from "./unreachableServer";
 
-/** No message contains the text, which may be a private key. */
-function rootProblems(text: string, file: string | undefined): readonly Problem[] {
-  const path = `certificates.acme.${file === undefined ? "ca" : "caFile"}`;
+/** Checks `ca` or `caFile` below a path. No message contains the text, which may be a private key. */
+export function rootProblems(
+  parent: string,
+  text: string,
+  file: string | undefined,
+): readonly Problem[] {
+  const path = `${parent}.${file === undefined ? "ca" : "caFile"}`;
   const problem = (expected: string, got: string): Problem => ({
     path,
     message: `expected ${expected}, got ${got}${file === undefined ? "" : ` in ${formatValue(file)}`}`,
@@ -38,6 +42,6 @@ export const certificateAuthority: Check = (settings) => {
   return [
     ...(url === undefined ? [] : credentialProblems({ path, url })),
     ...unreachableServer(path, url && new URL(url).hostname, settings),
-    ...(ca === undefined ? [] : rootProblems(ca, caFile)),
+    ...(ca === undefined ? [] : rootProblems("certificates.acme", ca, caFile)),
   ];
 };

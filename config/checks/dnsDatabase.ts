@@ -16,7 +16,7 @@ export const dnsDatabase: Check = (settings) => {
   const path = "dns.databaseGiB";
   const message = `expected at most the size of the local-path volumes, got ${databaseGiB}: ${sizes}`;
   const maximum = Math.min(...nodes.map(({ localPathGiB }) => localPathGiB));
-  const { storage } = settings.vault ?? {};
-  const vaultGiB = storage?.backend === "raft" ? (storage.sizeGiB ?? 0) : 0;
+  const { storage, external } = settings.vault ?? {};
+  const vaultGiB = storage?.backend === "raft" && !external ? (storage.sizeGiB ?? 0) : 0;
   return [...timeouts, { path, message, ...settingFix(path, Math.max(maximum - vaultGiB, 1)) }];
 };

@@ -49,6 +49,8 @@ import { smtp } from "./smtp";
 import { talosPatches } from "./talosPatches";
 import { timeouts } from "./timeouts";
 import { uniqueValues } from "./uniqueValues";
+import { externalVault } from "./externalVault";
+import { appSecretFiles } from "./appSecretFiles";
 import { vault } from "./vault";
 import { versions } from "./versions";
 import { vpsMemory } from "./vpsMemory";
@@ -92,6 +94,8 @@ const inOrder: readonly Check[] = [
   dnsRecords,
   dnsDatabase,
   vault,
+  externalVault,
+  appSecretFiles,
   inference,
   apps,
   appReferences,

@@ -1,4 +1,5 @@
 import { changesFix, editFix, removalFix, settingFix } from "../fix";
+import { installedPods } from "../planning/memory";
 import {
   isUntainted,
   type QuorumGroup,
@@ -17,6 +18,7 @@ interface Cluster {
   readonly nodes: readonly Node[];
   readonly core: Site;
   readonly hasGalera: boolean;
+  readonly hasVault: boolean;
 }
 
 /** The nodes of a site that can be members. A control plane at home usually can only in the core site. */
@@ -64,7 +66,10 @@ function volumeProblems(cluster: Cluster, site: Site, count: number): Problem[] 
   const withoutVolume = candidates.filter(({ localPathGiB }) => localPathGiB === 0);
   const found = candidates.length - withoutVolume.length;
   if (found >= count) return [];
-  const reason = cluster.hasGalera ? "Galera and Vault store their data" : "Vault stores its data";
+  const withVault = cluster.hasGalera
+    ? "Galera and Vault store their data"
+    : "Vault stores its data";
+  const reason = cluster.hasVault ? withVault : "databases store their data";
   const [next] = withoutVolume;
   const hasTainted = atSite.some((node) => !isUntainted(node) && node.gpu === undefined);
   const combined = hasTainted ? ", or give a control plane 'workloads: true' and localPathGiB" : "";
@@ -117,7 +122,10 @@ export const quorumMembers: Check = (settings) => {
   const isValid = hasValidRoles(settings) && nodes.every((node) => node.localPathGiB !== undefined);
   // Other checks report a core site without a control plane, or without a node for workloads.
   if (!isValid || alwaysOn.length === 0 || api.length === 0) return [];
-  const cluster = { nodes, core, hasGalera: settings.dns?.zones?.length !== 0 };
+  const hasVault = settings.vault?.external === undefined;
+  const cluster = { nodes, core, hasGalera: settings.dns?.zones?.length !== 0, hasVault };
+  const hasMembers = installedPods(settings).some(({ placement }) => placement === "members");
+  if (!hasMembers && !cluster.hasGalera) return [];
   const misplaced = misplacedMarks(cluster);
   const groups = quorumGroups(nodes, core);
   const former = formerMemberProblems(cluster, groups);

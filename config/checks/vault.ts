@@ -31,7 +31,8 @@ function storageProblems(settings: PartialSettings): readonly Problem[] {
 
 /** Checks unseal method, storage, snapshots and login of Vault against each other. */
 export const vault: Check = (settings) => {
-  const { flavor, storage, unseal, formerUnseal, snapshots, oidc } = settings.vault ?? {};
+  const { flavor, storage, unseal, formerUnseal, snapshots, oidc, external } = settings.vault ?? {};
+  if (external !== undefined) return [];
   const problems: Problem[] = [];
   if (flavor === "vault" && unseal?.by === "static") {
     const path = "vault.unseal.by";

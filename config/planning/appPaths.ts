@@ -2,10 +2,18 @@ import type { AppContainer } from "./appContainers";
 import type { App } from "./apps";
 
 /** The keys whose paths containers can mount. */
-export const pathKeys = ["shared", "volumes", "files", "templates", "scratch"] as const;
+export const pathKeys = [
+  "shared",
+  "volumes",
+  "files",
+  "templates",
+  "secretFiles",
+  "scratch",
+] as const;
 export type PathKey = (typeof pathKeys)[number];
 
-export const isFileKey = (key: PathKey): boolean => key === "files" || key === "templates";
+export const isFileKey = (key: PathKey): boolean =>
+  key === "files" || key === "templates" || key === "secretFiles";
 
 /** A directory or file of an application. */
 export interface AppPath {

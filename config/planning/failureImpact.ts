@@ -49,7 +49,7 @@ type ImpactSettings = Omit<TopologySettings, "nodes"> & {
     /** Default: one on each VPS. */
     readonly nameServers?: readonly { readonly node: string }[];
   };
-  readonly vault?: { readonly storage: { readonly backend: string } };
+  readonly vault?: { readonly storage: { readonly backend: string }; readonly external?: unknown };
 };
 
 /** The settings of a stack. A list of nodes stands for a stack with the defaults of all other keys. */
@@ -135,8 +135,8 @@ export function describeImpact(stack: Stack, impact: FailureImpact): string {
   const { etcdHasQuorum, ingressOn, homeIngressOn, databaseIsWritable } = impact;
   const hasPodsAt = (site: Site): boolean =>
     settings.nodes.some((node) => node.site === site && isUntainted(node));
-  const hasMembers =
-    settings.vault?.storage.backend !== "postgresql" || (settings.dns?.zones.length ?? 0) > 0;
+  const hasRaft = settings.vault?.storage.backend !== "postgresql" && !settings.vault?.external;
+  const hasMembers = hasRaft || (settings.dns?.zones.length ?? 0) > 0;
   const servedOn = (names: readonly string[], address?: string): string =>
     names.length > 0 ? `on ${address ?? names.join(", ")}` : "DOWN";
   const members =

@@ -123,7 +123,8 @@ const settingsOfResources = ({ sites, vault }: Settings): readonly FixedSetting[
 ];
 
 /** Whether the stack file has the service of a setting. The removal of a service resets its settings. */
-const isInstalled = (key: string, { dns, inference }: Settings): boolean =>
+const isInstalled = (key: string, { dns, inference, vault }: Settings): boolean =>
+  !(key.startsWith("vault.") && vault.external !== undefined) &&
   !(key.startsWith("dns.") && dns.zones.length === 0) &&
   !(key.startsWith("inference.") && inference.hostname === undefined);
 
@@ -132,7 +133,9 @@ export function fixedSettingsOf(settings: Settings): FixedSettings {
   const { nodes, vault } = settings;
   const entries: readonly (readonly [string, Value | undefined])[] = [
     ...settingsTable(settings).map(({ key, value }) => [key, value] as const),
-    ["vault.unseal.by", vault.unseal.by],
+    ["vault.unseal.by", vault.external ? undefined : vault.unseal.by],
+    ["vault.external.url", vault.external?.url],
+    ["vault.external.mount", vault.external?.mount],
     [
       "nodes.quorumMember",
       topologyOf(settings)
@@ -262,17 +265,32 @@ function discoveryWarnings(
   return isChanged && nodes.length > 1 ? [`hybrid:${key}: changes. ${noteOf(key)}`] : [];
 }
 
+/** The cluster leaves an external OpenBao, or its mount there. */
+function externalVaultWarnings(wanted: FixedSettings, deployed: FixedSettings): readonly string[] {
+  const key = ["vault.external.url", "vault.external.mount"].find(
+    (one) => (deployed[one] ?? wanted[one]) !== wanted[one],
+  );
+  if (key === undefined) return [];
+  const next = wanted[key] === undefined ? "the cluster's own Vault" : formatValue(wanted[key]);
+  return [`hybrid:${key}: changes from ${formatValue(deployed[key])} to ${next}. ${noteOf(key)}`];
+}
+
 /** Changes that need the steps of a runbook. */
 export function fixedSettingWarnings(
   settings: Settings,
   deployed: DeployedStack,
 ): readonly string[] {
   const { fixedSettings, urns } = deployed;
-  if (!urns.some((urn) => vaultServers.test(urn))) return [];
   const wanted = fixedSettingsOf(settings);
+  const wasExternal = fixedSettings["vault.external.url"] !== undefined;
+  if (!wasExternal && !urns.some((urn) => vaultServers.test(urn))) return [];
+  const hasOwnVault = !wasExternal && settings.vault.external === undefined;
   // A single Vault pod keeps its node, and the others join it.
   const isSingle = !String(fixedSettings["nodes.quorumMember"]).includes(",");
-  const changed = ["vault.unseal.by", ...(isSingle ? [] : ["nodes.quorumMember"])]
+  const changed = [
+    ...(hasOwnVault ? ["vault.unseal.by"] : []),
+    ...(isSingle ? [] : ["nodes.quorumMember"]),
+  ]
     .filter((key) => (fixedSettings[key] ?? wanted[key]) !== wanted[key])
     .map(
       (key) =>
@@ -280,7 +298,8 @@ export function fixedSettingWarnings(
     );
   return [
     ...changed,
-    ...sealWarnings(settings, deployed),
+    ...(hasOwnVault ? sealWarnings(settings, deployed) : []),
+    ...externalVaultWarnings(wanted, fixedSettings),
     ...discoveryWarnings(settings, deployed),
   ];
 }

@@ -116,6 +116,13 @@ const vaultPart = ({ vault }: InstallationSettings): InstalledPart => {
   };
 };
 
+const csiPart: InstalledPart = {
+  section: "vault",
+  namespaces: [],
+  releases: releasesOf(charts.secretsStoreCsi),
+  pods: [{ name: "openbao-csi-provider", placement: "every", size: containers.csiProvider }],
+};
+
 const inferencePart = ({ inference }: InstallationSettings): InstalledPart => ({
   section: "inference",
   namespaces: [
@@ -133,7 +140,7 @@ const homeAccessPart: InstalledPart = { namespaces: [homeNamespace], releases: [
 
 /** The parts that a stack installs: the core, DNS and inference if they are on, and the enabled features. */
 export function installedParts(settings: InstallationSettings): readonly InstalledPart[] {
-  const { dns, inference, features = [] } = settings;
+  const { dns, inference, vault, features = [] } = settings;
   return [
     cluster,
     ...storageParts(settings),
@@ -141,7 +148,8 @@ export function installedParts(settings: InstallationSettings): readonly Install
       ? []
       : [dnsPart(settings), nameServerPart(settings)]),
     ...(dns?.provider === undefined ? [] : [dnsProviderPart]),
-    vaultPart(settings),
+    ...(vault?.external === undefined ? [vaultPart(settings)] : []),
+    ...(vault?.csi === true ? [csiPart] : []),
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...(settings.apps?.some(isHomeOnly) ? [homeAccessPart] : []),
     ...features.map(({ key, plan: { namespaces = [], releases = [], pods = [] } }) => ({

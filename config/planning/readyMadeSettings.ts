@@ -102,7 +102,11 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
   const mine: Keys = own;
   const maps = ["files", "templates", ...(entry.volumesAreReplaced ? [] : ["volumes"])];
   // A file of the owner replaces one of the entry, also of the other kind.
-  const ownFiles = { ...mapOf(mine["files"]), ...mapOf(mine["templates"]) };
+  const ownFiles = {
+    ...mapOf(mine["files"]),
+    ...mapOf(mine["templates"]),
+    ...mapOf(mine["secretFiles"]),
+  };
   const addedMap = (key: string): Keys => ({
     ...Object.fromEntries(
       Object.entries(mapOf(settings[key])).filter(([path]) => !(path in ownFiles)),

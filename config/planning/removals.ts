@@ -1,5 +1,5 @@
 import type { Refusal, RefusedKey } from "../changeRules";
-import { editFix, settingFix } from "../fix";
+import { editFix, removalFix, settingFix } from "../fix";
 import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
@@ -99,9 +99,23 @@ function removedInference({ inference }: Settings, { urns }: DeployedStack): rea
   return [{ key: path, path, found, ...settingFix(path, other), urns: release }];
 }
 
+function removedVault({ vault }: Settings, { urns }: DeployedStack): readonly Removal[] {
+  if (vault.external === undefined) return [];
+  const path = "vault.external.url";
+  return [
+    {
+      key: path,
+      path,
+      found: `the running cluster has its own Vault, got ${formatValue(vault.external.url)}`,
+      ...removalFix("vault.external"),
+      urns: urns.filter((urn) => fixedResources.vaultServers.test(urn)),
+    },
+  ];
+}
+
 /** The nodes, zones and services that a run would delete. */
 export const removals = (settings: Settings, deployed: DeployedStack): readonly Removal[] =>
-  [removedNodesAndHome, removedZones, removedInference]
+  [removedNodesAndHome, removedZones, removedInference, removedVault]
     .flatMap((find) => find(settings, deployed))
     .filter((removal) => removal.urns.length > 0);
 

@@ -8,9 +8,9 @@ import type { LoginSettings } from "./schema";
 
 /* The clients of the core. Each has the name of its service, and of that service's namespace. */
 
-/** Vault keeps a provider of its own. */
+/** Vault keeps a provider of its own. The owner configures the login of an external one. */
 const vaultRequest = (own: LoginSettings, { vault }: CoreSettings): ClientRequest | undefined =>
-  vault.oidc === undefined
+  vault.oidc === undefined && vault.external === undefined
     ? {
         mode: "oidc",
         client: "vault",

@@ -132,7 +132,7 @@ function quorumAlerts(core: CoreSettings): readonly Alert[] {
     or on (node) (up{job="etcd"} == 0 and max_over_time(up{job="etcd"}[7d]) == 1)`;
   return [
     ...quorumAtRisk("etcd", `${members} - count(${failed})`, members),
-    ...quorumAtRisk("Vault", readyPods("vault"), length),
+    ...(core.vault.external ? [] : quorumAtRisk("Vault", readyPods("vault"), length)),
     ...(hasGalera(core) ? quorumAtRisk("Galera", readyPods("dns"), length) : []),
   ];
 }

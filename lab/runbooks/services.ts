@@ -101,6 +101,7 @@ export const vaultUnseal = {
   keep: 'cat <"$WORK/init.json" >"$MEMORY/result.json"',
 };
 export const vaultUnsealKey = { rotate: vault("rotate-transit-key") };
+export const vaultMove = { copy: vault("copy-entries") };
 export const vaultRestore = { restore: vault("restore") };
 export const vaultPodLost = {
   discard: 'rm -rf "$DATA" && mkdir -m 700 "$DATA"',

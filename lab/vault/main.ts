@@ -4,6 +4,7 @@ import { runDrills, keepLogs } from "../daemons/run";
 import { directory, vaultNeeds } from "./configuration";
 import { failures } from "./failures";
 import { logins } from "./logins";
+import { external, secretFiles } from "./namespaces";
 import { procedures } from "./procedures";
 import { VaultStage } from "./stage";
 
@@ -17,7 +18,13 @@ runInside(
   () => missingPrerequisites(vaultNeeds),
   async () => {
     try {
-      return await runDrills(await VaultStage.open(), [logins, ...failures, ...procedures]);
+      return await runDrills(await VaultStage.open(), [
+        logins,
+        secretFiles,
+        external,
+        ...failures,
+        ...procedures,
+      ]);
     } finally {
       keepLogs(directory);
     }

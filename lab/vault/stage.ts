@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { setDefaultCACertificates } from "node:tls";
+import { kubePrismUrl } from "../../components/talos/cluster";
 import { certificateObjects } from "../../components/vault/certificates";
 import { configurationSteps } from "../../components/vault/configurationSteps";
 import { activeHost, activeUrl, vaultHosts } from "../../components/vault/flavors";
@@ -25,6 +26,8 @@ export type VaultDrill = Drill<VaultStage>;
 export type VaultContext = Parameters<VaultDrill["run"]>[0];
 
 const pollMilliseconds = 200;
+/** As in the machine config. */
+const issuerFlags = { "service-account-issuer": kubePrismUrl, "api-audiences": kubePrismUrl };
 
 /** Replaces a system file in the mount namespace of the drill. */
 export async function replaceFile(target: string, text: string): Promise<void> {
@@ -80,7 +83,7 @@ export class VaultStage {
     const externalCa = readFileSync(externalVaultEnvironment.VAULT_CACERT, "utf8");
     await replaceFile(systemCaFile, externalCa);
     setDefaultCACertificates([readFileSync(at("tls", "ca.crt"), "utf8"), externalCa]);
-    const issueToken = await connectKubernetes(await startAlone(at("kubernetes")));
+    const issueToken = await connectKubernetes(await startAlone(at("kubernetes"), issuerFlags));
     const settings = autoUnsealed(clientId);
     const servers = serverHosts.map((host) => new VaultServer(host));
     const service = await Service.open(drillAddress, apiPort, "127.0.0.254");

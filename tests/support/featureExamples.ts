@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import type { Feature, Features } from "../../config/features/feature";
@@ -39,6 +40,14 @@ function primaryIps(): (args: pulumi.runtime.MockResourceArgs) => object {
     type.endsWith(":PrimaryIp") ? { ipAddress: `203.0.113.${50 + count++}` } : {};
 }
 
+const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const generatedTexts: Readonly<Record<string, string>> = {
+  // The pack searches the sources for the value of each Secret.
+  password: "generated-password",
+  // The program derives its public key.
+  "key of k8sServiceaccount": btoa(String(privateKey.export({ type: "sec1", format: "pem" }))),
+};
+
 /** Runs the whole program with a list of features against mocks. Each secret but those in `stored` has a dummy value. */
 export async function recordStack(
   sections: Sections,
@@ -62,8 +71,7 @@ export async function recordStack(
     ),
     ...stored,
   };
-  // The pack searches the sources for the value of each Secret.
-  const textOf = (name: string): string => (name === "password" ? `generated-${name}` : name);
+  const textOf = (name: string): string => generatedTexts[name] ?? name;
   const generated = generatedNames.map(
     (name) => [name, { text: textOf(name), core: name }] as const,
   );

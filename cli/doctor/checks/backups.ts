@@ -68,7 +68,7 @@ function missingJobs({ settings }: CheckContext): readonly Finding[] {
   const missing = [
     ...(cluster.etcd.snapshots === undefined ? ["cluster.etcd.snapshots"] : []),
     ...(dns.zones.length > 0 && dns.backup === undefined ? ["dns.backup"] : []),
-    ...(vault.storage.backend === "raft" && vault.snapshots === undefined
+    ...(vault.storage.backend === "raft" && vault.snapshots === undefined && !vault.external
       ? ["vault.snapshots"]
       : []),
     ...features

@@ -7,6 +7,7 @@ import {
   pushSecretSpec,
   secretStoreNames,
 } from "../../../components/secrets/serviceSecret";
+import { servicesMountOf } from "../../../components/vault/external";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { ok } from "../../doctor/check";
 import { isReady } from "../../maintenance/objects";
@@ -20,6 +21,10 @@ const key = "value";
 const noVault = {
   cause: "Vault is sealed, has no leader, or is not configured yet",
   fix: "docs/runbooks/vault.md",
+};
+const noExternalVault = {
+  cause: "the external OpenBao is unreachable, sealed, or not configured for this cluster",
+  fix: "docs/secrets.md#an-external-openbao",
 };
 const noOperator = {
   cause: "External Secrets does not run",
@@ -48,7 +53,7 @@ export const vault: Check = {
       metadata,
       spec: passwordSpec(key),
     });
-    const { refresh } = settings.vault;
+    const { refresh, external } = settings.vault;
     const steps = [
       {
         verb: "written",
@@ -79,12 +84,14 @@ export const vault: Check = {
       // The condition has a general text, and the event the response of Vault.
       const reason = (await sandbox.warningOf(object.kind, entry)) || conditionOf(last);
       const seen = `cannot be ${verb}: ${reason || `no status after ${sandbox.timeoutSeconds} s`}`;
-      return [failed(entry, seen, reason === "" ? noOperator : noVault)];
+      return [
+        failed(entry, seen, reason === "" ? noOperator : external ? noExternalVault : noVault),
+      ];
     }
     if (textAt(await sandbox.get(sandbox.path("v1", `secrets/${entry}`)), "data", key) !== "") {
       return [ok(entry, "a generated entry of Vault arrives as a Secret")];
     }
-    const fix = `delete the entry services/${entry} in Vault, with its metadata`;
+    const fix = `delete the entry ${servicesMountOf(settings.vault)}/${entry} in Vault, with its metadata`;
     return [
       failed(entry, `the Secret has no key '${key}'`, {
         cause: "the entry was changed by hand",

@@ -28,6 +28,11 @@ const requested = `sum by (node) (kube_pod_container_resource_requests{resource=
 export function clusterDashboard(core: CoreSettings, hasAlerts: boolean): Dashboard {
   const controlPlanes = core.nodes.filter(({ role }) => role === "controlplane").length;
   const firing = 'ALERTS{alertstate="firing",alertname!="Heartbeat"}';
+  const unsealed = stat(
+    "Unsealed Vault nodes",
+    "count(max by (pod) (vault_core_unsealed) == 1) or vector(0)",
+    members(topologyOf(core).quorum.length),
+  );
   return {
     name: "cluster",
     title: "Cluster",
@@ -39,11 +44,7 @@ export function clusterDashboard(core: CoreSettings, hasAlerts: boolean): Dashbo
           members(core.nodes.length),
         ),
         stat("etcd members with a leader", "sum(etcd_server_has_leader)", members(controlPlanes)),
-        stat(
-          "Unsealed Vault nodes",
-          "count(max by (pod) (vault_core_unsealed) == 1) or vector(0)",
-          members(topologyOf(core).quorum.length),
-        ),
+        ...(core.vault.external ? [] : [unsealed]),
         stat("Pending pods", 'sum(kube_pod_status_phase{phase="Pending"})', none),
         stat("Host names that fail", 'sum(1 - probe_success{job="hostname"})', none),
         stat(

@@ -22,7 +22,7 @@ const everything: JsonObject = {
     backup: bucket,
     provider: { name: "cloudflare", zones: ["example.net"], zoneIds: ["a".repeat(32)] },
   },
-  "hybrid:vault": { snapshots: bucket },
+  "hybrid:vault": { snapshots: bucket, csi: true },
   "hybrid:appBackups": bucket,
   "hybrid:apps": [
     ...Object.keys(readyMadeApps).map((use) => ({ use, hostname: `${use}.example.org` })),
@@ -34,6 +34,7 @@ const everything: JsonObject = {
       calls: ["gitea"],
       ports: [{ port: 2222, publish: true }],
       secrets: { A: { generate: 16 }, B: { config: "password" }, C: { vault: "c" } },
+      secretFiles: { "/run/secrets/token": { vault: "token" } },
     },
   ],
 };

@@ -7,6 +7,12 @@ export const externalSecretsDefinitions = [
   ...definitions("generators.external-secrets.io/v1alpha1", "Namespaced", "Password"),
 ];
 
+export const secretsStoreDefinitions = definitions(
+  "secrets-store.csi.x-k8s.io/v1",
+  "Namespaced",
+  "SecretProviderClass",
+);
+
 export const sealedSecretsDefinitions = definitions(
   "bitnami.com/v1alpha1",
   "Namespaced",

@@ -9,7 +9,7 @@ import { externalSecretsDefinitions, sealedSecretsDefinitions } from "../definit
 import { cilium } from "./cilium";
 import { featureChartModel } from "./features";
 import type { ChartExtras, ChartModel } from "./model";
-import { hcloudCsi, localPath, proxmoxCsi } from "./storage";
+import { hcloudCsi, localPath, proxmoxCsi, secretsStoreCsi } from "./storage";
 
 const annotated = (
   definitions: readonly ApiObject[],
@@ -48,6 +48,7 @@ const extras: Readonly<Record<string, ChartExtras>> = {
       annotated(externalSecretsDefinitions, objectAt(values, "crds", "annotations")),
   },
   "sealed-secrets": { definitions: sealedSecretsDefinitions },
+  "secrets-store-csi-driver": secretsStoreCsi,
   "gpu-operator": {
     // The operator creates it when it starts.
     definitions: [

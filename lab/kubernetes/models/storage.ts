@@ -7,6 +7,7 @@ import {
   valueAt,
 } from "../../../config/json";
 import type { ApiObject } from "../apiObject";
+import { secretsStoreDefinitions } from "../definitions/secrets";
 import type { ChartExtras } from "./model";
 
 const isDefaultKey = "storageclass.kubernetes.io/is-default-class";
@@ -56,6 +57,17 @@ export const hcloudCsi: ChartExtras = {
         },
       ),
     ),
+  ],
+};
+
+export const secretsStoreCsi: ChartExtras = {
+  definitions: secretsStoreDefinitions,
+  objects: ({ values }) => [
+    csiDriver("secrets-store.csi.k8s.io", {
+      attachRequired: false,
+      volumeLifecycleModes: ["Ephemeral"],
+      tokenRequests: objectsAt(values, "tokenRequests"),
+    }),
   ],
 };
 

@@ -22,6 +22,8 @@ const ownWorkloads = {
     "cilium",
     "hcloud-csi-node",
     "proxmox-csi-plugin-node",
+    "secrets-store-csi-driver",
+    "openbao-csi-provider",
     "nvidia-device-plugin-mps-control-daemon",
   ],
 } as const;

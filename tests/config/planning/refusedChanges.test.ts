@@ -103,6 +103,9 @@ const examples: Readonly<
     before: { "vault.unseal.keyNumber": 2 },
     edits: { "vault.unseal.keyNumber": 1 },
   },
+  "vault.external.url": {
+    edits: { "vault.external": { url: "https://bao.example.org", mount: "services" } },
+  },
   "inference.hostname": { edits: { "inference.hostname": undefined } },
   "inference.gpuStack": { edits: { "inference.gpuStack": "gpu-operator" } },
   "inference.volumeGiB": { edits: { "inference.volumeGiB": 50 } },
