@@ -6,6 +6,7 @@ import { hubble } from "./hubble";
 import { login } from "./login";
 import { monitoring } from "./monitoring";
 import { postgres } from "./postgres";
+import { scan } from "./scan";
 import { telemetry } from "./telemetry";
 import { tenants } from "./tenants";
 
@@ -19,5 +20,6 @@ export const features: Features = {
   monitoring,
   telemetry,
   harbor,
+  scan,
   tenants,
 };

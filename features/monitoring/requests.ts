@@ -46,6 +46,7 @@ export const alertNames = [
   "GpuGone",
   "PostgresDown",
   "WalArchiveBehind",
+  "ScanFailed",
   "PrometheusDown",
   "MetricsMissing",
   "AlertsNotDelivered",

@@ -36,5 +36,6 @@ export const completeStack: Sections = {
     apps: [{ name: "wiki", image: "ghcr.io/me/wiki:1.0", site: "home", port: 8080 }],
   }),
   postgres: { backup: bucket },
+  scan: {},
   monitoring: { hostname: "grafana.example.org", alerts: { heartbeat: true } },
 };

@@ -98,6 +98,18 @@ export const scenarios: readonly Scenario[] = [
     summary: "Volume wiki/data has 30% left, and is full within four days.",
   },
   {
+    rule: ["ScanFailed"],
+    // An earlier failure is followed by a success, and then by the job that fails.
+    series: {
+      'kube_job_created{namespace="scan",job_name="a"}': ["100"],
+      'kube_job_failed{namespace="scan",job_name="a",condition="true"}': ["1"],
+      'kube_job_status_completion_time{namespace="scan",job_name="b"}': ["200"],
+      'kube_job_created{namespace="scan",job_name="c"}': ["300"],
+      'kube_job_failed{namespace="scan",job_name="c",condition="true"}': ["_", "1"],
+    },
+    summary: "The last scan of the host names has findings, or could not run.",
+  },
+  {
     rule: ["LinkSlow"],
     series: {
       'probe_duration_seconds{job="link",node="a"}': ["0.03", "0.4"],

@@ -1,0 +1,40 @@
+import * as k8s from "@pulumi/kubernetes";
+import { backendRules } from "../../components/apps/network";
+import { allRoutes } from "../../components/apps/routes";
+import type { FeatureComponent } from "../../components/features/context";
+import { operatorObject } from "../../components/platform/operatorObject";
+import { targetsName } from "./job";
+import { namespace, type Scan } from "./schema";
+
+/** Creates the list of targets. Only the whole program knows the routes of other features and of `custom/`. */
+const component: FeatureComponent<Scan> = ({ name, settings, opts }) => {
+  // Without a rule for the pods of a route, the Gateway would answer 403, and the scan would find nothing.
+  const routes = allRoutes(settings).then((all) => all.filter(({ pods }) => pods !== undefined));
+  const egress = routes.then(backendRules).then((rules) => (rules.length > 0 ? rules : [{}]));
+  const policy = operatorObject(
+    `${name}-backends`,
+    {
+      apiVersion: "cilium.io/v2",
+      kind: "CiliumNetworkPolicy",
+      name: "backends",
+      namespace,
+      spec: { endpointSelector: {}, egress },
+    },
+    opts,
+  );
+  const targets = routes.then((all) =>
+    [...new Set(all.flatMap(({ hostnames }) => hostnames))]
+      .filter((hostname) => !hostname.startsWith("*"))
+      .sort()
+      .map((hostname) => `${hostname}\n`)
+      .join(""),
+  );
+  const list = new k8s.core.v1.ConfigMap(
+    `${name}-${targetsName}`,
+    { metadata: { name: targetsName, namespace }, data: { [targetsName]: targets } },
+    opts,
+  );
+  return { dependencies: [policy, list] };
+};
+
+export default component;
