@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { fieldManager } from "../../config/fieldManager";
 import { type Json, numberAt, objectAt, objectsAt, textAt } from "../../config/json";
 import { type Application, pollMilliseconds } from "./application";
 
@@ -73,7 +74,12 @@ export async function runStep(app: Application, step: Step): Promise<readonly st
   interruption.throwIfAborted();
   app.log(`${step.title} …`);
   const jobs = app.path("batch", "jobs");
-  const job = await connection.ask({ method: "POST", path: jobs, body: jobOf(step) });
+  const job = await connection.ask({
+    method: "POST",
+    path: jobs,
+    query: { fieldManager },
+    body: jobOf(step),
+  });
   const name = textAt(job, "metadata", "name");
   const path = `${jobs}/${name}`;
   const isResult = (line: string): boolean => step.results?.test(line) === true;

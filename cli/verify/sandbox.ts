@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Connection, isNotFound } from "../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
+import { fieldManager } from "../../config/fieldManager";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import { run } from "../../config/processes";
 import { nameOf } from "../maintenance/objects";
@@ -97,7 +98,7 @@ export class Sandbox {
 
   public async create(path: string, body: NewObject): Promise<Json> {
     this.options.interruption.throwIfAborted();
-    return this.options.connection.ask({ method: "POST", path, body });
+    return this.options.connection.ask({ method: "POST", path, query: { fieldManager }, body });
   }
 
   /** Creates an object in the namespace. @param resource the plural of its kind */

@@ -1,16 +1,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { isMap } from "../../catalog/values";
+import { fieldManager } from "../../config/fieldManager";
 import { mapInput } from "./inputs";
 
 export const fieldManagerKey = "pulumi.com/patchFieldManager";
 export const waitForKey = "pulumi.com/waitFor";
 
-/**
- * The field manager of all objects. The provider would draw another one at each creation, and an adopted object
- * would keep the fields of the manager before.
- */
-export const fieldManager = "hybrid";
+export { fieldManager };
 
 /**
  * Value of `pulumi.com/waitFor` that holds once the pods of a Deployment are new and ready.
