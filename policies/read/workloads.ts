@@ -78,8 +78,9 @@ function claimTemplates(spec: unknown, podSpec: unknown, count: number): readonl
 
 function ofManifest(manifest: KubernetesObject): Workload[] {
   const { kind } = manifest;
-  const path = templatePaths[kind];
-  if (path === undefined || !Object.hasOwn(templatePaths, kind)) return [];
+  const isKnative = kind === "Service" && manifest.group === "serving.knative.dev";
+  const path = templatePaths[isKnative ? "Deployment" : kind];
+  if (path === undefined || !(isKnative || Object.hasOwn(templatePaths, kind))) return [];
   const { name, subject, object } = manifest;
   const namespace = (): string => manifest.namespace;
   const template = valueAt(object, ...path);
