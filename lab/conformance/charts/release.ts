@@ -141,9 +141,10 @@ export async function compareImages(
   const defaults = defaultsOf(release.source);
   const values = (release.entry.images ?? [])
     .map((where) => {
-      // The charts of NVIDIA name the image `image`, and its tag `version`.
-      const { image, tag } = objectAt(at(defaults, where));
-      const key = typeof image === "string" && tag === undefined ? "version" : "tag";
+      // The charts of NVIDIA name the image `image`, and its tag `version`. Gatekeeper's tag is `release`.
+      const { image, tag, release: named } = objectAt(at(defaults, where));
+      const other = typeof image === "string" ? "version" : named === undefined ? "tag" : "release";
+      const key = tag === undefined ? other : "tag";
       return [...where.split("."), key].reduceRight<Json>(
         (below, one) => ({ [one]: below }),
         probeTag,
