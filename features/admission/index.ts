@@ -1,4 +1,5 @@
 import type { Feature } from "../../config/features/feature";
+import { gatekeeper } from "./chart";
 import { planAdmission } from "./plan";
 import { type Admission, admissionSchema } from "./schema";
 
@@ -6,10 +7,16 @@ import { type Admission, admissionSchema } from "./schema";
 export const admission: Feature<Admission> = {
   title: "Admission policies",
   schema: admissionSchema,
-  example: "requiredLabels: [owner]\n",
-  charts: [],
+  example: "requiredLabels: [owner]\ngatekeeper: true\n",
+  charts: [gatekeeper],
   isImplied: true,
   readsPlans: true,
-  changes: { "admission.requiredLabels": { kind: "in place" } },
+  changes: {
+    "admission.requiredLabels": { kind: "in place", note: "Existing workloads keep running." },
+    "admission.gatekeeper": {
+      kind: "in place",
+      note: "Without it, nothing enforces your constraints.",
+    },
+  },
   plan: planAdmission,
 };

@@ -3,8 +3,11 @@ import type { Plan } from "../../config/features/plan";
 import { coreNamespaces } from "../../config/planning/installedParts";
 import type { CoreSettings } from "../../config/schema";
 import { tenantLabel } from "../../config/tenantLabel";
+import { gatekeeper } from "./chart";
+import { planGatekeeper } from "./gatekeeper";
 import { requiredLabels } from "./requiredLabels";
 import { policyOf } from "./rule";
+import { mirroredRules } from "./mirrored";
 import type { Admission } from "./schema";
 
 /** The namespaces of Kubernetes, of the core and of the enabled features, without those of tenants. */
@@ -13,16 +16,22 @@ function platformNamespaces(enabled: readonly EnabledSection[]): readonly string
     namespaces.filter((name) => namespaceLabels?.[name]?.[tenantLabel] === undefined),
   );
   const ofKubernetes = ["kube-system", "kube-public", "kube-node-lease"];
-  return [...new Set([...ofKubernetes, ...coreNamespaces, ...ofFeatures])].sort();
+  return [
+    ...new Set([...ofKubernetes, ...coreNamespaces, gatekeeper.namespace, ...ofFeatures]),
+  ].sort();
 }
 
 export function planAdmission(
   own: Admission,
-  _core: CoreSettings,
+  core: CoreSettings,
   _requests: unknown,
   enabled: readonly EnabledSection[] = [],
 ): Plan {
   const platform = platformNamespaces(enabled);
-  const rules = own.requiredLabels.length > 0 ? [requiredLabels(own.requiredLabels)] : [];
-  return { prerequisites: rules.flatMap((rule) => policyOf(rule, platform)) };
+  const { requiredLabels: labels } = own;
+  const rules = [...mirroredRules(core), ...(labels.length > 0 ? [requiredLabels(labels)] : [])];
+  return {
+    prerequisites: rules.flatMap((rule) => policyOf(rule, platform)),
+    ...(own.gatekeeper && planGatekeeper(core, platform)),
+  };
 }

@@ -12,7 +12,7 @@ export interface Resources {
 export interface Refusal {
   /** CEL. */
   readonly when: string;
-  /** CEL for `<what is wrong>. Fix: <change>`, on one line. `cel()` quotes a fixed text. */
+  /** CEL for `<what is wrong>. Fix: <change>`, on one line. It cannot use `authorizer`. `cel()` quotes a fixed text. */
   readonly message: string;
 }
 
@@ -42,7 +42,10 @@ export const cel = (value: Literal): string => JSON.stringify(value);
 
 const oneLine = (expression: string): string => expression.replaceAll(/\s*\n\s*/g, " ");
 
-const named = (expressions: Readonly<Record<string, string>>): readonly object[] =>
+/** As the API has variables and match conditions. */
+export const namedExpressions = (
+  expressions: Readonly<Record<string, string>>,
+): readonly object[] =>
   Object.entries(expressions).map(([name, text]) => ({ name, expression: oneLine(text) }));
 
 /** The policy, and the binding that enforces it. */
@@ -71,8 +74,8 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
       spec: {
         failurePolicy: policy.failsOpen ? "Ignore" : "Fail",
         matchConstraints: { resourceRules, ...(namespaceSelector && { namespaceSelector }) },
-        ...(conditions && { matchConditions: named(conditions) }),
-        ...(variables && { variables: named(variables) }),
+        ...(conditions && { matchConditions: namedExpressions(conditions) }),
+        ...(variables && { variables: namedExpressions(variables) }),
         validations: policy.refusals.map(({ when, message }) => ({
           expression: `!(${oneLine(when)})`,
           messageExpression: oneLine(message),

@@ -6,7 +6,9 @@ import { workloadResources } from "./workloads";
 export const requiredLabels = (labels: readonly string[]): Rule => ({
   name: "required-labels",
   resources: workloadResources,
-  findings: ({ template }) => `${cel(labels)}
+  findings: ({ template }) => [
+    `${cel(labels)}
     .filter(key, ${template}.?metadata.?labels[?key].orValue('') == '').map(key, 'its pods lack the label ' + key)`,
+  ],
   fix: "set each label in the metadata of the pod template.",
 });

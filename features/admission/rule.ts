@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
+import { fieldManager } from "../../config/fieldManager";
 import { tenantLabel } from "../../config/tenantLabel";
 import { admissionPolicy, cel, type Resources } from "./policy";
 import { containersOf, isNotFromKubernetes, podTemplateOf } from "./workloads";
@@ -21,11 +22,9 @@ export interface Parts {
 export interface Rule {
   readonly name: string;
   readonly resources: readonly Resources[];
-  /** CEL for a list of strings: what is wrong with an object. It never contains a credential. */
-  findings(parts: Parts): string;
+  /** CEL for lists of strings: what is wrong with an object. They never contain a credential. */
+  findings(parts: Parts): readonly string[];
   readonly fix: string;
-  /** Namespaces of the platform in which it applies too, because the owner's objects are there. */
-  readonly alsoIn?: readonly string[];
   /** It admits an object that exceeds the API server's cost limit for CEL. */
   readonly failsOpen?: true;
 }
@@ -33,13 +32,11 @@ export interface Rule {
 /** CEL for a list with one finding, or with none. */
 export const finding = (when: string, text: string): string => `(${when} ? [${text}] : [])`;
 
-/** CEL: the field manager of a request. A client chooses it, so it proves nothing by itself. */
-const manager = "dyn(request).?options.?fieldManager.orValue('')";
+/** CEL for the findings about all elements of a list. Older API servers have no `flatten`. */
+export const findingsOf = (list: string, element: string, findings: string): string =>
+  String.raw`${list}.map(${element}, (${findings}).join('\n')).join('\n').split('\n').filter(line, line != '')`;
 
-/** A condition: the request is not from the Pulumi program, whose objects the pack has checked. */
-export const isNotFromProgram = `!('system:masters' in request.userInfo.?groups.orValue([]) && ${manager} != ''
-  && (${manager}.startsWith('pulumi-')
-    || ${manager} == object.metadata.?annotations[?'pulumi.com/patchFieldManager'].orValue('')))`;
+export const inTenantNamespace = `(namespaceObject != null && ${cel(tenantLabel)} in namespaceObject.metadata.?labels.orValue({}))`;
 
 /** CEL: an operator has derived the object from another one. */
 export const hasController =
@@ -48,6 +45,16 @@ export const hasController =
 /** CEL: the user may create such objects in all namespaces, as the owner and operators may, and no tenant. */
 export const hasClusterRights =
   "authorizer.group(request.resource.group).resource(request.resource.resource).check('create').allowed()";
+
+const manager = "dyn(request).?options.?fieldManager.orValue('')";
+
+/**
+ * A condition: the request is from neither the command `hybrid` nor the program, whose objects the pack has checked.
+ * A client chooses its field manager, so that counts only for a user who could also set an exemption.
+ */
+export const isNotFromProgram = `!((${manager}.startsWith('pulumi-')
+  || ${manager} in ['${fieldManager}', object.metadata.?annotations[?'pulumi.com/patchFieldManager'].orValue('${fieldManager}')])
+  && ${hasClusterRights})`;
 
 /** The variables for one state of the object, and their names. */
 function partsOf(source: string, prefix: string): readonly [Parts, Record<string, string>] {
@@ -78,14 +85,13 @@ export function policyOf(rule: Rule, platform: readonly string[]): readonly Plan
     `${reasonOf(object)}.trim().size() >= ${shortestReason}`;
   const [after, variablesAfter] = partsOf("object", "new");
   const [before, variablesBefore] = partsOf("oldObject", "old");
-  const skipped = platform.filter((name) => !rule.alsoIn?.includes(name));
   const exempt = ` To accept it, give the object or its namespace the annotation ${key} with a reason of at least ${shortestReason} characters.`;
   return admissionPolicy({
     name: `hybrid-${rule.name}`,
     resources: rule.resources,
     namespaceSelector: {
       matchExpressions: [
-        { key: "kubernetes.io/metadata.name", operator: "NotIn", values: skipped },
+        { key: "kubernetes.io/metadata.name", operator: "NotIn", values: platform },
       ],
     },
     ...(rule.failsOpen && { failsOpen: true }),
@@ -93,13 +99,13 @@ export function policyOf(rule: Rule, platform: readonly string[]): readonly Plan
     variables: {
       ...variablesAfter,
       ...variablesBefore,
-      isTenant: `namespaceObject != null && ${cel(tenantLabel)} in namespaceObject.metadata.?labels.orValue({})
-        && !${hasClusterRights}`,
+      isTenant: `${inTenantNamespace} && !${hasClusterRights}`,
       isExempt: `${hasReason("namespaceObject")}
         || (${hasReason("object")} || ${hasController}) && !variables.isTenant`,
-      found: rule.findings(after),
-      known: `oldObject == null ? [] : ${rule.findings(before)}`,
+      found: rule.findings(after).join(" + "),
+      known: `oldObject == null ? [] : ${rule.findings(before).join(" + ")}`,
       added: "variables.found.filter(one, !(one in variables.known))",
+      text: "variables.added.join(', ')",
     },
     refusals: [
       {
@@ -110,9 +116,9 @@ export function policyOf(rule: Rule, platform: readonly string[]): readonly Plan
       },
       {
         when: "variables.added.size() > 0 && !variables.isExempt",
-        // The API server drops a message of more than 5 KiB.
-        message: `variables.added.transformList(index, one, index < 10, one).join(', ') + ${cel(`. Fix: ${rule.fix}`)}
-          + (variables.isTenant ? '' : ${cel(exempt)})`,
+        // The API server drops a message of more than 5 KiB, and has no `authorizer` here.
+        message: `(variables.text.size() > 900 ? variables.text.substring(0, 900) : variables.text) + ${cel(`. Fix: ${rule.fix}`)}
+          + (${inTenantNamespace} ? '' : ${cel(exempt)})`,
       },
     ],
   });

@@ -9,6 +9,10 @@ export const admissionSchema = z
       .array(z.string().trim().regex(labelKey, "the key of a label, such as 'owner'"))
       .default([])
       .describe("Labels that each new pod and pod template must have."),
+    gatekeeper: z
+      .boolean()
+      .default(false)
+      .describe("Installs Gatekeeper, for your own rules in Rego."),
   })
   .describe("The API server enforces the policy pack (docs/admission.md).");
 

@@ -1,0 +1,89 @@
+import type { Plan, PlannedObject } from "../../config/features/plan";
+import { placementOf } from "../../config/planning/placement";
+import type { CoreSettings } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import { gatekeeper } from "./chart";
+import { cel, namedExpressions } from "./policy";
+import { hasClusterRights, hasController, isNotFromProgram } from "./rule";
+import { changesPods, isNotFromKubernetes, podTemplateOf, workloadResources } from "./workloads";
+
+const workloads = workloadResources.flatMap(({ group, resources }) =>
+  resources.map((one) => `${group}/${one}`),
+);
+const labelsOf = (object: string): string => `${object}.?metadata.?labels.orValue({})`;
+
+/** The requests that reach the owner's constraints. All others keep existing workloads running. */
+export const webhookConditions: Readonly<Record<string, string>> = {
+  "not-kubernetes": isNotFromKubernetes,
+  "not-program": isNotFromProgram,
+  "not-operator": `!(${hasController} && ${hasClusterRights})`,
+  "is-change": `oldObject == null || !has(object.metadata.deletionTimestamp) && (
+    !(request.resource.group + '/' + request.resource.resource in ${cel(workloads)})
+    || ${changesPods}
+    || ${labelsOf("object")} != ${labelsOf("oldObject")}
+    || ${labelsOf(podTemplateOf("object"))} != ${labelsOf(podTemplateOf("oldObject"))})`,
+};
+
+const expansion = (
+  name: string,
+  templateSource: string,
+  kinds: Readonly<Record<string, readonly string[]>>,
+): PlannedObject => ({
+  apiVersion: "expansion.gatekeeper.sh/v1beta1",
+  kind: "ExpansionTemplate",
+  metadata: { name },
+  spec: {
+    applyTo: Object.entries(kinds).map(([group, names]) => ({
+      groups: [group],
+      versions: ["v1"],
+      kinds: names,
+    })),
+    templateSource,
+    generatedGVK: { group: "", version: "v1", kind: "Pod" },
+  },
+});
+
+/** With these, a constraint on pods refuses the workload, whose pods the webhook does not see. */
+export const expansions: readonly PlannedObject[] = [
+  expansion("hybrid-workloads", "spec.template", {
+    "": ["ReplicationController"],
+    apps: ["DaemonSet", "Deployment", "ReplicaSet", "StatefulSet"],
+    batch: ["Job"],
+    "serving.knative.dev": ["Service", "Configuration"],
+  }),
+  expansion("hybrid-cronjobs", "spec.jobTemplate.spec.template", { batch: ["CronJob"] }),
+];
+
+/** @param platform the namespaces that no constraint may block */
+export function planGatekeeper(core: CoreSettings, platform: readonly string[]): Plan {
+  // The chart's priority would evict other pods, and nothing depends on Gatekeeper.
+  const pods = { nodeSelector: onSite(placementOf(core).bulkSite), priorityClassName: "" };
+  const values = {
+    controllerManager: pods,
+    audit: pods,
+    resourceQuota: false,
+    // The default of 1 would block the drain of its node.
+    pdb: { controllerManager: { minAvailable: 0 } },
+    validatingWebhookFailurePolicy: "Ignore",
+    // With the default, no namespace can be created or changed while Gatekeeper is down.
+    validatingWebhookCheckIgnoreFailurePolicy: "Ignore",
+    validatingWebhookExemptNamespacesLabels: { "kubernetes.io/metadata.name": platform },
+    validatingWebhookMatchConditions: namedExpressions(webhookConditions),
+    // The default includes scaling and eviction.
+    validatingWebhookSubResources: ["pods/ephemeralcontainers"],
+    disableMutation: true,
+    enableExternalData: false,
+    // The program labels the namespace and updates the CRDs, so no hook has to run.
+    upgradeCRDs: { enabled: false },
+    postInstall: { labelNamespace: { enabled: false }, probeWebhook: { enabled: false } },
+  };
+  return {
+    namespaces: [gatekeeper.namespace],
+    namespaceLabels: {
+      [gatekeeper.namespace]: { "admission.gatekeeper.sh/ignore": "no-self-managing" },
+    },
+    releases: [{ chart: gatekeeper, values }],
+    objects: expansions,
+    kept: "Your ConstraintTemplates and constraints stay, and Gatekeeper no longer enforces them.",
+  };
+}

@@ -1,0 +1,34 @@
+import { mergeJson, numberAt } from "../../config/json";
+import type { ApiObject } from "../../lab/kubernetes/apiObject";
+import { definitions } from "../../lab/kubernetes/definitions/schema";
+import type { FeatureLab } from "../../lab/kubernetes/models/model";
+import { gatekeeper } from "./chart";
+
+const group = "expansion.gatekeeper.sh";
+const plural = "expansiontemplate";
+
+/** No webhook runs in the lab, so nothing enforces a constraint. */
+const models: FeatureLab = {
+  [gatekeeper.name]: {
+    objects: ({ namespace, values }) => [
+      {
+        apiVersion: "policy/v1",
+        kind: "PodDisruptionBudget",
+        metadata: { name: "gatekeeper-controller-manager", namespace },
+        spec: {
+          minAvailable: numberAt(values, "pdb", "controllerManager", "minAvailable"),
+          selector: { matchLabels: { "gatekeeper.sh/operation": "webhook" } },
+        },
+      },
+    ],
+    definitions: definitions(`${group}/v1beta1`, "Cluster", "ExpansionTemplate").map(
+      (one) =>
+        mergeJson(one, {
+          metadata: { name: `${plural}.${group}` },
+          spec: { names: { plural } },
+        }) as ApiObject,
+    ),
+  },
+};
+
+export default models;

@@ -1,0 +1,118 @@
+import type { Policies } from "@pulumi/policy";
+import { featureFile } from "../../../config/features/featureFile";
+import type { Plan } from "../../../config/features/plan";
+import { objectsAt, type JsonObject } from "../../../config/json";
+import { resourceType } from "../../../config/resourceTypes";
+import { tenantLabel } from "../../../config/tenantLabel";
+import { validate } from "../../../config/validate";
+import type { ApiObject } from "../../../lab/kubernetes/apiObject";
+import { rulesWith } from "../../../policies/rules";
+import { settings, settingsInput } from "../../../tests/support/settings";
+import { type Subject, violationsOf } from "../../../tests/support/violationsOf";
+import { features } from "../..";
+import { planAdmission } from "../plan";
+import { mirroredRules } from "../mirrored";
+import { admissionSchema } from "../schema";
+import { cases, core, table } from "./cases";
+import { sharedGateway, wiki } from "./cases/network";
+import { unmirrored } from "./unmirrored";
+
+const mandatory = rulesWith(
+  Object.keys(features).flatMap((key) => (featureFile(key, "rules") as Policies | undefined) ?? []),
+).filter(({ enforcementLevel }) => enforcementLevel === "mandatory");
+const mirrored = mirroredRules(core).map(({ name }) => name);
+
+it("mirrors each mandatory rule of the pack, or lists why one object cannot decide it", () => {
+  const known = [...mirrored, ...Object.values(unmirrored).flat()];
+  expect(known.sort()).toEqual(mandatory.map(({ name }) => name).sort());
+});
+
+it("has a refused and an accepted case for each mirrored rule", () => {
+  const complete = Object.entries(cases).filter(
+    ([, { refused, accepted }]) => refused.length > 0 && accepted.length > 0,
+  );
+  expect(complete.map(([name]) => name).sort()).toEqual(mirrored.toSorted());
+});
+
+/* `lab/policies.test.ts` gives the same table to a real API server. */
+describe("the pack", () => {
+  const subjectOf = (object: ApiObject): Subject => ({
+    type: `kubernetes:${object.apiVersion.replace(/^v1$/, "core/v1")}:${object.kind}`,
+    name: object.metadata.name,
+    inputs: object,
+  });
+  const app = { app: wiki.name, access: "home", hostnames: [wiki.hostname] };
+  const base = [subjectOf(sharedGateway), { type: resourceType.app, name: wiki.name, inputs: app }];
+
+  it.each(table)("$title", async ({ object, rules }) => {
+    const refusing = [];
+    for (const rule of mandatory.filter(({ name }) => mirrored.includes(name))) {
+      const { violations } = await violationsOf(rule, [...base, subjectOf(object)]);
+      if (violations.length > 0) refusing.push(rule.name);
+    }
+    expect(refusing).toEqual(rules);
+  });
+});
+
+describe("the plan", () => {
+  const namesOf = ({ prerequisites = [] }: Plan): readonly string[] =>
+    prerequisites.map(({ metadata }) => metadata.name);
+  const skippedBy = ({ prerequisites = [] }: Plan): unknown =>
+    objectsAt(
+      prerequisites[0] as JsonObject,
+      "spec",
+      "matchConstraints",
+      "namespaceSelector",
+      "matchExpressions",
+    )[0]?.["values"];
+  const plain = admissionSchema.parse({});
+
+  it("has no policy for a rule that the stack makes advisory or disables", () => {
+    const rules = {
+      "volumes-are-retained": "advisory",
+      "host-access-is-allowlisted": "disabled",
+      "credentials-are-not-literals": { enforcementLevel: "disabled" },
+      "local-path-is-for-replicated-data": { workloads: ["cache"] },
+    } as const;
+    const names = namesOf(planAdmission(plain, settings({ policy: { rules } }), []));
+    expect(Object.keys(rules).filter((name) => names.includes(`hybrid-${name}`))).toEqual([
+      "local-path-is-for-replicated-data",
+    ]);
+  });
+
+  it("installs Gatekeeper only on request, and leaves out its namespace", () => {
+    expect(planAdmission(plain, core, []).releases).toBeUndefined();
+    const plan = planAdmission({ ...plain, gatekeeper: true }, core, []);
+    expect(skippedBy(plan)).toEqual(expect.arrayContaining([...(plan.namespaces ?? ["none"])]));
+  });
+
+  it("leaves out the namespaces of the other enabled features", () => {
+    const gitops = { url: "https://git.example.org/me/cluster.git" };
+    const { settings: valid } = validate({ ...settingsInput(), admission: {}, gitops }, features);
+    const plan = valid?.features?.find(({ key }) => key === "admission")?.plan ?? {};
+    expect(skippedBy(plan)).toEqual(
+      expect.arrayContaining(["kube-system", "vault", "flux-system"]),
+    );
+  });
+
+  it("does not leave out the namespace of a tenant", () => {
+    const plan = {
+      namespaces: ["agents", "tenant-a"],
+      namespaceLabels: { "tenant-a": { [tenantLabel]: "a" } },
+    };
+    const skipped = skippedBy(planAdmission(plain, core, [], [{ key: "tenants", own: [], plan }]));
+    expect(skipped).toContain("agents");
+    expect(skipped).not.toContain("tenant-a");
+  });
+});
+
+it.each([
+  ["owner", true],
+  [" app.kubernetes.io/part-of ", true],
+  ["owner=me", false],
+  ["a'b", false],
+  ["", false],
+  ["a".repeat(64), false],
+])("requiredLabels: [%j] is valid: %s", (label, isValid) => {
+  expect(admissionSchema.safeParse({ requiredLabels: [label] }).success).toBe(isValid);
+});

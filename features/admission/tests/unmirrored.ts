@@ -1,0 +1,68 @@
+/** The other mandatory rules of the pack, by the reason why one object cannot decide them. */
+export const unmirrored: Readonly<Record<string, readonly string[]>> = {
+  "It reads servers, VMs, firewalls or machine configs, which are no objects of Kubernetes.": [
+    "control-planes-are-split-over-sites",
+    "losing-home-leaves-quorum",
+    "nodes-are-labelled-with-their-site",
+    "gpu-is-claimed-once",
+    "only-vps-nodes-are-public",
+    "node-names-and-addresses-are-unique",
+    "servers-are-as-agreed",
+    "servers-keep-their-machine",
+    "servers-boot-without-user-data",
+    "home-machines-stay-on-their-host",
+    "system-disks-are-not-backed-up",
+    "nodes-are-not-scripted",
+    "nodes-run-one-talos-version",
+    "schematics-fit-their-nodes",
+    "kubernetes-versions-fit",
+    "host-names-are-pinned",
+    "node-addresses-are-pinned",
+    "etcd-tolerates-the-distance",
+    "disks-are-named-lastingly",
+    "mirrors-fall-back-to-upstream",
+    "kube-span-is-enabled",
+    "kube-span-endpoints-are-filtered",
+    "mtu-fits-the-mesh",
+    "cluster-endpoint-is-kube-prism",
+    "kubeconfig-leads-to-vps",
+    "kube-span-port-is-open",
+    "open-ports-are-allowlisted",
+    "servers-are-behind-managed-firewalls",
+  ],
+  "It reads the values of a Helm release, which reach the API server only compressed in a Secret.":
+    [
+      "raft-members-are-addressable",
+      "gateway-listens-on-vps-only",
+      "cilium-tunnels-with-vxlan",
+      "cilium-version-is-supported",
+      "traffic-is-encrypted-once",
+      "records-come-from-routes",
+      "vault-keeps-one-storage",
+    ],
+  "It compares the placement of pods with the labels and taints of all nodes.": [
+    "losing-one-vps-keeps-services",
+    "critical-services-stay-on-vps",
+    "pods-can-be-scheduled",
+    "quorum-members-are-split-over-sites",
+    "device-plugin-stays-on-gpu-nodes",
+  ],
+  "It needs the claims that a workload names, and their classes.": [
+    "single-writers-are-recreated",
+    "storage-belongs-to-its-site",
+  ],
+  "It needs another object to exist, or not to exist: an address pool, a network policy, a route.":
+    ["load-balancers-are-served", "metadata-service-is-denied", "routes-have-no-other-records"],
+  "It adds up all volumes, or all costs.": [
+    "hetzner-volumes-are-capped",
+    "claims-per-site-are-bounded",
+    "monthly-cost-is-within-budget",
+  ],
+  "It reads the sources of the program, its resource options, or the settings of the pack.": [
+    "identities-outlive-the-cluster",
+    "secrets-come-from-components",
+    "exemptions-are-current",
+  ],
+  "Its objects are those of the platform's namespaces `dns` and `inference`, where admission refuses nothing.":
+    ["name-servers-own-no-database", "external-secrets-are-refreshed-as-agreed"],
+};
