@@ -103,7 +103,7 @@ lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 # DRILL_<name> lists the tools of a drill. $(call cluster_drills,<clients>,<names>) sets it for drills that deploy a cluster.
 cluster_drills = $(foreach name,$(2),$(eval DRILL_$(name) := $(CLUSTER_TOOLS) $(addprefix $(BIN)/,$(1))))
 $(call cluster_drills,,again charts faults more-workers scale secrets interrupted interrupted-soak)
-$(call cluster_drills,,cut-link lose-home-control-plane)
+$(call cluster_drills,,cut-link lose-home-control-plane login-rollout)
 $(call cluster_drills,,shapes $(patsubst examples/Pulumi.%.yaml,shape-%,$(wildcard examples/Pulumi.*.yaml)))
 $(call cluster_drills,kubectl,rotate-secrets identity bootstrap-twice lost-state old-data release package updates)
 $(call cluster_drills,kubectl talosctl,lose-vps lose-both-vps lose-home renew leave first-cluster replace-worker grow grow-home shrink)

@@ -18,6 +18,7 @@ import { grow, growHome, shrink } from "./scenarios/growth";
 import { identity } from "./scenarios/identity";
 import { interrupted, interruptedSoak } from "./scenarios/interrupted";
 import { leave } from "./scenarios/leave";
+import { loginRollout } from "./scenarios/loginRollout";
 import { losses } from "./scenarios/losses";
 import { release } from "./scenarios/release";
 import { renew } from "./scenarios/renew";
@@ -36,6 +37,7 @@ export const drills: readonly Drill[] = [
   release,
   packageDrill,
   changeRules,
+  loginRollout,
   ...losses,
   shapes,
   ...shapeDrills,

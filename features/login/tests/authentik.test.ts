@@ -65,7 +65,7 @@ describe("the section with a host name", () => {
     expect(summaryWith("production")).not.toContain("No login works yet");
   });
 
-  it("needs nothing at home, with its database", () => {
+  it("selects no node at home, nor does the operator of its database", () => {
     const settings = settingsWith({ login });
     const plans = JSON.stringify([planOf(settings), planOf(settings, "postgres")]);
     const sites = [...plans.matchAll(/"nodeSelector":\{[^}]*:"(\w+)"\}/g)].map(([, site]) => site);

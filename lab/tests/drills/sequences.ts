@@ -33,4 +33,5 @@ export const sequences = {
   release: ["release"],
   package: ["package"],
   changeRules: ["change-rules"],
+  loginRollout: ["login-rollout"],
 } as const;
