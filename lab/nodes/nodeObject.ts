@@ -54,6 +54,8 @@ export function nodeStatus(node: SimulatedNode, live?: ApiObject): Json {
     cpu: `${cpu}`,
     memory: `${memoryMiB}Mi`,
     pods: `${pods}`,
+    // A node without it runs no pod that requests some. The lab writes nothing to it.
+    "ephemeral-storage": "40Gi",
     ...Object.fromEntries(Object.entries(extended).map(([key, count]) => [key, `${count}`])),
   };
   return {
