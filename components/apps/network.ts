@@ -1,6 +1,6 @@
 import { httpRule } from "../../config/appCalls";
-import { privateNetworks } from "../../config/specialNetworks";
-import { type AppPort, type PathRoute, portsOf, servedPorts } from "../../config/planning/appPorts";
+import { dns, gateway, podsOf, portRule, publicAddresses, tcp } from "../../config/networkRules";
+import { type PathRoute, portsOf, servedPorts } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
 import { networksBesideVpn, type Vpn, vpnPort } from "../../config/planning/appVpn";
 import { type HomeAccess, isHomeOnly } from "../../config/planning/homeAccess";
@@ -18,42 +18,11 @@ import type { Route } from "./declarations";
 import { homeOf } from "./home";
 import { routesFor } from "./routes";
 
-const podsOf = (namespace: string, labels: Readonly<Record<string, string>>) => ({
-  matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels },
-});
-
 const namespaced = (namespace: string) => podsOf(namespace, {});
-
-const portRule = ({ port, to, protocol }: AppPort) => ({
-  ports: [
-    {
-      port: String(port),
-      ...(to !== undefined && { endPort: to }),
-      protocol: protocol.toUpperCase(),
-    },
-  ],
-});
-
-const tcp = (port: number) => portRule({ port, protocol: "tcp" });
-
-const dns = {
-  toEndpoints: [
-    {
-      matchLabels: {
-        "k8s:io.kubernetes.pod.namespace": "kube-system",
-        "k8s:k8s-app": "kube-dns",
-      },
-    },
-  ],
-  toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
-};
 
 /** The cluster's CoreDNS, and the home resolver for the pods that use it. */
 export const dnsRules = (home: HomeAccess | undefined) =>
   home?.resolver === undefined ? [dns] : [dns, resolverRule];
-
-/** The Gateway listens on the addresses of nodes. Rules for networks and host names never match nodes. */
-const gateway = { toEntities: ["host", "remote-node"], toPorts: [tcp(443)] };
 
 /**
  * For a client on the Gateway's own node, Envoy applies the client's egress policy to the backend pod
@@ -66,17 +35,6 @@ export const backendRules = (routes: readonly Route[]) =>
       ? []
       : [{ toEndpoints: [podsOf(namespace, pods.labels)], toPorts: [tcp(pods.port)] }],
   );
-
-const publicAddresses = {
-  toCIDRSet: [
-    {
-      cidr: "0.0.0.0/0",
-      except: [...privateNetworks.map(({ cidr }) => cidr), "169.254.0.0/16"].filter(
-        (cidr) => !cidr.includes(":"),
-      ),
-    },
-  ],
-};
 
 const internet = [publicAddresses, gateway];
 

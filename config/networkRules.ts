@@ -1,0 +1,46 @@
+import type { AppPort } from "./planning/appPorts";
+import { privateNetworks } from "./specialNetworks";
+
+/* Parts of CiliumNetworkPolicies that applications and tenants share. */
+
+export const podsOf = (namespace: string, labels: Readonly<Record<string, string>>) => ({
+  matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels },
+});
+
+export const portRule = ({ port, to, protocol }: AppPort) => ({
+  ports: [
+    {
+      port: String(port),
+      ...(to !== undefined && { endPort: to }),
+      protocol: protocol.toUpperCase(),
+    },
+  ],
+});
+
+export const tcp = (port: number) => portRule({ port, protocol: "tcp" });
+
+export const dns = {
+  toEndpoints: [
+    {
+      matchLabels: {
+        "k8s:io.kubernetes.pod.namespace": "kube-system",
+        "k8s:k8s-app": "kube-dns",
+      },
+    },
+  ],
+  toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
+};
+
+/** The Gateway listens on the addresses of nodes. Rules for networks and host names never match nodes. */
+export const gateway = { toEntities: ["host", "remote-node"], toPorts: [tcp(443)] };
+
+export const publicAddresses = {
+  toCIDRSet: [
+    {
+      cidr: "0.0.0.0/0",
+      except: [...privateNetworks.map(({ cidr }) => cidr), "169.254.0.0/16"].filter(
+        (cidr) => !cidr.includes(":"),
+      ),
+    },
+  ],
+};
