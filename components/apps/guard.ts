@@ -9,6 +9,7 @@ import { editFix, textFix } from "../../config/fix";
 import { accessWarnings, dataWarnings, volumeProblems } from "../../config/planning/appChanges";
 import { eachPort, portText, publicPortsOf } from "../../config/planning/appPorts";
 import { type App, featureHostnames } from "../../config/planning/apps";
+import { covers, tenantListenersOf } from "../../config/planning/gatewayListeners";
 import { homeHostnames } from "../../config/planning/homeAccess";
 import { formatValue, type Problem, remedyOf } from "../../config/problem";
 import { replacedNode } from "../../config/replaceRun";
@@ -47,12 +48,17 @@ function repeatedHostnames(
   const repeated = (hostnames: readonly string[]): readonly string[] =>
     duplicates([...taken, ...hostnames], String).map(([hostname]) => hostname);
   const reported = repeated(apps.flatMap(({ hostnames }) => hostnames));
-  return repeated(routed)
+  const listeners = tenantListenersOf(settings);
+  const ofApps = apps.flatMap(({ hostnames }) => hostnames);
+  const ofTenants = routed.filter(
+    (name) => !ofApps.includes(name) && listeners.some(({ hostname }) => covers(hostname, name)),
+  );
+  return [...new Set([...repeated(routed), ...ofTenants])]
     .filter((hostname) => !reported.includes(hostname))
     .map((hostname) => ({
       path: "apps",
       label: "publicRoute",
-      message: `expected another hostname, got ${formatValue(hostname)}, which another route has too`,
+      message: `expected another hostname, got ${formatValue(hostname)}, which ${ofTenants.includes(hostname) ? "a tenant" : "another route"} has too`,
       ...textFix("in your TypeScript code, choose another 'hostname'"),
     }));
 }

@@ -106,6 +106,9 @@ export class FeatureResources extends pulumi.ComponentResource {
 
     this.sharedSecrets = sharedSecrets;
     this.outputs = { ...plan.outputs, ...outputs };
-    this.registerOutputs({ kept: keptText(plan) });
+    this.registerOutputs({
+      kept: keptText(plan),
+      ...(plan.keptParts && { keptParts: plan.keptParts }),
+    });
   }
 }

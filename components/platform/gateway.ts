@@ -1,11 +1,17 @@
-import { httpListener, terminatesTls } from "../../config/planning/gatewayListeners";
+import type { TenantListener } from "../../config/features/plan";
+import {
+  gatewayName,
+  gatewayNamespace,
+  httpListener,
+  terminatesTls,
+  wildcardSuffix,
+} from "../../config/planning/gatewayListeners";
 import type { Settings } from "../../config/schema";
+import { tenantLabel } from "../../config/tenantLabel";
 
 export { clusterIssuerName } from "../../config/clusterIssuer";
+export { gatewayName, gatewayNamespace };
 
-/** Namespace of the shared Gateway and of the certificates it serves. */
-export const gatewayNamespace = "gateway";
-export const gatewayName = "shared";
 /** Idle timeout of streams through the Gateway. Longer than the timeouts of all services behind it. */
 export const gatewayIdleTimeoutSeconds = 1_860;
 /** Environments of Let's Encrypt. Browsers do not trust the certificates of `staging`. */
@@ -16,11 +22,14 @@ export type Environment = (typeof environments)[number];
 export type ProxySettings = Pick<Settings["gateway"], "proxy">;
 
 interface AllowedRoutes {
-  readonly namespaces: { readonly from: "All" };
+  readonly namespaces:
+    { readonly from: "All" } | { readonly from: "Selector"; readonly selector: object };
 }
 
 interface HttpListener {
-  readonly name: "http";
+  readonly name: string;
+  /** Of a tenant behind a proxy that terminates TLS. */
+  readonly hostname?: string;
   readonly protocol: "HTTP";
   readonly port: 80;
   readonly allowedRoutes: AllowedRoutes;
@@ -41,18 +50,25 @@ interface HttpsListener {
 
 export interface GatewaySpec {
   readonly gatewayClassName: "cilium";
-  readonly listeners: readonly [HttpListener, ...HttpsListener[]];
+  readonly listeners: readonly [HttpListener, ...(HttpListener | HttpsListener)[]];
 }
 
-/** Each service has its route in its own namespace. The cluster has one owner, so all are trusted. */
-const allowedRoutes: AllowedRoutes = { namespaces: { from: "All" } };
+const selected = (selector: object): AllowedRoutes => ({
+  namespaces: { from: "Selector", selector },
+});
+
+/** Each service has its route in its own namespace. All namespaces but those of tenants are the owner's. */
+const ownerRoutes = (hasTenants: boolean): AllowedRoutes =>
+  hasTenants
+    ? selected({ matchExpressions: [{ key: tenantLabel, operator: "DoesNotExist" }] })
+    : { namespaces: { from: "All" } };
 
 /**
  * A host name for use in object names, which cannot contain `*`. The suffix is unique, because the top
  * level domain of a host name starts with a letter.
  */
 const objectName = (hostname: string): string =>
-  hostname.startsWith("*.") ? `${hostname.slice(2)}.0-wildcard` : hostname;
+  hostname.startsWith("*.") ? hostname.slice(2) + wildcardSuffix : hostname;
 
 /**
  * Name of the listener for a host name.
@@ -82,21 +98,42 @@ function certificateSecret(hostname: string): string {
 /**
  * The cluster's only Gateway. The HTTP listener accepts all host names, for HTTP-01 challenges. Each
  * host name has its own HTTPS listener and certificate, unless a proxy terminates TLS.
+ *
+ * @param ofTenants the host names in the list that belong to tenants. Behind that proxy, they get HTTP listeners.
  */
-export function gatewaySpec(hostnames: readonly string[], gateway?: ProxySettings): GatewaySpec {
+export function gatewaySpec(
+  hostnames: readonly string[],
+  gateway?: ProxySettings,
+  ofTenants: readonly TenantListener[] = [],
+): GatewaySpec {
+  const tenants = new Map(ofTenants.map(({ hostname, namespaces }) => [hostname, namespaces]));
+  const ofOwner = ownerRoutes(tenants.size > 0);
+  const listeners = hostnames.flatMap((hostname): (HttpListener | HttpsListener)[] => {
+    // Listener names may contain dots, so the names of two host names never collide.
+    const name = objectName(hostname);
+    const values = tenants.get(hostname);
+    const allowedRoutes =
+      values === undefined
+        ? ofOwner
+        : selected({
+            matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values }],
+          });
+    if (!terminatesTls(gateway)) {
+      return values === undefined
+        ? []
+        : [{ name, protocol: "HTTP", port: 80, hostname, allowedRoutes }];
+    }
+    const tls = {
+      mode: "Terminate",
+      certificateRefs: [{ name: certificateSecret(hostname) }],
+    } as const;
+    return [{ name, protocol: "HTTPS", port: 443, hostname, tls, allowedRoutes }];
+  });
   return {
     gatewayClassName: "cilium",
     listeners: [
-      { name: httpListener, protocol: "HTTP", port: 80, allowedRoutes },
-      ...(terminatesTls(gateway) ? hostnames : []).map((hostname): HttpsListener => ({
-        // Listener names may contain dots, so the names of two host names never collide.
-        name: objectName(hostname),
-        protocol: "HTTPS",
-        port: 443,
-        hostname,
-        tls: { mode: "Terminate", certificateRefs: [{ name: certificateSecret(hostname) }] },
-        allowedRoutes,
-      })),
+      { name: httpListener, protocol: "HTTP", port: 80, allowedRoutes: ofOwner },
+      ...listeners,
     ],
   };
 }

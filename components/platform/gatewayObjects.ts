@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Authority } from "../../config/clusterIssuer";
+import type { TenantListener } from "../../config/features/plan";
 import { terminatesTls } from "../../config/planning/gatewayListeners";
 import { annotationPrefix } from "../dns/chartValues";
 import {
@@ -16,6 +17,7 @@ import { operatorObject } from "./operatorObject";
 interface GatewayObjectsArgs {
   /** Host names of the listeners. */
   readonly hostnames: Promise<readonly string[]>;
+  readonly ofTenants?: readonly TenantListener[];
   readonly environment: Authority;
   readonly gateway?: ProxySettings | undefined;
   /** Targets of the records that ExternalDNS creates; empty without ExternalDNS. */
@@ -27,7 +29,7 @@ interface GatewayObjectsArgs {
 /** Creates the shared Gateway, its namespace and the redirect to HTTPS. */
 export function createGatewayObjects(
   name: string,
-  { hostnames, environment, gateway, dnsTargets, dependsOn }: GatewayObjectsArgs,
+  { hostnames, ofTenants, environment, gateway, dnsTargets, dependsOn }: GatewayObjectsArgs,
   parent: pulumi.Resource,
 ): void {
   const namespace = new k8s.core.v1.Namespace(
@@ -56,7 +58,7 @@ export function createGatewayObjects(
           }),
         },
       },
-      spec: hostnames.then((names) => gatewaySpec(names, gateway)),
+      spec: hostnames.then((names) => gatewaySpec(names, gateway, ofTenants)),
     },
     { parent, dependsOn: [...dependsOn, namespace] },
   );

@@ -3,6 +3,7 @@ import { type Dependencies, dependenciesOf } from "../dependencies";
 import { authorityOf } from "../../config/clusterIssuer";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import { listenerHostnames } from "../../config/planning/apps";
+import { tenantListenersOf } from "../../config/planning/gatewayListeners";
 import type { Settings, Site } from "../../config/schema";
 import { type TopologyNode, topologyOf } from "../../config/planning/topology";
 import { allDeclared, declarationsOf } from "../apps/declarations";
@@ -49,6 +50,7 @@ export function sharedGateway(
     name,
     {
       hostnames: listeners,
+      ofTenants: tenantListenersOf(settings),
       environment: authorityOf(settings.certificates),
       gateway: settings.gateway,
       dnsTargets: managedZones(settings.dns).length > 0 ? targets : [],

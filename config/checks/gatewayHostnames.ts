@@ -1,5 +1,5 @@
 import { editFix, removalFix } from "../fix";
-import { featureHostnames, listenersFor } from "../planning/apps";
+import { featureHostnames, listenerHostnames } from "../planning/apps";
 import { publicHostnames } from "../planning/homeAccess";
 import { managedZones } from "../planning/zones/managedZones";
 import { isWithin } from "../planning/zones/names";
@@ -38,10 +38,13 @@ export const gatewayHostnames: Check = (settings) => {
     ),
     ...featureHostnames(settings).map(({ key, hostname }) => ({ path: key, hostname })),
   ];
-  const listeners = listenersFor(
-    { gateway: { hostnames: hostnames.map((name) => name ?? "") }, dns: dns ?? {} },
-    routed.map(({ hostname }) => hostname),
-  );
+  const own = { hostnames: hostnames.map((name) => name ?? "") };
+  const listeners = listenerHostnames({
+    gateway: own,
+    dns: dns ?? {},
+    apps: appsOf(settings).map(({ app }) => app),
+    features: settings.features ?? [],
+  });
   for (const name of listeners) {
     const maximum = maximumLengths[name.startsWith("*.") ? "wildcard" : "host"];
     if (name.length <= maximum) continue;

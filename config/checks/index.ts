@@ -47,6 +47,7 @@ import { serverLocations } from "./serverLocations";
 import { siteSettings } from "./siteSettings";
 import { smtp } from "./smtp";
 import { talosPatches } from "./talosPatches";
+import { tenantHostnames } from "./tenantHostnames";
 import { timeouts } from "./timeouts";
 import { uniqueValues } from "./uniqueValues";
 import { externalVault } from "./externalVault";
@@ -88,6 +89,7 @@ const inOrder: readonly Check[] = [
   homeAppMemory,
   gatewayEntry,
   gatewayHostnames,
+  tenantHostnames,
   certificateAuthority,
   dnsProvider,
   dnsNameServers,

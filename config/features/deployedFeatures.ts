@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../json";
+import { type JsonObject, objectAt, textAt } from "../json";
 import { settingFix, textFix } from "../fix";
 import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
@@ -54,7 +54,7 @@ export function keptText(plan: Plan): string {
 }
 
 /**
- * One line for each feature that a run switches off.
+ * One line for each feature that a run switches off, and for each part that it removes.
  *
  * @param resources type and outputs of each resource of the state, by URN
  */
@@ -64,7 +64,13 @@ export const switchedOffNotes = (
 ): readonly string[] =>
   Object.entries(resources).flatMap(([urn, resource]) => {
     const section = featureKeyOf(urn);
-    if (section === undefined || features.some(({ key }) => key === section)) return [];
+    if (section === undefined) return [];
+    const feature = features.find(({ key }) => key === section);
+    const parts = objectAt(resource, "outputs", "keptParts");
+    const removed = Object.keys(parts)
+      .filter((name) => !Object.hasOwn(feature?.plan.keptParts ?? {}, name))
+      .map((name) => `hybrid:${section}: this run removes ${name}. ${textAt(parts, name)}`);
+    if (feature !== undefined) return removed;
     const kept = textAt(resource, "outputs", "kept");
-    return [`hybrid:${section}: this run switches the feature off. ${kept}`.trim()];
+    return [`hybrid:${section}: this run switches the feature off. ${kept}`.trim(), ...removed];
   });

@@ -108,12 +108,22 @@ export interface PlannedAccount {
   readonly secret: { readonly namespace: string; readonly name: string; readonly key: string };
 }
 
+/** A listener of the Gateway that accepts the routes of one tenant only. */
+export interface TenantListener {
+  /** It can be a wildcard. */
+  readonly hostname: string;
+  readonly tenant: string;
+  /** That of the tenant, and those in which the platform has routes for it. */
+  readonly namespaces: readonly string[];
+}
+
 /** Everything that an enabled feature adds to a cluster, as data. */
 export interface Plan {
   /** Created first. No application can have one of these names. */
   readonly namespaces?: readonly string[];
   /** Labels by namespace. `pod-security.kubernetes.io/enforce` defaults to `baseline`. */
   readonly namespaceLabels?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly namespaceAnnotations?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Created before the releases. */
   readonly secrets?: readonly PlannedSecret[];
   /** Created in this order before the releases, and deleted after them. */
@@ -129,6 +139,10 @@ export interface Plan {
   readonly outputs?: JsonObject;
   /** A sentence for the run that switches the feature off: what stays besides its namespaces and kept objects. */
   readonly kept?: string;
+  /** By the name of a part, such as a tenant: a sentence for the run that removes it. */
+  readonly keptParts?: Readonly<Record<string, string>>;
+  /** With one of them, all other listeners refuse the routes of tenants. */
+  readonly tenantListeners?: readonly TenantListener[];
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];
   /** Created last. Their host names need not be in `hostnames`. */

@@ -4,6 +4,7 @@ import { keepAnnotation, type Plan, type PlannedObject } from "./plan";
 export const namespacesOf = ({
   namespaces = [],
   namespaceLabels = {},
+  namespaceAnnotations = {},
 }: Plan): readonly PlannedObject[] =>
   namespaces.map((name) => ({
     apiVersion: "v1",
@@ -11,6 +12,7 @@ export const namespacesOf = ({
     metadata: {
       name,
       labels: { "pod-security.kubernetes.io/enforce": "baseline", ...namespaceLabels[name] },
+      ...(namespaceAnnotations[name] && { annotations: namespaceAnnotations[name] }),
     },
   }));
 

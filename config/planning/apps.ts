@@ -6,6 +6,7 @@ import { smtpExtension, smtpOf } from "../smtp";
 import { defaultClusterNetworks } from "../specialNetworks";
 import { extensionsOf, mergedExtension } from "./appExtensions";
 import { secretsOf } from "./appSecrets";
+import { tenantListenersOf } from "./gatewayListeners";
 import { type HomeAccess, publicHostnames } from "./homeAccess";
 import type { ClusterPlacement } from "./placement";
 import { withReadyMade } from "./readyMadeSettings";
@@ -170,7 +171,10 @@ export const featureHostnames = ({
 }: Pick<Settings, "features">): readonly { readonly key: string; readonly hostname: string }[] =>
   features.flatMap(({ key, plan }) =>
     [
-      ...new Set([...(plan.hostnames ?? []), ...(plan.routes ?? []).map((one) => one.hostname)]),
+      ...new Set([
+        ...(plan.hostnames ?? []),
+        ...[...(plan.routes ?? []), ...(plan.tenantListeners ?? [])].map((one) => one.hostname),
+      ]),
     ].map((hostname) => ({ key, hostname })),
   );
 
@@ -178,9 +182,13 @@ export const featureHostnames = ({
 export const listenerHostnames = (
   { apps = [], ...settings }: GatewaySettings & Partial<Pick<Settings, "apps" | "features">>,
   more: readonly string[] = [],
-): readonly string[] =>
-  listenersFor(settings, [
+): readonly string[] => {
+  // A tenant never shares a wildcard listener.
+  const ofTenants = new Set(tenantListenersOf(settings).map(({ hostname }) => hostname));
+  const routed = [
     ...publicHostnames(apps),
     ...featureHostnames(settings).map(({ hostname }) => hostname),
     ...more,
-  ]);
+  ].filter((hostname) => !ofTenants.has(hostname));
+  return [...listenersFor(settings, routed), ...ofTenants];
+};

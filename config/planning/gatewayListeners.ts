@@ -1,9 +1,27 @@
+import type { TenantListener } from "../features/plan";
 import type { Settings } from "../schema";
 
 type Gateway = Pick<Settings["gateway"], "proxy">;
+
+/** Namespace of the shared Gateway and of the certificates it serves. */
+export const gatewayNamespace = "gateway";
+export const gatewayName = "shared";
+
+/** Takes the place of `*.` in the names of listeners and certificates. */
+export const wildcardSuffix = ".0-wildcard";
 
 /** Name of the Gateway's listener for plain HTTP, which accepts all host names. */
 export const httpListener = "http";
 
 /** Whether the Gateway terminates TLS. Otherwise the owner's proxy does, and all routes use `httpListener`. */
 export const terminatesTls = ({ proxy }: Gateway = {}): boolean => proxy?.tls !== false;
+
+/** The listeners of the tenants. */
+export const tenantListenersOf = ({
+  features = [],
+}: Pick<Settings, "features">): readonly TenantListener[] =>
+  features.flatMap(({ plan }) => plan.tenantListeners ?? []);
+
+/** Whether the routes of a listener can get requests for a host name. A wildcard matches one label or more. */
+export const covers = (listener: string, hostname: string): boolean =>
+  listener.startsWith("*.") ? hostname.endsWith(listener.slice(1)) : listener === hostname;
