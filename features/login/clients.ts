@@ -3,8 +3,15 @@ import type { CoreSettings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
 import { valueAt } from "../../config/values";
 import { coreRequests } from "./coreClients";
+import { kubectlClient } from "./kubernetes";
 import { isAuthentik } from "./provider";
-import { type Login, loginFor, type LoginRequest, namespace } from "./requests";
+import {
+  type KubectlRequest,
+  type Login,
+  loginFor,
+  type LoginRequest,
+  namespace,
+} from "./requests";
 import { type AppLogin, appLoginSchema, type LoginSettings } from "./schema";
 
 /** The key `login` of an application. */
@@ -105,14 +112,20 @@ export function requestedClient(
 }
 
 /** What the platform and the other features ask of the login. */
-export const requestsOf = (
+export function requestsOf(
   own: LoginSettings,
   core: CoreSettings,
   received: readonly FeatureRequest[],
-): readonly LoginRequest[] => [
-  ...coreRequests(own, core),
-  ...received.map(({ content }) => content as LoginRequest),
-];
+): readonly LoginRequest[] {
+  const requests = received.map(({ content }) => content as LoginRequest | KubectlRequest);
+  const more = requests.flatMap((one) => (one.mode === "kubectl" ? one.groups : []));
+  return [
+    ...coreRequests(own, core).map((one) =>
+      one.client === kubectlClient ? { ...one, groups: [...(one.groups ?? []), ...more] } : one,
+    ),
+    ...requests.filter((one) => one.mode !== "kubectl"),
+  ];
+}
 
 /** All clients: those of the requests, then those of the applications. */
 export const clientsOf = (

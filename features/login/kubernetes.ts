@@ -1,14 +1,11 @@
 import type { PlannedObject } from "../../config/features/plan";
 import type { CoreSettings } from "../../config/schema";
-import { type ClientRequest, type Login, loginFor } from "./requests";
+import { type ClientRequest, type Login, loginFor, oidcPrefix as prefix } from "./requests";
 import type { LoginSettings } from "./schema";
 
 /* kubectl by person: the client, the flags of the API servers, and the roles of groups. */
 
 export const kubectlClient = "kubectl";
-
-/** Without it, a group `system:masters` at the provider would be that of Kubernetes. */
-const prefix = "oidc:";
 
 type Grant = LoginSettings["kubectl"]["roles"][number];
 

@@ -44,6 +44,15 @@ export interface ProxyRequest extends Request {
 
 export type LoginRequest = ClientRequest | ProxyRequest;
 
+/** More groups that may log in with kubectl. The feature that asks binds their roles, with `oidcPrefix`. */
+export interface KubectlRequest {
+  readonly mode: "kubectl";
+  readonly groups: readonly string[];
+}
+
+/** Without it, a group `system:masters` at the provider would be that of Kubernetes. */
+export const oidcPrefix = "oidc:";
+
 export const namespace = "login-system";
 
 /** The Secret with the secret of a client, in the namespace of its request or application. */
