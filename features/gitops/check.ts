@@ -14,8 +14,8 @@ const webPage =
   /^\/[^@]+?(?=\/-\/)|^\/[^/@]+\/[^/@]+(?=\/(tree|blob|src\/(branch|tag|commit))\/(?!.*\.git$))/;
 
 /** The problem of a URL. It prints no text that can contain a credential. */
-function urlProblem(text: string, url: URL | undefined): Problem | undefined {
-  const path = "gitops.url";
+function urlProblem(section: string, text: string, url: URL | undefined): Problem | undefined {
+  const path = `${section}.url`;
   const repository = webPage.exec(url?.pathname ?? "")?.[0];
   if (url?.protocol === "https:" && repository !== undefined) {
     return {
@@ -32,7 +32,9 @@ function urlProblem(text: string, url: URL | undefined): Problem | undefined {
       path,
       message: "expected a URL without credentials and query, got one with them (not shown)",
       ...editFix(
-        "remove them from the URL; for a private HTTPS repository, set hybrid:gitops.username and the secret hybrid:gitopsToken",
+        section === "gitops"
+          ? "remove them from the URL; for a private HTTPS repository, set hybrid:gitops.username and the secret hybrid:gitopsToken"
+          : "remove them from the URL; for a private repository, use its SSH address",
       ),
     };
   }
@@ -49,10 +51,10 @@ function urlProblem(text: string, url: URL | undefined): Problem | undefined {
   };
 }
 
-const unused = (key: string, protocol: string): Problem => ({
-  path: `gitops.${key}`,
+const unused = (path: string, protocol: string): Problem => ({
+  path,
   message: `has no effect, because the URL uses ${protocol}`,
-  ...removalFix(`gitops.${key}`),
+  ...removalFix(path),
 });
 
 const userWithPassword: Problem = {
@@ -61,23 +63,27 @@ const userWithPassword: Problem = {
   ...editFix("keep only the name; the token belongs in the secret hybrid:gitopsToken"),
 };
 
-function accessProblems({ url: text, hostKey, username }: ValidParts<Gitops>): readonly Problem[] {
+/** Checks the URL of a repository with its host key or user. @param section the path of these keys */
+export function accessProblems(
+  { url: text, hostKey, username }: ValidParts<Pick<Gitops, "url" | "hostKey" | "username">>,
+  section = "gitops",
+): readonly Problem[] {
   if (text === undefined) return [];
   const url = repositoryUrl(text);
-  const problem = urlProblem(text, url);
+  const problem = urlProblem(section, text, url);
   if (problem !== undefined || url === undefined) return problem ? [problem] : [];
   if (!isSsh(url)) {
     return [
-      ...(hostKey === undefined ? [] : [unused("hostKey", "HTTPS")]),
+      ...(hostKey === undefined ? [] : [unused(`${section}.hostKey`, "HTTPS")]),
       ...(/[\s:]/.test(username ?? "") ? [userWithPassword] : []),
     ];
   }
-  const problems = username === undefined ? [] : [unused("username", "SSH")];
+  const problems = username === undefined ? [] : [unused(`${section}.username`, "SSH")];
   if (hostKeysOf(hostKey ?? "").length > 0) return problems;
   // The text is not printed, because it may be a private key.
   const got = hostKey === undefined ? "nothing" : "a text without a key, or with an incomplete one";
   return problems.concat({
-    path: "gitops.hostKey",
+    path: `${section}.hostKey`,
     message: `expected the public host keys of ${url.hostname}, got ${got}`,
     ...editFix(`set hostKey to a line of the output of: ${keyscanCommand(url)}`),
   });

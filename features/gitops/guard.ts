@@ -5,7 +5,7 @@ import { flux } from "./chart";
 /** The name of the role, the admission policy and its binding. */
 export const guardName = "hybrid-gitops";
 /** The only ServiceAccount, in any namespace, that Flux may impersonate. The policy knows Flux by its user. */
-const tenantAccount = "flux";
+export const tenantAccount = "flux";
 
 /** The controllers that apply the repository. These are their ServiceAccounts and their field managers. */
 const appliers = ["kustomize-controller", "helm-controller"];

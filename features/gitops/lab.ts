@@ -19,7 +19,7 @@ const fields = (required: JsonObject, optional: JsonObject = {}): JsonObject => 
 const specs = {
   "source.toolkit.fluxcd.io/v1 GitRepository": fields(
     { url: { ...text, pattern: "^(https|ssh)://" }, interval: duration },
-    { ref: fields({ branch: text }), secretRef: fields({ name: text }) },
+    { ref: fields({ branch: text }), secretRef: fields({ name: text }), ignore: text },
   ),
   "kustomize.toolkit.fluxcd.io/v1 Kustomization": fields(
     {
@@ -33,6 +33,7 @@ const specs = {
       wait: flag,
       deletionPolicy: oneOf("MirrorPrune", "Delete", "Orphan"),
       serviceAccountName: text,
+      targetNamespace: text,
       dependsOn: listOf(fields({ name: text })),
       postBuild: fields({
         substituteFrom: listOf(

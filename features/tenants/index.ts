@@ -1,4 +1,6 @@
 import type { Feature } from "../../config/features/feature";
+import { admission } from "../admission";
+import { checkTenants } from "./check";
 import { planTenants } from "./plan";
 import { type Tenants, tenantsSchema } from "./schema";
 
@@ -12,6 +14,7 @@ export const tenants: Feature<Tenants> = {
   schema: tenantsSchema,
   example: "- name: alice\n  memoryGiB: 1\n  hostnames: [alice.example.net]\n",
   charts: [],
+  needs: [admission],
   precedesRequesters: true,
   changes: {
     tenants: { ...inPlace, note: "A removed tenant loses its access. Its namespace stays." },
@@ -25,10 +28,12 @@ export const tenants: Feature<Tenants> = {
     "tenants[].group": inPlace,
     "tenants[].site": { ...inPlace, note: "It applies to new pods. Volumes do not move." },
     "tenants[].gitlab": inPlace,
+    "tenants[].gitlabAgentServer": inPlace,
     "tenants[].git.url": prunes,
     "tenants[].git.branch": prunes,
     "tenants[].git.path": prunes,
     "tenants[].git.hostKey": inPlace,
   },
+  check: checkTenants,
   plan: planTenants,
 };

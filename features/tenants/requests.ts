@@ -26,9 +26,23 @@ export const tenantAnnotations = {
 export const annotationCel = (name: keyof typeof tenantAnnotations): string =>
   `namespaceObject.metadata.?annotations[?'${tenantAnnotations[name]}'].orValue('')`;
 
+/** CEL: whether a listener's host name matches another one. As in a certificate, a wildcard matches one label. */
+export const matchesCel = (listener: string, hostname: string): string =>
+  `(${listener} == ${hostname} || ${hostname}.contains('.') && ${listener} == '*' + ${hostname}.substring(${hostname}.indexOf('.')))`;
+
 /** CEL: whether an expression is a host name of the tenant. */
 export const isOwnHostnameCel = (hostname: string): string =>
-  `${annotationCel("hostnames")}.split(',').exists(own, own == ${hostname} || ${hostname}.contains('.') && own == '*' + ${hostname}.substring(${hostname}.indexOf('.')))`;
+  `${annotationCel("hostnames")}.split(',').exists(own, ${matchesCel("own", hostname)})`;
+
+/** A tenant can neither write an object whose name begins with this, nor change one with the label. */
+export const reservedPrefix = "hybrid-";
+export const managedLabel = "hybrid.cluster/managed";
+
+/** The metadata of an object of the platform in the namespace of a tenant. */
+export const inNamespace = ({ namespace }: Pick<Tenant, "namespace">, noun: string) => ({
+  name: reservedPrefix + noun,
+  namespace,
+});
 
 /** A tenant with all defaults. */
 export interface Tenant extends Omit<TenantSettings, "group" | "site" | "gitlab"> {
@@ -81,8 +95,10 @@ export const writeVerbs = [...readVerbs, "create", "update", "patch", "delete"] 
 export interface TenantRequest {
   /** Rules of the role. The feature guards the fields of these kinds by its own admission policy. */
   readonly rules?: readonly RoleRule[];
-  /** Entries of the ResourceQuota, such as `count/buckets.example.org`. */
+  /** Entries of the ResourceQuota, such as `count/buckets.example.org`. They override those of `role.ts`. */
   readonly quota?: Readonly<Record<string, string>>;
+  /** Namespaces of the feature whose routes can use the listeners of the tenants. */
+  readonly routesFrom?: readonly string[];
   /** Rules of a CiliumNetworkPolicy for all pods of the namespace. */
   readonly ingress?: readonly object[];
   readonly egress?: readonly object[];

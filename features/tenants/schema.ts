@@ -55,6 +55,17 @@ const tenantSchema = z.strictObject({
     .describe(
       "The GitLab group whose pipelines deploy: its URL, or `peers/alice` on gitlab.com. Installs an agent.",
     ),
+  gitlabAgentServer: z
+    .string()
+    .trim()
+    .regex(
+      /^(wss|grpcs):\/\/[a-z0-9]([a-z0-9.-]*[a-z])?(:\d{1,4})?(\/[\w./-]*)?$/,
+      "an address such as 'wss://kas.example.org'",
+    )
+    .optional()
+    .describe(
+      "The address that GitLab shows for a new agent. Default: that of gitlab.com, or of GitLab's Linux package.",
+    ),
   git: z
     .strictObject({ url, branch, path, hostKey })
     .optional()

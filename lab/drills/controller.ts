@@ -51,7 +51,7 @@ async function tokenOf(kubeconfig: string, controller: RealController): Promise<
  * @param directory that of the lab
  */
 export async function startController(
-  cluster: Cluster,
+  cluster: Pick<Cluster, "adminKubeconfig">,
   directory: string,
   controller: RealController,
 ): Promise<Stoppable> {

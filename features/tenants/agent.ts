@@ -1,0 +1,146 @@
+import { privateRoots } from "../../config/certificates/roots";
+import type { PlannedObject } from "../../config/features/plan";
+import { dns, tcp } from "../../config/networkRules";
+import { isAddress } from "../../config/planning/hostnames";
+import type { CoreSettings } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import { inNamespace, type Tenant, writeVerbs } from "./requests";
+import { bindingOf, rbacGroup } from "./role";
+
+/*
+ * The GitLab agent of a tenant. Jobs act as its ServiceAccount. It runs in the tenant's namespace, because
+ * its Lease is in its own one, and a job could change the Leases of other agents there.
+ */
+
+const image = "registry.gitlab.com/gitlab-org/cluster-integration/gitlab-agent/agentk:v19.3.0";
+export const agentSize = { millicores: 10, requestMiB: 64, limitMiB: 256 } as const;
+/** Of all its objects. */
+export const agentName = "hybrid-gitlab-agent";
+
+/** The key below `apps:` that has its token. */
+export const agentTokenOf = ({ name }: Tenant): string => `gitlab-agent-${name}`;
+
+/** For its leader election, which it also holds with one pod. */
+export const agentRole: PlannedObject = {
+  apiVersion: `${rbacGroup}/v1`,
+  kind: "ClusterRole",
+  metadata: { name: agentName },
+  rules: [{ apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: writeVerbs }],
+};
+
+const hosted = "https://gitlab.com";
+
+/** The address of the agent server. The default is that of GitLab's Linux package and image. */
+const serverOf = ({ gitlabAgentServer }: Tenant, origin: string): string =>
+  gitlabAgentServer ??
+  (origin === hosted
+    ? "wss://kas.gitlab.com"
+    : `wss://${new URL(origin).host}/-/kubernetes-agent/`);
+
+/** The API server, and the agent server, which can be in the LAN. */
+function egressRules(server: string): readonly object[] {
+  const { hostname, port } = new URL(server);
+  // Cilium learns the addresses of host names only from queries that a DNS rule matches.
+  const toPorts = dns.toPorts.map((one) => ({ ...one, rules: { dns: [{ matchPattern: "*" }] } }));
+  const host = isAddress(hostname)
+    ? { toCIDR: [`${hostname}/32`] }
+    : { toFQDNs: [{ matchName: hostname }] };
+  return [
+    { toEntities: ["kube-apiserver"], toPorts: [tcp(6443)] },
+    { ...dns, toPorts },
+    { ...host, toPorts: [tcp(Number(port || 443))] },
+  ];
+}
+
+function podOf(tenant: Tenant, server: string, hasRoots: boolean): object {
+  const fields = {
+    POD_NAMESPACE: "metadata.namespace",
+    POD_NAME: "metadata.name",
+    POD_IP: "status.podIP",
+    SERVICE_ACCOUNT_NAME: "spec.serviceAccountName",
+  };
+  const sources = [
+    { secret: { name: agentName } },
+    ...(hasRoots ? [{ configMap: { name: agentName } }] : []),
+  ];
+  const container = {
+    name: "agentk",
+    image,
+    args: [
+      "--token-file=/etc/agentk/token",
+      `--kas-address=${server}`,
+      ...(hasRoots ? ["--kas-ca-cert-file=/etc/agentk/ca.crt"] : []),
+    ],
+    env: [
+      ...Object.entries(fields).map(([name, fieldPath]) => ({
+        name,
+        valueFrom: { fieldRef: { fieldPath } },
+      })),
+      // Container scanning needs rights in the whole cluster.
+      { name: "OCS_ENABLED", value: "false" },
+    ],
+    readinessProbe: { httpGet: { path: "/readiness", port: 8080 } },
+    livenessProbe: {
+      httpGet: { path: "/liveness", port: 8080 },
+      initialDelaySeconds: 15,
+      periodSeconds: 20,
+    },
+    resources: {
+      requests: { cpu: `${agentSize.millicores}m`, memory: `${agentSize.requestMiB}Mi` },
+      limits: { memory: `${agentSize.limitMiB}Mi` },
+    },
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+    volumeMounts: [{ name: "files", mountPath: "/etc/agentk", readOnly: true }],
+  };
+  return {
+    serviceAccountName: agentName,
+    nodeSelector: onSite(tenant.site),
+    enableServiceLinks: false,
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: 65_532,
+      seccompProfile: { type: "RuntimeDefault" },
+    },
+    containers: [container],
+    volumes: [{ name: "files", projected: { sources } }],
+  };
+}
+
+export function agentOf(tenant: Tenant, core: CoreSettings): readonly PlannedObject[] {
+  if (tenant.gitlab === undefined) return [];
+  const { origin } = tenant.gitlab;
+  const server = serverOf(tenant, origin);
+  const roots = origin === hosted ? undefined : privateRoots(core.certificates);
+  const metadata = inNamespace(tenant, "gitlab-agent");
+  const labels = { "app.kubernetes.io/name": agentName };
+  const annotations = {
+    "secret.reloader.stakater.com/reload": agentName,
+    "configmap.reloader.stakater.com/reload": agentName,
+    // No run waits for a tenant's quota, token or GitLab.
+    "pulumi.com/skipAwait": "true",
+  };
+  return [
+    { apiVersion: "v1", kind: "ServiceAccount", metadata },
+    bindingOf(tenant, agentName, [{ kind: "ServiceAccount", name: agentName }]),
+    ...(roots === undefined
+      ? []
+      : [{ apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": roots } }]),
+    {
+      apiVersion: "cilium.io/v2",
+      kind: "CiliumNetworkPolicy",
+      metadata,
+      spec: { endpointSelector: { matchLabels: labels }, egress: egressRules(server) },
+    },
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { ...metadata, annotations },
+      spec: {
+        selector: { matchLabels: labels },
+        // The quota has room for one pod.
+        strategy: { type: "Recreate" },
+        template: { metadata: { labels }, spec: podOf(tenant, server, roots !== undefined) },
+      },
+    },
+  ];
+}

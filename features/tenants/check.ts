@@ -1,0 +1,127 @@
+import { editFix, removalFix, textFix } from "../../config/fix";
+import { covers, terminatesTls } from "../../config/planning/gatewayListeners";
+import { topologyOf } from "../../config/planning/topology";
+import { managedZones } from "../../config/planning/zones/managedZones";
+import { isWithin } from "../../config/planning/zones/names";
+import { formatValue, type Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import type { ValidParts } from "../../config/validParts";
+import { minorDistance } from "../../config/versions";
+import { accessProblems } from "../gitops/check";
+import { gitlabGroupOf } from "./gitlab";
+import type { Tenants, TenantSettings } from "./schema";
+
+/** MutatingAdmissionPolicy is stable from this version on. */
+const oldestKubernetes = "v1.36.0";
+
+type Core = ValidParts<CoreSettings>;
+type Entry = ValidParts<TenantSettings> & { readonly path: string };
+
+const problem = (path: string, message: string, edit: string): Problem => ({
+  path,
+  message,
+  ...editFix(edit),
+});
+
+function nameProblems(entries: readonly Entry[]): readonly Problem[] {
+  const seen = new Set<string>();
+  return entries.flatMap(({ path, name }) => {
+    if (name === undefined) return [];
+    const isRepeated = seen.has(name);
+    seen.add(name);
+    const message = `expected each name once, got ${formatValue(name)} twice`;
+    return isRepeated ? [problem(`${path}.name`, message, "choose another name")] : [];
+  });
+}
+
+/** The Gateway has too few listeners for this comparison of all pairs to be slow. */
+function overlaps(entries: readonly Entry[]): readonly Problem[] {
+  const listeners = entries.flatMap(({ path: tenant, domain, hostnames = [] }) => [
+    ...(domain === undefined ? [] : [{ tenant, path: `${tenant}.domain`, name: `*.${domain}` }]),
+    ...hostnames.flatMap((name, index) =>
+      name === undefined ? [] : [{ tenant, path: `${tenant}.hostnames[${index}]`, name }],
+    ),
+  ]);
+  return listeners.flatMap(({ tenant, path, name }, index) => {
+    const other = listeners.find((one, at) =>
+      one.name === name ? at < index : one.tenant !== tenant && covers(one.name, name),
+    );
+    if (other === undefined) return [];
+    const message = `expected host names of one tenant only, got ${formatValue(name)}, which hybrid:${other.path} has too`;
+    return [problem(path, message, `change hybrid:${path}`)];
+  });
+}
+
+function domainProblems({ path, domain }: Entry, { dns = {}, gateway }: Core): readonly Problem[] {
+  if (domain === undefined || !terminatesTls(gateway as CoreSettings["gateway"] | undefined))
+    return [];
+  if (managedZones(dns).some((zone) => isWithin(domain, zone))) return [];
+  const message = `expected a name within a zone of hybrid:dns, got ${formatValue(domain)}; a wildcard certificate needs the zone`;
+  return [
+    problem(
+      `${path}.domain`,
+      message,
+      `replace it by single names, such as hostnames: [${domain}]`,
+    ),
+  ];
+}
+
+function siteProblems({ path, site }: Entry, core: Core): readonly Problem[] {
+  if (site === undefined || core.nodes === undefined) return [];
+  const { core: coreSite, bulkSite } = topologyOf(core);
+  if (site === coreSite || site === bulkSite) return [];
+  const message = `expected a site with a node that runs workloads, got "${site}"`;
+  return [{ path: `${path}.site`, message, ...removalFix(`${path}.site`) }];
+}
+
+function gitlabProblems({ path, gitlab, gitlabAgentServer }: Entry): readonly Problem[] {
+  if (gitlab === undefined) {
+    const unused = `${path}.gitlabAgentServer`;
+    if (gitlabAgentServer === undefined) return [];
+    return [{ path: unused, message: "has no effect without gitlab", ...removalFix(unused) }];
+  }
+  if (gitlabGroupOf(gitlab) !== undefined) return [];
+  const got = /[@?]|^gl\w+-/.test(gitlab) ? "another text (not shown)" : formatValue(gitlab);
+  const message = `expected 'https://gitlab.example.org/peers/alice', or 'peers/alice' on gitlab.com, got ${got}`;
+  return [problem(`${path}.gitlab`, message, "use the address of the group's page")];
+}
+
+function gitProblems({ path, git }: Entry, enabled: readonly string[]): readonly Problem[] {
+  if (git === undefined) return [];
+  if (enabled.includes("gitops")) return accessProblems(git, `${path}.git`);
+  const message = "needs Flux, which hybrid:gitops installs";
+  return [
+    problem(
+      `${path}.git`,
+      message,
+      "add hybrid:gitops with a repository of your own (docs/gitops.md)",
+    ),
+  ];
+}
+
+function versionProblems({ cluster }: Core): readonly Problem[] {
+  const version = cluster?.kubernetesVersion;
+  if (version === undefined || minorDistance(oldestKubernetes, version) >= 0) return [];
+  const message = `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`;
+  const fix = textFix("upgrade Kubernetes before you add this section (docs/operations.md)");
+  return [{ path: "tenants", message, ...fix }];
+}
+
+export function checkTenants(
+  own: ValidParts<Tenants>,
+  core: Core,
+  enabled: readonly string[] = [],
+): readonly Problem[] {
+  const entries = own.flatMap((one, index) => (one ? [{ ...one, path: `tenants[${index}]` }] : []));
+  return [
+    ...versionProblems(core),
+    ...nameProblems(entries),
+    ...overlaps(entries),
+    ...entries.flatMap((entry) => [
+      ...domainProblems(entry, core),
+      ...siteProblems(entry, core),
+      ...gitlabProblems(entry),
+      ...gitProblems(entry, enabled),
+    ]),
+  ];
+}

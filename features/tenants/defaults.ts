@@ -1,0 +1,120 @@
+import type { PlannedObject } from "../../config/features/plan";
+import {
+  gatewayName,
+  gatewayNamespace,
+  wildcardSuffix,
+} from "../../config/planning/gatewayListeners";
+import { siteLabelKey } from "../../config/siteLabel";
+import { cel } from "../admission/policy";
+import { storageClasses } from "./namespace";
+import { annotationCel, matchesCel, tenantNamespaces } from "./requests";
+
+/* What the API server fills in for a tenant. `guards.ts` checks the results. */
+
+/** The owner's pods take the place of a tenant's on a full node, and are evicted after them. */
+export const priorityClass = {
+  apiVersion: "scheduling.k8s.io/v1",
+  kind: "PriorityClass",
+  metadata: { name: "hybrid-tenant" },
+  value: -10,
+  preemptionPolicy: "Never",
+} as const satisfies PlannedObject;
+
+/** CEL for the parents of a route: the tenant's listeners that serve one of its host names. */
+export const parentsCel = `${annotationCel("hostnames")}.split(',')
+  .filter(own, object.spec.?hostnames.orValue([]).exists(name, ${matchesCel("own", "name")}))
+  .map(own, own.startsWith('*.') ? own.substring(2) + '${wildcardSuffix}' : own)`;
+
+const add = (pointer: string, value: string): string =>
+  `JSONPatch{op: 'add', path: ${pointer}, value: ${value}}`;
+
+const pointerOf = (fields: readonly string[]): string =>
+  fields.map((field) => `/${field.replaceAll("/", "~1")}`).join("");
+
+const lacks = (root: string, fields: readonly string[]): string =>
+  `!${root}${fields.map((field) => (field.includes("/") ? `[?'${field}']` : `.?${field}`)).join("")}.hasValue()`;
+
+/** The path of a field, and CEL for its default. A map precedes its fields. */
+type Default = readonly [readonly string[], string];
+
+const ofPod: readonly Default[] = [
+  [["nodeSelector"], "{}"],
+  [["nodeSelector", siteLabelKey], annotationCel("site")],
+  [["securityContext"], "{}"],
+  [["securityContext", "runAsNonRoot"], "true"],
+  [["securityContext", "seccompProfile"], "{'type': 'RuntimeDefault'}"],
+];
+
+const ofContainer: readonly Default[] = [
+  [["securityContext"], "{}"],
+  [["securityContext", "allowPrivilegeEscalation"], "false"],
+  [["securityContext", "capabilities"], "{}"],
+  [["securityContext", "capabilities", "drop"], "['ALL']"],
+];
+
+/** The site, the priority, and what the Pod Security Standard `restricted` requires. */
+const podPatches = [
+  ...ofPod.map(
+    ([fields, value]) =>
+      `(${lacks("object.spec", fields)} ? [${add(`'/spec${pointerOf(fields)}'`, value)}] : [])`,
+  ),
+  ...["initContainers", "containers"].flatMap((list) =>
+    ofContainer.map(
+      ([
+        fields,
+        value,
+      ]) => `object.spec.?${list}.orValue([]).transformList(i, c, ${lacks("c", fields)},
+        ${add(`'/spec/${list}/' + string(i) + '${pointerOf(fields)}'`, value)})`,
+    ),
+  ),
+  // The API server has already set the other two fields, and requires that all three agree.
+  `(object.spec.?priorityClassName.orValue('') != '' ? [] : [
+    ${add("'/spec/priorityClassName'", cel(priorityClass.metadata.name))},
+    ${add("'/spec/priority'", cel(priorityClass.value))},
+    ${add("'/spec/preemptionPolicy'", cel(priorityClass.preemptionPolicy))}])`,
+].join(" + ");
+
+/** The API server has already set the default class of the cluster, which can be that of the other site. */
+const claimPatches = `object.spec.?storageClassName.orValue('${storageClasses.home}') in ${cel(Object.values(storageClasses))}
+  ? [${add("'/spec/storageClassName'", annotationCel("storageClass"))}] : []`;
+
+const routePatches = `[${add(
+  "'/spec/parentRefs'",
+  `${parentsCel}.map(section, {'name': '${gatewayName}', 'namespace': '${gatewayNamespace}', 'sectionName': section})`,
+)}]`;
+
+function mutation(
+  noun: string,
+  [group, resource]: readonly [string, string],
+  operations: readonly string[],
+  patches: string,
+): readonly PlannedObject[] {
+  const apiVersion = "admissionregistration.k8s.io/v1";
+  const name = `hybrid-tenant-${noun}`;
+  const metadata = { name, annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } };
+  const rule = { apiGroups: [group], apiVersions: ["v1"], resources: [resource], operations };
+  const spec = {
+    failurePolicy: "Fail",
+    reinvocationPolicy: "Never",
+    matchConstraints: { namespaceSelector: tenantNamespaces, resourceRules: [rule] },
+    mutations: [
+      { patchType: "JSONPatch", jsonPatch: { expression: patches.replaceAll(/\s+/g, " ") } },
+    ],
+  };
+  return [
+    { apiVersion, kind: "MutatingAdmissionPolicy", metadata, spec },
+    { apiVersion, kind: "MutatingAdmissionPolicyBinding", metadata, spec: { policyName: name } },
+  ];
+}
+
+export const defaults: readonly PlannedObject[] = [
+  priorityClass,
+  ...mutation("pods", ["", "pods"], ["CREATE"], podPatches),
+  ...mutation("claims", ["", "persistentvolumeclaims"], ["CREATE"], claimPatches),
+  ...mutation(
+    "routes",
+    ["gateway.networking.k8s.io", "httproutes"],
+    ["CREATE", "UPDATE"],
+    routePatches,
+  ),
+];

@@ -1,0 +1,3 @@
+# Flux and sshd have their rules in features/gitops.
+DRILL_tenants := $(LAB_TOOLS) $(CHART) $(addprefix $(BIN)/,kubectl sshd) \
+	$(foreach name,source-controller kustomize-controller,$(BIN)/$(name) .tools/definitions/$(name).yaml)

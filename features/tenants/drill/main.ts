@@ -1,0 +1,35 @@
+import { mkdirSync } from "node:fs";
+import path from "node:path";
+import { root } from "../../../config/root";
+import { run } from "../../../lab/daemons/command";
+import { runInside } from "../../../lab/daemons/inside";
+import { missingPrerequisites } from "../../../lab/daemons/prerequisites";
+import { keepLogs, runDrills } from "../../../lab/daemons/run";
+import { programs } from "../../gitops/drill/flux";
+import { deployments } from "./deployments";
+import { isolation, removal } from "./isolation";
+import { Stage } from "./stage";
+
+/** Not below /run, which is empty for Flux and sshd. Only this drill sees what it mounts here. */
+const directory = path.join(root, ".tools", "drill-tenants");
+
+const needs = {
+  commands: { git: "git", openssl: "openssl", "ssh-keyscan": "openssh-client" },
+  programs: [...programs, "sshd", "kubectl", "kube-apiserver"],
+};
+
+runInside(
+  __filename,
+  () => missingPrerequisites(needs),
+  async () => {
+    mkdirSync(directory, { recursive: true });
+    await run("mount", ["-t", "tmpfs", "tmpfs", directory]);
+    try {
+      const stage = new Stage(directory);
+      await stage.start();
+      return await runDrills(stage, [isolation, ...deployments, removal]);
+    } finally {
+      keepLogs(directory);
+    }
+  },
+);

@@ -1,0 +1,219 @@
+import { mkdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { parse, parseAllDocuments, stringify } from "yaml";
+import { accessOfText } from "../../../components/kubernetes/clusterAccess";
+import { Connection } from "../../../components/kubernetes/connection";
+import { fieldManager } from "../../../components/kubernetes/objectAnnotations";
+import type { Plan, PlannedObject } from "../../../config/features/plan";
+import { isKept, objectsOf, qualifiedName } from "../../../config/features/planObjects";
+import { gatewayApiChart } from "../../../config/gatewayApiChart";
+import { type Json, type JsonObject, mergeJson, textAt } from "../../../config/json";
+import { root } from "../../../config/root";
+import type { Settings } from "../../../config/schema";
+import { onSite } from "../../../config/siteLabel";
+import { parseSettings } from "../../../config/stackSettings";
+import { newSecrets } from "../../../lab/controlPlane/newSecrets";
+import { kubeconfig } from "../../../lab/controlPlane/pki";
+import { waitFor } from "../../../lab/daemons/command";
+import { ApiClient } from "../../../lab/kubernetes/apiClient";
+import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
+import { ciliumDefinitions } from "../../../lab/kubernetes/definitions/cilium";
+import { definitions } from "../../../lab/kubernetes/definitions/schema";
+import {
+  externalSecretsDefinitions,
+  sealedSecretsDefinitions,
+} from "../../../lab/kubernetes/definitions/secrets";
+import { Changes } from "../../../lab/supervisor/changes";
+import { readStatus } from "../../../lab/supervisor/status";
+import { Supervisor } from "../../../lab/supervisor/supervisor";
+import { Authority } from "../../../simulation/certificates";
+import type { ControlPlaneSecrets } from "../../../simulation/talos/secrets";
+import { features } from "../..";
+
+export const alice = {
+  name: "alice",
+  memoryGiB: 4,
+  domain: "alice.example.org",
+  gitlab: "peers/alice",
+};
+export const bob = { name: "bob", memoryGiB: 1, site: "vps", hostnames: ["bob.example.org"] };
+
+/** The YAML documents of a text. */
+export const objectsIn = (text: string): readonly ApiObject[] =>
+  parseAllDocuments(text).flatMap((one) => (one.toJSON() as ApiObject | null) ?? []);
+
+/** The web service of the tenant's page, with its placeholders. */
+export const guideExample = (): string =>
+  /^```yaml\n(# deploy\/web.yaml\n[^]*?)^```$/m.exec(
+    readFileSync(path.join(root, "docs", "tenant-guide.md"), "utf8"),
+  )?.[1] ?? "";
+
+const gatewayDefinition = (plural: string): readonly ApiObject[] =>
+  objectsIn(
+    readFileSync(
+      path.join(root, gatewayApiChart(), "templates", `gateway.networking.k8s.io_${plural}.yaml`),
+      "utf8",
+    ),
+  );
+
+const nodes = (["home", "vps"] as const).map((site, index) => ({
+  name: site,
+  labels: onSite(site),
+  taints: [],
+  isAlive: true,
+  kubeletVersion: "v1.36.3",
+  capacity: { cpu: 4, memoryMiB: 8_192, pods: 110 },
+  addresses: { internal: `127.20.1.${index + 1}` },
+}));
+
+const agentContext = "peers/alice/agents:cluster";
+
+const idOf = ({ kind, metadata }: PlannedObject): string => `${kind} ${qualifiedName(metadata)}`;
+
+/** A real control plane with two simulated nodes. It gets the planned objects without Pulumi. */
+export class Stage {
+  readonly #end = new AbortController();
+  readonly #clients: ApiClient[] = [];
+  #running: Promise<void> | undefined;
+  #started: { readonly secrets: ControlPlaneSecrets; readonly admin: ApiClient } | undefined;
+  #deployed: readonly PlannedObject[] = [];
+
+  public constructor(public readonly directory: string) {}
+
+  public get signal(): AbortSignal {
+    return this.#end.signal;
+  }
+
+  get #cluster() {
+    if (this.#started === undefined) throw new Error("the stage has not started");
+    return this.#started;
+  }
+
+  public get admin(): ApiClient {
+    return this.#cluster.admin;
+  }
+
+  public adminKubeconfig(): string {
+    return readFileSync(readStatus(this.directory)?.adminKubeconfig ?? "", "utf8");
+  }
+
+  public async start(): Promise<void> {
+    const { directory } = this;
+    mkdirSync(directory, { recursive: true });
+    const secrets = await newSecrets();
+    const networks = { serviceCidr: "10.96.0.0/12", podCidr: "10.244.0.0/16" };
+    const cluster = {
+      machineSecrets: secrets,
+      ...networks,
+      etcdHasQuorum: true,
+      bootstrapId: "drill",
+    };
+    const desired = { cluster, apiAddresses: [], nodes };
+    const options = { directory, changes: new Changes(), say: () => undefined };
+    this.#running = new Supervisor({
+      ...options,
+      timingProfile: "production",
+      readDesired: () => desired,
+    }).run(this.signal);
+    await waitFor(
+      () => Promise.resolve(readStatus(directory)?.phase === "ready"),
+      () => "the control plane is not ready",
+    );
+    this.#started = {
+      secrets,
+      admin: this.#keep(ApiClient.fromKubeconfig(this.adminKubeconfig())),
+    };
+    await this.create([
+      ...["gateways", "httproutes", "referencegrants"].flatMap(gatewayDefinition),
+      ...ciliumDefinitions,
+      ...externalSecretsDefinitions,
+      ...sealedSecretsDefinitions,
+      ...definitions("cert-manager.io/v1", "Namespaced", "Certificate", "Issuer"),
+    ]);
+  }
+
+  public async stop(): Promise<void> {
+    for (const client of this.#clients) client.close();
+    this.#end.abort();
+    await this.#running;
+  }
+
+  #keep(client: ApiClient): ApiClient {
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** Applies objects as the administrator. */
+  public async create(objects: readonly (ApiObject | PlannedObject)[]): Promise<void> {
+    for (const one of objects) {
+      await this.admin.awaitKind(one.apiVersion, one.kind);
+      await this.admin.apply(one as ApiObject, { manager: fieldManager, takesOver: true });
+    }
+  }
+
+  /** The hybrid example with more sections. */
+  public settingsWith(sections: JsonObject): Settings {
+    const base = parse(
+      readFileSync(path.join(root, "examples", "Pulumi.hybrid.yaml"), "utf8"),
+    ) as Json;
+    const config = Object.fromEntries(
+      Object.entries(sections).map(([key, value]) => [`hybrid:${key}`, value]),
+    );
+    return parseSettings(
+      stringify(mergeJson(base, { config })),
+      "drill",
+      undefined,
+      this.directory,
+      features,
+    );
+  }
+
+  /** Applies the plans of admission and tenants, and deletes what they no longer have, as Pulumi does. */
+  public async deploy({ features: planned = [] }: Settings): Promise<void> {
+    const objects = planned
+      .filter(({ key }) => key === "admission" || key === "tenants")
+      .flatMap(({ plan }: { readonly plan: Plan }) => objectsOf(plan));
+    await this.create(objects);
+    const ids = new Set(objects.map(idOf));
+    for (const one of this.#deployed.toReversed()) {
+      if (ids.has(idOf(one)) || isKept(one)) continue;
+      await this.admin.delete(referenceTo(one as ApiObject), { isForced: true });
+    }
+    this.#deployed = objects;
+  }
+
+  /** A person with the user name and the group that the login gives. */
+  public async person(name: string): Promise<ApiClient> {
+    const { k8s } = this.#cluster.secrets;
+    const certificate = await new Authority(k8s).sign({
+      subject: `O=oidc:${name},CN=oidc:${name}`,
+    });
+    const { server } = accessOfText(this.adminKubeconfig());
+    return this.#keep(
+      ApiClient.fromKubeconfig(JSON.stringify(kubeconfig(k8s.cert, server, certificate))),
+    );
+  }
+
+  /** The kubeconfig of a ServiceAccount, with one context and no current one, as GitLab gives it to a job. */
+  public async accountKubeconfig(namespace: string, name: string): Promise<JsonObject> {
+    const admin = Connection.fromKubeconfig(this.adminKubeconfig());
+    const request = `/api/v1/namespaces/${namespace}/serviceaccounts/${name}/token`;
+    const reply = await admin.ask({ method: "POST", path: request, body: { spec: {} } });
+    admin.close();
+    const { server } = accessOfText(this.adminKubeconfig());
+    const cluster = {
+      server,
+      "certificate-authority-data": this.#cluster.secrets.k8s.cert,
+    };
+    return {
+      clusters: [{ name: "gitlab", cluster }],
+      users: [{ name: "agent", user: { token: textAt(reply, "status", "token") } }],
+      contexts: [{ name: agentContext, context: { cluster: "gitlab", user: "agent", namespace } }],
+    };
+  }
+
+  public async account(namespace: string, name: string): Promise<ApiClient> {
+    const file = await this.accountKubeconfig(namespace, name);
+    return this.#keep(ApiClient.fromKubeconfig(JSON.stringify(file), agentContext));
+  }
+}

@@ -1,0 +1,64 @@
+import type { PlannedObject } from "../../config/features/plan";
+import { rootsFor } from "../../config/planning/hostnames";
+import type { CoreSettings } from "../../config/schema";
+import { tenantAccount } from "../gitops/guard";
+import { isSsh, repositoryUrl } from "../gitops/repository";
+import { inNamespace, managedLabel, type Tenant } from "./requests";
+
+/*
+ * A tenant's repository. The tenant can only read Flux's kinds: with its own Kustomization, it could name the
+ * owner's source, or leave out the ServiceAccount and apply as Flux.
+ */
+
+export const urlOf = ({ git }: Tenant): URL | undefined => git && repositoryUrl(git.url);
+
+/** Whether the Secret of `component.ts` exists: with a deploy key, or with the roots of the owner's authority. */
+const hasSecret = (url: URL, core: CoreSettings): boolean =>
+  isSsh(url) || rootsFor(url.href, core) !== undefined;
+
+export function repositoryOf(tenant: Tenant, core: CoreSettings): readonly PlannedObject[] {
+  const { git, namespace } = tenant;
+  const url = urlOf(tenant);
+  if (git === undefined || url === undefined) return [];
+  const metadata = {
+    ...inNamespace(tenant, "git"),
+    annotations: { "pulumi.com/skipAwait": "true" },
+  };
+  const { name } = metadata;
+  return [
+    {
+      apiVersion: "v1",
+      kind: "ServiceAccount",
+      metadata: { name: tenantAccount, namespace, labels: { [managedLabel]: "true" } },
+    },
+    {
+      apiVersion: "source.toolkit.fluxcd.io/v1",
+      kind: "GitRepository",
+      metadata,
+      spec: {
+        url: url.href,
+        ref: { branch: git.branch },
+        interval: "1m",
+        // In such a file, a URL makes Flux fetch from the LAN, or the owner's repository from its own cache.
+        // `--no-remote-bases` does not stop that. Without the file, Flux applies the plain manifests.
+        ignore: "kustomization.yaml\nkustomization.yml\nKustomization\n",
+        ...(hasSecret(url, core) && { secretRef: { name } }),
+      },
+    },
+    {
+      apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+      kind: "Kustomization",
+      metadata,
+      spec: {
+        sourceRef: { kind: "GitRepository", name },
+        path: git.path,
+        serviceAccountName: tenantAccount,
+        targetNamespace: namespace,
+        interval: "10m",
+        retryInterval: "1m",
+        prune: true,
+        deletionPolicy: "Orphan",
+      },
+    },
+  ];
+}
