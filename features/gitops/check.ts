@@ -99,6 +99,6 @@ export function checkGitops(
   return accessProblems(own).concat({
     path: "gitops",
     message: `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`,
-    ...textFix("upgrade Kubernetes before you add this section (docs/operations.md)"),
+    ...textFix("upgrade Kubernetes before you add this section (docs/upgrades.md)"),
   });
 }
