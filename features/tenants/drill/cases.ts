@@ -114,7 +114,7 @@ const kindsOutsideTheRole = [
   "external-secrets.io/v1alpha1 PushSecret",
 ];
 
-/** Each object with a part of its refusal. */
+/** Each object with a part of its refusal. None also breaks a rule of `hybrid:admission`, which could answer first. */
 export const refused: Readonly<Record<string, readonly [ApiObject, string]>> = {
   ...Object.fromEntries(
     kindsOutsideTheRole.map((type) => [`the kind ${type}`, [object(type), byRole]]),
@@ -146,8 +146,11 @@ export const refused: Readonly<Record<string, readonly [ApiObject, string]>> = {
   ],
   "a pod that repels all others": [pod(repels({ namespaceSelector: {} })), "affinity:"],
   "a pod that repels Vault": [pod(repels({ namespaces: ["vault"] })), "affinity:"],
-  "a GPU": [pod(withContainer({ resources: { limits: { "nvidia.com/gpu": "1" } } })), "no GPU"],
-  "the GPU's runtime": [cronJob({ runtimeClassName: "nvidia" }), "no GPU"],
+  "a device": [
+    pod(withContainer({ resources: { limits: { "example.org/device": "1" } } })),
+    "no GPU",
+  ],
+  "another runtime": [cronJob({ runtimeClassName: "other" }), "no GPU"],
   "a CSI driver": [
     pod({ volumes: [{ name: "a", csi: { driver: "secrets-store.csi.k8s.io" } }] }),
     "volumes:",
@@ -188,8 +191,8 @@ export const refused: Readonly<Record<string, readonly [ApiObject, string]>> = {
     claim({ storageClassName: "shared" }),
     "storageClassName: expected proxmox",
   ],
-  "a local volume": [
-    claim({ storageClassName: "local-path" }),
+  "another datastore": [
+    claim({ storageClassName: "proxmox-fast" }),
     "storageClassName: expected proxmox",
   ],
   "a class by annotation": [
