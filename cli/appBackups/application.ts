@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
 import { Connection, isNotFound } from "../../components/kubernetes/connection";
 import type { Invocation } from "../commandLine/definition";
+import { kubeconfigFiles } from "../shared/kubeconfigFiles";
 
 export const pollMilliseconds = 500;
 
@@ -99,8 +100,7 @@ export async function withApplication(
   work: (app: Application) => Promise<void>,
   log?: (line: string) => void,
 ): Promise<number> {
-  const { KUBECONFIG = "" } = process.env;
-  const files = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
+  const files = kubeconfigFiles();
   const connection = Connection.fromKubeconfigFiles(files);
   process.stderr.write(`using the cluster of ${files}\n`);
   try {

@@ -3,6 +3,7 @@ import { features } from "../../features";
 import type { Invocation } from "../commandLine/definition";
 import { UsageError } from "../commandLine/exitCodes";
 import { labStack } from "../commandLine/selectStack";
+import { kubeconfigFiles } from "../shared/kubeconfigFiles";
 import { Progress } from "../shared/progress";
 import { defaultTimeoutSeconds } from "./definition";
 import { exitCodeOfResults, reportText } from "./report";
@@ -37,12 +38,11 @@ export async function run({
       `--stack: the nodes of the lab run no containers, got '${stack}'. Fix: name a deployed stack`,
     );
   }
-  const { KUBECONFIG = "" } = process.env;
   const results = await verifyCluster({
     timeoutSeconds: timeoutOf(timeout),
     stack,
     settings: loadSettings(directory, stack, features),
-    kubeconfig: KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG,
+    kubeconfig: kubeconfigFiles(),
     only,
     progress: new Progress({ screen: json ? process.stderr : process.stdout }),
     interruption,

@@ -1,5 +1,6 @@
 import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
 import type { FeatureCommand } from "../../cli/feature/featureCommand";
+import { kubeconfigFiles } from "../../cli/shared/kubeconfigFiles";
 import { ensureTools } from "../../cli/tools/ensureTools";
 import { formatValue } from "../../config/problem";
 import { run } from "../../config/processes";
@@ -24,8 +25,7 @@ const command: FeatureCommand<LoginSettings> = async ({ own, args, interruption 
       [one.username, one.email.toLowerCase()].includes(name.toLowerCase()),
     ) ?? {};
   await ensureTools(["kubectl"], interruption);
-  const { KUBECONFIG = "" } = process.env;
-  const env = { ...process.env, KUBECONFIG: KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG };
+  const env = { ...process.env, KUBECONFIG: kubeconfigFiles() };
   const inServer = ["exec", "-i", "-n", namespace, `deployment/${serverName}`, "--"];
   const { code, stdout, stderr } = await run("kubectl", [...inServer, "python", "-", username], {
     env,

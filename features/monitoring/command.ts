@@ -1,5 +1,6 @@
 import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
 import type { FeatureCommand } from "../../cli/feature/featureCommand";
+import { kubeconfigFiles } from "../../cli/shared/kubeconfigFiles";
 import { ensureTools } from "../../cli/tools/ensureTools";
 import { placementOf } from "../../config/planning/placement";
 import { formatValue } from "../../config/problem";
@@ -18,8 +19,7 @@ const test: FeatureCommand<Monitoring> = async ({ own, settings, interruption })
     );
   }
   await ensureTools(["kubectl"], interruption);
-  const { KUBECONFIG = "" } = process.env;
-  const kubeconfig = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
+  const kubeconfig = kubeconfigFiles();
   console.log(`using the cluster of ${kubeconfig}`);
   const hasWatcher = watcherSite(settings, own.site ?? placementOf(settings).bulkSite);
   const senders = hasWatcher ? [prometheusName, watcherName] : [prometheusName];

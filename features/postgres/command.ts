@@ -1,9 +1,11 @@
 import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
 import type { FeatureCommand } from "../../cli/feature/featureCommand";
 import { confirm } from "../../cli/maintenance/confirm";
+import { kubeconfigFiles } from "../../cli/shared/kubeconfigFiles";
 import { ensureTools } from "../../cli/tools/ensureTools";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";
+import { messageOf } from "../../config/messageOf";
 import { formatValue } from "../../config/problem";
 import { baseBackup, storeName, storeSpec } from "./backups";
 import { type Cluster, clustersOf } from "./clusters";
@@ -97,10 +99,12 @@ async function backUp(session: Session, { name }: Cluster): Promise<void> {
 async function requireOwnCluster(session: Session, bucket: BucketSettings, stack: string) {
   const expected = storeSpec(bucket).configuration.destinationPath;
   const get = ["get", `objectstores.barmancloud.cnpg.io/${storeName}`];
-  const found = await session.kubectl([
-    ...get,
-    "-o=jsonpath={.spec.configuration.destinationPath}",
-  ]);
+  const found = await session
+    .kubectl([...get, "-o=jsonpath={.spec.configuration.destinationPath}"])
+    .catch((error: unknown) => {
+      if (/NotFound|have a resource type/.test(messageOf(error))) return "no bucket";
+      throw error;
+    });
   if (found === expected) return;
   throw new UsageError(
     `postgres.backup: expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: run 'hybrid up' if you have changed the section; otherwise unset KUBECONFIG; hybrid credentials --stack ${stack}`,
@@ -123,8 +127,7 @@ const command: FeatureCommand<Postgres> = async ({ own, settings, stack, args, i
   const clusters = clustersOf(own, settings);
   const request = verb === "restore" ? restoreRequest(rest, clusters, backup) : undefined;
   await ensureTools(["kubectl"], interruption);
-  const { KUBECONFIG = "" } = process.env;
-  const kubeconfig = KUBECONFIG === "" ? "kubeconfig" : KUBECONFIG;
+  const kubeconfig = kubeconfigFiles();
   console.log(`using the cluster of ${kubeconfig}`);
   const session = new Session(kubeconfig, interruption);
   await requireOwnCluster(session, backup, stack);
