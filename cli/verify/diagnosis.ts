@@ -13,3 +13,8 @@ export const notChecked = (subject: string, seen: string, fix: string): Finding 
   unknown(subject, seen, `Fix: ${fix}`);
 
 export const restartCilium = "kubectl --namespace kube-system rollout restart daemonset cilium";
+
+export const noSocketPrograms: Diagnosis = {
+  cause: "Cilium's socket programs are not attached (cilium#48420)",
+  fix: restartCilium,
+};

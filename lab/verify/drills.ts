@@ -293,7 +293,7 @@ const gateway = scenario(
 
 const registry = scenario(
   "registry faults",
-  "with stand-ins for the caches: down, not on loopback, without their upstream",
+  "with stand-ins for the caches: down, not on loopback, healthy, without their upstream",
   async (context) => {
     const call = { args: only("registry"), changes: { "hybrid:apps": [{ use: "registry" }] } };
     let hasUpstream = true;
@@ -308,6 +308,12 @@ const registry = scenario(
       }),
     );
     await openLoopback(context, "home-0");
+    const served = await context.step("healthy", () => expectReport(context, call, 0, {}));
+    context.check(
+      "nodes with a manifest",
+      served.map(({ subject, seen }) => (seen.endsWith("serve a manifest") ? subject : seen)),
+      ["vps-0", "home-0"],
+    );
     hasUpstream = false;
     await context.step("no upstream", () =>
       expectReport(context, call, 1, onBothNodes("problem registry", /serves no manifest.*404/)),

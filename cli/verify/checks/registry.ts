@@ -2,7 +2,7 @@ import { registryCaches } from "../../../catalog/registry";
 import { registryOf } from "../../../config/planning/readyMade";
 import { ok } from "../../doctor/check";
 import type { Check } from "../check";
-import { failed, notChecked, restartCilium } from "../diagnosis";
+import { failed, noSocketPrograms, notChecked } from "../diagnosis";
 import { image } from "../pods";
 import { download, onEachNode, withoutPods } from "../probes";
 
@@ -33,10 +33,7 @@ export const registry: Check = {
             node.name,
             seen,
             atNodeAddress.some(({ isOk }) => isOk)
-              ? {
-                  cause: "Cilium's socket programs are not attached (cilium#48420)",
-                  fix: restartCilium,
-                }
+              ? noSocketPrograms
               : {
                   cause:
                     "if the check 'services' passes, the cache does not run, or does not reach its upstream",

@@ -1,6 +1,6 @@
 import { ok } from "../../doctor/check";
 import type { Check } from "../check";
-import { failed, restartCilium } from "../diagnosis";
+import { failed, noSocketPrograms, restartCilium } from "../diagnosis";
 import { download, onEachNode, withoutPods } from "../probes";
 
 /** Each node calls the Service of its own pod, so that the result does not depend on the network between nodes. */
@@ -22,12 +22,8 @@ export const services: Check = {
         }
         if (await reaches(hostPod))
           return [ok(node.name, "pods and host processes reach a ClusterIP")];
-        const cause = "Cilium's socket programs are not attached (cilium#48420)";
         return [
-          failed(node.name, "pods reach a ClusterIP, but host processes do not", {
-            cause,
-            fix: restartCilium,
-          }),
+          failed(node.name, "pods reach a ClusterIP, but host processes do not", noSocketPrograms),
         ];
       },
     );
