@@ -50,7 +50,7 @@ function recoveryObjects(
 }
 
 /** PostgreSQL reaches a moment only if the archive has a later commit. */
-export async function archiveNow(session: Session, { name }: Cluster): Promise<void> {
+export async function archiveNow(session: Session, { name }: Pick<Cluster, "name">): Promise<void> {
   const segment = (await session.sql(name, closeSegment)).at(-1) ?? "";
   const query = `SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name = '${segment}.ready'`;
   const isArchived = async () => (await session.sql(name, [query])).join() === "0";

@@ -19,14 +19,33 @@ const dropCopy = (database: Database): readonly string[] => [
   `DROP ROLE IF EXISTS ${copyOf(database)}`,
 ];
 
-/** The extensions exist already. `--extension` also omits casts, and large objects unless they are asked for. */
-const withoutExtensions = ({ image }: Cluster): string =>
-  (majorVersionOf(image) ?? 0) >= 17 ? "--exclude-extension='*'" : "--extension=plpgsql --blobs";
-
-/** Arguments: host, database, copy. Standard input: both passwords. */
-const transfer = (cluster: Cluster): string => `set -o pipefail; read -r source; read -r target
-PGPASSWORD=$source pg_dump --format=custom ${withoutExtensions(cluster)} -h "$1" -U postgres "$2" |
+/** Arguments: host, database, copy, and options of pg_dump. Standard input: both passwords. */
+const transfer = `set -o pipefail; read -r source; read -r target
+PGPASSWORD=$source pg_dump --format=custom "\${@:4}" -h "$1" -U postgres "$2" |
   PGPASSWORD=$target pg_restore --exit-on-error --no-owner --no-privileges -h 127.0.0.1 -U "$3" -d "$3"`;
+
+/**
+ * Creates extensions in the copy. Those of a superuser must be missing from the dump, which another user loads.
+ * Those of the application stay its own; in `public` they are created too, because the others can need them.
+ *
+ * @returns the options of pg_dump
+ */
+async function prepareExtensions(session: Session, cluster: Cluster, database: Database) {
+  const inPast = (query: string) => session.sql(recoveryName(cluster), [query], database.name);
+  const isOwn = `pg_get_userbyid(extowner) = '${database.name}'`;
+  const role = `CASE WHEN ${isOwn} THEN '${copyOf(database)}' ELSE 'NONE' END`;
+  const statements = await inPast(
+    `SELECT format('SET ROLE %s; CREATE EXTENSION IF NOT EXISTS %I SCHEMA %s CASCADE', ${role}, extname, extnamespace::regnamespace)
+      FROM pg_extension WHERE NOT ${isOwn} OR extnamespace::regnamespace::text = 'public' ORDER BY oid`,
+  );
+  await session.sql(cluster.name, statements, copyOf(database));
+  const options = (option: string, condition: string) =>
+    inPast(`SELECT format('${option}=%I', extname) FROM pg_extension WHERE ${condition}`);
+  if ((majorVersionOf(cluster.image) ?? 0) >= 17)
+    return options("--exclude-extension", `NOT ${isOwn}`);
+  // `--extension` also omits casts, and large objects unless they are asked for.
+  return ["--blobs", ...(await options("--extension", `${isOwn} OR extname = 'plpgsql'`))];
+}
 
 async function copy(session: Session, cluster: Cluster, database: Database): Promise<void> {
   const [past, target] = [recoveryName(cluster), copyOf(database)];
@@ -40,20 +59,24 @@ async function copy(session: Session, cluster: Cluster, database: Database): Pro
     );
   }
   await session.sql(cluster.name, [`CREATE ROLE ${target} LOGIN PASSWORD '${password}'`, create]);
-  const extensions =
-    "SELECT format('CREATE EXTENSION IF NOT EXISTS %I SCHEMA %s CASCADE', extname, extnamespace::regnamespace) FROM pg_extension ORDER BY oid";
-  await session.sql(cluster.name, await session.sql(past, [extensions], name), target);
+  const options = await prepareExtensions(session, cluster, database);
   const secret = ["get", `secret/${past}-superuser`, "-o=jsonpath={.data.password}"];
   const superuser = Buffer.from(await session.kubectl(secret), "base64").toString();
-  const script = ["bash", "-c", transfer(cluster), "-", `${past}-rw`, name, target];
+  const script = ["bash", "-c", transfer, "-", `${past}-rw`, name, target, ...options];
   await session.kubectl(inPrimary(cluster.name, ...script), `${superuser}\n${password}\n`);
   const handOver = [`REASSIGN OWNED BY ${target} TO ${name}`, `DROP ROLE ${target}`];
   await session.sql(cluster.name, [...handOver, "ANALYZE"], target);
 }
 
-/** Exchanges the names in one transaction. @returns the new name of the former database */
-async function swap(session: Session, database: Database): Promise<string> {
+/** Exchanges the names in one transaction. @returns the new name of the former database, unless it was dropped */
+async function swap(session: Session, database: Database): Promise<string | undefined> {
   const { name, cluster } = database;
+  const renameCopy = `ALTER DATABASE ${copyOf(database)} RENAME TO ${name}`;
+  const found = await session.sql(cluster, [`SELECT 1 FROM pg_database WHERE datname = '${name}'`]);
+  if (found.length === 0) {
+    await session.sql(cluster, [renameCopy]);
+    return undefined;
+  }
   const stamp = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
   const former = `${name}_${stamp}`;
   const allow = (one: string, isAllowed: boolean): string =>
@@ -64,7 +87,7 @@ async function swap(session: Session, database: Database): Promise<string> {
       `SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE datname = '${name}'`,
       "BEGIN",
       `ALTER DATABASE ${name} RENAME TO ${former}`,
-      `ALTER DATABASE ${copyOf(database)} RENAME TO ${name}`,
+      renameCopy,
       allow(former, true),
       "COMMIT",
     ]);
@@ -92,7 +115,9 @@ export async function restore(session: Session, cluster: Cluster, own: Postgres,
     }
     for (const database of databases) {
       const former = await swap(session.uninterrupted, database);
-      console.log(`${database.app} is restored. Its former database is ${former} now. To drop it:`);
+      console.log(`${database.app} is restored`);
+      if (former === undefined) continue;
+      console.log(`  Its former database is ${former} now. To drop it:`);
       console.log(`  kubectl ${inPrimary(name, "dropdb", former).join(" ")}`);
     }
   } finally {

@@ -47,7 +47,9 @@ export class Session {
   /** Runs statements in a primary, each in its own transaction. @returns the rows */
   public async sql(cluster: string, statements: readonly string[], database = "postgres") {
     const psql = inPrimary(cluster, "psql", "-qAt", "-v", "ON_ERROR_STOP=1", "-d", database);
-    const output = await this.kubectl(psql, statements.map((one) => `${one};\n`).join(""));
+    // Otherwise the superuser would run an application's functions and views in place of those of PostgreSQL.
+    const script = ["SET search_path = pg_catalog", ...statements].map((one) => `${one};\n`);
+    const output = await this.kubectl(psql, script.join(""));
     return output.split("\n").filter((row) => row !== "");
   }
 
