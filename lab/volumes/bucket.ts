@@ -10,7 +10,9 @@ import { resticProgram } from "./kubelet";
 export const bucketHost = "s3.example.net";
 export const appBackups = { bucket: "drill", endpoint: `https://${bucketHost}/` };
 const port = 9440;
-const url = `http://127.0.0.1:${port}/drill`;
+/** For the process of a drill. */
+export const plainEndpoint = `http://127.0.0.1:${port}`;
+const url = `${plainEndpoint}/drill`;
 
 /** Starts an S3 server, with TLS for the pods at `address`. */
 export async function startBucket(tls: TlsOptions, address = "127.0.0.1"): Promise<void> {

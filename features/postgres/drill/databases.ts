@@ -3,10 +3,12 @@ import type { Drill } from "../../../lab/drills/drill";
 import { becomesReady, type Context } from "../../../lab/pods/podDrill";
 import { drillAddress } from "../../../lab/realNode/network";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
-import { bucketHost, startBucket } from "../../../lab/volumes/bucket";
+import { appBackups, bucketHost, startBucket } from "../../../lab/volumes/bucket";
 import { namespace } from "../databases";
 import {
   apps,
+  areApplied,
+  formerImage,
   becomesHealthy,
   applyAll,
   nodesOf,
@@ -15,20 +17,12 @@ import {
   sqlOf,
 } from "./deployment";
 
-/** Waits for what the annotation `pulumi.com/waitFor` of the users and databases names. */
-const areApplied = (context: Context): Promise<void> =>
-  context.eventually("users and databases", "true ".repeat(2 * Object.keys(apps).length), () =>
-    context.stage.kubectl(
-      "get",
-      "databaseroles,databases",
-      "-n",
-      namespace,
-      "-o=jsonpath={range .items[*]}{.status.applied}{.status.message} {end}",
-    ),
-  );
+const image = formerImage.name;
 
 async function deploy(context: Context): Promise<void> {
-  await applyAll(context, settingsWith(apps, {}), "old");
+  // They end before the upgrade. Its files count as memory, and conda-forge's old server would load the new library.
+  const instance = { libraries: ["auto_explain"], memoryMiB: 256 };
+  await applyAll(context, settingsWith({ image }, instance), "old");
   await becomesHealthy(context, "postgres", 3);
   await becomesHealthy(context, "photos-db", 1);
   await areApplied(context);
@@ -72,7 +66,7 @@ async function removeAndAdd(context: Context): Promise<void> {
   await stage.kubectl("delete", "-n", namespace, ...objects);
   const isOfWiki = (object: JsonObject): boolean =>
     ["name", "namespace"].some((key) => textAt(object, "metadata", key).startsWith("wiki"));
-  await stage.apply((await rendered(settingsWith())).filter(isOfWiki));
+  await stage.apply((await rendered(settingsWith({ image }))).filter(isOfWiki));
   await areApplied(context);
   const wiki = sqlOf(context, "wiki");
   context.check(
@@ -90,7 +84,7 @@ async function addBackup(context: Context): Promise<void> {
   const { stage } = context;
   const server = await stage.authority.sign({ subject: "CN=bucket", names: [bucketHost] });
   await startBucket({ cert: server.certificatePem, key: server.privateKeyPem }, drillAddress);
-  await applyAll(context, settingsWith());
+  await applyAll(context, settingsWith({ image, backup: appBackups }));
   const hasPlugin = (pod: JsonObject): boolean =>
     objectsAt(pod, "status", "initContainerStatuses").some(
       ({ name, ready }) => name === "plugin-barman-cloud" && ready === true,

@@ -12,16 +12,19 @@ import { root } from "../../../config/root";
 import type { Settings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { validate } from "../../../config/validate";
+import { seconds } from "../../../lab/daemons/command";
 import { programOf } from "../../../lab/daemons/prerequisites";
 import { objectsOf } from "../../../lab/daemons/renderedApp";
+import { isReady } from "../../../lab/kubernetes/apiObject";
 import { becomesReady, type Context, shellOf } from "../../../lab/pods/podDrill";
 import type { Image } from "../../../lab/realNode/images";
 import { appBackups, bucketHost } from "../../../lab/volumes/bucket";
 import { exampleInput } from "../../../tests/support/examples";
 import { record } from "../../../tests/support/record";
 import { postgres } from "..";
+import { inPrimary } from "../backups";
 import { cloudNativePg, images } from "../chart";
-import { namespace } from "../databases";
+import { cnpgApi, namespace } from "../databases";
 
 const files = path.join(root, ".tools", "postgres");
 
@@ -37,7 +40,7 @@ const postgresImage: Image = {
 export const formerImage: Image = {
   ...postgresImage,
   name: "lab.hybrid.cluster/postgresql:17",
-  conda: ["postgresql=17"],
+  conda: ["postgresql=17", "pgvector"],
 };
 
 const operatorImage = (name: string): Image => ({
@@ -96,25 +99,37 @@ export const options = {
     { name: "vps-1", labels: onSite("vps") },
     { name: "home-1", labels: onSite("home") },
   ],
-  needs: { programs: [...operators, "gofakes3"] },
+  needs: { programs: [...operators, "gofakes3"], commands: { rclone: "rclone" } },
 };
 
 /** The keys `database` of the applications, each of which has `psql`. */
 export const apps = {
   wiki: "postgres",
   "chat-bot": { extensions: ["pgvector"], locale: "C" },
-  photos: { site: "home", image: formerImage.name, libraries: ["auto_explain"], memoryMiB: 256 },
+  photos: { site: "home" },
 } as const;
 
+/** The backup of the cluster that replaces a lost one. */
+export const otherBackup = { ...appBackups, prefix: "other" };
+
+/**
+ * @param own `hybrid:postgres`. Its image is that of `photos` too
+ * @param instance more keys for `photos`
+ */
 export function settingsWith(
-  databases: Readonly<Record<string, unknown>> = apps,
-  own: object = { backup: appBackups },
+  own: { readonly image?: string; readonly backup?: object } = { backup: appBackups },
+  instance: object = {},
 ): Settings {
+  const photos = { ...apps.photos, ...instance, image: own.image ?? images.postgres };
   const client = { image: images.postgres, site: "home", user: 26, command: ["sleep", "99999"] };
   const sections = {
     ...exampleInput("hybrid"),
     postgres: own,
-    apps: Object.entries(databases).map(([name, database]) => ({ ...client, name, database })),
+    apps: Object.entries({ ...apps, photos }).map(([name, database]) => ({
+      ...client,
+      name,
+      database,
+    })),
   };
   const { settings, problems } = validate(sections, { postgres });
   if (settings === undefined) throw new Error(JSON.stringify(problems));
@@ -183,9 +198,6 @@ export function manifestOf({ chart, values }: PlannedRelease): readonly JsonObje
   });
 }
 
-/** The applications after the major upgrade of `photos`. */
-export const upgradedApps = { ...apps, photos: { ...apps.photos, image: images.postgres } };
-
 /** Installs the operators, and applies the objects. */
 export async function applyAll(
   context: Context,
@@ -219,18 +231,33 @@ export async function nodesOf({ stage }: Context, cluster: string): Promise<stri
   return pods.map((pod) => textAt(pod, "spec", "nodeName")).sort();
 }
 
+/** The copy for a new standby begins with a checkpoint, which PostgreSQL would spread over minutes. */
+async function hastenCopy({ stage }: Context, cluster: string): Promise<void> {
+  const pods = await stage.pods(namespace, `cnpg.io/cluster=${cluster},cnpg.io/jobRole=join`);
+  if (!pods.some((pod) => textAt(pod, "status", "phase") === "Running")) return;
+  await seconds(3);
+  await stage.kubectl(...inPrimary(cluster, "psql", "-c", "CHECKPOINT"));
+}
+
 /** Waits as Pulumi does for a `Cluster`. */
-export const becomesHealthy = (context: Context, cluster: string, count: number): Promise<void> =>
-  context.eventually(
-    `instances of ${cluster}`,
-    `${count} True`,
-    () =>
-      context.stage.kubectl(
-        "get",
-        "-n",
-        namespace,
-        `clusters.postgresql.cnpg.io/${cluster}`,
-        '-o=jsonpath={.status.readyInstances} {.status.conditions[?(@.type=="Ready")].status}',
-      ),
-    900,
+export function becomesHealthy(context: Context, name: string, count: number): Promise<void> {
+  const state = async () => {
+    await hastenCopy(context, name);
+    const reference = { apiVersion: cnpgApi, kind: "Cluster", namespace, name };
+    const cluster = await context.stage.client.get(reference);
+    return [valueAt(cluster, "status", "readyInstances"), cluster && isReady(cluster)];
+  };
+  return context.eventually(`instances of ${name}`, [count, true], state, 900);
+}
+
+/** Waits for what the annotation `pulumi.com/waitFor` of the users and databases names. */
+export const areApplied = (context: Context): Promise<void> =>
+  context.eventually("users and databases", "true ".repeat(2 * Object.keys(apps).length), () =>
+    context.stage.kubectl(
+      "get",
+      "databaseroles,databases",
+      "-n",
+      namespace,
+      "-o=jsonpath={range .items[*]}{.status.applied}{.status.message} {end}",
+    ),
   );

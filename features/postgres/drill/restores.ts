@@ -1,36 +1,40 @@
 import { readFileSync } from "node:fs";
 import type { CheckContext } from "../../../cli/doctor/checkContext";
+import { backups } from "../../../cli/doctor/checks/backups";
 import { run } from "../../../config/processes";
-import { program } from "../../../config/root";
 import { seconds } from "../../../lab/daemons/command";
 import type { Drill } from "../../../lab/drills/drill";
 import { type Context, shellOf } from "../../../lab/pods/podDrill";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
 import { storageClass } from "../../../lab/realNode/volumes";
+import { plainEndpoint } from "../../../lab/volumes/bucket";
 import { inPrimary } from "../backups";
 import { namespace } from "../databases";
 import doctor from "../doctor";
+import { archiveNow } from "../recovery";
+import { Session } from "../session";
 import {
+  areApplied,
   becomesHealthy,
   formerImage,
+  otherBackup,
   rendered,
   settingsWith,
   sqlOf,
-  upgradedApps,
 } from "./deployment";
+import { backUp, hybrid } from "./hybrid";
+import { albums } from "./upgrade";
 
-/** Runs `hybrid feature postgres …` with an answer to its question. @returns its exit code and output */
-async function hybrid({ stage }: Context, answer: string, ...args: readonly string[]) {
-  const env = { ...process.env, KUBECONFIG: stage.kubeconfigFile };
-  const file = program("features/postgres/drill/runCommand.ts");
-  const onOutput = (text: string): void => void process.stdout.write(text);
-  return run(process.execPath, [...file, ...args], { env, input: `${answer}\n`, onOutput });
-}
+const notes = "SELECT string_agg(text, ' ' ORDER BY id) FROM notes";
 
 async function toMoment(context: Context): Promise<void> {
   const [wiki, bot] = [sqlOf(context, "wiki"), sqlOf(context, "chat-bot")];
-  const notes = "SELECT string_agg(text, ' ' ORDER BY id) FROM notes";
-  context.check("base backup", (await hybrid(context, "", "backup")).code, 0);
+  const extensions = "CREATE EXTENSION citext; CREATE SCHEMA s; CREATE EXTENSION pg_trgm SCHEMA s";
+  context.check("extensions of the application", await bot(extensions), "");
+  // A superuser with the search path of the database would read this view.
+  const shadow = `CREATE VIEW pg_extension AS SELECT 1;
+    ALTER DATABASE app_chat_bot SET search_path = public, pg_catalog`;
+  context.check("a view with the name of a catalog", await bot(shadow), "");
   await bot(
     "CREATE TABLE notes (id serial, text text, v vector(1)); INSERT INTO notes (text) VALUES ('kept')",
   );
@@ -55,6 +59,8 @@ async function toMoment(context: Context): Promise<void> {
   const write = "INSERT INTO notes (text) VALUES ('again'); ALTER TABLE notes ADD more int";
   context.check("restored, and writable", await bot(`${write}; ${notes}`), "kept again");
   context.check("its large object", await bot(`SELECT encode(lo_get(${file}), 'escape')`), "file");
+  const drop = "SELECT s.similarity('a', 'a'); DROP EXTENSION citext, pg_trgm";
+  context.check("its extensions are its own", await bot(drop), "1");
   context.check("the other database", await wiki("TABLE later"), "untouched");
   const former = /app_chat_bot_\d+/.exec(output)?.[0] ?? "";
   const kept = await context.stage.kubectl(
@@ -66,52 +72,78 @@ async function toMoment(context: Context): Promise<void> {
   context.check("left of the temporary cluster", left.match(/.*-past.*/g), null);
 }
 
-async function majorUpgrade(context: Context): Promise<void> {
-  const photos = sqlOf(context, "photos");
-  const state =
-    "SELECT current_setting('server_version_num')::int / 10000, string_agg(name, ' ') FROM albums";
-  await photos("CREATE TABLE albums AS SELECT 'summer' AS name");
-  context.check("before", await photos(state), "17|summer");
-  context.check("base backup", (await hybrid(context, "", "backup")).code, 0);
-  await context.stage.apply(await rendered(settingsWith(upgradedApps)));
-  await context.eventually("after", "18|summer", () => photos(state), 600);
-  await becomesHealthy(context, "photos-db", 1);
-  context.check("base backup", (await hybrid(context, "", "backup")).code, 0);
-  await photos("INSERT INTO albums VALUES ('winter')");
+async function acrossVersions(context: Context): Promise<void> {
   const restored = async (...more: readonly string[]) => {
     const { code } = await hybrid(context, "yes", "restore", "latest", "photos", ...more);
-    return [code, await photos(state)];
+    return [code, await sqlOf(context, "photos")(albums)];
   };
-  context.check("restored with the newest commit", await restored(), [0, "18|summer winter"]);
+  context.check("with the newest commit", await restored(), [0, "18|summer winter"]);
+  await context.stage.kubectl(...inPrimary("photos-db", "dropdb", "app_photos"));
   const former = await restored(`image=${formerImage.name}`);
-  context.check("restored from the former version", former, [0, "18|summer"]);
+  context.check("a dropped database, from the former version", former, [0, "18|summer"]);
 }
 
-async function walCheck(context: Context): Promise<void> {
+async function runDoctor(context: Context): Promise<void> {
   const kubeconfig = readFileSync(context.stage.kubeconfigFile, "utf8");
-  const parts: Pick<CheckContext, "settings" | "outputs" | "run"> = {
+  const parts = {
     settings: settingsWith(),
+    now: new Date(),
     outputs: () => Promise.resolve({ kubeconfig }),
-    run: (name, args, variables) => run(name, args, { env: { ...process.env, ...variables } }),
+    secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
+    run: (name, args, variables = {}) => {
+      // Only pods resolve the name of the bucket.
+      const own = Object.entries(variables).map(
+        ([key, value]) => [key, key.endsWith("_ENDPOINT") ? plainEndpoint : value] as const,
+      );
+      const { PATH, KUBECACHEDIR } = process.env;
+      return run(name, args, { env: { PATH, KUBECACHEDIR, ...Object.fromEntries(own) } });
+    },
+  } satisfies Partial<CheckContext> as unknown as CheckContext;
+  const findings = async (subject: string) =>
+    (await Promise.all([...doctor, backups].map((check) => check.run(parts))))
+      .flat()
+      .filter((one) => one.subject.startsWith(subject))
+      .map(({ outcome, seen }) => `${outcome}: ${seen.replaceAll(/[\d.]+/g, "N")}`);
+  const inBoth = async (subject: string, expected: string): Promise<void> => {
+    context.check(subject, await findings(subject), [expected, expected]);
   };
-  const outcomes = async () =>
-    (await doctor[0]?.run(parts as CheckContext))
-      ?.filter(({ subject }) => subject.startsWith("WAL"))
-      .map(({ outcome }) => outcome);
-  const disks = (await doctor[0]?.run(parts as CheckContext))?.filter((one) =>
-    /\d+ % used/.test(JSON.stringify(one)),
-  );
-  context.check("disks with their use", disks?.length, 2);
-  context.check("working archives", await outcomes(), ["ok", "ok"]);
+  const archived = "last archived N minutes ago";
+  await inBoth("disk", "ok: N % used");
+  await inBoth("base backups", "ok: the newest backup is N hours old, maximum N");
+  await inBoth("WAL", `ok: ${archived}`);
   // The archiver ignores a file with this name.
   const inPhotos = shellOf(context, namespace, "service/photos-db-rw", "postgres");
   await inPhotos("touch -t 202001010000 $PGDATA/pg_wal/archive_status/stuck.ready");
-  context.check("WAL that has waited long", await outcomes(), ["ok", "problem"]);
+  context.check("WAL that has waited long", await findings("WAL"), [
+    `ok: ${archived}`,
+    `problem: ${archived}; newer WAL has waited for N minutes, and fills the disk`,
+  ]);
+}
+
+/** By the steps of the manual. */
+async function afterLoss(context: Context): Promise<void> {
+  const { stage } = context;
+  const [wiki, bot] = [sqlOf(context, "wiki"), sqlOf(context, "chat-bot")];
+  const state = () => Promise.all([wiki("SELECT count(*) FROM writes"), bot(notes)]);
+  const [count] = await state();
+  await archiveNow(new Session(stage.kubeconfigFile), { name: "postgres" });
+  await stage.kubectl("delete", "-n", namespace, "clusters.postgresql.cnpg.io", "postgres");
+  await context.eventually("left of the cluster", "", () =>
+    stage.kubectl("get", "-n", namespace, "pods,pvc", "-l=cnpg.io/cluster=postgres", "-o=name"),
+  );
+  await stage.apply(await rendered(settingsWith({ backup: otherBackup })));
+  await becomesHealthy(context, "postgres", 3);
+  await areApplied(context);
+  context.check("an empty database", await wiki("SELECT to_regclass('writes') IS NULL"), "t");
+  const args = ["--other-stack", "restore", "latest", "from=postgres", "wiki", "chat-bot"];
+  context.check("exit code", (await hybrid(context, "yes", ...args)).code, 0);
+  context.check("both databases", await state(), [String(Number(count)), "kept again"]);
+  await backUp(context, "--other-stack");
 }
 
 export const restores: Drill<RealNodeStage> = {
   name: "restores",
-  description: "one database returns to a moment from the bucket, and no other data changes",
+  description: "databases return from the bucket: to a moment, from a former version, after a loss",
   run: async (context) => {
     // Nothing adapts the objects that the command creates.
     const retaining = (name: string) => ({
@@ -121,7 +153,8 @@ export const restores: Drill<RealNodeStage> = {
     });
     await context.stage.apply(["local-path", "proxmox"].map(retaining));
     await context.step("to a moment", () => toMoment(context));
-    await context.step("a major upgrade", () => majorUpgrade(context));
-    await context.step("the doctor", () => walCheck(context));
+    await context.step("an own instance", () => acrossVersions(context));
+    await context.step("the doctor", () => runDoctor(context));
+    await context.step("the shared cluster is lost", () => afterLoss(context));
   },
 };

@@ -1,19 +1,17 @@
 import { runFeatureCommand } from "../../../cli/feature/featureCommand";
 import { messageOf } from "../../../config/messageOf";
 import { appBackups } from "../../../lab/volumes/bucket";
-import { settingsWith, upgradedApps } from "./deployment";
+import { otherBackup, settingsWith } from "./deployment";
 
 /* `hybrid feature postgres …` with the settings of the drill, which has no stack. */
 
 const args = process.argv.slice(2).filter((one) => one !== "--other-stack");
-const backup = process.argv.includes("--other-stack")
-  ? { ...appBackups, prefix: "other" }
-  : appBackups;
+const backup = process.argv.includes("--other-stack") ? otherBackup : appBackups;
 const { signal: interruption } = new AbortController();
 const context = {
   directory: ".",
   stack: "drill",
-  settings: settingsWith(upgradedApps, { backup }),
+  settings: settingsWith({ backup }),
   interruption,
 };
 
