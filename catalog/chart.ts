@@ -150,6 +150,8 @@ export interface InstalledChart extends Chart {
    * charts with CRDs: their removal would disconnect all pods, or delete all objects of the CRDs.
    */
   readonly atomic: boolean;
+  /** No value keeps its CRDs when it is uninstalled. Only the program has objects of them, and deletes these first. */
+  readonly losesDefinitions?: true;
   /** Whether Pulumi does not wait for the pods, because they need later resources to become ready. */
   readonly skipAwait?: true;
   /** Files with the CRDs that its operator creates and that the chart does not contain. `{version}` is replaced. */

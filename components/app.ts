@@ -11,12 +11,14 @@ import { entryOf, isOn } from "../config/planning/readyMadeSettings";
 import type { Settings } from "../config/schema";
 import { valueAt } from "../config/values";
 import { placementOf } from "../config/planning/placement";
+import { scalesToZero, servingNamespace } from "../config/planning/scaleToZero";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
 import { declareApp, openCalledApps } from "./apps/fromTypeScript";
 import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
+import { knativeAddresses, knativeService, kourierPolicySpec } from "./apps/knativeService";
 import { labelsOf } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
 import { allowedRequests, calledNames } from "../config/appCalls";
@@ -68,6 +70,9 @@ export class App extends pulumi.ComponentResource {
     const app = {
       ...complete,
       ...homePartOf(complete, settings),
+      callsKourier: settings.apps.some(
+        (other) => scalesToZero(other) && complete.calls.includes(other.name),
+      ),
       sharedStorage,
       placement: placementOf(settings),
     };
@@ -169,6 +174,18 @@ export class App extends pulumi.ComponentResource {
       ...child,
       dependsOn: resolver?.then((all) => [...needs, ...all]) ?? needs,
     };
+    this.urls = app.port === undefined ? [] : hostnames.map((hostname) => `https://${hostname}`);
+    this.registerOutputs({ urls: this.urls });
+    if (scalesToZero(app)) {
+      const service = knativeService(`${name}-server`, app, configuration, afterNeeds);
+      knativeAddresses(name, app, settings, { ...child, dependsOn: [service] });
+      if (callers.length === 0) return;
+      const policy = { apiVersion: "cilium.io/v2", kind: "CiliumNetworkPolicy" };
+      const spec = kourierPolicySpec(app.name, callers, limits);
+      const place = { name: `to.${app.name}`, namespace: servingNamespace };
+      operatorObject(`${name}-callers`, { ...policy, ...place, spec }, inNamespace);
+      return;
+    }
     if (schedule === undefined) {
       const spec = deploymentSpec(app, configuration.podAnnotations);
       appDeployment(`${name}-server`, app, { ...workload, spec }, afterNeeds);
@@ -190,7 +207,5 @@ export class App extends pulumi.ComponentResource {
       );
     }
     appServices(name, app, settings, inNamespace);
-    this.urls = app.port === undefined ? [] : hostnames.map((hostname) => `https://${hostname}`);
-    this.registerOutputs({ urls: this.urls });
   }
 }

@@ -20,12 +20,14 @@ export interface PublicRouteArgs {
   readonly pods?: RoutePods | undefined;
   /** Paths that other ports of these pods serve. Each port has the same number in its Service. */
   readonly paths?: readonly PathBackend[];
+  /** A Service of another namespace in place of `service`, with `pods`. It needs a ReferenceGrant. */
+  readonly backend?: { readonly name: string; readonly namespace: string };
 }
 
 /** Serves a Service over HTTPS. Listener, certificate and DNS records come with the host name. */
 export function publicRoute(
   name: string,
-  { settings, hostname, namespace, service, port, pods, paths = [] }: PublicRouteArgs,
+  { settings, hostname, namespace, service, port, pods, paths = [], backend }: PublicRouteArgs,
   opts: pulumi.CustomResourceOptions,
 ): k8s.apiextensions.CustomResource {
   const hostnames = [hostname].flat().map((one) => cleanArguments(dnsName, one) as string);
@@ -37,13 +39,13 @@ export function publicRoute(
     );
   }
   declarations.hostnames.push(...hostnames);
-  declarations.routes.push({ hostnames, namespace, pods });
+  declarations.routes.push({ hostnames, namespace: backend?.namespace ?? namespace, pods });
   for (const other of new Set(paths.map((path) => path.port))) {
     if (pods === undefined || other === pods.port) continue;
     declarations.routes.push({ hostnames, namespace, pods: { ...pods, port: other } });
   }
   const spec = routeSpec(
-    { name: service, hostnames, paths },
+    { name: service, hostnames, paths, backend },
     listeners,
     port === undefined ? [] : [port],
     settings.gateway,

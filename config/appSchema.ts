@@ -447,6 +447,12 @@ export type WrittenApp = Written<AppInput> & {
   readonly database?: unknown;
   /** Only in the stack file. */
   readonly login?: unknown;
+  /** Only in the stack file. */
+  readonly scaleToZero?: unknown;
+  /** Only in the stack file. */
+  readonly subscribe?: unknown;
+  /** Only in the stack file. */
+  readonly sendsEvents?: unknown;
 };
 export type AppSettings = z.infer<typeof appSchema>;
 

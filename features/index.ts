@@ -7,6 +7,7 @@ import { login } from "./login";
 import { monitoring } from "./monitoring";
 import { postgres } from "./postgres";
 import { scan } from "./scan";
+import { serverless } from "./serverless";
 import { telemetry } from "./telemetry";
 import { tenants } from "./tenants";
 
@@ -22,4 +23,5 @@ export const features: Features = {
   harbor,
   scan,
   tenants,
+  serverless,
 };

@@ -107,6 +107,8 @@ export interface ReadyMade {
   readonly needsHostname?: boolean;
   /** Completes "anyone could …". A public host name is then refused, unless the proxy of the login is in front. */
   readonly openToStrangers?: string;
+  /** Why it cannot have `scaleToZero`, where its keys do not tell: a clause without a full stop. */
+  staysAwake?(facts: EntryFacts): string | undefined;
   /** For `hybrid app password`. `secret` is a key of `secrets`. A token has no `user`. */
   readonly firstLogin?: {
     readonly user?: string;
@@ -132,6 +134,10 @@ export interface ReadyMade {
 /** The first other application of the stack file with this `use`. */
 export const siblingOf = ({ siblings }: EntryFacts, use: string): Sibling | undefined =>
   siblings.find((sibling) => sibling.use === use);
+
+/** Whether an entry of the stack file has `scaleToZero`, in any spelling. */
+export const sleeps = ({ own }: Pick<Sibling, "own">): boolean =>
+  /^\s*(true|yes|on)\s*$/i.test(String(own["scaleToZero"]));
 
 /** A container that runs a script until the pod stops. A shell with process id 1 would ignore SIGTERM. */
 export const untilStopped = (script: string): string[] => [

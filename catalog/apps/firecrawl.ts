@@ -47,6 +47,7 @@ export const firecrawl: ReadyMade = {
   purpose: "API that turns web pages into Markdown",
   repositories: ["ghcr.io/firecrawl/firecrawl"],
   openToStrangers: "fetch any page from your address",
+  staysAwake: () => "its workers crawl after a request has ended",
   settings(facts) {
     const search = searxngUrl(facts);
     return {

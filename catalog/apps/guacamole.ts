@@ -31,6 +31,7 @@ export const guacamole: ReadyMade = {
         ]
       : [],
   example: { egress: ["192.168.1.20/32"] },
+  staysAwake: () => "Knative would end each remote session after five minutes",
   settings: () => ({
     image: "docker.io/guacamole/guacamole:1.6.0",
     site: "home",

@@ -1,4 +1,4 @@
-import { type EntryFacts, type ReadyMade, siblingOf } from "./entry";
+import { type EntryFacts, type ReadyMade, siblingOf, sleeps } from "./entry";
 import { clusterModels, namesOf } from "./modelApi";
 import { searxngUrl } from "./searxng";
 
@@ -35,6 +35,10 @@ function webVariables(facts: EntryFacts): Record<string, string> {
   };
 }
 
+/** With a database and a bucket, its directory has only caches. */
+const isStateless = ({ database, variables }: EntryFacts): boolean =>
+  (database || variables.includes("DATABASE_URL")) && variables.includes("STORAGE_PROVIDER");
+
 export const openWebUi: ReadyMade = {
   title: "Open WebUI",
   purpose: "chat with language models",
@@ -44,6 +48,10 @@ export const openWebUi: ReadyMade = {
   hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),
   login: { mode: "oidc", redirects: ["/oauth/oidc/login/callback"] },
   firstLogin: { user: administrator, secret: "WEBUI_ADMIN_PASSWORD" },
+  staysAwake: (facts) =>
+    isStateless(facts)
+      ? undefined
+      : "its volume has its data, unless it has a database and a bucket for uploads (STORAGE_PROVIDER in 'env')",
   settings(facts) {
     const { database, login, hostname, variables } = facts;
     const models = clusterModels(facts, "OPENAI_API_BASE_URL", "OPENAI_API_KEY");
@@ -79,7 +87,7 @@ export const openWebUi: ReadyMade = {
         ...models.secrets,
       },
       calls: namesOf(facts, "searxng", "firecrawl", "litellm", "mcpo"),
-      volumes: { [data]: 10 },
+      ...(sleeps(facts) && isStateless(facts) ? { scratch: [data] } : { volumes: { [data]: 10 } }),
       user: 1000,
       memoryMiB: 1024,
       memoryLimitMiB: 4096,

@@ -1,4 +1,4 @@
-import { type EntryFacts, type ReadyMade, siblingOf } from "./entry";
+import { type EntryFacts, type ReadyMade, siblingOf, sleeps } from "./entry";
 
 const port = 8080;
 
@@ -12,8 +12,9 @@ search:
 
 /** Its URL for another application. Port 80 may have the proxy of the login. */
 export function searxngUrl(facts: EntryFacts): string | undefined {
-  const name = siblingOf(facts, "searxng")?.name;
-  return name === undefined ? undefined : `http://${name}.${name}:${port}`;
+  const sibling = siblingOf(facts, "searxng");
+  if (sibling === undefined) return undefined;
+  return `http://${sibling.name}.${sibling.name}${sleeps(sibling) ? "" : `:${port}`}`;
 }
 
 export const searxng: ReadyMade = {
@@ -22,11 +23,17 @@ export const searxng: ReadyMade = {
   repositories: ["docker.io/searxng/searxng", "ghcr.io/searxng/searxng"],
   login: "proxy",
   openToStrangers: "search through it, until the search engines block your address",
-  settings: () => ({
+  staysAwake(facts) {
+    const caller = siblingOf(facts, "open-webui") ?? siblingOf(facts, "firecrawl");
+    return facts.login && caller !== undefined
+      ? `Knative serves one port, and '${caller.name}' could not pass the login there; without 'hostname', it has no login`
+      : undefined;
+  },
+  settings: (facts) => ({
     image: "docker.io/searxng/searxng:2026.8.29-d226b78bc",
     site: "home",
     port,
-    ports: [{ port }],
+    ...(!sleeps(facts) && { ports: [{ port }] }),
     env: { SEARXNG_BASE_URL: "$(HYBRID_URL)/", GRANIAN_HOST: "0.0.0.0" },
     secrets: { SEARXNG_SECRET: { generate: 48 } },
     files: { "/etc/searxng/settings.yml": settingsFile },

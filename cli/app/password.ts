@@ -4,6 +4,7 @@ import { type Json, objectsAt, textAt } from "../../config/json";
 import { completeAppIn } from "../../config/planning/apps";
 import { entryOf, factsOf } from "../../config/planning/readyMadeSettings";
 import { formatValue } from "../../config/problem";
+import { knativeServiceName, scalesToZero } from "../../config/planning/scaleToZero";
 import type { Settings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
 import { features } from "../../features";
@@ -45,10 +46,13 @@ async function secretValue(
 /** The value of a variable in the main container; undefined if it has none. */
 async function deployedValue(
   cluster: Cluster,
-  app: string,
+  entry: Settings["apps"][number],
   variable: string,
 ): Promise<string | undefined> {
-  const deployment = await deployed(cluster, "apis/apps", app, `deployments/${app}`);
+  const app = entry.name;
+  const deployment = await (scalesToZero(entry)
+    ? deployed(cluster, "apis/serving.knative.dev", app, `services/${knativeServiceName(app)}`)
+    : deployed(cluster, "apis/apps", app, `deployments/${app}`));
   const containers = objectsAt(deployment, "spec", "template", "spec", "containers");
   const found = objectsAt(
     containers.find(({ name }) => name === app),
@@ -90,11 +94,11 @@ async function firstLoginOfApp(
   const { user, secret, path = "/", note, isReplacedByLogin } = entryOf(entry)?.firstLogin ?? {};
   const isByLogin = isReplacedByLogin === true && factsOf(entry, settings).login;
   const password =
-    secret === undefined || isByLogin ? undefined : await deployedValue(cluster, name, secret);
+    secret === undefined || isByLogin ? undefined : await deployedValue(cluster, entry, secret);
   const hasLogin =
     isByLogin || password !== undefined || (secret === undefined && note !== undefined);
   const notes = [
-    ...(hostname === undefined && port !== undefined
+    ...(hostname === undefined && port !== undefined && !scalesToZero(entry)
       ? [
           `It has no host name. Reach it with: kubectl -n ${name} port-forward deployment/${name} 8080:${port}`,
         ]
@@ -106,7 +110,8 @@ async function firstLoginOfApp(
       ? note?.replaceAll("<name>", name)
       : "The cluster has created no account in it: see docs/ready-made.md.",
   ].filter((one) => one !== undefined);
-  const origin = hostname === undefined ? "http://localhost:8080" : `https://${hostname}`;
+  const ownOrigin = scalesToZero(entry) ? `http://${name}.${name}` : "http://localhost:8080";
+  const origin = hostname === undefined ? ownOrigin : `https://${hostname}`;
   return {
     ...(port !== undefined && { address: `${origin}${path}` }),
     ...(password !== undefined && { ...(user !== undefined && { user }), password }),

@@ -4,6 +4,7 @@ import { vaultNamespace } from "../../components/vault/names";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { coreNamespaces, namespaceOwners } from "../../config/planning/installedParts";
 import { parseQuantity } from "../../config/quantity";
+import { knativeServiceName } from "../../config/planning/scaleToZero";
 import type { Settings } from "../../config/schema";
 import { sharedStorageClass } from "../../config/sharedStorageSchema";
 import {
@@ -62,6 +63,10 @@ const ownerKind = (pod: Json): string => textAt(controllerOf(pod), "kind");
 function workloadName(pod: Json): string {
   // Each name server has a Deployment of its own.
   if (selects({ matchLabels: pdnsLabels("server") }, pod)) return nameServers;
+  // Each revision of a Knative Service has a Deployment of its own.
+  const service = textAt(pod, "metadata", "labels", "serving.knative.dev/service");
+  if (service === knativeServiceName(namespaceOf(pod))) return namespaceOf(pod);
+  if (service !== "") return service;
   const owner = textAt(controllerOf(pod), "name");
   if (ownerKind(pod) === "ReplicaSet") return owner.replace(/-[^-]+$/, "");
   if (textAt(pod, "metadata", "labels", "cnpg.io/cluster") !== "") return databaseTitle(owner);

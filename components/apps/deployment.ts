@@ -19,6 +19,9 @@ export const deploymentStrategy = (app: App): k8s.types.input.apps.v1.Deployment
     : // The defaults of Kubernetes. An update to `Recreate` removes them only if the program has set them.
       { type: "RollingUpdate", rollingUpdate: { maxSurge: "25%", maxUnavailable: "25%" } };
 
+/** Time for the download of the images. */
+export const pullSeconds = 600;
+
 /** How Pulumi changes the Deployment. */
 export function deploymentOptions({
   startSeconds,
@@ -26,7 +29,6 @@ export function deploymentOptions({
   replicas,
 }: App): pulumi.CustomResourceOptions {
   // The provider's default of ten minutes would end before a slow start does.
-  const pullSeconds = 600;
   const timeout = `${pullSeconds + replicas * (startSeconds + stopSeconds)}s`;
   return { customTimeouts: { create: timeout, update: timeout }, deleteBeforeReplace: true };
 }

@@ -9,12 +9,14 @@ import {
 import { apps as checkApps } from "../../config/checks/apps";
 import { withSharedKeys } from "../../config/features/readyMadeKeys";
 import { type App, completeAppIn } from "../../config/planning/apps";
+import { scalesToZero, servingNamespace } from "../../config/planning/scaleToZero";
 import type { Problem } from "../../config/problem";
 import type { Settings } from "../../config/schema";
 import { schemaProblems } from "../../config/schemaProblems";
 import { operatorObject } from "../platform/operatorObject";
 import { allDeclared, declarationsOf } from "./declarations";
 import { allowedRequests } from "../../config/appCalls";
+import { kourierPolicySpec } from "./knativeService";
 import { callerRule, limitedCallerRules } from "./network";
 import { registryOutsideStackFile } from "./registry";
 
@@ -43,7 +45,7 @@ function invalidApp(
  */
 export function declareApp(written: WrittenApp, settings: ClusterSettings): AppSettings {
   const input = withSharedKeys(cleanApp(written), settings);
-  const ofFeatures = (["database", "login"] as const)
+  const ofFeatures = (["database", "login", "scaleToZero", "subscribe", "sendsEvents"] as const)
     .filter((key) => written[key] !== undefined)
     .map((key) => ({
       path: `apps[0].${key}`,
@@ -92,15 +94,17 @@ export function openCalledApps(
     const dependsOn = declared.then(({ namespaces }) =>
       [caller.name, called].flatMap((one) => namespaces.get(one) ?? []),
     );
+    const limits = new Map(requests && [[caller.name, requests]]);
+    const policy = settings.apps.some((app) => app.name === called && scalesToZero(app))
+      ? {
+          name: `to.${called}.from.${caller.name}`,
+          namespace: servingNamespace,
+          spec: kourierPolicySpec(called, [caller.name], limits),
+        }
+      : { name: `from.${caller.name}`, namespace: called, spec: { endpointSelector: {}, ingress } };
     operatorObject(
       `${name}-calls.${called}`,
-      {
-        apiVersion: "cilium.io/v2",
-        kind: "CiliumNetworkPolicy",
-        name: `from.${caller.name}`,
-        namespace: called,
-        spec: { endpointSelector: {}, ingress },
-      },
+      { apiVersion: "cilium.io/v2", kind: "CiliumNetworkPolicy", ...policy },
       { ...opts, dependsOn },
     );
   }

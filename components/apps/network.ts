@@ -6,6 +6,7 @@ import { networksBesideVpn, type Vpn, vpnPort } from "../../config/planning/appV
 import { type HomeAccess, isHomeOnly } from "../../config/planning/homeAccess";
 import { isAddress } from "../../config/planning/hostnames";
 import { hybridPlacement } from "../../config/planning/placement";
+import { fromKnative, scalesToZero, toKourier } from "../../config/planning/scaleToZero";
 import { homePods, proxyName } from "../home/names";
 import { resolverRule } from "../home/resolver";
 import {
@@ -18,7 +19,7 @@ import type { Route } from "./declarations";
 import { homeOf } from "./home";
 import { routesFor } from "./routes";
 
-const namespaced = (namespace: string) => podsOf(namespace, {});
+export const namespaced = (namespace: string) => podsOf(namespace, {});
 
 /** The cluster's CoreDNS, and the home resolver for the pods that use it. */
 export const dnsRules = (home: HomeAccess | undefined) =>
@@ -46,8 +47,9 @@ const dnsRulesFor = (home: HomeAccess | undefined, matchPattern: string) =>
   }));
 
 /** The applications and features that it calls. */
-const podRules = ({ calls, extension }: App) => [
+const podRules = ({ calls, callsKourier, extension }: App) => [
   ...(calls.length > 0 ? [{ toEndpoints: calls.map(namespaced) }] : []),
+  ...(callsKourier ? [toKourier] : []),
   ...(extension?.egress ?? []).map(({ namespace, labels, port }) => ({
     toEndpoints: [podsOf(namespace, labels)],
     toPorts: [tcp(port)],
@@ -146,6 +148,8 @@ export function policySpec(
     ...(unlimited.length > 0 ? [callerRule(app, unlimited)] : []),
     ...[...limits].flatMap(([caller, requests]) => limitedCallerRules(app, caller, requests)),
     ...published.map((one) => ({ ...sources.ports, toPorts: [portRule(one)] })),
+    // The other rules serve the former pods until the first revision is ready.
+    ...(scalesToZero(app) ? fromKnative : []),
   ];
   return {
     endpointSelector: {},
@@ -169,7 +173,11 @@ export function routeSpec(
     name,
     hostnames,
     paths = [],
-  }: Pick<App, "name" | "hostnames"> & { readonly paths?: readonly PathBackend[] },
+    backend = { name },
+  }: Pick<App, "name" | "hostnames"> & {
+    readonly paths?: readonly PathBackend[];
+    readonly backend?: { readonly name: string; readonly namespace?: string } | undefined;
+  },
   listeners: readonly string[],
   servicePorts: readonly number[] = [80],
   proxy?: ProxySettings,
@@ -184,7 +192,7 @@ export function routeSpec(
     })),
     hostnames: [...hostnames],
     rules: [
-      { matches: below("/"), backendRefs: servicePorts.map((port) => ({ name, port })) },
+      { matches: below("/"), backendRefs: servicePorts.map((port) => ({ ...backend, port })) },
       ...paths.map(({ path, service, port }) => ({
         matches: below(path),
         backendRefs: [{ name: service, port }],

@@ -130,7 +130,7 @@ export const runsAs = ({ user }: App) => ({
   ...(user !== undefined && user > 0 && { fsGroup: user, fsGroupChangePolicy: "OnRootMismatch" }),
 });
 
-function podSpec(app: App): PodSpec {
+export function podSpec(app: App): PodSpec {
   const { name, podSecurity, replicas, stopSeconds } = app;
   const proxy = app.extension?.proxy;
   const spread = {

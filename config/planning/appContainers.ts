@@ -3,6 +3,7 @@ import type { AppSettings } from "../appSchema";
 import { eachPort, portsOf, servedPorts } from "./appPorts";
 import type { App } from "./apps";
 import { networksBesideVpn, type Vpn, vpnSecrets, vpnVariables } from "./appVpn";
+import { queueProxy, scalesToZero } from "./scaleToZero";
 
 type Written = Partial<NonNullable<AppSettings["containers"]>[number]>;
 
@@ -121,6 +122,7 @@ export const containersOf = (app: App): readonly AppContainer[] => [
 /** The memory of a pod that has started. */
 export function podMemory(app: App): { readonly requestsMiB: number; readonly limitsMiB: number } {
   const proxyMiB = app.extension?.proxy?.memoryMiB ?? 0;
+  const { requestMiB = 0, limitMiB = 0 } = scalesToZero(app) ? queueProxy.size : {};
   return containersOf(app)
     .filter(({ role }) => role !== "beforeStart")
     .reduce(
@@ -128,6 +130,6 @@ export function podMemory(app: App): { readonly requestsMiB: number; readonly li
         requestsMiB: sum.requestsMiB + memoryMiB,
         limitsMiB: sum.limitsMiB + (role === "beforeRoute" ? memoryMiB : memoryLimitMiB),
       }),
-      { requestsMiB: proxyMiB, limitsMiB: 2 * proxyMiB },
+      { requestsMiB: proxyMiB + requestMiB, limitsMiB: 2 * proxyMiB + limitMiB },
     );
 }

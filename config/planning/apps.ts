@@ -10,6 +10,7 @@ import { tenantListenersOf } from "./gatewayListeners";
 import { type HomeAccess, publicHostnames } from "./homeAccess";
 import type { ClusterPlacement } from "./placement";
 import { withReadyMade } from "./readyMadeSettings";
+import { queueProxy, scalesToZero } from "./scaleToZero";
 import { isUntainted, type TopologySettings } from "./topology";
 import type { DnsSettings } from "./zones/parseZones";
 import { managedZones } from "./zones/managedZones";
@@ -46,6 +47,8 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly calls: string[];
     /** The entries of `calls` that allow only some requests. */
     readonly limitedCalls?: readonly Call[];
+    /** Whether one of them scales to zero. */
+    readonly callsKourier?: boolean;
     readonly image: string;
     readonly site: "vps" | "home";
     readonly hostnames: readonly string[];
@@ -117,14 +120,14 @@ export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App
 export const frontPort = ({ port, extension }: App): number | undefined =>
   extension?.proxy?.port ?? port;
 
-/** The containers beside the main one: those of the stack file, and a feature's proxy. */
-export const sidecarsOf = ({
-  containers,
-  extension,
-}: Pick<App, "containers" | "extension">): readonly {
-  readonly name: string;
-  readonly memoryMiB: number;
-}[] => [...containers, ...(extension?.proxy === undefined ? [] : [extension.proxy])];
+/** The containers beside the main one: those of the stack file, a feature's proxy, and that of Knative. */
+export const sidecarsOf = (
+  app: Pick<App, "containers" | "extension">,
+): readonly { readonly name: string; readonly memoryMiB: number }[] => [
+  ...app.containers,
+  ...(app.extension?.proxy === undefined ? [] : [app.extension.proxy]),
+  ...(scalesToZero(app) ? [{ name: queueProxy.name, memoryMiB: queueProxy.size.requestMiB }] : []),
+];
 
 /** An application with the defaults that hold in any cluster. */
 export const completeApp = (settings: AppSettings): App => completeAppIn({}, settings);

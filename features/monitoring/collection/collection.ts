@@ -6,6 +6,7 @@ import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { editFix, settingFix } from "../../../config/fix";
 import { eachPort, publishedPortsOf } from "../../../config/planning/appPorts";
 import { publicHostnames } from "../../../config/planning/homeAccess";
+import { scalesToZero } from "../../../config/planning/scaleToZero";
 import { isUntainted } from "../../../config/planning/topology";
 import type { Problem } from "../../../config/problem";
 import type { CoreSettings, Site } from "../../../config/schema";
@@ -45,7 +46,8 @@ export function scrapeConfigsOf(
   requests: readonly MonitoringRequest[],
 ): readonly ScrapeConfig[] {
   const hostnames = [
-    ...publicHostnames(core.apps),
+    // A probe would wake it.
+    ...publicHostnames(core.apps.filter((app) => !scalesToZero(app))),
     core.inference.hostname ?? [],
     ...requests.map((request) => request.hostnames ?? []),
   ].flat();

@@ -64,7 +64,7 @@ async function remove(resources: readonly Request[]): Promise<void> {
 /** The CRDs that Helm would delete with a release, and with them all their objects. The lab's Helm keeps them. */
 function definitionsAtRisk({ type, properties }: Request): readonly string[] {
   const model = type.endsWith(":Release") ? chartModel(textAt(properties, "chart")) : undefined;
-  if (model === undefined) return [];
+  if (model === undefined || "losesDefinitions" in model.entry) return [];
   const [name, namespace] = [textAt(properties, "name"), textAt(properties, "namespace")];
   return renderModel(model, { name, namespace, values: objectAt(properties, "values") })
     .filter(({ kind }) => kind === "CustomResourceDefinition")

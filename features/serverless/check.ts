@@ -1,0 +1,198 @@
+import {
+  type AppEntry,
+  appProblem,
+  appsOf,
+  completeAppsOf,
+  duplicates,
+  keyIn,
+} from "../../config/checks/appEntries";
+import { removalFix, settingFix, textFix } from "../../config/fix";
+import { containersOf } from "../../config/planning/appContainers";
+import type { App } from "../../config/planning/apps";
+import { isHomeOnly } from "../../config/planning/homeAccess";
+import { entryOf, factsOf } from "../../config/planning/readyMadeSettings";
+import { queueProxy, scalesToZero } from "../../config/planning/scaleToZero";
+import { topologyOf } from "../../config/planning/topology";
+import { formatValue, type Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import type { ValidParts } from "../../config/validParts";
+import { valueAt } from "../../config/values";
+import { minorDistance } from "../../config/versions";
+import { appLoginsOf } from "../login/clients";
+import { oldestKubernetes } from "./chart";
+import { type Serverless, subscriptionsOf, usesEvents } from "./schema";
+
+type Own = ValidParts<Serverless>;
+type Core = ValidParts<CoreSettings>;
+
+const has = (value: object | undefined): boolean => Object.keys(value ?? {}).length > 0;
+
+/** The first key of an application that Knative cannot run, with the reason. */
+function obstacleOf(app: App): string | undefined {
+  const overlap = "the pods of two revisions run at the same time";
+  const onlyHttp = "only an HTTP request to 'port' wakes it";
+  const noOrder = "Knative cannot start one container before another";
+  const obstacles: readonly (readonly [key: string, isSet: boolean, reason: string])[] = [
+    ["'schedule'", app.schedule !== undefined, "a job already has no pod between its runs"],
+    ["'volumes'", has(app.volumes), `${overlap}, and a volume has one writer`],
+    ["'shared'", has(app.shared), "Knative's pods mount no claims"],
+    ["'ports'", has(app.ports), onlyHttp],
+    ["'routes'", has(app.routes), onlyHttp],
+    ["'devices'", has(app.devices), "Knative runs no privileged container"],
+    ["'access: home'", isHomeOnly(app), "it could not wake while the internet is down"],
+    ["'vpn'", app.vpn !== undefined, noOrder],
+    ["'cache'", app.cache !== undefined, noOrder],
+    ["'sidecar: true'", app.containers.some(({ sidecar }) => sidecar === true), noOrder],
+    [
+      "'when: beforeRoute'",
+      (app.setup ?? []).some(({ when }) => when === "beforeRoute"),
+      "Knative would send requests before the step has ended",
+    ],
+  ];
+  const [key, , reason] = obstacles.find(([, isSet]) => isSet) ?? [];
+  return key && `it has ${key}: ${reason}`;
+}
+
+/** The ports of the queue proxy. */
+const reservedPorts = [8_008, 8_012, 8_013, 8_022, 8_112, 9_090, 9_091];
+const reservedVariables = ["K_SERVICE", "K_CONFIGURATION", "K_REVISION"];
+
+/** What Knative itself uses in the pod. */
+function reservedProblems({ path, app }: AppEntry<App>, hasProxy: boolean): readonly Problem[] {
+  const containers = containersOf(app);
+  const ports = [
+    ["port", app.port],
+    ["metrics", valueAt(app.metrics, "port")],
+    ...containers.map((one) => [keyIn(one, "port"), one.port] as const),
+  ] as const;
+  const taken = (key: string, what: string, value: unknown, edit: string): Problem => {
+    const message = `expected another ${what}, got ${formatValue(value)}, which Knative uses in a pod with 'scaleToZero'`;
+    return appProblem(path, key, message, edit);
+  };
+  return [
+    ...ports
+      .filter(([, port]) => reservedPorts.includes(Number(port)))
+      .map(([key, port]) => taken(key, "port", port, "let the application listen on another port")),
+    ...containers
+      .filter(({ name }) => name === queueProxy.name)
+      .map((one) => taken(keyIn(one, "name"), "name", one.name, "choose another 'name'")),
+    ...containers.flatMap((one) =>
+      (["env", "secrets"] as const).flatMap((key) =>
+        Object.entries(one[key] ?? {})
+          .filter(([name, value]) =>
+            name === "PORT" && one.role !== "beside"
+              ? one.role !== "main" || (!hasProxy && Number(value) !== app.port)
+              : reservedVariables.includes(name),
+          )
+          .map(([name]) => taken(keyIn(one, key), "variable", name, `remove ${name}`)),
+      ),
+    ),
+  ];
+}
+
+/** Knative refuses the full name of the Service as a host name. */
+function longAddresses({ app: { name } }: AppEntry<App>, core: Core): readonly Problem[] {
+  const long = `${name}.${name}.svc`;
+  return completeAppsOf(core)
+    .filter(({ app }) => app.calls.includes(name))
+    .flatMap(({ path, app }) =>
+      (["env", "args", "files", "templates"] as const)
+        .filter((key) => JSON.stringify(app[key] ?? "").includes(long))
+        .map((key) => {
+          const message = `expected the address ${name}.${name}, got ${long}, at which an application with 'scaleToZero' does not answer`;
+          return appProblem(path, key, message, `write ${name}.${name} in '${key}'`);
+        }),
+    );
+}
+
+const proxyLoginOf = (path: string, core: Core) =>
+  appLoginsOf(core).find((one) => one.path === path && one.mode === "proxy");
+
+function sleepProblems(entry: AppEntry<App>, core: Core): readonly Problem[] {
+  const { path, app } = entry;
+  const written = appsOf(core).find((one) => one.path === path)?.app ?? {};
+  const reason = entryOf(written)?.staysAwake?.(factsOf(written, core)) ?? obstacleOf(app);
+  const key = `${path}.scaleToZero`;
+  if (reason !== undefined) {
+    const message = `expected false, got true; '${app.name}' cannot sleep, because ${reason}`;
+    return [{ path: key, message, ...removalFix(key) }];
+  }
+  const hasProxy = proxyLoginOf(path, core) !== undefined;
+  return [
+    ...missingPort(entry, "whose requests wake it"),
+    ...reservedProblems(entry, hasProxy),
+    ...longAddresses(entry, core),
+  ];
+}
+
+function missingPort({ path, app }: AppEntry<App>, purpose: string): readonly Problem[] {
+  if (app.port !== undefined) return [];
+  const message = `is missing, expected the HTTP port ${purpose}`;
+  return [{ ...appProblem(path, "port", message, "add 'port'"), cause: "missing" }];
+}
+
+function subscriptionProblems(entry: AppEntry<App>, core: Core): readonly Problem[] {
+  const subscriptions = subscriptionsOf(entry.app).map((one, index) => ({ ...one, index }));
+  if (subscriptions.length === 0) return [];
+  const login = proxyLoginOf(entry.path, core);
+  const isOpen = (path: string): boolean =>
+    login === undefined ||
+    (login.open ?? []).some((one) =>
+      one.endsWith("/*") ? path.startsWith(one.slice(0, -1)) : one === path,
+    );
+  const at = (index: number): string => `${entry.path}.subscribe[${index}]`;
+  return [
+    ...missingPort(entry, "that gets its events"),
+    ...duplicates(subscriptions, ({ type, schedule, path }) => `${type ?? schedule} ${path}`).map(
+      ([{ index }, earlier]) => ({
+        path: at(index),
+        message: `expected each subscription once, got that of hybrid:${at(earlier.index)} again`,
+        ...removalFix(at(index)),
+      }),
+    ),
+    ...subscriptions
+      .filter(({ path }) => !isOpen(path))
+      .map(({ index, path }) => {
+        const message = `expected a path without login, got ${formatValue(path)}; an event has no session`;
+        const edit = "give it a 'path' of its own, and list that in 'login.open'";
+        return appProblem(entry.path, `subscribe[${index}]`, message, edit);
+      }),
+  ];
+}
+
+function siteProblems({ site }: Own, users: readonly AppEntry<App>[], core: Core): Problem[] {
+  if (site === undefined || core.nodes === undefined) return [];
+  const { core: coreSite, bulkSite } = topologyOf(core);
+  const path = "serverless.site";
+  if (site !== coreSite && site !== bulkSite) {
+    const message = `expected a site with a node that runs workloads, got "${site}"`;
+    return [{ path, message, ...removalFix(path) }];
+  }
+  const user = users.find(({ app }) => app.site === coreSite && site !== coreSite);
+  if (user === undefined) return [];
+  const message = `expected "${coreSite}", got "${site}"; '${user.app.name}' depends on Knative, and so on that site`;
+  return [{ path, message, ...removalFix(path), isWarning: true }];
+}
+
+function versionProblems({ cluster }: Core): readonly Problem[] {
+  const version = cluster?.kubernetesVersion;
+  if (version === undefined || minorDistance(oldestKubernetes, version) >= 0) return [];
+  const message = `expected Kubernetes ${oldestKubernetes} or later for Knative, got ${version}`;
+  return [
+    { path: "serverless", message, ...textFix("upgrade Kubernetes first (docs/operations.md)") },
+  ];
+}
+
+export function checkServerless(own: Own, core: Core): readonly Problem[] {
+  const users = completeAppsOf(core).filter(({ app }) => scalesToZero(app) || usesEvents(app));
+  const needsEvents = own.eventing === false ? users.find(({ app }) => usesEvents(app)) : undefined;
+  const path = "serverless.eventing";
+  const message = `expected true, got false; hybrid:${needsEvents?.path} uses events`;
+  return [
+    ...versionProblems(core),
+    ...siteProblems(own, users, core),
+    ...(needsEvents === undefined ? [] : [{ path, message, ...settingFix(path, true) }]),
+    ...users.filter(({ app }) => scalesToZero(app)).flatMap((one) => sleepProblems(one, core)),
+    ...users.flatMap((one) => subscriptionProblems(one, core)),
+  ];
+}

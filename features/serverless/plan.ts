@@ -1,0 +1,84 @@
+import { images } from "../../catalog/images";
+import type { EnabledSection } from "../../config/features/feature";
+import type { Plan, PlannedPods } from "../../config/features/plan";
+import { containersOf, podMemory } from "../../config/planning/appContainers";
+import { type App, completeAppIn } from "../../config/planning/apps";
+import { placementOf } from "../../config/planning/placement";
+import { registryOf } from "../../config/planning/readyMade";
+import { scalesToZero } from "../../config/planning/scaleToZero";
+import type { CoreSettings, Site } from "../../config/schema";
+import { siteLabelKey } from "../../config/siteLabel";
+import { valueAt } from "../../config/values";
+import { tenantsOf } from "../tenants/requests";
+import { knativeOperator } from "./chart";
+import { eventing, eventingObjects, eventingPolicies } from "./eventing";
+import { podsOf } from "./installation";
+import { hasEventing, type Serverless, usesEvents } from "./schema";
+import { registryOfImage, serving, servingObject, servingPolicies } from "./serving";
+
+/** The chart has no `nodeSelector`. */
+function operatorValues(site: Site) {
+  const matchExpressions = [{ key: siteLabelKey, operator: "In", values: [site] }];
+  const required = { nodeSelectorTerms: [{ matchExpressions }] };
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
+  return { knative_operator: { knative_operator: { affinity }, operator_webhook: { affinity } } };
+}
+
+/** Those of the images of applications, and the cluster's own. */
+function registriesOf(
+  apps: readonly App[],
+  core: CoreSettings,
+  enabled: readonly EnabledSection[] = [],
+): readonly string[] {
+  const used = apps.flatMap((app) => containersOf(app).map(({ image }) => image));
+  const harbor = valueAt(enabled.find(({ key }) => key === "harbor")?.own, "hostname");
+  return [
+    ...[images.busybox, images.oauth2Proxy, ...used].map(registryOfImage),
+    ...[registryOf(core.apps)?.hostname, harbor].flat().filter((one) => typeof one === "string"),
+  ];
+}
+
+const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+
+function memoryLine(sleeping: readonly App[], pods: readonly PlannedPods[]): string {
+  const operator = knativeOperator.workloads.flatMap(({ containers }) => containers);
+  const asleep = sum([...pods, ...operator].map(({ size }) => size?.requestMiB ?? 0));
+  if (sleeping.length === 0) return `Knative requests ${asleep} MiB`;
+  const awake = sum(sleeping.map((app) => app.replicas * podMemory(app).requestsMiB));
+  const names = sleeping.map(({ name }) => name).join(", ");
+  return `Knative with ${names} requests ${asleep} MiB when all sleep, and ${asleep + awake} MiB when all are awake`;
+}
+
+export function planServerless(
+  own: Serverless,
+  core: CoreSettings,
+  _: unknown,
+  enabled?: readonly EnabledSection[],
+): Plan {
+  const { core: coreSite, bulkSite } = placementOf(core);
+  // The checks report an application without image or site.
+  const apps = core.apps
+    .filter(({ use, image, site }) => use !== undefined || (image && site))
+    .filter((app) => scalesToZero(app) || usesEvents(app))
+    .map((app) => completeAppIn(core, app));
+  const sleeping = apps.filter(scalesToZero);
+  const tenants = tenantsOf(enabled, core);
+  const isNeededAtCore = [...apps, ...tenants].some(({ site }) => site === coreSite);
+  const { site = isNeededAtCore ? coreSite : bulkSite, idleSeconds } = own;
+  const hasEvents = hasEventing(own, apps);
+  const installations = hasEvents ? [serving, eventing] : [serving];
+  const pods = installations.flatMap((one) => podsOf(one, site));
+  const registries = registriesOf(sleeping, core, enabled);
+  return {
+    namespaces: [knativeOperator, ...installations].map(({ namespace }) => namespace),
+    prerequisites: [...servingPolicies, ...(hasEvents ? eventingPolicies(apps) : [])],
+    releases: [{ chart: knativeOperator, values: operatorValues(bulkSite) }],
+    objects: [
+      servingObject({ site, idleSeconds, registries, domains: new Map() }),
+      ...(hasEvents ? eventingObjects(apps, site) : []),
+    ],
+    pods,
+    summary: [memoryLine(sleeping, pods)],
+    kept: "The Knative Services of tenants stay, and get no requests.",
+  };
+}
