@@ -1,4 +1,5 @@
 import { size } from "../../catalog/chart";
+import { podsOf, tcp } from "../networkRules";
 import { valueAt } from "../values";
 
 /* What applications and `hybrid:serverless` both know of Knative Serving. */
@@ -25,18 +26,11 @@ export const kourier = {
 export const queueProxy = { name: "queue-proxy", size: size(10, 32, 128) } as const;
 
 const knativePods = (...apps: readonly string[]) =>
-  apps.map((app) => ({
-    matchLabels: { "k8s:io.kubernetes.pod.namespace": servingNamespace, app },
-  }));
-
-/** An entry of `toPorts`. */
-export const tcp = (...ports: readonly number[]) => ({
-  ports: ports.map((port) => ({ port: String(port), protocol: "TCP" })),
-});
+  apps.map((app) => podsOf(servingNamespace, { app }));
 
 /** Ingress rules of the pods of a Knative Service: requests in HTTP/1 and HTTP/2, and their number. */
 export const fromKnative = [
-  { fromEndpoints: knativePods(kourier.labels.app, "activator"), toPorts: [tcp(8_012, 8_013)] },
+  { fromEndpoints: knativePods(kourier.labels.app, "activator"), toPorts: [8_012, 8_013].map(tcp) },
   { fromEndpoints: knativePods("autoscaler"), toPorts: [tcp(9_090)] },
 ] as const;
 

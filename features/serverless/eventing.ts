@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { size } from "../../catalog/chart";
 import type { AppExtension, PlannedObject } from "../../config/features/plan";
+import { podsOf, tcp } from "../../config/networkRules";
 import type { App } from "../../config/planning/apps";
 import {
   knativeServiceName,
@@ -8,11 +9,10 @@ import {
   kourierRule,
   scalesToZero,
   servingNamespace,
-  tcp,
 } from "../../config/planning/scaleToZero";
 import type { Site } from "../../config/schema";
 import { type Installation, installationObject } from "./installation";
-import { closedNamespace, podsIn, policy } from "./network";
+import { closedNamespace, policy } from "./network";
 import { sendsEvents, subscriptionsOf } from "./schema";
 
 /* The applications of the stack file share one broker. Tenants have none: a trigger can name any URL. */
@@ -24,8 +24,8 @@ export const brokerUrl = `http://broker-ingress.${namespace}.svc.cluster.local/$
 
 /** The pods that deliver events and schedules. */
 const dispatchers = [
-  podsIn(namespace, { "eventing.knative.dev/brokerRole": "filter" }),
-  podsIn(namespace, { "eventing.knative.dev/source": "ping-source-controller" }),
+  podsOf(namespace, { "eventing.knative.dev/brokerRole": "filter" }),
+  podsOf(namespace, { "eventing.knative.dev/source": "ping-source-controller" }),
 ];
 
 const small = size(10, 32, 256);
@@ -87,7 +87,7 @@ export const eventingObjects = (apps: readonly App[], site: Site): readonly Plan
 ];
 
 export function eventingPolicies(apps: readonly App[]): readonly PlannedObject[] {
-  const senders = apps.filter(sendsEvents).map(({ name }) => podsIn(name));
+  const senders = apps.filter(sendsEvents).map(({ name }) => podsOf(name, {}));
   const sleeping = apps.filter((app) => scalesToZero(app) && subscriptionsOf(app).length > 0);
   const toBroker = policy({ name: "senders", namespace }, brokerIngress.labels, {
     ingress: [{ fromEndpoints: senders, toPorts: [tcp(brokerIngress.port)] }],

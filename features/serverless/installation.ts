@@ -60,7 +60,7 @@ export function installationObject(
   };
 }
 
-export const podsOf = ({ workloads }: Installation, site: Site): readonly PlannedPods[] =>
+export const plannedPods = ({ workloads }: Installation, site: Site): readonly PlannedPods[] =>
   workloads.map(({ name, size: { requestMiB, limitMiB } }) => ({
     name,
     placement: site,

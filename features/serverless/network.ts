@@ -1,11 +1,7 @@
 import type { PlannedObject } from "../../config/features/plan";
-import { tcp } from "../../config/planning/scaleToZero";
+import { tcp } from "../../config/networkRules";
 
 /* Parts of the network policies of Knative's namespaces. */
-
-export const podsIn = (namespace: string, labels: Readonly<Record<string, string>> = {}) => ({
-  matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels },
-});
 
 export const policy = (
   metadata: PlannedObject["metadata"],

@@ -12,9 +12,10 @@ import { valueAt } from "../../config/values";
 import { tenantsOf } from "../tenants/requests";
 import { knativeOperator } from "./chart";
 import { eventing, eventingObjects, eventingPolicies } from "./eventing";
-import { podsOf } from "./installation";
+import { plannedPods } from "./installation";
 import { hasEventing, type Serverless, usesEvents } from "./schema";
 import { registryOfImage, serving, servingObject, servingPolicies } from "./serving";
+import { tenantPolicies, tenantRequest, tenantRoutes } from "./tenants";
 
 /** The chart has no `nodeSelector`. */
 function operatorValues(site: Site) {
@@ -67,17 +68,26 @@ export function planServerless(
   const { site = isNeededAtCore ? coreSite : bulkSite, idleSeconds } = own;
   const hasEvents = hasEventing(own, apps);
   const installations = hasEvents ? [serving, eventing] : [serving];
-  const pods = installations.flatMap((one) => podsOf(one, site));
+  const pods = installations.flatMap((one) => plannedPods(one, site));
   const registries = registriesOf(sleeping, core, enabled);
+  const domains = new Map(
+    tenants.flatMap(({ namespace, domain }) => (domain === undefined ? [] : [[namespace, domain]])),
+  );
   return {
     namespaces: [knativeOperator, ...installations].map(({ namespace }) => namespace),
-    prerequisites: [...servingPolicies, ...(hasEvents ? eventingPolicies(apps) : [])],
+    prerequisites: [
+      ...servingPolicies,
+      ...tenantPolicies(tenants),
+      ...(hasEvents ? eventingPolicies(apps) : []),
+    ],
     releases: [{ chart: knativeOperator, values: operatorValues(bulkSite) }],
     objects: [
-      servingObject({ site, idleSeconds, registries, domains: new Map() }),
+      servingObject({ site, idleSeconds, registries, domains }),
+      ...tenantRoutes(tenants),
       ...(hasEvents ? eventingObjects(apps, site) : []),
     ],
     pods,
+    requests: { tenants: [tenantRequest] },
     summary: [memoryLine(sleeping, pods)],
     kept: "The Knative Services of tenants stay, and get no requests.",
   };

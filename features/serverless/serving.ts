@@ -1,11 +1,11 @@
 import { size } from "../../catalog/chart";
 import type { PlannedObject } from "../../config/features/plan";
-import { kourier, queueProxy, servingNamespace, tcp } from "../../config/planning/scaleToZero";
+import { dns, publicAddresses, tcp } from "../../config/networkRules";
+import { kourier, queueProxy, servingNamespace } from "../../config/planning/scaleToZero";
 import type { Site } from "../../config/schema";
-import { privateNetworks } from "../../config/specialNetworks";
 import { images } from "./chart";
 import { type Installation, installationObject } from "./installation";
-import { closedNamespace, nodes, podsIn, policy } from "./network";
+import { closedNamespace, nodes, policy } from "./network";
 
 const namespace = servingNamespace;
 const gateway = kourier.labels.app;
@@ -120,10 +120,6 @@ export function servingObject(options: ServingOptions): PlannedObject {
   });
 }
 
-const except = [...privateNetworks.map(({ cidr }) => cidr), "169.254.0.0/16"].filter(
-  (cidr) => !cidr.includes(":"),
-);
-
 export const servingPolicies: readonly PlannedObject[] = [
   closedNamespace(namespace),
   policy({ name: "gateway", namespace }, kourier.labels, {
@@ -135,12 +131,9 @@ export const servingPolicies: readonly PlannedObject[] = [
     { app: "controller" },
     {
       egress: [
-        {
-          toEndpoints: [podsIn("kube-system", { "k8s:k8s-app": "kube-dns" })],
-          toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
-        },
-        { toEntities: [...nodes, "kube-apiserver"], toPorts: [tcp(443, 6_443)] },
-        { toCIDRSet: [{ cidr: "0.0.0.0/0", except }], toPorts: [tcp(443)] },
+        dns,
+        { toEntities: [...nodes, "kube-apiserver"], toPorts: [443, 6_443].map(tcp) },
+        publicAddresses,
       ],
     },
   ),

@@ -91,7 +91,8 @@ describe("the network policies", () => {
       app("reader", { calls: [{ name: "api", paths: ["GET /v1/*"] }], subscribe: ["a"] }),
       app("stranger", { site: "vps" }),
     ];
-    policies = ofKind(await objectsWith(settingsWith({ apps })), "CiliumNetworkPolicy");
+    const tenants = ["alice", "bob"].map((name) => ({ name, memoryGiB: 1 }));
+    policies = ofKind(await objectsWith(settingsWith({ apps, tenants })), "CiliumNetworkPolicy");
   });
 
   /** Whether Kourier gets a request. Each expression of a rule must match its whole field. */
@@ -121,6 +122,16 @@ describe("the network policies", () => {
     expect(passes(pod("reader"), "api.api", "GET", "/v1/a")).toBe(true);
     expect(passes(pod("reader"), "api.api", "POST", "/v1/a")).toBe(false);
     expect(passes(pod("without-policy"), "api.api")).toBe(false);
+  });
+
+  it("let a tenant through Kourier only to its own services", () => {
+    const alice = pod("tenant-alice");
+    const hosts = ["a.tenant-alice", "a.tenant-alice.svc.cluster.local", "a.tenant-bob", "api.api"];
+    expect(hosts.map((host) => passes(alice, host))).toEqual([true, true, false, false]);
+    const network = new CiliumPolicies(policies);
+    expect(network.connects(knative("activator"), alice, 8_012)).toBe(true);
+    expect(network.connects(alice, knative("activator"), 8_012)).toBe(false);
+    expect(network.connects(alice, gateway, 8_080)).toBe(false);
   });
 
   it("open Kourier's public port to the Gateway, and the pods to Knative", () => {
