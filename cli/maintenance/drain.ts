@@ -1,6 +1,14 @@
+import { controllerOf, isActive, isOfTenant, nodeNameOf } from "./objects";
 import { movePrimaries } from "./postgres";
 import { kubectl } from "./programs";
 import type { Stack } from "./stack";
+
+/** kubectl refuses a pod without a controller. That protects the owner's pods, and must not hold for a tenant's. */
+async function mayForce({ api }: Stack, nodeName: string): Promise<boolean> {
+  const pods = (await api.list("/api/v1/pods")).filter((pod) => nodeNameOf(pod) === nodeName);
+  const unmanaged = pods.filter((pod) => isActive(pod) && controllerOf(pod) === undefined);
+  return pods.some(isOfTenant) && unmanaged.every(isOfTenant);
+}
 
 /** Moves PostgreSQL primaries off a node, cordons it, and evicts its pods as their disruption budgets allow. */
 export async function drain(stack: Stack, nodeName: string): Promise<void> {
@@ -12,6 +20,7 @@ export async function drain(stack: Stack, nodeName: string): Promise<void> {
     nodeName,
     "--ignore-daemonsets",
     "--delete-emptydir-data",
+    ...((await mayForce(stack, nodeName)) ? ["--force"] : []),
     timeout,
   ]);
 }

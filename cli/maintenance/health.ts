@@ -5,7 +5,15 @@ import type { GatePhase } from "../../components/gate/gateRequest";
 import type { Json } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import { shellWord } from "../shared/shell";
-import { isActive, isCordoned, isOfJob, isReady, nameOf, qualifiedName } from "./objects";
+import {
+  isActive,
+  isCordoned,
+  isOfJob,
+  isOfTenant,
+  isReady,
+  nameOf,
+  qualifiedName,
+} from "./objects";
 import type { Stack } from "./stack";
 
 const progressSeconds = 10;
@@ -33,10 +41,10 @@ export const nodeProblems = (names: readonly string[], nodes: readonly Json[]): 
     return isCordoned(node) ? [`node ${name} is cordoned`] : [];
   });
 
-/** Pods that are not ready, except for those of Jobs. */
+/** Pods that are not ready, except for those of Jobs and of tenants. */
 export const podProblems = (pods: readonly Json[]): readonly string[] =>
   pods
-    .filter((pod) => isActive(pod) && !isOfJob(pod) && !isReady(pod))
+    .filter((pod) => isActive(pod) && !isOfJob(pod) && !isOfTenant(pod) && !isReady(pod))
     .map((pod) => `pod ${qualifiedName(pod)} is not ready`);
 
 /**

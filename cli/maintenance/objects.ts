@@ -1,4 +1,5 @@
 import { type Json, objectsAt, textAt, valueAt } from "../../config/json";
+import { tenantPriorityClass } from "../../config/tenantLabel";
 
 export const nameOf = (object: Json): string => textAt(object, "metadata", "name");
 export const namespaceOf = (object: Json): string => textAt(object, "metadata", "namespace");
@@ -17,6 +18,10 @@ export const controllerOf = (pod: Json): Json | undefined =>
   objectsAt(pod, "metadata", "ownerReferences").find(({ controller }) => controller === true);
 
 export const isOfJob = (pod: Json): boolean => textAt(controllerOf(pod), "kind") === "Job";
+
+/** Maintenance neither waits for such a pod nor trusts its labels: a tenant could block every upgrade. */
+export const isOfTenant = (pod: Json): boolean =>
+  textAt(pod, "spec", "priorityClassName") === tenantPriorityClass;
 
 /** Whether a pod has neither ended nor been deleted. */
 export const isActive = (pod: Json): boolean =>

@@ -1,7 +1,15 @@
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../config/json";
 import { topologyOf } from "../../config/planning/topology";
 import { waitFor } from "./health";
-import { isActive, isReady, nameOf, namespaceOf, nodeNameOf, qualifiedName } from "./objects";
+import {
+  isActive,
+  isOfTenant,
+  isReady,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+  qualifiedName,
+} from "./objects";
 import { kubectl } from "./programs";
 import type { Stack } from "./stack";
 
@@ -78,7 +86,9 @@ class Cluster {
   }
 }
 
-const listPods = ({ api }: Stack): Promise<readonly Json[]> => api.list("/api/v1/pods");
+/** The database of a tenant has one instance. */
+const listPods = async ({ api }: Stack): Promise<readonly Json[]> =>
+  (await api.list("/api/v1/pods")).filter((pod) => !isOfTenant(pod));
 
 /** A standby on another node; of the core site if there is one, because commits are faster there. */
 async function targetFor(stack: Stack, primary: Json): Promise<string> {

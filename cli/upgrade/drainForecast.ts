@@ -3,6 +3,7 @@ import {
   controllerOf,
   isActive,
   isOfJob,
+  isOfTenant,
   nameOf,
   namespaceOf,
   nodeNameOf,
@@ -46,12 +47,13 @@ const isEvicted = (pod: Json): boolean =>
 const covers = (budget: Json, pod: Json): boolean =>
   namespaceOf(budget) === namespaceOf(pod) && selects(valueAt(budget, "spec", "selector"), pod);
 
-/** Places the pods of a node on the others, the largest first. */
+/** Places the pods of a node on the others, the largest first. Those of tenants yield their room, and can wait. */
 export function forecastDrain(
   node: string,
   { nodes, pods, volumes, budgets }: Placement,
 ): DrainForecast {
-  const podsOn = (name: string): Json[] => pods.filter((pod) => nodeNameOf(pod) === name);
+  const podsOn = (name: string): Json[] =>
+    pods.filter((pod) => nodeNameOf(pod) === name && !isOfTenant(pod));
   const others = nodes
     .filter((one) => nameOf(one) !== node)
     .map((object) => ({ object, pods: podsOn(nameOf(object)) }));

@@ -5,6 +5,7 @@ import {
   wildcardSuffix,
 } from "../../config/planning/gatewayListeners";
 import { siteLabelKey } from "../../config/siteLabel";
+import { tenantPriorityClass } from "../../config/tenantLabel";
 import { cel } from "../admission/policy";
 import { storageClasses } from "./namespace";
 import { annotationCel, matchesCel, tenantNamespaces } from "./requests";
@@ -15,7 +16,7 @@ import { annotationCel, matchesCel, tenantNamespaces } from "./requests";
 export const priorityClass = {
   apiVersion: "scheduling.k8s.io/v1",
   kind: "PriorityClass",
-  metadata: { name: "hybrid-tenant" },
+  metadata: { name: tenantPriorityClass },
   value: -10,
   preemptionPolicy: "Never",
 } as const satisfies PlannedObject;

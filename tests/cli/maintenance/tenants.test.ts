@@ -1,0 +1,61 @@
+import { drain } from "../../../cli/maintenance/drain";
+import { podProblems } from "../../../cli/maintenance/health";
+import { kubectl } from "../../../cli/maintenance/programs";
+import type { Stack } from "../../../cli/maintenance/stack";
+import { forecastDrain } from "../../../cli/upgrade/drainForecast";
+import type { Json } from "../../../config/json";
+import { priorityClass } from "../../../features/tenants/defaults";
+import { settings } from "../../support/settings";
+
+jest.mock("../../../cli/maintenance/programs");
+
+/** A pod that is not ready, and fills a node. */
+const pod = (namespace: string, nodeName: string, metadata: object = {}): Json => ({
+  metadata: { name: "web", namespace, ...metadata },
+  spec: {
+    nodeName,
+    priorityClassName: namespace === "tenant-alice" ? priorityClass.metadata.name : "",
+    containers: [{ resources: { requests: { memory: "3Gi" } } }],
+  },
+});
+const managed = { ownerReferences: [{ kind: "ReplicaSet", name: "web-5d8f", controller: true }] };
+
+it("waits for the owner's pods only", () => {
+  expect(podProblems([pod("tenant-alice", "a"), pod("wiki", "a")])).toEqual([
+    "pod wiki/web is not ready",
+  ]);
+});
+
+it("refuses no drain for the pods of a tenant, or for the room that they take", () => {
+  const nodes = ["a", "b"].map((name) => ({
+    metadata: { name },
+    status: { allocatable: { cpu: "2", memory: "4Gi", pods: "110" } },
+  }));
+  const refusals = (namespace: string): readonly string[] => {
+    const pods = [pod("wiki", "a", managed), pod(namespace, "a"), pod(namespace, "b")];
+    return forecastDrain("a", { nodes, pods, volumes: [], budgets: [] }).refusals;
+  };
+  expect(refusals("tenant-alice")).toEqual([]);
+  expect(refusals("shop")).toHaveLength(3);
+});
+
+describe("a drain", () => {
+  async function argumentsWith(...pods: readonly Json[]): Promise<readonly string[] | undefined> {
+    const api = { list: () => Promise.resolve(pods), ask: () => Promise.reject(new Error("404")) };
+    await drain({ api, settings: settings(), log: jest.fn() } as unknown as Stack, "a");
+    return jest.mocked(kubectl).mock.lastCall?.[1];
+  }
+
+  it("deletes a pod without a controller only if it is a tenant's", async () => {
+    const ofTenant = pod("tenant-alice", "a");
+    expect(await argumentsWith(ofTenant, pod("wiki", "a", managed))).toContain("--force");
+    expect(await argumentsWith(ofTenant, pod("wiki", "a"))).not.toContain("--force");
+    expect(await argumentsWith(pod("wiki", "a", managed))).not.toContain("--force");
+  });
+
+  it("does not take the pod of a tenant for a PostgreSQL primary", async () => {
+    const primary = { labels: { "cnpg.io/instanceRole": "primary", "cnpg.io/cluster": "none" } };
+    expect(await argumentsWith(pod("tenant-alice", "b", primary))).toContain("drain");
+    await expect(argumentsWith(pod("databases", "b", primary))).rejects.toThrow("404");
+  });
+});
