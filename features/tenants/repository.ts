@@ -10,6 +10,16 @@ import { inNamespace, managedLabel, type Tenant } from "./requests";
  * owner's source, or leave out the ServiceAccount and apply as Flux.
  */
 
+const ignored = [
+  // In such a file, a URL makes Flux fetch from the LAN, or the owner's repository from its own cache.
+  // `--no-remote-bases` does not stop that. Without the file, Flux applies the plain manifests.
+  "kustomization.yaml",
+  "kustomization.yml",
+  "Kustomization",
+  // This list replaces Flux's own, which has the files of CI. They are no manifests, and would fail every build.
+  ".*",
+];
+
 export const urlOf = ({ git }: Tenant): URL | undefined => git && repositoryUrl(git.url);
 
 /** Whether the Secret of `component.ts` exists: with a deploy key, or with the roots of the owner's authority. */
@@ -39,9 +49,7 @@ export function repositoryOf(tenant: Tenant, core: CoreSettings): readonly Plann
         url: url.href,
         ref: { branch: git.branch },
         interval: "1m",
-        // In such a file, a URL makes Flux fetch from the LAN, or the owner's repository from its own cache.
-        // `--no-remote-bases` does not stop that. Without the file, Flux applies the plain manifests.
-        ignore: "kustomization.yaml\nkustomization.yml\nKustomization\n",
+        ignore: ignored.map((pattern) => `${pattern}\n`).join(""),
         ...(hasSecret(url, core) && { secretRef: { name } }),
       },
     },

@@ -198,7 +198,8 @@ const repository: Drill<Stage> = {
       };
       await context.eventually(what, part, look, 120);
     };
-    await push("Flux applies the web service", {}, "True: Applied revision");
+    const ofCi = { "deploy/.gitlab-ci.yml": "stages: []\n", "deploy/.github/a.yml": "on: push\n" };
+    await push("Flux applies the web service, and no file of CI", ofCi, "True: Applied revision");
     await becomesReady(context, "site");
     const more = (one: object): Files => ({ "deploy/more.yaml": stringify(one) });
     const admins = {
