@@ -1,6 +1,6 @@
 import { devicePluginValues, gpuOperatorValues } from "../../components/inference/gpuChartValues";
 import { listenerHostnames } from "../../config/planning/apps";
-import { tenantListenersOf } from "../../config/planning/gatewayListeners";
+import { hasTenants, tenantListenersOf } from "../../config/planning/gatewayListeners";
 import { stringify } from "yaml";
 import { type InstalledChart, charts } from "../../catalog";
 import { type ChartValues, mergeValues, releaseValues } from "../../catalog/values";
@@ -122,7 +122,12 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
       "secrets-store-csi": values(charts.secretsStoreCsi, csiDriverValues),
     }),
     "cluster-issuer": issuerSpecOf(settings),
-    gateway: gatewaySpec(listenerHostnames(settings), gateway, tenantListenersOf(settings)),
+    gateway: gatewaySpec(
+      listenerHostnames(settings),
+      gateway,
+      tenantListenersOf(settings),
+      hasTenants(settings),
+    ),
     ...(gateway.address !== undefined && gatewayAddressObjects(gateway.address)),
     "metadata-policy": metadataDeny,
     ...(inference.hostname !== undefined && {

@@ -100,14 +100,16 @@ function certificateSecret(hostname: string): string {
  * host name has its own HTTPS listener and certificate, unless a proxy terminates TLS.
  *
  * @param ofTenants the host names in the list that belong to tenants. Behind that proxy, they get HTTP listeners.
+ * @param hasTenants also without host names, a tenant can have routes for a name that it has lost
  */
 export function gatewaySpec(
   hostnames: readonly string[],
   gateway?: ProxySettings,
   ofTenants: readonly TenantListener[] = [],
+  hasTenants = ofTenants.length > 0,
 ): GatewaySpec {
   const tenants = new Map(ofTenants.map(({ hostname, namespaces }) => [hostname, namespaces]));
-  const ofOwner = ownerRoutes(tenants.size > 0);
+  const ofOwner = ownerRoutes(hasTenants);
   const listeners = hostnames.flatMap((hostname): (HttpListener | HttpsListener)[] => {
     // Listener names may contain dots, so the names of two host names never collide.
     const name = objectName(hostname);

@@ -18,6 +18,7 @@ interface GatewayObjectsArgs {
   /** Host names of the listeners. */
   readonly hostnames: Promise<readonly string[]>;
   readonly ofTenants?: readonly TenantListener[];
+  readonly hasTenants?: boolean;
   readonly environment: Authority;
   readonly gateway?: ProxySettings | undefined;
   /** Targets of the records that ExternalDNS creates; empty without ExternalDNS. */
@@ -29,7 +30,15 @@ interface GatewayObjectsArgs {
 /** Creates the shared Gateway, its namespace and the redirect to HTTPS. */
 export function createGatewayObjects(
   name: string,
-  { hostnames, ofTenants, environment, gateway, dnsTargets, dependsOn }: GatewayObjectsArgs,
+  {
+    hostnames,
+    ofTenants,
+    hasTenants,
+    environment,
+    gateway,
+    dnsTargets,
+    dependsOn,
+  }: GatewayObjectsArgs,
   parent: pulumi.Resource,
 ): void {
   const namespace = new k8s.core.v1.Namespace(
@@ -58,7 +67,7 @@ export function createGatewayObjects(
           }),
         },
       },
-      spec: hostnames.then((names) => gatewaySpec(names, gateway, ofTenants)),
+      spec: hostnames.then((names) => gatewaySpec(names, gateway, ofTenants, hasTenants)),
     },
     { parent, dependsOn: [...dependsOn, namespace] },
   );

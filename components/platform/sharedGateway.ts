@@ -3,7 +3,7 @@ import { type Dependencies, dependenciesOf } from "../dependencies";
 import { authorityOf } from "../../config/clusterIssuer";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import { listenerHostnames } from "../../config/planning/apps";
-import { tenantListenersOf } from "../../config/planning/gatewayListeners";
+import { hasTenants, tenantListenersOf } from "../../config/planning/gatewayListeners";
 import type { Settings, Site } from "../../config/schema";
 import { type TopologyNode, topologyOf } from "../../config/planning/topology";
 import { allDeclared, declarationsOf } from "../apps/declarations";
@@ -51,6 +51,7 @@ export function sharedGateway(
     {
       hostnames: listeners,
       ofTenants: tenantListenersOf(settings),
+      hasTenants: hasTenants(settings),
       environment: authorityOf(settings.certificates),
       gateway: settings.gateway,
       dnsTargets: managedZones(settings.dns).length > 0 ? targets : [],

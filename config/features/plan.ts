@@ -141,7 +141,7 @@ export interface Plan {
   readonly kept?: string;
   /** By the name of a part, such as a tenant: a sentence for the run that removes it. */
   readonly keptParts?: Readonly<Record<string, string>>;
-  /** With one of them, all other listeners refuse the routes of tenants. */
+  /** With this list, also an empty one, all other listeners refuse the routes of tenants. */
   readonly tenantListeners?: readonly TenantListener[];
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];

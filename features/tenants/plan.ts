@@ -94,6 +94,7 @@ export function planTenants(
     })),
     // The request to GitOps only makes this feature follow it.
     requests: { login: [kubectl], gitops: tenants.flatMap(({ name, git }) => (git ? [name] : [])) },
+    kept: "The routes that tenants have left can then take your host names. To prevent that, delete their namespaces first, or keep hybrid:tenants: [].",
     keptParts: Object.fromEntries(
       tenants.map(({ name, namespace }) => [
         name,

@@ -3,7 +3,7 @@ import { featureType, switchedOffNotes } from "../../../config/features/deployed
 import type { Plan } from "../../../config/features/plan";
 import { isKept, objectsOf } from "../../../config/features/planObjects";
 import { listenerHostnames } from "../../../config/planning/apps";
-import { tenantListenersOf } from "../../../config/planning/gatewayListeners";
+import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
@@ -160,6 +160,7 @@ describe("the Gateway", () => {
       listenerHostnames(settings),
       settings.gateway,
       tenantListenersOf(settings),
+      hasTenants(settings),
     ).listeners.map(
       ({ name, protocol, allowedRoutes }) =>
         `${name} ${protocol} ${/All|DoesNotExist|tenant-\w+/.exec(JSON.stringify(allowedRoutes))?.[0]}`,
@@ -182,6 +183,16 @@ describe("the Gateway", () => {
       "alice.example.org.0-wildcard HTTP tenant-alice",
     ]);
   });
+
+  it.each([[[]], [[{ ...bob, hostnames: [] }]]])(
+    "refuses the routes that remain when the tenants are %j",
+    (tenants) => {
+      expect(listeners(stack(tenants))).toEqual([
+        "http HTTP DoesNotExist",
+        "www.example.org HTTPS DoesNotExist",
+      ]);
+    },
+  );
 
   it("accepts all namespaces without tenants", () => {
     expect(listeners(exampleInput("hybrid"))).toEqual([
