@@ -48,6 +48,12 @@ export const tenantPolicies = (tenants: readonly Tenant[]): readonly PlannedObje
     }),
   );
 
+/**
+ * The Gateway compares the end of a host name, and Kourier the part before a colon. Without this match,
+ * `api.api:.alice.example.org` would pass the first, and name a private application for the second.
+ */
+const plainHost = { type: "RegularExpression", name: "host", value: "^[^:]+(:[0-9]+)?$" };
+
 /** Kourier gets the host names of a tenant's domain that none of its own routes has. */
 export const tenantRoutes = (tenants: readonly Tenant[]): readonly PlannedObject[] =>
   tenants.flatMap(({ namespace, domain }) => {
@@ -60,7 +66,12 @@ export const tenantRoutes = (tenants: readonly Tenant[]): readonly PlannedObject
       spec: {
         parentRefs: [{ name: gatewayName, namespace: gatewayNamespace, sectionName }],
         hostnames: [`*.${domain}`],
-        rules: [{ backendRefs: [{ name: kourier.external.service, port: 80 }] }],
+        rules: [
+          {
+            matches: [{ path: { type: "PathPrefix", value: "/" }, headers: [plainHost] }],
+            backendRefs: [{ name: kourier.external.service, port: 80 }],
+          },
+        ],
       },
     };
   });
