@@ -2,6 +2,7 @@ import { type AppContainer, cacheVariables, isSetupStep, mainContainerOf } from 
 import { programSecret } from "./appNames";
 import type { App } from "./apps";
 import { modelKeySecret, secretKey } from "./appSecrets";
+import { scalesToZero } from "./scaleToZero";
 
 /*
  * Kubernetes replaces `$(NAME)` in `env`, `command` and `args` when it starts a container, so a secret within a
@@ -23,12 +24,14 @@ const texts = (env: AppContainer["env"] = {}): readonly Variable[] =>
   Object.entries(env).map(([name, value]) => ({ name, value: String(value) }));
 
 /** The variables that a container gets only if it refers to them. A setup step always has them. */
-export function builtInVariables({ name, hostnames, clusterNetworks }: App): readonly Variable[] {
+export function builtInVariables(app: App): readonly Variable[] {
+  const { name, hostnames, clusterNetworks } = app;
   const [hostname] = hostnames;
   return texts({
     HYBRID_URL: hostname === undefined ? `http://${name}.${name}` : `https://${hostname}`,
     HYBRID_HOSTNAME: hostname ?? `${name}.${name}`,
-    HYBRID_PROXY_CIDR: clusterNetworks.podCidr,
+    // Knative's last proxy runs in the pod.
+    HYBRID_PROXY_CIDR: scalesToZero(app) ? "127.0.0.1/32" : clusterNetworks.podCidr,
   });
 }
 

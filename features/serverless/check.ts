@@ -96,7 +96,7 @@ function longAddresses({ app: { name } }: AppEntry<App>, core: Core): readonly P
   return completeAppsOf(core)
     .filter(({ app }) => app.calls.includes(name))
     .flatMap(({ path, app }) =>
-      (["env", "args", "files", "templates"] as const)
+      (["env", "command", "args", "files", "templates", "containers", "setup"] as const)
         .filter((key) => JSON.stringify(app[key] ?? "").includes(long))
         .map((key) => {
           const message = `expected the address ${name}.${name}, got ${long}, at which an application with 'scaleToZero' does not answer`;

@@ -41,6 +41,16 @@ describe("scaleToZero", () => {
     expect(problemsOf({ apps: [sleeper(), caller] })).toEqual([
       expect.stringMatching(/^apps\[1\]\.env: expected the address api\.api,/),
     ]);
+    const containers = [{ name: "worker", env: { API: "http://api.api.svc" } }];
+    expect(problemsOf({ apps: [sleeper(), app("web", { calls: ["api"], containers })] })).toEqual([
+      expect.stringMatching(/^apps\[1\]\.containers: expected the address api\.api,/),
+    ]);
+  });
+
+  it("leaves no application a namespace of Knative", () => {
+    expect(problemsOf({ apps: [sleeper(), app("knative-serving")] })).toEqual([
+      expect.stringMatching(/^apps\[1\]\.name: /),
+    ]);
   });
 
   it("warns if Knative is at home and the application on a VPS", () => {

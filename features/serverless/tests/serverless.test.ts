@@ -39,6 +39,28 @@ describe("an application with scaleToZero", () => {
     ]);
   });
 
+  it("trusts the proxy in its own pod", async () => {
+    const apps = [sleeper({ env: { TRUSTED: "$(HYBRID_PROXY_CIDR)" } })];
+    const objects = await objectsWith(settingsWith({ apps }));
+    const service = objects.find((one) => one["apiVersion"] === "serving.knative.dev/v1");
+    const [main] = objectsAt(service, "spec", "template", "spec", "containers");
+    expect(main?.["env"]).toContainEqual({ name: "HYBRID_PROXY_CIDR", value: "127.0.0.1/32" });
+  });
+
+  it("is not reached through the domain of a tenant", async () => {
+    const tenants = [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }];
+    const objects = await objectsWith(settingsWith({ apps: [sleeper()], tenants }));
+    const matches = ofKind(objects, "HTTPRoute", servingNamespace)
+      .flatMap((route) => objectsAt(route, "spec", "rules"))
+      .flatMap((rule) => objectsAt(rule, "matches"));
+    const passes = (host: string): boolean =>
+      matches.some((match) =>
+        objectsAt(match, "headers").every((one) => new RegExp(textAt(one, "value")).test(host)),
+      );
+    const hosts = ["a.alice.example.org", "a.alice.example.org:443", "api.api:.alice.example.org"];
+    expect(hosts.map(passes)).toEqual([true, true, false]);
+  });
+
   it("is not probed by the monitoring", () => {
     const monitoring = { alerts: { webhook: true } };
     const apps = [sleeper(), app("web", { hostname: "web.example.org" })];
