@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import path from "node:path";
 import { parse } from "yaml";
+import { image } from "../../cli/verify/pods";
 import { gatewayName, gatewayNamespace, gatewaySpec } from "../../components/platform/gateway";
 import {
   externalSecretsApi,
@@ -129,7 +130,7 @@ export async function startCaches(context: Context, hasUpstream: () => boolean):
   await serve(8_001, ({ url = "", headers }, response) => {
     // The registry refuses an index to a client that does not accept it.
     const isManifest =
-      /^\/v2\/library\/busybox\/manifests\/[\d.]+$/.test(url) &&
+      url === `/v2/library/busybox/manifests/${image.replace(/.*:/, "")}` &&
       headers.accept?.includes("oci.image.index") === true;
     response.writeHead(url === "/v2/" || (isManifest && hasUpstream()) ? 200 : 404).end("{}");
   });
