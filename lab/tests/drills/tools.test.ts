@@ -40,6 +40,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["proxy", ["lab/node_modules"]],
   ["again", [...programNames, "talos-config"]],
   ["identity", [...programNames, "talos-config", "kubectl"]],
+  ["admission", ["gator"]],
   ["acme", acmeNeeds.programs],
   ["etcd", etcdNeeds.programs],
   ["mesh", meshNeeds.programs],
@@ -57,7 +58,7 @@ it.each<[string, readonly string[] | undefined]>([
   );
 });
 
-it.each(drills.filter((drill) => !serviceDrills.includes(drill)))(
+it.each(drills.filter((drill) => !serviceDrills.includes(drill) && drill.name !== "admission"))(
   "make drill NAME=$name installs a control plane and the clients of its runbook steps",
   ({ name, aliases = [] }) => {
     const commands = [name, ...aliases].flatMap(stepsLeftTo).map(stepOf).join("\n");
