@@ -17,13 +17,19 @@ export function isExactTag(tag: string): boolean {
   return tag.split(/[-._]/).some((part) => isCommit(part) || isBuildNumber(part));
 }
 
-/** Images of PostgreSQL, whose releases have two numbers from 10 on: `17.6` is a full version. */
-const twoPartReleases = ["postgres", "cloudnative-pg/postgresql"];
+/** The releases of PostgreSQL have two numbers from 10 on: `17.6` is a full version. */
+const postgresRelease = /^[1-9]\d\.\d+(-|$)/;
+
+/** The tags of full versions with two numbers, by image. */
+const twoPartReleases = new Map([
+  ["postgres", postgresRelease],
+  ["cloudnative-pg/postgresql", postgresRelease],
+  ["chrislusf/seaweedfs", /^\d+\.\d+$/],
+]);
 
 /** Whether an image always names the same build. */
 export function isPinned(image: string): boolean {
-  const isTwoPart = twoPartReleases.includes(repositoryOf(image));
-  if (isTwoPart && /^[1-9]\d\.\d+(-|$)/.test(tagOf(image) ?? "")) return true;
+  if (twoPartReleases.get(repositoryOf(image))?.test(tagOf(image) ?? "")) return true;
   return /@sha256:[0-9a-f]{64}$/.test(image) || isExactTag(tagOf(image) ?? "");
 }
 
