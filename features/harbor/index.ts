@@ -1,6 +1,5 @@
 import type { Feature } from "../../config/features/feature";
-import { removalFix } from "../../config/fix";
-import { topologyOf } from "../../config/planning/topology";
+import { checkSite } from "../../config/features/siteCheck";
 import { postgres } from "../postgres";
 import { harborChart } from "./chart";
 import { planHarbor, refusals } from "./plan";
@@ -19,12 +18,6 @@ export const harbor: Feature<Harbor> = {
     "harbor.sizeGiB": { kind: "in place", refusal: refusals.sizeGiB },
     "harbor.site": { kind: "refused", refusal: refusals.site },
   },
-  check: ({ site }, core) => {
-    if (site === undefined || core.nodes === undefined) return [];
-    const { core: coreSite, bulkSite } = topologyOf(core);
-    if (site === coreSite || site === bulkSite) return [];
-    const message = `expected a site with a node that runs workloads, got "${site}"`;
-    return [{ path: "harbor.site", message, ...removalFix("harbor.site") }];
-  },
+  check: ({ site }, core) => checkSite("harbor.site", site, core),
   plan: planHarbor,
 };

@@ -1,6 +1,6 @@
+import { checkSite } from "../../config/features/siteCheck";
 import { editFix, removalFix, textFix } from "../../config/fix";
 import { covers, terminatesTls } from "../../config/planning/gatewayListeners";
-import { topologyOf } from "../../config/planning/topology";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import { isWithin } from "../../config/planning/zones/names";
 import { formatValue, type Problem } from "../../config/problem";
@@ -66,14 +66,6 @@ function domainProblems({ path, domain }: Entry, { dns = {}, gateway }: Core): r
   ];
 }
 
-function siteProblems({ path, site }: Entry, core: Core): readonly Problem[] {
-  if (site === undefined || core.nodes === undefined) return [];
-  const { core: coreSite, bulkSite } = topologyOf(core);
-  if (site === coreSite || site === bulkSite) return [];
-  const message = `expected a site with a node that runs workloads, got "${site}"`;
-  return [{ path: `${path}.site`, message, ...removalFix(`${path}.site`) }];
-}
-
 function gitlabProblems({ path, gitlab, gitlabAgentServer }: Entry): readonly Problem[] {
   if (gitlab === undefined) {
     const unused = `${path}.gitlabAgentServer`;
@@ -119,7 +111,7 @@ export function checkTenants(
     ...overlaps(entries),
     ...entries.flatMap((entry) => [
       ...domainProblems(entry, core),
-      ...siteProblems(entry, core),
+      ...checkSite(`${entry.path}.site`, entry.site, core),
       ...gitlabProblems(entry),
       ...gitProblems(entry, enabled),
     ]),
