@@ -131,6 +131,7 @@ export function ownProblems(
   all: readonly EnabledFeature[] = [enabled],
 ): readonly Problem[] {
   const keys = all.map(({ key }) => key);
+  const written = Object.fromEntries(all.map((one) => [one.key, one.written]));
   const own = validOwn(enabled);
-  return own === undefined ? [] : (enabled.feature.check?.(own, core, keys) ?? []);
+  return own === undefined ? [] : (enabled.feature.check?.(own, core, keys, written) ?? []);
 }

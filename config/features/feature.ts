@@ -63,11 +63,15 @@ export interface Feature<Own = unknown> {
   readonly scrapesApps?: true;
   /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */
   readonly changes?: Readonly<Record<string, ChangeRule>>;
-  /** @param enabled the keys of all enabled features */
+  /**
+   * @param enabled the keys of all enabled features
+   * @param written their sections as they are written, by key
+   */
   check?(
     own: ValidParts<Own>,
     core: ValidParts<CoreSettings>,
     enabled?: readonly string[],
+    written?: Readonly<Record<string, unknown>>,
   ): readonly Problem[];
   /**
    * @param requests what the plans of the enabled features ask of this one
