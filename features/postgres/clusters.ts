@@ -12,6 +12,7 @@ import {
   namespace,
   podLabels,
   port,
+  requestsOf,
   sharedCluster,
 } from "./databases";
 import type { Postgres } from "./schema";
@@ -73,15 +74,16 @@ const dedicated = (database: Database): Cluster => ({
   databases: [database],
 });
 
-/** The shared cluster is omitted if each database has an instance of its own. */
+/** The shared cluster is omitted if each user has an instance of its own. */
 export function clustersOf(
   own: Postgres,
   core: Settings,
-  databases = databasesOf(core),
+  requests = requestsOf(core),
 ): readonly Cluster[] {
+  const databases = databasesOf(core, requests);
   const inShared = databases.filter(({ site }) => site === undefined);
   const others = databases.filter(({ site }) => site !== undefined).map(dedicated);
-  const hasShared = inShared.length > 0 || others.length === 0;
+  const hasShared = inShared.length > 0 || others.length + requests.length === 0;
   return [...(hasShared ? [shared(own, core, inShared)] : []), ...others];
 }
 

@@ -1,7 +1,12 @@
 import type { CoreSettings, Settings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
 import { valueAt } from "../../config/values";
-import { type DatabaseOptions, type DatabaseRequest, databaseSchema } from "./schema";
+import {
+  type DatabaseOptions,
+  type DatabaseRequest,
+  databaseSchema,
+  operatorRequest,
+} from "./schema";
 
 /** Has the clusters, and the objects and passwords of all databases. */
 export const namespace = "databases";
@@ -41,12 +46,16 @@ export const appDatabases = ({
     return databaseOf(app, `apps[${index}].database`, data === "postgres" ? {} : data);
   });
 
+export const requestsOf = ({ features }: Pick<Settings, "features">) =>
+  features?.find(({ key }) => key === "postgres")?.received ?? [];
+
 /** The databases of the features that ask for one, and those of the applications. */
 export const databasesOf = (
   settings: Pick<Settings, "apps" | "features">,
-  requests = settings.features?.find(({ key }) => key === "postgres")?.received ?? [],
+  requests = requestsOf(settings),
 ): readonly Database[] => [
-  ...requests.map(({ from, content }) => {
+  ...requests.flatMap(({ from, content }) => {
+    if (content === operatorRequest) return [];
     const { namespace: app, ...options } = content as DatabaseRequest;
     return databaseOf(app, from, options);
   }),

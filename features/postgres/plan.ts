@@ -23,7 +23,6 @@ import {
   cnpgApi,
   connectionOf,
   type Database,
-  databasesOf,
   majorVersionOf,
   namespace,
   passwordSecret,
@@ -170,7 +169,7 @@ export function planPostgres(
   requests: readonly FeatureRequest[],
   enabled?: readonly EnabledSection[],
 ): Plan {
-  const clusters = clustersOf(own, core, databasesOf(core, requests));
+  const clusters = clustersOf(own, core, requests);
   const { backup } = own;
   const namespaces = [cloudNativePg.namespace, namespace];
   const restricted = { "pod-security.kubernetes.io/enforce": "restricted" };

@@ -77,6 +77,9 @@ export interface DatabaseRequest extends DatabaseOptions {
   readonly namespace: string;
 }
 
+/** An entry of `requests.postgres` of a feature that creates its own `Cluster` objects. */
+export const operatorRequest = "operator";
+
 /** The key `database` of an application. */
 export const databaseSchema = z
   .union(

@@ -28,7 +28,7 @@ import { cnpgApi, namespace } from "../databases";
 
 const files = path.join(root, ".tools", "postgres");
 
-const postgresImage: Image = {
+export const postgresImage: Image = {
   name: images.postgres,
   conda: ["postgresql=18", "pgvector"],
   // The first has the locale C.UTF-8.
@@ -43,7 +43,7 @@ export const formerImage: Image = {
   conda: ["postgresql=17", "pgvector"],
 };
 
-const operatorImage = (name: string): Image => ({
+export const operatorImage = (name: string): Image => ({
   name: `lab.hybrid.cluster/${name}:1`,
   files: { "/manager": programOf(name) },
   links: { "/operator/manager_amd64": "/manager" },
