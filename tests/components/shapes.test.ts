@@ -19,7 +19,7 @@ const atHome = (index: number, more: object = {}) =>
     ...more,
   });
 const onVps = (index: number, more: object = {}) =>
-  vpsNode({ name: `vps-${index}`, serverType: "cpx41", ...more });
+  vpsNode({ name: `vps-${index}`, serverType: "cpx51", ...more });
 
 const apps = [
   { use: "website", hostname: "www.example.org" },
