@@ -1,5 +1,6 @@
 import type { Features } from "../config/features/feature";
 import { admission } from "./admission";
+import { buckets } from "./buckets";
 import { gitops } from "./gitops";
 import { harbor } from "./harbor";
 import { hubble } from "./hubble";
@@ -7,6 +8,7 @@ import { login } from "./login";
 import { monitoring } from "./monitoring";
 import { postgres } from "./postgres";
 import { scan } from "./scan";
+import { selfService } from "./selfService";
 import { serverless } from "./serverless";
 import { telemetry } from "./telemetry";
 import { tenants } from "./tenants";
@@ -24,4 +26,6 @@ export const features: Features = {
   scan,
   tenants,
   serverless,
+  buckets,
+  selfService,
 };

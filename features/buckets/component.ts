@@ -1,0 +1,58 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
+import type { FeatureComponent } from "../../components/features/context";
+import { digestAnnotation } from "../../components/features/digestAnnotation";
+import { appUsers, iamConfig, identityOf, usersOf } from "./access";
+import { appSecret, urlOf } from "./plan";
+import { namespace, serverName } from "./requests";
+import type { Buckets } from "./schema";
+import { configSecret } from "./server";
+
+/** Generates the key of each user. No data depends on a key. */
+const component: FeatureComponent<Buckets> = (context) => {
+  const { name, own, settings, requests, opts } = context;
+  const generated = (id: string, length: number): pulumi.Output<string> =>
+    pulumi.secret(
+      new random.RandomPassword(`${name}-${id}`, { length, special: false }, opts).result,
+    );
+  const secret = (id: string, stringData: Record<string, pulumi.Input<string>>) =>
+    new k8s.core.v1.Secret(
+      `${name}-${id}`,
+      { metadata: { name: id, namespace }, stringData },
+      opts,
+    );
+
+  const users = usersOf(settings, requests);
+  const keys = users.map((user) => ({
+    user: user.namespace,
+    stringData: {
+      AWS_ACCESS_KEY_ID: generated(`id-${user.namespace}`, 20),
+      AWS_SECRET_ACCESS_KEY: generated(`key-${user.namespace}`, 40),
+    },
+  }));
+  const identities = keys.map(({ user, stringData }) =>
+    pulumi
+      .all([stringData.AWS_ACCESS_KEY_ID, stringData.AWS_SECRET_ACCESS_KEY])
+      .apply(([id, key]) => identityOf(user, id, key)),
+  );
+  const accounts = keys.map(({ user }) => ({ id: user, displayName: user }));
+  const files = {
+    "identities.json": pulumi.secret(pulumi.jsonStringify({ identities, accounts })),
+    "iam.json": JSON.stringify(iamConfig(users, urlOf(own))),
+    "signing-key": generated("signing", 40),
+  };
+  const apps = new Set(appUsers(settings).map((user) => user.namespace));
+  return {
+    dependencies: [
+      secret(configSecret, files),
+      ...keys.flatMap(({ user, stringData }) => (apps.has(user) ? [] : secret(user, stringData))),
+    ],
+    sharedSecrets: keys.flatMap(({ user, stringData }) =>
+      apps.has(user) ? { namespace: user, name: appSecret, stringData } : [],
+    ),
+    podAnnotations: { [serverName]: digestAnnotation(context, pulumi.jsonStringify(files)) },
+  };
+};
+
+export default component;

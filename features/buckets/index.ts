@@ -1,0 +1,27 @@
+import type { Feature } from "../../config/features/feature";
+import { checkSite } from "../../config/features/siteCheck";
+import { connectApp, planBuckets, refusals } from "./plan";
+import { appBucketSchema, type Buckets, bucketsSchema } from "./schema";
+
+const restarts = { kind: "in place", note: "SeaweedFS restarts." } as const;
+
+/** SeaweedFS, with a bucket for each application that asks for one, and buckets for tenants. */
+export const buckets: Feature<Buckets> = {
+  title: "Buckets",
+  schema: bucketsSchema,
+  example: "hostname: buckets.example.org\n",
+  charts: [],
+  isImplied: true,
+  precedesRequesters: true,
+  appKeys: { bucket: appBucketSchema },
+  changes: {
+    "buckets.hostname": restarts,
+    "buckets.memoryMiB": restarts,
+    "buckets.sizeGiB": { kind: "in place", refusal: refusals.sizeGiB },
+    "buckets.site": { kind: "refused", refusal: refusals.site },
+    "apps[].bucket": { ...restarts, note: `${restarts.note} A removed bucket keeps its data.` },
+  },
+  check: ({ site }, core) => checkSite("buckets.site", site, core),
+  plan: planBuckets,
+  extendApp: connectApp,
+};

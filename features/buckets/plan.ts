@@ -1,0 +1,96 @@
+import type { AppExtension, FeatureRequest, Plan, PlannedObject } from "../../config/features/plan";
+import { podsOf, tcp } from "../../config/networkRules";
+import type { App } from "../../config/planning/apps";
+import { placementOf } from "../../config/planning/placement";
+import type { CoreSettings } from "../../config/schema";
+import { appUsers, bucketOf, contentsOf, hasBucket, type User, usersOf } from "./access";
+import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
+import type { Buckets } from "./schema";
+import { keeperSize, serverObjects, serverSize } from "./server";
+
+/** The Secret with the key of an application, in its namespace. */
+export const appSecret = "bucket-credentials";
+
+export const urlOf = ({ hostname }: Buckets): string | undefined =>
+  hostname && `https://${hostname}`;
+
+const steps = "copy the buckets to another server and back (docs/buckets.md#copy-a-bucket)";
+
+export const refusals = {
+  site: { reason: "its volume does not move", steps },
+  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;
+
+function networkPolicy(users: readonly User[], { hostname }: Buckets): PlannedObject {
+  const sources = [
+    ...users.map((user) => ({ fromEndpoints: [podsOf(user.namespace, {})] })),
+    ...(hostname === undefined ? [] : [{ fromEntities: ["ingress"] }]),
+  ];
+  const rules = sources.map((source) => ({ ...source, toPorts: [tcp(serverPods.port)] }));
+  return {
+    apiVersion: "cilium.io/v2",
+    kind: "CiliumNetworkPolicy",
+    metadata: { name: serverName, namespace },
+    // An empty rule allows nothing. Without any rule, Cilium would allow all ingress.
+    spec: { endpointSelector: {}, ingress: rules.length > 0 ? rules : [{}] },
+  };
+}
+
+export function planBuckets(
+  own: Buckets,
+  core: CoreSettings,
+  requests: readonly FeatureRequest[],
+): Plan {
+  const { hostname, memoryMiB, site = placementOf(core).bulkSite } = own;
+  // On a VPS, the default storage budget covers no more.
+  const { sizeGiB = site === "home" ? 100 : 10 } = own;
+  const buckets = appUsers(core).map((user) => user.buckets);
+  const quotas = contentsOf(requests);
+  const { labels, port } = serverPods;
+  const { requestMiB, limitMiB } = serverSize(memoryMiB);
+  const url = urlOf(own);
+  const promisedGiB = Math.ceil(quotas.reduce((sum, one) => sum + one.sizeGiB, 0));
+  return {
+    namespaces: [namespace],
+    namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
+    prerequisites: [networkPolicy(usersOf(core, requests), own)],
+    objects: serverObjects({ site, sizeGiB, memoryMiB, buckets, quotas }),
+    routes: hostname
+      ? [{ hostname, namespace, service: serverName, port, pods: { labels, port } }]
+      : [],
+    pods: [
+      {
+        name: "SeaweedFS",
+        placement: site,
+        site,
+        size: {
+          requestMiB: requestMiB + keeperSize.requestMiB,
+          limitMiB: limitMiB + keeperSize.limitMiB,
+        },
+      },
+    ],
+    followsBulkSite: own.site === undefined,
+    fixedSettings: [
+      { path: "site", value: site, ...refusals.site },
+      { path: "sizeGiB", value: sizeGiB, reason: refusals.sizeGiB.reason, steps, mayGrow: true },
+    ],
+    outputs: { url: url ?? endpointVariables.AWS_ENDPOINT_URL_S3 },
+    summary: [
+      `${sizeGiB} GiB on one volume, not backed up${promisedGiB > 0 ? `; tenants can fill ${promisedGiB} GiB of it` : ""}`,
+      ...(url === undefined && quotas.some(({ gitlab }) => gitlab)
+        ? ["Pipelines cannot upload without hybrid:buckets.hostname"]
+        : []),
+    ],
+    kept: "All buckets stay on the volume. No client reaches them.",
+  };
+}
+
+/** The variables of the AWS SDKs, the name of the bucket, and the way to the server. */
+export function connectApp(app: App): AppExtension | undefined {
+  if (!hasBucket(app)) return undefined;
+  return {
+    env: { ...endpointVariables, S3_BUCKET: bucketOf(app.name) },
+    secrets: Object.fromEntries(keyVariables.map((key) => [key, { name: appSecret, key }])),
+    egress: [serverPods],
+  };
+}

@@ -1,0 +1,181 @@
+import { type ContainerSize, size } from "../../catalog/chart";
+import { resourcesOf } from "../../catalog/values";
+import type { PlannedObject } from "../../config/features/plan";
+import type { Site } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
+
+/** Older versions let a client read the buckets of others. `tools/seaweedfs` has the source for the drill. */
+export const image = "docker.io/chrislusf/seaweedfs:4.53";
+
+/** The Secret with `identities.json`, `iam.json` and `signing-key`. */
+export const configSecret = "seaweedfs-config";
+
+export const keeperSize = size(5, 32, 192);
+export const serverSize = (memoryMiB: number): ContainerSize => size(50, memoryMiB, 4 * memoryMiB);
+
+const { labels, port } = serverPods;
+
+const serverFlags = [
+  "-dir=/data",
+  // Master, volume server and filer have no login.
+  "-ip=127.0.0.1",
+  "-master.telemetry=false",
+  // A vacuum needs the space for a copy of one volume.
+  "-master.volumeSizeLimitMB=256",
+  // Each bucket has its own volumes. The default reserves the full size of each.
+  "-volume.max=100000",
+  "-volume.minFreeSpace=512MiB",
+  "-volume.preStopSeconds=0",
+  "-s3",
+  "-s3.ip.bind=0.0.0.0",
+  `-s3.port=${port}`,
+  "-s3.port.iceberg=0",
+  "-s3.port.lance=0",
+  "-s3.iam=false",
+  "-s3.config=/etc/s3/identities.json",
+  "-s3.iam.config=/etc/s3/iam.json",
+];
+
+/**
+ * Creates the buckets in `BUCKETS`. Then it applies `QUOTAS`, a list of `<prefix>=<GiB>`, every 30 seconds:
+ * SeaweedFS has quotas only for single buckets.
+ */
+const keeperScript = String.raw`trap exit TERM
+shell() { timeout 60 weed shell -master=127.0.0.1:9333 -filer=127.0.0.1:8888; }
+for bucket in $BUCKETS; do
+  until echo s3.bucket.list | shell | grep -q "^  $bucket[[:space:]]"; do
+    echo "s3.bucket.create -name $bucket" | shell || sleep 2
+  done
+done
+touch /tmp/ready
+while :; do
+  if [ -n "$QUOTAS" ] && list=$(echo s3.bucket.list | shell); then
+    wanted=$(echo "$list" | awk -v quotas="$QUOTAS" '
+      $3 ~ /^logical:/ && $2 != "size:0" { sub(/\..*/, ".", $1); bytes[$1] += substr($3, 9); count[$1]++ }
+      END {
+        for (i = split(quotas, all, " "); i > 0; i--) {
+          split(all[i], one, "=")
+          isFull = bytes[one[1]] > one[2] * 1073741824 || count[one[1]] > ${mostBuckets}
+          print "fs.configure -apply -locationPrefix=/buckets/" one[1] " -readOnly=" (isFull ? "true" : "false")
+        }
+      }')
+    [ "$wanted" = "$applied" ] || { echo "$wanted" | shell >/dev/null && applied=$wanted && echo "$wanted"; }
+  fi
+  sleep 30 & wait
+done`;
+
+interface Server {
+  readonly site: Site;
+  readonly sizeGiB: number;
+  readonly memoryMiB: number;
+  /** Those that it creates. */
+  readonly buckets: readonly string[];
+  readonly quotas: readonly Pick<BucketRequest, "prefix" | "sizeGiB">[];
+}
+
+const container = (name: string, used: ContainerSize, env: Readonly<Record<string, string>>) => ({
+  name,
+  image,
+  env: [
+    // It protects the gRPC port of the S3 API, and signs the credentials of roles.
+    {
+      name: "WEED_JWT_FILER_SIGNING_KEY",
+      valueFrom: { secretKeyRef: { name: configSecret, key: "signing-key" } },
+    },
+    ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
+  ],
+  resources: resourcesOf(used),
+  securityContext: {
+    allowPrivilegeEscalation: false,
+    readOnlyRootFilesystem: true,
+    capabilities: { drop: ["ALL"] },
+  },
+});
+
+function podOf({ site, memoryMiB, buckets, quotas }: Server): object {
+  const tmp = { name: "tmp", mountPath: "/tmp" };
+  const health = { httpGet: { path: "/healthz", port } };
+  const server = {
+    ...container("server", serverSize(memoryMiB), {
+      GOMEMLIMIT: `${3 * memoryMiB}MiB`,
+      // Not seven volumes for each new bucket.
+      WEED_MASTER_VOLUME_GROWTH_COPY_1: "1",
+    }),
+    command: ["weed", "-logtostderr=true", "server", ...serverFlags],
+    ports: [{ name: "s3", containerPort: port }],
+    readinessProbe: { ...health, periodSeconds: 5, timeoutSeconds: 5 },
+    volumeMounts: [
+      tmp,
+      { name: "data", mountPath: "/data" },
+      { name: "config", mountPath: "/etc/s3" },
+    ],
+  };
+  const keeper = {
+    ...container("keeper", keeperSize, {
+      BUCKETS: buckets.join(" "),
+      QUOTAS: quotas.map(({ prefix, sizeGiB }) => `${prefix}.=${sizeGiB}`).join(" "),
+    }),
+    command: ["sh", "-c", keeperScript],
+    startupProbe: {
+      exec: { command: ["test", "-e", "/tmp/ready"] },
+      periodSeconds: 3,
+      timeoutSeconds: 10,
+      failureThreshold: 200,
+    },
+    volumeMounts: [tmp],
+  };
+  return {
+    nodeSelector: onSite(site),
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: 1_000,
+      fsGroup: 1_000,
+      fsGroupChangePolicy: "OnRootMismatch",
+      seccompProfile: { type: "RuntimeDefault" },
+    },
+    containers: [server, keeper],
+    volumes: [
+      { name: "tmp", emptyDir: { sizeLimit: "256Mi" } },
+      { name: "data", persistentVolumeClaim: { claimName: serverName } },
+      { name: "config", secret: { secretName: configSecret } },
+    ],
+  };
+}
+
+/** One process with all parts of SeaweedFS, on one volume. */
+export function serverObjects(server: Server): readonly PlannedObject[] {
+  const metadata = { name: serverName, namespace };
+  return [
+    {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      // It is bound when its pod is scheduled.
+      metadata: { ...metadata, annotations: { "pulumi.com/skipAwait": "true" } },
+      spec: {
+        accessModes: ["ReadWriteOnce"],
+        storageClassName: server.site === "home" ? "proxmox" : "hcloud-volumes",
+        resources: { requests: { storage: `${server.sizeGiB}Gi` } },
+      },
+    },
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec: {
+        replicas: 1,
+        strategy: { type: "Recreate" },
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: podOf(server) },
+      },
+    },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
+      spec: { selector: labels, ports: [{ name: "s3", protocol: "TCP", port }] },
+    },
+  ];
+}

@@ -1,0 +1,19 @@
+DRILL_selfService := $(REAL_NODE_TOOLS) $(CHART) $(addprefix $(BIN)/,weed crossplane function-go-templating cloudnative-pg) \
+	.tools/definitions/crossplane.yaml .tools/postgres/cloudnative-pg.yaml
+
+$(BIN)/weed: $(wildcard tools/seaweedfs/*) | go
+	@$(STEP) weed "building SeaweedFS (minutes, once)" "$(AGAIN)" \
+		$(call go_build,tools/seaweedfs,-ldflags "-s -w" github.com/seaweedfs/seaweedfs/weed)
+
+# The module needs a newer Go than the others, which Go downloads.
+$(BIN)/function-go-templating: $(wildcard tools/composition-function/*) | go
+	@GOTOOLCHAIN=auto $(STEP) function-go-templating "building function-go-templating (minutes, once)" "$(AGAIN)" \
+		$(call go_build,tools/composition-function,-ldflags "-s -w" github.com/crossplane-contrib/function-go-templating)
+
+CROSSPLANE := github.com/crossplane/crossplane/v2
+$(BIN)/crossplane: $(wildcard tools/crossplane/*) | go
+	@$(STEP) crossplane "building Crossplane (minutes, once)" "$(AGAIN)" \
+		$(call go_build,tools/crossplane,-ldflags "-s -w" $(CROSSPLANE)/cmd/crossplane)
+
+.tools/definitions/crossplane.yaml: $(BIN)/crossplane
+	@mkdir -p $(@D) && awk 'FNR == 1 { print "---" } 1' "$$(go -C tools/crossplane list -m -f '{{.Dir}}' $(CROSSPLANE))"/cluster/crds/*.yaml >$@

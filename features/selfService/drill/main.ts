@@ -1,0 +1,12 @@
+import { runDrills } from "../../../lab/daemons/run";
+import { runOnRealNode } from "../../../lab/realNode/run";
+import { kinds } from "./kinds";
+import { options, setup } from "./setup";
+import { storage } from "./storage";
+
+/*
+ * `node start.js features/selfService/drill/main.ts [--logs <directory>]`. Each part needs those before it. Exit code 0:
+ * passed; 1: failed; 3: a prerequisite is missing.
+ */
+
+runOnRealNode(__filename, options, (stage) => runDrills(stage, [setup, kinds, storage]));

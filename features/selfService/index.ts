@@ -1,0 +1,49 @@
+import { cleanForm } from "../../config/cleanForm";
+import type { Feature } from "../../config/features/feature";
+import { valueAt } from "../../config/values";
+import { buckets } from "../buckets";
+import { postgres } from "../postgres";
+import { tenants } from "../tenants";
+import { crossplane } from "./chart";
+import { checkSelfService, sharedGroups } from "./check";
+import { planSelfService } from "./plan";
+import { keycloakSecretKey, type SelfService, selfServiceSchema } from "./schema";
+
+const inPlace = { kind: "in place" } as const;
+const keepsData = {
+  ...inPlace,
+  note: "`false` deletes the objects and their Secrets. The data stays.",
+};
+
+/** Crossplane, with the kinds that tenants write. */
+export const selfService: Feature<SelfService> = {
+  title: "Self-service",
+  schema: selfServiceSchema,
+  example: "bucketGiB: 2\n",
+  charts: [crossplane],
+  needs: [tenants],
+  implies: (written) =>
+    Object.entries({ database: postgres, bucket: buckets }).flatMap(([key, feature]) =>
+      valueAt(cleanForm(selfServiceSchema, written), key) === false ? [] : [feature],
+    ),
+  secrets: [
+    {
+      key: keycloakSecretKey,
+      description:
+        "Required with `selfService.loginClient`. Secret of the client `hybrid-self-service` in Keycloak.",
+      isNeeded: ({ loginClient }) => loginClient === true,
+    },
+  ],
+  changes: {
+    "selfService.database": keepsData,
+    "selfService.bucket": keepsData,
+    "selfService.bucketGiB": { ...inPlace, note: "SeaweedFS restarts." },
+    "selfService.loginClient": { ...inPlace, note: "`false` deletes the clients in Keycloak." },
+    [keycloakSecretKey]: inPlace,
+  },
+  check: (own, _core, _keys, written) => [
+    ...checkSelfService(own, written?.["login"]),
+    ...(own.bucket === false ? [] : sharedGroups(written?.["tenants"])),
+  ],
+  plan: planSelfService,
+};

@@ -1,0 +1,72 @@
+import { type ContainerSize, size } from "../../catalog/chart";
+import { resourcesOf } from "../../catalog/values";
+import type { PlannedObject, PlannedPods } from "../../config/features/plan";
+import type { Site } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import { packages } from "./chart";
+
+/** A package of Crossplane, which runs as one pod. */
+export interface Package {
+  readonly kind: "Function" | "Provider";
+  readonly name: string;
+  readonly image: string;
+  readonly size: ContainerSize;
+}
+
+export const templating: Package = {
+  kind: "Function",
+  name: "function-go-templating",
+  image: packages.function,
+  size: size(10, 32, 192),
+};
+
+export const keycloakProvider: Package = {
+  kind: "Provider",
+  name: "provider-keycloak",
+  image: packages.keycloak,
+  size: size(20, 192, 1_024),
+};
+
+/** What the Pod Security Standard `restricted` requires. */
+export const restricted = {
+  pod: (runAsUser: number) => ({
+    runAsNonRoot: true,
+    runAsUser,
+    seccompProfile: { type: "RuntimeDefault" },
+  }),
+  container: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+};
+
+export function packageObjects(one: Package, site: Site): readonly PlannedObject[] {
+  const { kind, name } = one;
+  const container = {
+    name: "package-runtime",
+    resources: resourcesOf(one.size),
+    securityContext: restricted.container,
+  };
+  const pod = {
+    nodeSelector: onSite(site),
+    securityContext: restricted.pod(2_000),
+    containers: [container],
+  };
+  return [
+    {
+      apiVersion: "pkg.crossplane.io/v1beta1",
+      kind: "DeploymentRuntimeConfig",
+      metadata: { name },
+      spec: { deploymentTemplate: { spec: { selector: {}, template: { spec: pod } } } },
+    },
+    {
+      apiVersion: "pkg.crossplane.io/v1",
+      kind,
+      metadata: { name, annotations: { "pulumi.com/waitFor": "condition=Healthy" } },
+      spec: { package: one.image, runtimeConfigRef: { name } },
+    },
+  ];
+}
+
+export const podsOf = ({ name, size: used }: Package): PlannedPods => ({
+  name,
+  placement: "home",
+  size: used,
+});
