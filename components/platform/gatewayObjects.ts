@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Authority } from "../../config/clusterIssuer";
 import type { TenantListener } from "../../config/features/plan";
-import { terminatesTls } from "../../config/planning/gatewayListeners";
+import { terminatesTls, tlsAtProxyKey } from "../../config/planning/gatewayListeners";
 import { annotationPrefix } from "../dns/chartValues";
 import {
   clusterIssuerName,
@@ -59,6 +59,7 @@ export function createGatewayObjects(
           "cert-manager.io/cluster-issuer": clusterIssuerName(environment),
           // The Gateway is ready only with its certificates, and HTTP-01 challenges need the Gateway.
           "pulumi.com/skipAwait": "true",
+          ...(!terminatesTls(gateway) && { [tlsAtProxyKey]: "true" }),
           // ExternalDNS would otherwise use the Gateway's status, which can lack addresses.
           ...(dnsTargets.length > 0 && {
             [`${annotationPrefix}target`]: pulumi

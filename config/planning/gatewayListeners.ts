@@ -16,6 +16,9 @@ export const httpListener = "http";
 /** Whether the Gateway terminates TLS. Otherwise the owner's proxy does, and all routes use `httpListener`. */
 export const terminatesTls = ({ proxy }: Gateway = {}): boolean => proxy?.tls !== false;
 
+/** An annotation of the shared Gateway, with the value `true`. It tells the policy pack that the proxy has the certificates. */
+export const tlsAtProxyKey = "hybrid.cluster/tls-at-proxy";
+
 /** The listeners of the tenants. */
 export const tenantListenersOf = ({
   features = [],

@@ -271,7 +271,10 @@ describe("a cluster at home", () => {
   it("serves plain HTTP to a proxy that terminates TLS", async () => {
     const graph = await graphOf({ ...shapes.home, gateway: { address, proxy: { tls: false } } });
     expect(inputsIn(graph, ":Gateway")).toMatchObject([
-      { spec: { listeners: [{ name: "http" }] } },
+      {
+        metadata: { annotations: { "hybrid.cluster/tls-at-proxy": "true" } },
+        spec: { listeners: [{ name: "http" }] },
+      },
     ]);
     const routes = inputsIn(graph, ":HTTPRoute");
     expect(routes.length).toBeGreaterThanOrEqual(apps.length);

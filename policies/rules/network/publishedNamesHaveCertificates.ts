@@ -2,6 +2,7 @@ import { issuerKeys } from "../../read/issuers";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { programRule, type Report } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
+import { tlsAtProxyKey } from "../../../config/planning/gatewayListeners";
 import {
   elementReaders,
   formatJson,
@@ -188,6 +189,7 @@ export const publishedNamesHaveCertificates = programRule(
         const { name, namespace } = object;
         collectUnknowns([
           () => {
+            if (valueAt(object.object, "metadata", "annotations", tlsAtProxyKey) === "true") return;
             gateways.push({ name, namespace, listeners: listenersOf(object.object) });
           },
           () => {

@@ -76,6 +76,15 @@ describeRule(publishedNamesHaveCertificates, {
       of: "a route with a listener for each host name",
       resources: [shared, routeOfTwoHosts("www", "wild")],
     },
+    {
+      of: "a route behind a proxy that terminates TLS",
+      resources: [
+        gateway([{ name: "http", protocol: "HTTP" }], {
+          annotations: { "hybrid.cluster/tls-at-proxy": "true" },
+        }),
+        route({ sectionName: "http" }),
+      ],
+    },
     { of: "a route that redirects to HTTPS", resources: [shared, route({}, "a.b", toHttps)] },
     { of: "a route of a Gateway outside of the program", resources: [route({ name: "other" })] },
   ],
