@@ -114,7 +114,9 @@ describe.each([
       ...resources.flatMap(({ type, name }) => [type, name]),
       ...files.map(({ name }) => name),
     ];
-    expect(names.filter((name) => otherVendor.test(name))).toEqual([]);
+    // This admission policy has the name of the pack's rule, which is about all block volumes.
+    const own = names.filter((name) => !name.includes("proxmox-claims-have-one-writer"));
+    expect(own.filter((name) => otherVendor.test(name))).toEqual([]);
   });
 
   it("places every pod at its only site", () => {
@@ -269,7 +271,9 @@ describe("a cluster at home", () => {
   });
 
   it("serves plain HTTP to a proxy that terminates TLS", async () => {
-    const graph = await graphOf({ ...shapes.home, gateway: { address, proxy: { tls: false } } });
+    // Tenants have listeners of their own.
+    const { tenants: _tenants, selfService: _selfService, ...home } = shapes.home;
+    const graph = await graphOf({ ...home, gateway: { address, proxy: { tls: false } } });
     expect(inputsIn(graph, ":Gateway")).toMatchObject([
       {
         metadata: { annotations: { "hybrid.cluster/tls-at-proxy": "true" } },
