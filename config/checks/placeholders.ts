@@ -90,7 +90,7 @@ export function placeholderProblems(
     policy: _policy,
     ...rest
   } = settings;
-  const sections = Object.fromEntries(features.map((one) => [String(one?.key), one?.own]));
+  const sections = Object.fromEntries(features.map(({ key, own }) => [key, own]));
   const hostnames = apps.map((app) => ({ hostname: app?.hostname }));
   const uses = usesIn({ ...rest, ...sections, apps: hostnames }, []);
   const cidrs = settings.network?.adminCidrs ?? [];
