@@ -8,8 +8,7 @@ export const knativeOperator = {
   name: "knative-operator",
   source: "1.23.0, knative.github.io/operator",
   nextVersion: {
-    needs:
-      "The same release in tools/knative/go.mod, the Envoy and the `oldestKubernetes` of that release, and `make drill NAME=serverless`.",
+    needs: "The Envoy and the `oldestKubernetes` of that release.",
     oneMinorAtATime: true,
   },
   release: "knative-operator",
