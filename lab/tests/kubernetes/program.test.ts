@@ -42,9 +42,13 @@ const provider = () => cluster.provider(undefined, providerConfig);
 async function deploy(resources: readonly Request[]): Promise<void> {
   providerConfig =
     resources.find(({ type }) => type === "pulumi:providers:kubernetes")?.properties ?? {};
-  for (const { type, name, custom, properties, dependsOn } of resources) {
+  /** A resource also waits for the dependencies of its parents. */
+  const inherited = new Map<string, readonly string[]>();
+  for (const { type, name, custom, properties, dependsOn, options } of resources) {
+    const all = [...dependsOn, ...(inherited.get(options?.parent ?? "") ?? [])];
+    inherited.set(`${type}::${name}`, all);
     if (!custom || !type.startsWith("kubernetes:") || state.has(`${type}::${name}`)) continue;
-    const before = Promise.all(dependsOn.flatMap((id) => state.get(id) ?? []));
+    const before = Promise.all(all.flatMap((id) => state.get(id) ?? []));
     const creation = before.then(() => provider().create({ type, name }, properties));
     state.set(`${type}::${name}`, creation);
   }
