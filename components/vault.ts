@@ -166,9 +166,13 @@ export class Vault extends pulumi.ComponentResource {
     super(
       "hybrid:secrets:Vault",
       name,
-      external
-        ? { external: external.url }
-        : { flavor: flavor.name, backend: storage.backend, unseal: unseal.by },
+      {
+        ...(external
+          ? { external: external.url }
+          : { flavor: flavor.name, backend: storage.backend, unseal: unseal.by }),
+        // The pack allows a privileged namespace only for the driver.
+        ...(csi === true && { csi }),
+      },
       opts,
     );
     const child = { parent: this };

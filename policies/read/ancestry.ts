@@ -49,11 +49,17 @@ export const featureOf = (resource: Resource): DeclaredFeature | undefined =>
     .map((type) => enabledFeature(/^hybrid:feature:(.+)/.exec(type)?.[1] ?? ""))
     .find((feature) => feature !== undefined);
 
-/** The inputs of the application that a resource belongs to. They state the privileges of its entry. */
-export const appOf = ({ opts }: Resource): Readonly<Record<string, unknown>> | undefined =>
-  typesIn(opts.parent).at(-1) === resourceType.app
+type Inputs = Readonly<Record<string, unknown>>;
+
+/** The inputs of a resource's parent, if that is a component of this type. */
+export const parentInputs = ({ opts }: Resource, type: string): Inputs | undefined =>
+  typesIn(opts.parent).at(-1) === type
     ? programInputs.resources.find(({ urn }) => urn === opts.parent)?.props
     : undefined;
+
+/** The inputs of the application that a resource belongs to. They state the privileges of its entry. */
+export const appOf = (resource: Resource): Inputs | undefined =>
+  parentInputs(resource, resourceType.app);
 
 export const isProgramResource = (resource: Resource): boolean =>
   isCoreResource(resource) || featureOf(resource) !== undefined;

@@ -1,4 +1,4 @@
-import { appOf, featureOf, isCoreResource } from "../../read/ancestry";
+import { appOf, featureOf, parentInputs } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { nameList } from "../../engine/nameList";
 import { resourceRule } from "../../engine/rule";
@@ -30,7 +30,8 @@ export const privilegedNamespacesAreAllowlisted = resourceRule(
       if (one.kind !== "Namespace" || namespaces.includes(one.name)) return;
       if (featureOf(resource)?.privileges?.namespaces?.includes(one.name) === true) return;
       // With `vault.csi`, it has the driver.
-      if (one.name === "vault" && isCoreResource(resource)) return;
+      const vault = parentInputs(resource, "hybrid:secrets:Vault");
+      if (one.name === "vault" && vault?.["csi"] === true) return;
       const app = appOf(resource);
       if (app?.["isPrivileged"] === true && app["app"] === one.name) return;
       const { subject, object } = one;
