@@ -52,7 +52,7 @@ export const featureOf = (resource: Resource): DeclaredFeature | undefined =>
 type Inputs = Readonly<Record<string, unknown>>;
 
 /** The inputs of a resource's parent, if that is a component of this type. */
-export const parentInputs = ({ opts }: Resource, type: string): Inputs | undefined =>
+const parentInputs = ({ opts }: Resource, type: string): Inputs | undefined =>
   typesIn(opts.parent).at(-1) === type
     ? programInputs.resources.find(({ urn }) => urn === opts.parent)?.props
     : undefined;
@@ -60,6 +60,10 @@ export const parentInputs = ({ opts }: Resource, type: string): Inputs | undefin
 /** The inputs of the application that a resource belongs to. They state the privileges of its entry. */
 export const appOf = (resource: Resource): Inputs | undefined =>
   parentInputs(resource, resourceType.app);
+
+/** Whether a resource belongs to a Vault with `vault.csi`. */
+export const isOfVaultWithCsi = (resource: Resource): boolean =>
+  parentInputs(resource, "hybrid:secrets:Vault")?.["csi"] === true;
 
 export const isProgramResource = (resource: Resource): boolean =>
   isCoreResource(resource) || featureOf(resource) !== undefined;

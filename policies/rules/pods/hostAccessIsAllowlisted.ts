@@ -1,5 +1,11 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { appOf, featureOf, identityOf, isCoreResource } from "../../read/ancestry";
+import {
+  appOf,
+  featureOf,
+  identityOf,
+  isCoreResource,
+  isOfVaultWithCsi,
+} from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
@@ -22,11 +28,12 @@ const ownWorkloads = {
     "cilium",
     "hcloud-csi-node",
     "proxmox-csi-plugin-node",
-    "secrets-store-csi-driver",
-    "openbao-csi-provider",
     "nvidia-device-plugin-mps-control-daemon",
   ],
 } as const;
+
+/** The privileged workloads of `vault.csi`. */
+const vaultCsiWorkloads = ["secrets-store-csi-driver", "openbao-csi-provider"];
 
 function checkPod(
   workload: Workload,
@@ -50,7 +57,8 @@ function checkPod(
     settings[list].includes(name) ||
     isDeclared(list) ||
     (isOwn && (ownWorkloads[list] as readonly string[]).includes(name));
-  const isPrivileged = mayUse("privileged");
+  const isPrivileged =
+    mayUse("privileged") || (vaultCsiWorkloads.includes(name) && isOfVaultWithCsi(resource));
   // An application has the `devices` of its entry, in the container of its own name.
   const app = appOf(resource);
   const devices = toStrings(app?.["devices"]);

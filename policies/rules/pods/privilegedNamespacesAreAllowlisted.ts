@@ -1,4 +1,4 @@
-import { appOf, featureOf, parentInputs } from "../../read/ancestry";
+import { appOf, featureOf, isOfVaultWithCsi } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { nameList } from "../../engine/nameList";
 import { resourceRule } from "../../engine/rule";
@@ -29,9 +29,7 @@ export const privilegedNamespacesAreAllowlisted = resourceRule(
     eachObject(resource, (one) => {
       if (one.kind !== "Namespace" || namespaces.includes(one.name)) return;
       if (featureOf(resource)?.privileges?.namespaces?.includes(one.name) === true) return;
-      // With `vault.csi`, it has the driver.
-      const vault = parentInputs(resource, "hybrid:secrets:Vault");
-      if (one.name === "vault" && vault?.["csi"] === true) return;
+      if (one.name === "vault" && isOfVaultWithCsi(resource)) return;
       const app = appOf(resource);
       if (app?.["isPrivileged"] === true && app["app"] === one.name) return;
       const { subject, object } = one;

@@ -47,6 +47,20 @@ it.each([
 });
 
 it.each([
+  [{ csi: true }, 0],
+  [{}, 1],
+])("Vault with %j, its privileged namespace and its CSI provider", async (inputs, count) => {
+  const parent = { type: "hybrid:secrets:Vault", name: "vault", inputs };
+  for (const [rule, resource] of [
+    [privilegedNamespacesAreAllowlisted, namespace("vault")],
+    [hostAccessIsAllowlisted, deployment("openbao-csi-provider", mounting("/var/run"))],
+  ] as const) {
+    const found = await violationsOf(rule, [parent, { ...resource, parent }]);
+    expect(found.violations).toHaveLength(count);
+  }
+});
+
+it.each([
   [{ "nvidia.com/gpu": "true" }, 0],
   [{ "hybrid.cluster/site": "home" }, 1],
 ])("an application with the GPU on the nodes %j", async (nodeSelector, count) => {
