@@ -19,9 +19,6 @@ export interface ProgramOptions {
 
 const progressSeconds = 20;
 
-/** Options of a Pulumi run with the policy pack. */
-export const policyPack = ["--policy-pack", "policies"] as const;
-
 async function execute(
   { signal, log }: Stack,
   program: string,

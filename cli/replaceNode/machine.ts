@@ -5,9 +5,9 @@ import { resourceType } from "../../config/resourceTypes";
 import { createContext } from "../doctor/createContext";
 import { jsonBody, sendRequest } from "../doctor/http";
 import { waitFor } from "../maintenance/health";
-import { policyPack } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import type { StateResource } from "../recover/lock";
+import { policyPack } from "../shared/runEngine";
 
 const typeOf = ({ site }: DeployedNode): string =>
   site === "vps" ? resourceType.server : resourceType.homeVm;

@@ -5,6 +5,9 @@ import { runPulumi } from "../../config/pulumiCommand";
 import { causeOf, EngineSteps } from "./engineOutput";
 import type { Progress } from "./progress";
 
+/** Options of a Pulumi run with the policy pack. */
+export const policyPack = ["--policy-pack", "policies"] as const;
+
 export interface EngineOptions extends RunOptions {
   readonly stack?: string | undefined;
   /** The output is appended to it. Only its owner can read it. */

@@ -15,6 +15,4 @@ export interface UpContext {
   readonly requireConsent: (question: string) => Promise<void>;
 }
 
-export const policyPack = ["--policy-pack", "policies"] as const;
-
 export const indented = (text: string): string => text.replaceAll(/^(?=.)/gm, "  ");

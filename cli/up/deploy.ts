@@ -3,9 +3,9 @@ import { lock } from "../doctor/checks/lock";
 import { createContext } from "../doctor/createContext";
 import { runChecks } from "../doctor/runChecks";
 import { writeCredentials } from "../credentials/run";
-import { engineFailure, runEngine } from "../shared/runEngine";
+import { engineFailure, policyPack, runEngine } from "../shared/runEngine";
 import { backUpState } from "./backup";
-import { policyPack, type UpContext } from "./context";
+import type { UpContext } from "./context";
 import { exportedState } from "./prepare";
 
 /** Saves what a run that did not end has created. @returns the lines that say how to continue */

@@ -10,8 +10,8 @@ import { policyKey } from "../../policies/engine/stackFileLine";
 import type { Plan } from "../planGuard/plan";
 import { readPlan } from "../planGuard/readPlan";
 import { previewReport } from "../preview/report";
-import { engineFailure, runEngine } from "../shared/runEngine";
-import { policyPack, type UpContext } from "./context";
+import { engineFailure, policyPack, runEngine } from "../shared/runEngine";
+import type { UpContext } from "./context";
 
 export interface Preview {
   /** As `hybrid preview --live` prints it. */

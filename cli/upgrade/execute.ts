@@ -1,8 +1,9 @@
 import { messageOf } from "../../config/messageOf";
 import { upgradeVariable } from "../../config/upgradeRun";
 import { awaitHealthy, healthProblems, waitFor } from "../maintenance/health";
-import { deploy, policyPack } from "../maintenance/programs";
+import { deploy } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
+import { policyPack } from "../shared/runEngine";
 import { forecastDrain, readPlacement } from "./drainForecast";
 import type { Journal } from "./journal";
 import { kubernetesRollback, upgradeKubernetes } from "./kubernetesStep";
