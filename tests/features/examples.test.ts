@@ -1,7 +1,14 @@
 import { neededCoreSecrets } from "../../config/secrets";
+import { parseStackFile } from "../../config/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
-import { exampleInput, exampleNames, exampleText } from "../support/examples";
+import {
+  completeNames,
+  completeText,
+  exampleInput,
+  exampleNames,
+  exampleText,
+} from "../support/examples";
 import { recordStack } from "../support/featureExamples";
 import { packViolations } from "./packViolations";
 
@@ -27,3 +34,10 @@ it.each(exampleNames)(
     expect(findings.filter((one) => !one.startsWith("monthly-cost-is-shown"))).toEqual([]);
   },
 );
+
+it.each(completeNames)("the complete example %s is short, and passes the checks", (name) => {
+  const text = completeText(name);
+  const file = parseStackFile(text, features);
+  expect([...file.problems, ...validate(file.sections, features).problems]).toEqual([]);
+  expect(text.split("\n").length).toBeLessThanOrEqual(100);
+});

@@ -6,10 +6,17 @@ import { features } from "../../features";
 
 const directory = path.join(root, "examples");
 
+const stacksIn = (folder: string): readonly string[] =>
+  readdirSync(folder).flatMap((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? []);
+
 /** The stacks of `examples/`, such as `home` for `Pulumi.home.yaml`. */
-export const exampleNames: readonly string[] = readdirSync(directory).flatMap(
-  (file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? [],
-);
+export const exampleNames = stacksIn(directory);
+
+/** The stacks of `examples/complete/`, which have the whole platform. */
+export const completeNames = stacksIn(path.join(directory, "complete"));
+
+export const completeText = (name: string): string =>
+  readFileSync(path.join(directory, "complete", `Pulumi.${name}.yaml`), "utf8");
 
 export const exampleText = (name: string): string =>
   readFileSync(path.join(directory, `Pulumi.${name}.yaml`), "utf8");

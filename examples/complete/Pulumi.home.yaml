@@ -1,0 +1,85 @@
+# yaml-language-server: $schema=config/stack.schema.json
+# A complete platform at home: three VMs on three Proxmox hosts, with tenants and scale to zero. Keycloak, OpenBao, the
+# certificate authority, monitoring, storage and the models run outside the cluster.
+# docs/examples.md explains it. Edit the lines marked "yours", and every name below example.org.
+config:
+  hybrid:cluster:
+    name: k8s
+    etcd:
+      snapshots:
+        bucket: k8s-backups # yours, here and below
+        endpoint: https://s3.example.org
+        recipients: [age1dt2xh0uzrlrkp338a60xttpgx89cr4ydf9qanf3c9qsmvg0p65lsxk0tj5] # yours: age-keygen
+  hybrid:sites:
+    home: # yours: all values
+      lanCidr: 10.0.3.0/24
+      gateway: 10.0.3.1
+      nameservers: [10.0.3.1]
+      proxmox:
+        endpoint: https://10.0.2.10:8006/
+        insecure: true
+        node: pve-0
+        vlanId: 3
+        ha: true
+        imageDatastore: cephfs
+        diskDatastore: ceph-vm-disks
+        volumeDatastore: ceph-vm-disks
+  hybrid:nodes:
+    - { name: k8s-0, host: pve-0, address: 10.0.3.16, vmId: 1030, site: home, role: controlplane, workloads: true, cores: 8, memoryMiB: 16384, systemDiskGiB: 100, localPathGiB: 20 }
+    - { name: k8s-1, host: pve-1, address: 10.0.3.17, vmId: 1031, site: home, role: controlplane, workloads: true, cores: 8, memoryMiB: 16384, systemDiskGiB: 100, localPathGiB: 20 }
+    - { name: k8s-2, host: pve-2, address: 10.0.3.18, vmId: 1032, site: home, role: controlplane, workloads: true, cores: 8, memoryMiB: 16384, systemDiskGiB: 100, localPathGiB: 20 }
+  hybrid:gateway:
+    address: 10.0.3.19 # yours: a free address, outside the range of DHCP
+    proxy: {} # a reverse proxy in front, such as Caddy
+
+  # Outside the cluster. Yours: all values
+  hybrid:certificates:
+    email: ops@example.org
+    acme: { directory: "https://ca.example.org/acme/acme/directory" } # add caFile for a private root
+  hybrid:vault:
+    csi: true
+    external: { url: "https://bao.example.org:8200" }
+  hybrid:login:
+    provider: { issuer: "https://auth.example.org/realms/main" }
+  hybrid:telemetry: { endpoint: "https://otel.example.org:4318" }
+  hybrid:sharedStorage: { server: 10.0.2.4, path: /tank/shared }
+  hybrid:postgres:
+    backup: { bucket: k8s-backups, endpoint: "https://s3.example.org" }
+  hybrid:appBackups: { bucket: k8s-backups, endpoint: "https://s3.example.org" }
+
+  # The platform
+  hybrid:hubble: { hostname: hubble.example.org }
+  hybrid:admission: { requiredLabels: [owner], gatekeeper: true }
+  hybrid:serverless: { eventing: true }
+  hybrid:scan: {}
+
+  # Other people
+  hybrid:tenants:
+    - { name: projects, memoryGiB: 4, hostnames: [projects.example.org], gitlab: projects }
+    - { name: alice, memoryGiB: 4, hostnames: [alice.example.org], gitlab: peers/alice }
+    - { name: bob, memoryGiB: 4, hostnames: [bob.example.org], gitlab: peers/bob }
+  hybrid:selfService: { loginClient: true }
+  hybrid:buckets: { hostname: buckets.example.org }
+
+  hybrid:apps:
+    - { use: gitlab, hostname: gitlab.example.org }
+    - { use: synapse, hostname: matrix.example.org }
+    - { use: element, hostname: element.example.org, scaleToZero: true }
+    - { use: nut, hostname: ups.example.org, login: { groups: [admins] }, env: { UPS_ADDRESS: 10.0.2.5 } } # yours
+    # Language models
+    - use: open-webui
+      hostname: chat.example.org
+      env: { OPENAI_API_BASE_URL: "http://10.0.3.3:11434/v1" } # yours: Ollama
+      egress: [internet, 10.0.3.3/32]
+    - { use: litellm, hostname: llm.example.org, scaleToZero: true, egress: [internet, 10.0.3.3/32] }
+    - { use: searxng, scaleToZero: true }
+    - { use: firecrawl }
+    - use: mcpo
+      scaleToZero: true
+      files:
+        /config/config.json: '{"mcpServers": {"time": {"command": "uvx", "args": ["mcp-server-time"]}}}'
+    # Media
+    - { use: jellyfin, hostname: media.example.org }
+    - { use: mediamanager, hostname: films.example.org }
+    - { use: prowlarr, hostname: prowlarr.example.org, login: { groups: [admins] } }
+    - { use: qbittorrent, hostname: torrents.example.org, login: { groups: [admins] }, env: { SOCKS5_HOST: proxy.example.net } }
