@@ -22,7 +22,7 @@ const commonSettings = {
     .boolean()
     .optional()
     .describe(
-      "Whether the node runs Galera and Vault. Set it only if more nodes have a local-path volume than they need (docs/shapes.md). The pods cannot move to another node later.",
+      "Whether the node runs Vault, Galera and the shared PostgreSQL. Set it only if more nodes have a local-path volume than they need (docs/shapes.md).",
     ),
 };
 

@@ -14,6 +14,8 @@ export const admissionSchema = z
       .default(false)
       .describe("Installs Gatekeeper, for your own rules in Rego."),
   })
-  .describe("The API server enforces the policy pack (docs/admission.md).");
+  .describe(
+    "The API server applies rules of the policy pack to kubectl, Helm and Flux (docs/admission.md).",
+  );
 
 export type Admission = z.infer<typeof admissionSchema>;

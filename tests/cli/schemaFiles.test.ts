@@ -41,6 +41,11 @@ it("the reference has a row for each meaning of a key", () => {
   }
 });
 
+it("the reference marks no key of a map that has no selector", () => {
+  expect(files["docs/configuration.md"]).toContain("| `[].metrics.port` | 1 to 65535 | required |");
+  expect(files["docs/configuration.md"]).toContain("| `[].subscribe[].type` | string |  |");
+});
+
 it("the editor schema contains defaults and encrypted keys", () => {
   const schema = JSON.parse(files["config/stack.schema.json"] ?? "") as Json;
   const config = objectAt(schema, "properties", "config", "properties");
