@@ -95,7 +95,7 @@ function versionProblems({ cluster }: Core): readonly Problem[] {
   const version = cluster?.kubernetesVersion;
   if (version === undefined || minorDistance(oldestKubernetes, version) >= 0) return [];
   const message = `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`;
-  const fix = textFix("upgrade Kubernetes before you add this section (docs/operations.md)");
+  const fix = textFix("upgrade Kubernetes before you add this section (docs/upgrades.md)");
   return [{ path: "tenants", message, ...fix }];
 }
 
