@@ -72,8 +72,8 @@ export class Owner {
 
 /** The program of the manual that uses the components alone. */
 export function documentedProgram(): string {
-  const page = readFileSync(path.join(root, "docs", "releases.md"), "utf8");
+  const page = readFileSync(path.join(root, "docs", "custom-code.md"), "utf8");
   const [, code] = /^```ts title=index\.ts\n([^]*?)^```$/m.exec(page) ?? [];
-  if (code === undefined) throw new Error("docs/releases.md: has no example of index.ts");
+  if (code === undefined) throw new Error("docs/custom-code.md: has no example of index.ts");
   return code;
 }

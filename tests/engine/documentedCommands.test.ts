@@ -15,6 +15,7 @@ const pages = [
   "docs/production.md",
   "docs/operations.md",
   "docs/apps.md",
+  "docs/registry.md",
   ...markdownIn("docs/runbooks"),
   ...markdownIn("docs/ci"),
 ];

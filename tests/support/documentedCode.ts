@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { root } from "./engine";
 
-/** In the first example of a page: where its other examples belong. */
+/** In an example: where the following examples of its page belong. */
 const placeholder = "// The examples below go here.";
 
 const pages = (): readonly string[] => [
@@ -17,11 +17,11 @@ const pages = (): readonly string[] => [
 function modulesOf(page: string): readonly string[] {
   const text = readFileSync(path.join(root, page), "utf8");
   const blocks = [...text.matchAll(/^```(?:ts|typescript)\n([\s\S]*?)^```$/gm)];
-  const [first, ...others] = blocks.map(([, code = ""]) => code);
-  if (first === undefined) return [];
-  return first.includes(placeholder)
-    ? [first.replace(placeholder, () => others.join("\n"))]
-    : [first, ...others];
+  const examples = blocks.map(([, code = ""]) => code);
+  const frame = examples.findIndex((code) => code.includes(placeholder));
+  if (frame === -1) return examples;
+  const parts = examples.slice(frame + 1).join("\n");
+  return examples.slice(0, frame + 1).map((code) => code.replace(placeholder, () => parts));
 }
 
 /** A folder `custom` that runs every TypeScript example of the manual: its files by path. */
