@@ -1,9 +1,26 @@
+import path from "node:path";
 import { run } from "../../config/processes";
 import { root } from "../../config/root";
 import { LabError } from "../lab";
 import { type Bench, median, rounds } from "./bench";
 
 const header = ["| command | measured |", "| --- | ---: |"];
+
+/** Without the variables of `make bench`. */
+export const inherited = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({
+  ...env,
+  MAKEFLAGS: "",
+  MAKELEVEL: undefined,
+  NAME: undefined,
+  ROUNDS: undefined,
+});
+
+/** A PATH without the directories of this checkout. */
+export const withoutOwnTools = (searchPath = ""): string =>
+  searchPath
+    .split(path.delimiter)
+    .filter((directory) => !directory.startsWith(root))
+    .join(path.delimiter);
 
 /** Runs a target of the Makefile. @returns its duration and its output */
 export async function timeTarget(
@@ -16,8 +33,7 @@ export async function timeTarget(
   const { code, output: text } = await run("make", [target], {
     cwd,
     interrupts: "group",
-    // Without the variables of `make bench`.
-    env: { ...env, MAKEFLAGS: "", MAKELEVEL: undefined, NAME: undefined, ROUNDS: undefined },
+    env: inherited(env),
   });
   if (code !== 0) {
     const end = text.split("\n").slice(-40).join("\n");
@@ -35,19 +51,5 @@ export const preview: Bench = {
     while (seconds.length <= rounds) seconds.push((await timeTarget("preview", say)).seconds);
     const measured = median(seconds.slice(1)).toFixed(1);
     return [...header, `| \`make preview\`, median of ${rounds} | ${measured} s |`].join("\n");
-  },
-};
-
-/** The duration of the test commands. It includes the installation of missing tools. */
-export const tests: Bench = {
-  name: "tests",
-  title: "Tests",
-  run: async (_directory, say) => {
-    const rows = [...header];
-    for (const target of ["test", "test-lab"]) {
-      const minutes = (await timeTarget(target, say)).seconds / 60;
-      rows.push(`| \`make ${target}\` | ${minutes.toFixed(1)} min |`);
-    }
-    return rows.join("\n");
   },
 };

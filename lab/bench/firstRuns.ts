@@ -5,7 +5,7 @@ import { runSync } from "../../config/processes";
 import { root } from "../../config/root";
 import { stopSupervisor } from "../supervisor/control";
 import type { Bench } from "./bench";
-import { timeTarget } from "./commandTimes";
+import { timeTarget, withoutOwnTools } from "./commandTimes";
 
 type Targets = readonly string[];
 
@@ -30,9 +30,7 @@ function environment(home: string): NodeJS.ProcessEnv {
     GOENV: path.join(XDG_CONFIG_HOME, "go", "env"),
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !isCache(name))),
     HOME: home,
-    PATH: PATH.split(path.delimiter)
-      .filter((directory) => !directory.startsWith(root))
-      .join(path.delimiter),
+    PATH: withoutOwnTools(PATH),
   };
 }
 

@@ -6,14 +6,19 @@ import { root } from "../../config/root";
 import { LabError } from "../lab";
 import { exclusively } from "../supervisor/supervisorSocket";
 import type { Bench } from "./bench";
-import { preview, tests } from "./commandTimes";
+import { preview } from "./commandTimes";
 import { firstRuns } from "./firstRuns";
 import { labTimes } from "./labTimes";
 import { policyPack } from "./policyPack";
+import { growth, plain, release } from "./ratios";
+import { tests } from "./testTimes";
 
-/* `make bench`: runs every benchmark, or the one in the arguments, and updates docs/benchmarks.md. */
+/* `make bench`: runs the short benchmarks, or the one in the arguments, and updates docs/benchmarks.md. */
 
-const benches: readonly Bench[] = [preview, labTimes, policyPack, tests, ...firstRuns];
+const benches: readonly Bench[] = [release, plain, growth, policyPack, preview, labTimes];
+
+/** They take much longer than all others together, and run only by name. */
+const longBenches: readonly Bench[] = [tests, ...firstRuns];
 
 /** Replaces a section of a document, or appends it. */
 function withSection(document: string, title: string, text: string): string {
@@ -52,9 +57,10 @@ async function measure(
 
 command(async (interruption) => {
   const [chosen] = process.argv.slice(2);
-  const found = benches.filter(({ name }) => chosen === undefined || name === chosen);
+  const all = [...benches, ...longBenches];
+  const found = chosen === undefined ? benches : all.filter(({ name }) => name === chosen);
   if (found.length === 0) {
-    const names = benches.map(({ name }) => name).join(", ");
+    const names = all.map(({ name }) => name).join(", ");
     throw new LabError(`NAME: must be one of ${names}, got ${chosen ?? ""}`);
   }
   const directory = path.join(root, ".lab", "bench");

@@ -1,30 +1,11 @@
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
 import { type JsonObject, objectAt, objectsAt, valueAt } from "../../../config/json";
-import { runSync } from "../../../config/processes";
 import type { ApiClient } from "../../kubernetes/apiClient";
 import { uidOf } from "../../kubernetes/apiObject";
-import { CannotRunError, type Drill, type DrillContext } from "../drill";
+import { checkOutRelease, releaseCommit as commit } from "../../releaseSources";
+import type { Drill, DrillContext } from "../drill";
 import { converge, vendorObjects } from "./convergence";
-
-/** The newest release. */
-const commit = "f4e3235";
-
-/** Unpacks the sources of the release. They run with the packages and tools of this checkout. */
-function checkOut(root: string, directory: string): void {
-  mkdirSync(directory, { recursive: true });
-  const script = 'set -o pipefail; git archive "$0" | tar -x -C "$1"';
-  if (runSync("bash", ["-c", script, commit, directory], { cwd: root }).code !== 0) {
-    throw new CannotRunError(
-      `commit ${commit}: not in this checkout. Fix: use a Git clone, after 'git fetch --unshallow'`,
-    );
-  }
-  for (const name of ["node_modules", "package-lock.json", ".tools"]) {
-    rmSync(path.join(directory, name), { force: true });
-    symlinkSync(path.join(root, name), path.join(directory, name));
-  }
-}
 
 /** @param api settings of the application `api` */
 function withApps(stackFile: string, api: JsonObject): string {
@@ -70,7 +51,7 @@ async function run(context: DrillContext): Promise<void> {
   const { lab, stackFile } = stage;
   const sources = path.join(lab.directory, "release");
   const command = ["serve"];
-  checkOut(stage.options.root, sources);
+  checkOutRelease(stage.options.root, sources);
   const cluster = await context.step(`${commit} deploys the cluster and three applications`, () =>
     stage.cluster(withApps(stackFile, { command }), ["--cwd", sources]),
   );
