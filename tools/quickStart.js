@@ -16,7 +16,7 @@ const deferred = new Map([
 /** The SDK prints the stack traces of promises only with PULUMI_DEBUG_PROMISE_LEAKS. */
 function skipStackTraces(sdk) {
   const { debuggablePromise } = sdk;
-  if (sdk.debugPromiseLeaks || debuggablePromise?.name !== "debuggablePromise") return;
+  if (debuggablePromise?.name !== "debuggablePromise") return;
   sdk.debuggablePromise = function withoutStackTrace(promise, context) {
     const limit = Error.stackTraceLimit;
     Error.stackTraceLimit = 0;
@@ -28,13 +28,32 @@ function skipStackTraces(sdk) {
   };
 }
 
+/** What the SDK reports of each resource, and of each type that a package has. */
+const routine =
+  /^(Registering resource:|RegisterResource(Outputs)? RPC (prepared|finished):|registering )/;
+const debugSeverity = 0;
+
+/** Each debug message is a request to the engine, and the SDK sends three for each resource. The owner's own messages stay. */
+function skipRoutineMessages({ EngineClient: { prototype } }) {
+  const { log } = prototype;
+  if (log.name === "withoutRoutine") return;
+  prototype.log = function withoutRoutine(request, ...rest) {
+    const isRoutine = request.getSeverity() === debugSeverity && routine.test(request.getMessage());
+    return isRoutine ? rest.at(-1)(null) : log.call(this, request, ...rest);
+  };
+}
+
 const load = Module.prototype.require;
 Module.prototype.require = function (name) {
   if (deferred.has(name) && this.path.endsWith(deferred.get(name))) {
     return new Proxy({}, { get: (_, key) => key === "__esModule" || load.call(this, name)[key] });
   }
   const loaded = load.call(this, name);
-  if (name === "./debuggable") skipStackTraces(loaded);
+  // PULUMI_DEBUG_PROMISE_LEAKS restores all diagnostics of the SDK.
+  if (name === "./debuggable" && !loaded.debugPromiseLeaks) {
+    skipStackTraces(loaded);
+    skipRoutineMessages(load.call(this, "../proto/engine_grpc_pb"));
+  }
   return loaded;
 };
 
