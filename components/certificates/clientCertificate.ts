@@ -1,5 +1,4 @@
 import { createPublicKey, hkdfSync, webcrypto } from "node:crypto";
-import * as x509 from "../../config/certificates/x509";
 import {
   derivePrivateKey,
   readPrivateKey,
@@ -43,6 +42,8 @@ export async function clientCertificate(
   const length = keySeedBytes + serialNumberBytes;
   const seed = Buffer.from(hkdfSync("sha256", authorityKey, "", purpose.join("\n"), length));
   const privateKey = await derivePrivateKey(seed.subarray(0, keySeedBytes));
+  // It has 200 modules, and the preview of a new cluster signs nothing.
+  const x509 = await import("../../config/certificates/x509");
   x509.cryptoProvider.set(webcrypto);
   const certificate = await x509.X509CertificateGenerator.create(
     {

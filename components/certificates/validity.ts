@@ -1,4 +1,4 @@
-import { X509Certificate } from "../../config/certificates/x509";
+import { X509Certificate } from "node:crypto";
 
 /** Validity period of a certificate. */
 export interface Validity {
@@ -19,8 +19,8 @@ export const validFor = (seconds: number): Validity => ({
 
 /** The validity period of an existing certificate. */
 export function validityOf(certificatePem: string): Validity {
-  const { notBefore, notAfter } = new X509Certificate(certificatePem);
-  return { notBefore, notAfter };
+  const { validFrom, validTo } = new X509Certificate(certificatePem);
+  return { notBefore: new Date(validFrom), notAfter: new Date(validTo) };
 }
 
 /** Lifetime of an administrator certificate, and days until the next one is issued. */
