@@ -18,8 +18,7 @@ const withoutGaps = (value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).filter(([, part]) => part !== undefined))
     : value;
 
-/** The applications that have a valid name, each with its valid keys. */
-export const appsOf = ({ apps = [] }: PartialSettings): readonly AppEntry[] =>
+const validEntries = (apps: NonNullable<PartialSettings["apps"]>): readonly AppEntry[] =>
   apps.flatMap((entry, index): readonly AppEntry[] => {
     const valid = Object.entries(appSchema.shape).map(([key, schema]) => [
       key,
@@ -30,6 +29,16 @@ export const appsOf = ({ apps = [] }: PartialSettings): readonly AppEntry[] =>
     if (data === undefined) return [];
     return [{ path: `apps[${index}]`, app: { ...Object.fromEntries(ofFeatures), ...data } }];
   });
+
+/** By the section `apps`. Dozens of checks read it. */
+const knownEntries = new WeakMap<object, readonly AppEntry[]>();
+
+/** The applications that have a valid name, each with its valid keys. */
+export function appsOf({ apps = [] }: PartialSettings): readonly AppEntry[] {
+  const entries = knownEntries.get(apps) ?? validEntries(apps);
+  knownEntries.set(apps, entries);
+  return entries;
+}
 
 /** The valid parts of a stack file, as `completeAppIn` reads them. */
 export const clusterOf = (settings: PartialSettings): Parameters<typeof completeAppIn>[0] => {
