@@ -41,6 +41,44 @@ function validSettings(sections: Sections, list: Features): Settings {
   throw new Error(problems.map((one) => `${one.path}: ${one.message}`).join("\n"));
 }
 
+const withExamples = (shape: Sections, keys: readonly string[]): Sections =>
+  Object.entries(features)
+    .filter(([key]) => keys.includes(key))
+    .reduce((all, [, feature]) => ({ ...all, ...exampleSections(features, feature) }), shape);
+
+/** The keys of all features, in few groups that the cluster has room for. A run of program and pack takes seconds. */
+function fittingGroups(shape: Sections): readonly (readonly string[])[] {
+  const groups: string[][] = [];
+  for (const key of Object.keys(features)) {
+    const group = groups.find(
+      (keys) => validate(withExamples(shape, [...keys, key]), features).settings !== undefined,
+    );
+    if (group === undefined) groups.push([key]);
+    else group.push(key);
+  }
+  return groups;
+}
+
+/** The rules that limit the sum of all volumes. */
+const exceedsTotal =
+  /^(hetzner-volumes-are-capped|claims-per-site-are-bounded|monthly-cost-is-within-budget):/;
+
+/** Each feature must keep the limits of the cluster, but they need not keep them together. */
+async function expectToPass(shape: Sections, keys: readonly string[]): Promise<void> {
+  const sections = withExamples(shape, keys);
+  const { requests } = await recordStack(sections, features);
+  expect(requests.map(({ type }) => type)).toEqual(expect.arrayContaining(keys.map(featureType)));
+  const violations = await packViolations(sections, requests);
+  const divides = keys.length > 1 && violations.some((one) => exceedsTotal.test(one));
+  expect([keys, violations.filter((one) => !(divides && exceedsTotal.test(one)))]).toEqual([
+    keys,
+    [],
+  ]);
+  if (!divides) return;
+  const half = Math.ceil(keys.length / 2);
+  for (const part of [keys.slice(0, half), keys.slice(half)]) await expectToPass(shape, part);
+}
+
 /** A client certificate is secret, and differs in each run. */
 const comparable = ({ requests }: RecordedRun): readonly string[] =>
   requests
@@ -97,7 +135,7 @@ for (const [key, feature] of Object.entries(features)) {
     );
 
     describe.each(Object.entries(shapes))("in a cluster with %s", (_, shape) => {
-      const sections = { ...shape, ...exampleSections(features, feature) };
+      const sections = withExamples(shape, [key]);
 
       it("has a valid example, whose plan keeps the contract and overwrites no rendered file", () => {
         const settings = validSettings(sections, features);
@@ -106,15 +144,20 @@ for (const [key, feature] of Object.entries(features)) {
         const names = renderedFiles(settings).map(({ name }) => name);
         expect(names).toEqual([...new Set(names)]);
       });
+    });
 
-      it("passes the policy pack", async () => {
-        const { requests } = await recordStack(sections, features);
-        expect(requests.map(({ type }) => type)).toContain(featureType(key));
-        expect(await packViolations(sections, requests)).toEqual([]);
-      });
+    it("passes the policy pack without other features", async () => {
+      await expectToPass(exampleInput("one-vm"), [key]);
     });
   });
 }
+
+it.each(Object.entries(shapes))(
+  "every feature passes the policy pack in a cluster with %s",
+  async (_, shape) => {
+    for (const keys of fittingGroups(shape)) await expectToPass(shape, keys);
+  },
+);
 
 describe("these checks reject", () => {
   it("a plan that breaks the contract", () => {
