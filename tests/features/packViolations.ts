@@ -40,7 +40,7 @@ export async function packViolations(
   { withAdvice = false } = {},
 ): Promise<readonly string[]> {
   const subjects = subjectsOf(requests);
-  const { client, stop } = await startPack(engineConfig(sections));
+  const { client, stop } = await startPack(engineConfig(sections), undefined, { isOffline: true });
   try {
     await applyInitialSettings(client);
     const found = [];

@@ -23,13 +23,16 @@ async function firstLine(child: ChildProcess): Promise<string> {
  * Starts the pack for a preview.
  *
  * @param config configuration that Pulumi's own language host gives to the process
+ * @param isOffline starts it as an offline engine does, which is faster
  */
 export async function startPack(
   config: object = {},
   program = packDirectory,
+  { isOffline = false } = {},
 ): Promise<PackProcess> {
   const runner = join(root, "node_modules/@pulumi/pulumi/cmd/run-policy-pack");
-  const child = spawn(process.execPath, [runner, "127.0.0.1:1", program], {
+  const options = isOffline ? ["--require", join(root, "simulation/engine/preload.js")] : [];
+  const child = spawn(process.execPath, [...options, runner, "127.0.0.1:1", program], {
     cwd: packDirectory,
     env: {
       PATH: process.env["PATH"],

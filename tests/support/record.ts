@@ -1,5 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
+// The SDK records the stack trace of each resource for the engine, and Jest maps every frame to its source.
+Object.assign(pulumi.Resource, { callsites: () => [] });
+
 /** A resource as the engine receives it: resolved inputs (secrets stay wrapped) and options. */
 export interface Recorded {
   readonly type: string;

@@ -116,11 +116,15 @@ function captureOutput(): { readonly printed: () => string; readonly stop: () =>
   };
 }
 
-/** Loads `index.ts` again. Reuses the SDK packages that are already loaded. */
+/** Loads `index.ts` again. Reuses the large packages that are already loaded. */
 function program(features: Features | undefined): unknown {
   let outputs: unknown;
+  const libraries = ["@grpc/grpc-js", "protobufjs", "yaml", "zod"].map(
+    (name) => [name, jest.requireActual<object>(name)] as const,
+  );
   jest.isolateModules(() => {
     const loaded = {
+      ...Object.fromEntries(libraries),
       "@bpg/pulumi-proxmoxve": proxmox,
       "@pulumi/hcloud": hcloud,
       "@pulumi/kubernetes": k8s,
