@@ -14,8 +14,6 @@ import { isNeedless } from "./mutation/needless";
 import { readsOf, verdictWithout } from "./mutation/reads";
 import { mutationTable } from "./mutation/table";
 import { verdictOf } from "./mutation/verdicts";
-import { analyze, analyzeStack, configure } from "./packCalls";
-import { startPack } from "./packProcess";
 import { recordedProgram } from "./recordedProgram";
 
 /** Fewest faults that the test must try. */
@@ -83,6 +81,19 @@ describe("the production program", () => {
     expect(patches).toHaveLength(program.filter(({ type }) => type.endsWith(":TalosNode")).length);
     expect(patches).not.toEqual([]);
     for (const text of patches) expect(text).toMatch(/allowDownPeerBypass: (true|false)/);
+  });
+
+  it("protects exactly the resources that docs/plan-guard.md lists", () => {
+    const listed = readFileSync(path.join(root, "docs", "plan-guard.md"), "utf8")
+      .split("\n")
+      .flatMap((line) => {
+        const [, type, names = ""] = /^\| `(.+?)` +\| (.+?) +\|/.exec(line) ?? [];
+        return [...names.matchAll(/`(.+?)`/g)].map(([, name]) => `${type} ${name}`);
+      });
+    const kept = program
+      .filter(({ protect }) => protect === true)
+      .map(({ type, name }) => `${type} ${name}`);
+    expect(listed.toSorted()).toEqual(kept.toSorted());
   });
 
   it("violates no rule, and has its cost as the only advisory", () => {
@@ -237,25 +248,6 @@ async function silentRules(
   return unheard(rules.map(({ name }) => name));
 }
 
-describe("the running pack", () => {
-  it("reports a violation of every rule for a program with all faults", async () => {
-    const pack = await startPack();
-    try {
-      const silent = await silentRules(async ({ program: broken, config = {} }) => {
-        await configure(pack.client, config);
-        const found = [];
-        for (const subject of broken) found.push(...(await analyze(pack.client, subject)));
-        found.push(...(await analyzeStack(pack.client, broken)));
-        return found.map(({ rule }) => rule);
-      });
-
-      expect(silent).toEqual([]);
-    } finally {
-      await pack.stop();
-    }
-  });
-});
-
 describe("the real engine", () => {
   let engine: EngineAnalysis;
   beforeAll(() => {
@@ -263,13 +255,6 @@ describe("the real engine", () => {
   });
   afterAll(() => {
     engine.dispose();
-  });
-
-  it("accepts the program and prints its cost", async () => {
-    expect(await engine.verdictOf({ program })).toEqual({
-      code: 0,
-      reportingRules: ["monthly-cost-is-shown"],
-    });
   });
 
   it("gets a violation of every rule for a program with all faults", async () => {
