@@ -19,17 +19,16 @@ const preview = (failure: string) =>
   project.pulumi(["preview", "--stack", "test"], { ...trap.env, FIXTURE_FAILURE: failure });
 
 describe("a program that fails", () => {
-  it.each([
-    { failure: "exception", message: "Error: thrown by the program" },
-    { failure: "refusal", message: "error: refused by the program" },
-  ])("with $failure fails its preview and prints the cause", async ({ failure, message }) => {
-    const { code, stdout } = await preview(failure);
+  it("with an exception fails its preview and prints the cause", async () => {
+    const { code, stdout } = await preview("exception");
     expect(code).not.toBe(0);
-    expect(stdout).toContain(message);
+    expect(stdout).toContain("Error: thrown by the program");
   });
 
-  it("with a RunError prints the message without a stack trace", async () => {
-    const { stdout } = await preview("refusal");
+  it("with a RunError fails its preview, and prints the message without a stack trace", async () => {
+    const { code, stdout } = await preview("refusal");
+    expect(code).not.toBe(0);
+    expect(stdout).toContain("error: refused by the program");
     expect(stdout).not.toMatch(/^\s+at /m);
     expect(stdout).not.toContain("non-zero exit code");
   });

@@ -27,8 +27,15 @@ async function plannedSteps(variables: NodeJS.ProcessEnv): Promise<Record<string
   return Object.fromEntries(changes.map(({ op, urn }) => [urn.split("::").at(-1) ?? urn, op]));
 }
 
-/** The outputs of the program, secrets in clear. */
-async function outputs(): Promise<Record<string, string>> {
+/** The outputs of the first deployment, secrets in clear. */
+let outputs: Readonly<Record<string, string>>;
+
+beforeAll(async () => {
+  project = EngineProject.ofFixture("everyProvider");
+  expect(await pulumi(["stack", "init", "test"])).toMatchObject({ code: 0 });
+  expect(await pulumi(["up", "--stack", "test", "--yes", "--skip-preview"])).toMatchObject({
+    code: 0,
+  });
   const { stdout } = await pulumi([
     "stack",
     "output",
@@ -37,15 +44,7 @@ async function outputs(): Promise<Record<string, string>> {
     "--json",
     "--show-secrets",
   ]);
-  return JSON.parse(stdout) as Record<string, string>;
-}
-
-beforeAll(async () => {
-  project = EngineProject.ofFixture("everyProvider");
-  expect(await pulumi(["stack", "init", "test"])).toMatchObject({ code: 0 });
-  expect(await pulumi(["up", "--stack", "test", "--yes", "--skip-preview"])).toMatchObject({
-    code: 0,
-  });
+  outputs = JSON.parse(stdout) as typeof outputs;
 });
 
 afterAll(() => {
@@ -57,18 +56,18 @@ describe("a program on the stand-in plugins", () => {
     expect(project.existingAt(provider)).not.toEqual([]);
   });
 
-  it("gives the server the address of its primary IP, a loopback one", async () => {
-    const { ipv4, primaryIpv4 } = await outputs();
+  it("gives the server the address of its primary IP, a loopback one", () => {
+    const { ipv4, primaryIpv4 } = outputs;
     expect(ipv4).toMatch(/^127\.20\.0\.\d+$/);
     expect(ipv4).toBe(primaryIpv4);
   });
 
-  it("names a downloaded image by datastore, content type and file", async () => {
-    expect(await outputs()).toMatchObject({ imageId: "local:import/talos.qcow2" });
+  it("names a downloaded image by datastore, content type and file", () => {
+    expect(outputs).toMatchObject({ imageId: "local:import/talos.qcow2" });
   });
 
-  it("signs the administrator's certificate with the cluster's own authority", async () => {
-    const { kubeconfig = "", secretMachineConfiguration = "" } = await outputs();
+  it("signs the administrator's certificate with the cluster's own authority", () => {
+    const { kubeconfig = "", secretMachineConfiguration = "" } = outputs;
     const certificate = (text: string, key: string): X509Certificate => {
       const base64 = new RegExp(`${key}: ([A-Za-z0-9+/=]+)`).exec(text)?.[1] ?? "";
       return new X509Certificate(Buffer.from(base64, "base64").toString());
@@ -96,14 +95,14 @@ describe("a program on the stand-in plugins", () => {
 describe("secrets of the stand-ins", () => {
   const clear = (text: string): string[] => inClear(project.stateText(), text);
   /** Secrets that the providers generated, without the inputs that the program marked as secret. */
-  const secretsOf = async (provider: string): Promise<string[]> => {
+  const secretsOf = (provider: string): string[] => {
     // Proxmox returns the secret of a token once and stores its hash.
-    if (provider === "proxmoxve") return [(await outputs())["token"] ?? ""];
+    if (provider === "proxmoxve") return [outputs["token"] ?? ""];
     return itemsOf(provider).flatMap(({ outputs: made }) => secretTexts(made));
   };
 
-  it.each(["proxmoxve", "random", "talos"])("of %s are not in the state", async (provider) => {
-    const secrets = (await secretsOf(provider)).filter(isConfidential);
+  it.each(["proxmoxve", "random", "talos"])("of %s are not in the state", (provider) => {
+    const secrets = secretsOf(provider).filter(isConfidential);
     expect(secrets).not.toEqual([]);
     expect(secrets.flatMap(clear)).toEqual([]);
   });

@@ -29,6 +29,8 @@ describeCommand("hybrid doctor", () => {
   let environment: NodeJS.ProcessEnv;
   const state = (): string => path.join(directory, "state");
 
+  const stackFile = (): string => path.join(directory, `Pulumi.${stack}.yaml`);
+
   const doctor = async (
     args: readonly string[],
     changes: NodeJS.ProcessEnv = {},
@@ -80,7 +82,12 @@ describeCommand("hybrid doctor", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  it("decrypts the secrets, calls the vendor APIs, and prints no secret", async () => {
+  it("decrypts the secrets, calls the vendor APIs, prints no secret, and changes no file", async () => {
+    const contents = (): readonly string[] =>
+      [stackFile(), path.join(state(), ".pulumi", "stacks", "hybrid", `${stack}.json`)].map(
+        (file) => readFileSync(file, "utf8"),
+      );
+    const before = contents();
     const { code, all, report } = await doctor(["--stack", stack, "--json"]);
     const found = report().findings.map((one) => `${one.check} ${one.outcome} ${one.subject}`);
     expect(found).toEqual(
@@ -96,6 +103,7 @@ describeCommand("hybrid doctor", () => {
     expect(code).toBe(1);
     expect(report().exitCode).toBe(1);
     expect(all).not.toContain(token);
+    expect(contents()).toEqual(before);
   });
 
   it("reports a lock and its holder", async () => {
@@ -134,18 +142,6 @@ describeCommand("hybrid doctor", () => {
     const { code, all } = await doctor(["--stack", stack, "--only", "locks"]);
     expect(code).toBe(3);
     expect(all).toContain("did you mean 'lock'?");
-  });
-
-  const stackFile = (): string => path.join(directory, `Pulumi.${stack}.yaml`);
-
-  it("changes neither the stack file nor the state", async () => {
-    const contents = (): readonly string[] =>
-      [stackFile(), path.join(state(), ".pulumi", "stacks", "hybrid", `${stack}.json`)].map(
-        (file) => readFileSync(file, "utf8"),
-      );
-    const before = contents();
-    await doctor(["--stack", stack]);
-    expect(contents()).toEqual(before);
   });
 
   it("adds no new salt to a stack file without one", async () => {
