@@ -1,5 +1,5 @@
 "use strict";
-/* Shortens the start of processes that use Pulumi's SDK. Their results do not change. */
+/* Shortens the runs of processes that use Pulumi's SDK. Their results do not change. */
 const Module = require("node:module");
 
 // The SDK records a stack trace for each promise, and looks up every frame in source maps. Our sources have
