@@ -24,7 +24,9 @@ export const policyPack: Bench = {
     const options = [packOf(root), ["--policy-pack", oneRulePack(directory)], []];
     // Fills the caches.
     await preview(packOf(root));
-    const [ours = [], one = [], none = []] = await inRounds(options.map((set) => () => preview(set)));
+    const [ours = [], one = [], none = []] = await inRounds(
+      options.map((set) => () => preview(set)),
+    );
     return [
       `| production example with the pack, against | processor time, ${roundsText} |`,
       "| --- | ---: |",

@@ -7,13 +7,7 @@ import { readStackFile } from "../../config/stackFile";
 import { completeNames, completeText, exampleText } from "../../tests/support/examples";
 import { checkOutRelease, releaseCommit } from "../releaseSources";
 import { type Bench, inRounds, ratioOf, roundsText } from "./bench";
-import {
-  javaScriptRuntime,
-  packOf,
-  type Preview,
-  previewOf,
-  writeProject,
-} from "./previewCost";
+import { javaScriptRuntime, packOf, type Preview, previewOf, writeProject } from "./previewCost";
 
 /**
  * A program with as many resources, its stack included.
@@ -111,7 +105,11 @@ const growing: readonly Growing[] = [
     what: "tenants",
     counts: [5, 50],
     sections: (names) => ({
-      "hybrid:tenants": names.map((name) => ({ name, memoryGiB: 1, hostnames: [`${name}.example.org`] })),
+      "hybrid:tenants": names.map((name) => ({
+        name,
+        memoryGiB: 1,
+        hostnames: [`${name}.example.org`],
+      })),
     }),
   },
 ];
@@ -120,7 +118,8 @@ const growing: readonly Growing[] = [
 function grown({ sections }: Growing, count: number): string {
   const config = objectAt(parse(exampleText("hybrid")) as JsonObject, "config");
   const nodes = objectsAt(config, "hybrid:nodes").map((node) =>
- node["role"] === "worker" ? { ...node, cores: 64, memoryMiB: 262_144 } : node);
+    node["role"] === "worker" ? { ...node, cores: 64, memoryMiB: 262_144 } : node,
+  );
   const names = Array.from({ length: count }, (_, index) => `n${index}`);
   return stringify({ config: { ...config, "hybrid:nodes": nodes, ...sections(names) } });
 }

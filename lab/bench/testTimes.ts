@@ -39,7 +39,8 @@ async function prepare(cwd: string, commit: string): Promise<void> {
   const bin = path.join(".tools", "bin");
   mkdirSync(path.join(cwd, bin), { recursive: true });
   for (const tool of tools.map((name) => path.join(bin, name))) {
-    if (existsSync(path.join(root, tool))) copyFileSync(path.join(root, tool), path.join(cwd, tool));
+    if (existsSync(path.join(root, tool)))
+      copyFileSync(path.join(root, tool), path.join(cwd, tool));
   }
   writeFileSync(path.join(cwd, ".tools", "setup.mk"), setupRule);
   await step("make", "--file", "Makefile", "--file", ".tools/setup.mk", "test-setup");
