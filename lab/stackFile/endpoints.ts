@@ -42,9 +42,13 @@ const versionKey = /(image|tag|version)$/i;
 export const isPublished = (path: KeyPath): boolean =>
   /^(dns\.(zones|nameServers)|policy)\./.test(path.join("."));
 
+/** Servers for which the checks refuse a loopback address. Only pods and nodes connect to them, which the lab simulates. */
+export const refusesLoopback = (path: KeyPath): boolean =>
+  ["vault.external.url", "login.provider.issuer"].includes(path.join("."));
+
 /** Whether a host is outside this machine and outside the cluster. */
 export function isRemote(host: string, clusterNetworks: readonly string[]): boolean {
-  if (isIP(host) === 0) return !/(^|\.)(localhost|svc|cluster\.local)\.?$/i.test(host);
+  if (isIP(host) === 0) return !/(^|\.)(localhost|invalid|svc|cluster\.local)\.?$/i.test(host);
   const special = [...loopbackNetworks, ...unusableNetworks].map(({ cidr }) => cidr);
   return ![...special, "::/128", ...clusterNetworks].some((cidr) => contains(cidr, host));
 }

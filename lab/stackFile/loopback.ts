@@ -15,7 +15,14 @@ import { textOrEmpty, valueAt } from "../../config/values";
 import { features } from "../../features";
 import { dummyStackFile, stackFileYaml } from "../../simulation/engine/dummyStack";
 import { LabError } from "../labError";
-import { ipv4InText, isPublished, isRemote, withHosts, withTexts } from "./endpoints";
+import {
+  ipv4InText,
+  isPublished,
+  isRemote,
+  refusesLoopback,
+  withHosts,
+  withTexts,
+} from "./endpoints";
 
 /** Loopback networks of one lab, as the first three octets. Labs that run at the same time need different ones. */
 export interface LabNetworks {
@@ -119,7 +126,9 @@ export function onLoopback(
     return address ?? host;
   };
 
-  const mapped = withHosts({ ...sections, ...Object.fromEntries(own) }, (host, form) => {
+  const mapped = withHosts({ ...sections, ...Object.fromEntries(own) }, (host, form, path) => {
+    // No name below `invalid` has an address (RFC 6761).
+    if (refusesLoopback(path)) return `${path[0]}.invalid`;
     if (!isAtHome(host) && !isRemote(host, clusterNetworks)) return host;
     if (isIPv6(host)) return "::1";
     // A key that takes a name may take no address. Names below `localhost` are loopback (RFC 6761).

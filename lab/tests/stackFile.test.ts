@@ -8,6 +8,7 @@ import { type JsonObject, mergeJson } from "../../config/json";
 import { root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { features } from "../../features";
+import { completeText } from "../../tests/support/examples";
 import { withHosts } from "../stackFile/endpoints";
 import { onLoopback, refuseRemoteHosts } from "../stackFile/loopback";
 import { forSourceFile } from "../stackFile/messages";
@@ -75,6 +76,14 @@ describe("a stack file on loopback", () => {
     expect(stackFile).not.toMatch(/owners-ciphertext|kubeconfig/);
     expect(settings.sharedStorage?.server).toBe("nas.example.net.localhost");
     expect(settings.sites.home.lanCidr).toBe("127.30.1.0/24");
+  });
+
+  it("has a name without an address where a check refuses loopback", () => {
+    const { stackFile } = onLoopback(completeText("home"), networks);
+    expect(stackFile.match(/https:\/\/(?!127\.30\.).*/g)).toEqual([
+      "https://vault.invalid:8200",
+      "https://login.invalid/realms/main",
+    ]);
   });
 
   it("keeps the address of a node when another node takes its place in the file", () => {
