@@ -37,7 +37,9 @@ function deploymentOf(owner: ApiObject, name: string, template: JsonObject): Api
       name,
       namespace: textAt(metadata, "namespace"),
       labels: modelledLabel,
-      ownerReferences: [{ apiVersion, kind, name: metadata.name, uid: uidOf(owner) }],
+      ownerReferences: [
+        { apiVersion, kind, name: metadata.name, uid: uidOf(owner), controller: true },
+      ],
     },
     spec: { selector: { matchLabels }, template: { metadata: { labels }, spec: pod } },
   };
