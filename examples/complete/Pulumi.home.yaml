@@ -62,6 +62,7 @@ config:
   hybrid:buckets: { hostname: buckets.example.org }
 
   hybrid:apps:
+    - { name: blog, image: "ghcr.io/me/blog:1.4.2", site: home, port: 8080, hostname: blog.example.org, scaleToZero: true } # yours
     - { use: gitlab, hostname: gitlab.example.org }
     - { use: synapse, hostname: matrix.example.org }
     - { use: element, hostname: element.example.org, scaleToZero: true }
