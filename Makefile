@@ -109,6 +109,7 @@ $(call cluster_drills,kubectl,rotate-secrets identity bootstrap-twice lost-state
 $(call cluster_drills,kubectl talosctl,lose-vps lose-both-vps lose-home renew leave first-cluster replace-worker grow grow-home shrink)
 $(call cluster_drills,kubectl talosctl etcdctl,replace-control-plane replace-control-planes replace-lost-vps)
 $(call cluster_drills,kubectl talosctl etcdctl,upgrade upgrade-faults upgrade-extensions upgrade-one-node replace-switches change-rules)
+$(call cluster_drills,kubectl talosctl etcdctl,complete-hybrid complete-home)
 DRILL_map := $(CLUSTER_TOOLS) $(LAB_PACKAGES)
 DRILL_mesh := $(MESH_TOOLS) $(BIN)/etcd $(BIN)/etcdctl
 DRILL_galera :=

@@ -3,6 +3,7 @@ import { firstCluster } from "../firstCluster/drill";
 import { mapDrill } from "../map/drill";
 import { packageDrill } from "../package/drill";
 import { replaceSwitches } from "../replaceNode/drill";
+import { completeDrills } from "../shapes/complete";
 import { shapeDrills, shapes } from "../shapes/drill";
 import { upgrade } from "../upgrade/drill";
 import { upgradeExtensions } from "../upgrade/extensions";
@@ -41,6 +42,7 @@ export const drills: readonly Drill[] = [
   ...losses,
   shapes,
   ...shapeDrills,
+  ...completeDrills,
   mapDrill,
   ...replacements,
   replaceSwitches,

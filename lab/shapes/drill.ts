@@ -94,10 +94,10 @@ async function switchAccess(context: DrillContext, text: string): Promise<void> 
   }
 }
 
-async function runShape(context: DrillContext, example: string): Promise<void> {
+/** Deploys a stack file, and compares each loss with its failure impact. */
+export async function surviveLosses(context: DrillContext, text: string): Promise<Cluster> {
   const { stage } = context;
   const { lab } = stage;
-  const text = withApps(exampleText(example));
   const cluster = await context.step("deployment with the policy pack", () =>
     stage.cluster(lab.adopt(text)),
   );
@@ -116,6 +116,12 @@ async function runShape(context: DrillContext, example: string): Promise<void> {
   for (const loss of losses) {
     await context.step(`without ${loss.title}`, () => takeAway(context, loss, survival[loss.line]));
   }
+  return cluster;
+}
+
+async function runShape(context: DrillContext, example: string): Promise<void> {
+  const text = withApps(exampleText(example));
+  await surviveLosses(context, text);
   if (!text.includes("access: home")) return;
   await context.step("another access", () => switchAccess(context, text));
 }

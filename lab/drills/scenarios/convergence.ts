@@ -13,6 +13,8 @@ const kinds: Readonly<Record<string, string>> = {
   "proxmoxve:download/file:File": "file",
   "proxmoxve:hardware/mapping/pci:Pci": "mapping",
   "proxmoxve:index/acl:Acl": "acl",
+  "proxmoxve:index/haresource:Haresource": "haResource",
+  "proxmoxve:index/harule:Harule": "haRule",
   "proxmoxve:index/roleLegacy:RoleLegacy": "role",
   "proxmoxve:index/userLegacy:UserLegacy": "user",
   "proxmoxve:index/vmLegacy:VmLegacy": "vm",

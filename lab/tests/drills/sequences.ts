@@ -34,4 +34,6 @@ export const sequences = {
   package: ["package"],
   changeRules: ["change-rules"],
   loginRollout: ["login-rollout"],
+  completeHybrid: ["complete-hybrid"],
+  completeHome: ["complete-home"],
 } as const;
