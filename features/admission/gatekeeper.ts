@@ -5,7 +5,13 @@ import { onSite } from "../../config/siteLabel";
 import { gatekeeper } from "./chart";
 import { cel, namedExpressions } from "./policy";
 import { hasClusterRights, hasController, isNotFromProgram } from "./rule";
-import { changesPods, isNotFromKubernetes, podTemplateOf, workloadResources } from "./workloads";
+import {
+  changesPods,
+  isNotFromKubernetes,
+  knativeConditions,
+  podTemplateOf,
+  workloadResources,
+} from "./workloads";
 
 const workloads = workloadResources.flatMap(({ group, resources }) =>
   resources.map((one) => `${group}/${one}`),
@@ -68,7 +74,10 @@ export function planGatekeeper(core: CoreSettings, platform: readonly string[]):
     // With the default, no namespace can be created or changed while Gatekeeper is down.
     validatingWebhookCheckIgnoreFailurePolicy: "Ignore",
     validatingWebhookExemptNamespacesLabels: { "kubernetes.io/metadata.name": platform },
-    validatingWebhookMatchConditions: namedExpressions(webhookConditions),
+    validatingWebhookMatchConditions: namedExpressions({
+      ...webhookConditions,
+      ...knativeConditions(platform),
+    }),
     // The default includes scaling and eviction.
     validatingWebhookSubResources: ["pods/ephemeralcontainers"],
     disableMutation: true,

@@ -2,7 +2,7 @@ import type { PlannedObject } from "../../config/features/plan";
 import { fieldManager } from "../../config/fieldManager";
 import { tenantLabel } from "../../config/tenantLabel";
 import { admissionPolicy, cel, type Resources } from "./policy";
-import { containersOf, isNotFromKubernetes, podTemplateOf } from "./workloads";
+import { containersOf, isNotFromKubernetes, knativeConditions, podTemplateOf } from "./workloads";
 
 /** The annotation `exempt.hybrid.cluster/<rule>` exempts an object, or a namespace. Its value is the reason. */
 export const exemptionPrefix = "exempt.hybrid.cluster/";
@@ -95,7 +95,11 @@ export function policyOf(rule: Rule, platform: readonly string[]): readonly Plan
       ],
     },
     ...(rule.failsOpen && { failsOpen: true }),
-    conditions: { "not-kubernetes": isNotFromKubernetes, "not-program": isNotFromProgram },
+    conditions: {
+      "not-kubernetes": isNotFromKubernetes,
+      "not-program": isNotFromProgram,
+      ...knativeConditions(platform),
+    },
     variables: {
       ...variablesAfter,
       ...variablesBefore,

@@ -1,3 +1,4 @@
+import { servingNamespace } from "../../config/planning/scaleToZero";
 import type { Resources } from "./policy";
 
 /** Pods, and every kind with a pod template. A policy may name a kind that is not installed. */
@@ -37,3 +38,17 @@ export const changesPods = `oldObject == null
  */
 export const isNotFromKubernetes = `!(request.userInfo.username in ['system:kube-controller-manager', 'system:kube-scheduler', 'system:apiserver'])
   && !request.userInfo.?groups.orValue([]).exists(g, g in ['system:serviceaccounts:kube-system', 'system:nodes'])`;
+
+/**
+ * Conditions for a cluster with Knative. In a dry run of its Service, as by Pulumi and Flux, its webhook tries a pod
+ * without the labels and exemptions of that Service.
+ *
+ * @param platform the namespaces of the core and of the enabled features
+ */
+export const knativeConditions = (platform: readonly string[]): Readonly<Record<string, string>> =>
+  platform.includes(servingNamespace)
+    ? {
+        "not-knative-trial": `!(request.?dryRun.orValue(false) && request.kind.kind == 'Pod'
+          && request.userInfo.username == 'system:serviceaccount:${servingNamespace}:controller')`,
+      }
+    : {};

@@ -95,6 +95,20 @@ describe("the plan", () => {
     );
   });
 
+  it("leaves out the pods that Knative tries in a dry run, in each policy and for Gatekeeper", () => {
+    const leavesOut = (sections: object): ReadonlySet<boolean> => {
+      const input = { ...settingsInput(), admission: { gatekeeper: true }, ...sections };
+      const planned = validate(input, features).settings?.features ?? [];
+      const { prerequisites = [], releases = [] } =
+        planned.find(({ key }) => key === "admission")?.plan ?? {};
+      const policies = prerequisites.filter(({ kind }) => kind === "ValidatingAdmissionPolicy");
+      const condition = /dryRun[^"]*serviceaccount:knative-serving:controller/;
+      return new Set([...policies, ...releases].map((one) => condition.test(JSON.stringify(one))));
+    };
+    expect(leavesOut({ serverless: {} })).toEqual(new Set([true]));
+    expect(leavesOut({})).toEqual(new Set([false]));
+  });
+
   it("does not leave out the namespace of a tenant", () => {
     const plan = {
       namespaces: ["agents", "tenant-a"],
