@@ -26,6 +26,15 @@ if [ ! -s "$TARGETS" ]; then
   exit
 fi
 sed "s|.*|$SCHEME://&|" "$TARGETS" >urls
+# Nuclei finds nothing behind a Gateway that denies its pod, and reports no error.
+gets_through() {
+  while read -r url; do
+    status=$(timeout 20 wget -S --no-check-certificate --spider "$url/" 2>&1 </dev/null | grep -m 1 '^ *HTTP/' || true)
+    case $status in *" 403"*) ;; *) return 0 ;; esac
+  done <urls
+  return 1
+}
+gets_through || fail "each host name answers 403"
 # Without them, Nuclei waits for public resolvers.
 sed -n 's/^nameserver *\([0-9.]*\)$/\1/p' /etc/resolv.conf >resolvers
 # It lists the templates that are known for false findings.

@@ -42,11 +42,21 @@ while [ "$1" != -output ]; do shift; done
 printf %s "$FINDINGS" | tee "$2"
 exit "$CODE"
 `;
-  const scan = (LOG: string, FINDINGS = "", CODE = "0") => {
+  /** Prints what BusyBox prints. A URL that matches `DENIED` gets 403, others a redirect to such a URL. */
+  const wget = `#!/bin/sh
+for url; do :; done
+exec >&2
+case $url in $DENIED) ;; *) echo "  HTTP/1.1 302 Found" ;; esac
+echo "  HTTP/1.1 403 Forbidden"
+echo "wget: server returned error: HTTP/1.1 403 Forbidden"
+exit 1
+`;
+  const scan = (LOG: string, FINDINGS = "", CODE = "0", DENIED = "https://shop.test/") => {
     writeFileSync(at("nuclei"), standIn, { mode: 0o755 });
+    writeFileSync(at("wget"), wget, { mode: 0o755 });
     const variables = { SCHEME: "https", PORT: "443", NUCLEI_CONFIG_DIR: at("config") };
     const flags = nucleiFlags(scanSchema.parse({ severity: "high", ignore: ["a", "b"] }));
-    return runScript(scanScript, { ...variables, LOG, FINDINGS, CODE }, flags);
+    return runScript(scanScript, { ...variables, LOG, FINDINGS, CODE, DENIED }, flags);
   };
   const skipped = (host: string): string =>
     `${loaded}\n[INF] Skipped ${host} from target list as found unresponsive 30 times`;
@@ -72,6 +82,11 @@ exit "$CODE"
   ])("fails if %s", async (reason, log, exitCode) => {
     const { code, output } = await scan(log, "", exitCode);
     expect([code, output]).toEqual([1, expect.stringContaining(`scan failed: ${reason}`)]);
+  });
+
+  it("fails if the Gateway denies each target", async () => {
+    const { code, output } = await scan(loaded, "", "0", "*");
+    expect([code, output]).toEqual([1, "scan failed: each host name answers 403\n"]);
   });
 
   it("starts no Nuclei without targets", async () => {
