@@ -11,14 +11,14 @@ import { entryOf, isOn } from "../config/planning/readyMadeSettings";
 import type { Settings } from "../config/schema";
 import { valueAt } from "../config/values";
 import { placementOf } from "../config/planning/placement";
-import { scalesToZero, servingNamespace } from "../config/planning/scaleToZero";
+import { scalesToZero } from "../config/planning/scaleToZero";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
 import { declareApp, openCalledApps } from "./apps/fromTypeScript";
 import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
-import { knativeAddresses, knativeService, kourierPolicySpec } from "./apps/knativeService";
+import { admitCallers, knativeAddresses, knativeService } from "./apps/knativeService";
 import { labelsOf } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
 import { allowedRequests, calledNames } from "../config/appCalls";
@@ -179,11 +179,7 @@ export class App extends pulumi.ComponentResource {
     if (scalesToZero(app)) {
       const service = knativeService(`${name}-server`, app, configuration, afterNeeds);
       knativeAddresses(name, app, settings, { ...child, dependsOn: [service] });
-      if (callers.length === 0) return;
-      const policy = { apiVersion: "cilium.io/v2", kind: "CiliumNetworkPolicy" };
-      const spec = kourierPolicySpec(app.name, callers, limits);
-      const place = { name: `to.${app.name}`, namespace: servingNamespace };
-      operatorObject(`${name}-callers`, { ...policy, ...place, spec }, inNamespace);
+      admitCallers(name, app.name, callers, limits, inNamespace);
       return;
     }
     if (schedule === undefined) {

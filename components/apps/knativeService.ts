@@ -76,6 +76,28 @@ export const kourierPolicySpec = (
   ),
 });
 
+/** Creates that policy for the callers in the stack file. */
+export function admitCallers(
+  name: string,
+  app: string,
+  callers: readonly string[],
+  limits: ReadonlyMap<string, readonly string[]>,
+  opts: Options,
+): void {
+  if (callers.length === 0) return;
+  operatorObject(
+    `${name}-callers`,
+    {
+      apiVersion: "cilium.io/v2",
+      kind: "CiliumNetworkPolicy",
+      name: `to.${app}`,
+      namespace: servingNamespace,
+      spec: kourierPolicySpec(app, callers, limits),
+    },
+    opts,
+  );
+}
+
 /**
  * Creates what leads from the addresses of an application to its Knative Service. Service and route have the
  * names that they have without `scaleToZero`, and change only after `opts.dependsOn`.
