@@ -47,6 +47,21 @@ describe("an application with scaleToZero", () => {
     expect(main?.["env"]).toContainEqual({ name: "HYBRID_PROXY_CIDR", value: "127.0.0.1/32" });
   });
 
+  it("has a route to Kourier, and the grant without which the Gateway answers 500", async () => {
+    const objects = await objectsWith(settingsWith({ apps: [sleeper()] }));
+    const { service: name } = kourier.external;
+    const backends = ofKind(objects, "HTTPRoute", "api")
+      .flatMap((route) => objectsAt(route, "spec", "rules"))
+      .flatMap((rule) => objectsAt(rule, "backendRefs"));
+    expect(backends).toMatchObject([{ name, namespace: servingNamespace }]);
+    expect(ofKind(objects, "ReferenceGrant", servingNamespace).map(({ spec }) => spec)).toEqual([
+      {
+        from: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "api" }],
+        to: [{ group: "", kind: "Service", name }],
+      },
+    ]);
+  });
+
   it("is not reached through the domain of a tenant", async () => {
     const tenants = [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }];
     const objects = await objectsWith(settingsWith({ apps: [sleeper()], tenants }));
