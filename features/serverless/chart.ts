@@ -8,7 +8,8 @@ export const knativeOperator = {
   name: "knative-operator",
   source: "1.23.0, knative.github.io/operator",
   nextVersion: {
-    needs: "The Envoy and the `oldestKubernetes` of that release.",
+    needs:
+      "The Envoy and the `oldestKubernetes` of that release, its modules in tools/knative/go.mod, and `make drill NAME=serverless`.",
     oneMinorAtATime: true,
   },
   release: "knative-operator",

@@ -1,6 +1,7 @@
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { knativeOperator } from "../../features/serverless/chart";
 import { settings } from "../support/settings";
 
 const root = path.resolve(__dirname, "..", "..");
@@ -27,6 +28,14 @@ describe("a version that is pinned in two places is the same", () => {
     expect(required("talos-config", "github.com/siderolabs/talos/pkg/machinery")).toBe(
       required("talosctl", "github.com/siderolabs/talos"),
     );
+  });
+
+  it("for Knative's chart, and the programs of its drill", () => {
+    // The module of the release 1.23.0 has the version 0.50.0.
+    const [, minor] = knativeOperator.version.split(".").map(Number);
+    for (const module of ["operator", "serving", "eventing"]) {
+      expect(required("knative", `knative.dev/${module}`)).toMatch(`0.${Number(minor) + 27}.`);
+    }
   });
 
   it("for the CRDs of the Gateway API", () => {

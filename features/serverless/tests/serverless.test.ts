@@ -62,6 +62,15 @@ describe("an application with scaleToZero", () => {
     ]);
   });
 
+  it("has the feature of Knative that its secret files need", async () => {
+    const apps = [sleeper({ secretFiles: { "/run/secrets/token": { vault: "token" } } })];
+    const objects = await objectsWith(settingsWith({ vault: { csi: true }, apps }));
+    const service = objects.find((one) => one["apiVersion"] === "serving.knative.dev/v1");
+    expect(objectsAt(service, "spec", "template", "spec", "volumes")[0]).toHaveProperty("csi");
+    const flags = objectAt(ofKind(objects, "KnativeServing")[0], "spec", "config", "features");
+    expect(flags["kubernetes.podspec-volumes-csi"]).toBe("enabled");
+  });
+
   it("is not reached through the domain of a tenant", async () => {
     const tenants = [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }];
     const objects = await objectsWith(settingsWith({ apps: [sleeper()], tenants }));
