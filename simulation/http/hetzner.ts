@@ -1,11 +1,12 @@
+import { type Json, valueAt } from "../../config/json";
 import { hetznerLocation } from "../../config/nodeSchema";
 import { hetznerPrices } from "../../config/prices/hetzner";
 import { serverPrice } from "../../config/prices/lookup";
 import { regionOf } from "../../config/prices/regions";
 import { type ServerType, serverTypes } from "../../config/serverTypes";
 import { HetznerCloud } from "../hetzner/cloud";
-import type { Named } from "../hetzner/objects";
-import { deleteServer } from "../hetzner/servers";
+import type { Named, PrimaryIp } from "../hetzner/objects";
+import { deleteServer, protectServer } from "../hetzner/servers";
 import { setting } from "../settings";
 import type { Store } from "../store";
 import { VendorError } from "../vendorError";
@@ -84,14 +85,43 @@ const errorStatuses: Readonly<Record<string, number>> = {
   protected: 423,
 };
 
-function remove(cloud: HetznerCloud, kind: string, id: number): Reply {
-  try {
-    if (kind === "server") {
+const asPrimaryIp = (address: PrimaryIp): Named & { readonly auto_delete: boolean } => ({
+  ...address,
+  auto_delete: address.autoDelete,
+});
+
+/** Answers a request for one object. @throws VendorError */
+function objectReply(cloud: HetznerCloud, { method, url, body }: Request, id: number): Reply {
+  const sent = (): Json => JSON.parse(body) as Json;
+  switch (`${method} ${url.pathname.replace(`/${id}`, "/<id>")}`) {
+    case "GET /v1/servers/<id>":
+      return { status: 200, body: { server: cloud.get("server", id) } };
+    case "DELETE /v1/servers/<id>":
       deleteServer(cloud, id);
       return { status: 200, body: { action: { command: "delete_server", status: "running" } } };
+    case "POST /v1/servers/<id>/actions/change_protection":
+      protectServer(cloud, id, {
+        delete: valueAt(sent(), "delete") === true,
+        rebuild: valueAt(sent(), "rebuild") === true,
+      });
+      return { status: 201, body: { action: { command: "change_protection", status: "success" } } };
+    case "PUT /v1/primary_ips/<id>": {
+      const autoDelete = valueAt(sent(), "auto_delete");
+      const changes = typeof autoDelete === "boolean" ? { autoDelete } : {};
+      const address = cloud.change("primary_ip", id, changes);
+      return { status: 200, body: { primary_ip: asPrimaryIp(address) } };
     }
-    cloud.delete("ssh_key", id);
-    return { status: 204, body: "" };
+    case "DELETE /v1/ssh_keys/<id>":
+      cloud.delete("ssh_key", id);
+      return { status: 204, body: "" };
+    default:
+      return failure(404, "not_found");
+  }
+}
+
+function withErrors(reply: () => Reply): Reply {
+  try {
+    return reply();
   } catch (error) {
     if (!(error instanceof VendorError)) throw error;
     const { code = "server_error" } = error;
@@ -100,17 +130,14 @@ function remove(cloud: HetznerCloud, kind: string, id: number): Reply {
 }
 
 /** Answers the requests of the commands. Like Hetzner, it checks the token first. */
-export function hetznerReply(
-  store: Store,
-  tokens: HetznerTokens,
-  { method, url, authorization }: Request,
-): Reply {
+export function hetznerReply(store: Store, tokens: HetznerTokens, request: Request): Reply {
+  const { method, url, authorization } = request;
   const rights = tokens[authorization.replace(/^Bearer /, "")];
   if (rights === undefined) return failure(401, "unauthorized");
   if (method !== "GET" && rights === "read") return failure(403, "token_readonly");
   const cloud = new HetznerCloud(store);
-  const [, kind, id] = /^\/v1\/(server|ssh_key)s\/(\d+)$/.exec(url.pathname) ?? [];
-  if (method === "DELETE" && kind !== undefined) return remove(cloud, kind, Number(id));
+  const [, id] = /^\/v1\/\w+\/(\d+)/.exec(url.pathname) ?? [];
+  if (id !== undefined) return withErrors(() => objectReply(cloud, request, Number(id)));
   switch (`${method} ${url.pathname}`) {
     case "GET /v1/servers":
       return list(url, cloud.all("server"));
@@ -121,7 +148,7 @@ export function hetznerReply(
     case "GET /v1/placement_groups":
       return list(url, cloud.all("placement_group"));
     case "GET /v1/primary_ips":
-      return list(url, cloud.all("primary_ip"));
+      return list(url, cloud.all("primary_ip").map(asPrimaryIp));
     case "GET /v1/ssh_keys":
       return list(url, cloud.all("ssh_key"));
     case "GET /v1/volumes": {

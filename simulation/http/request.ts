@@ -3,6 +3,7 @@ export interface Request {
   readonly url: URL;
   /** The header, or an empty text. */
   readonly authorization: string;
+  readonly body: string;
 }
 
 export interface Reply {

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
 import { ecdsa } from "../../config/certificates/signer";
 import * as x509 from "../../config/certificates/x509";
 import type { Store } from "../store";
@@ -43,18 +44,28 @@ async function listen(server: Server): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands read them. */
+/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands use them. */
 export async function serveVendors(store: Store, accounts: VendorAccounts): Promise<ServedVendors> {
   const requests: Request[] = [];
   const listener =
     (replyTo: (request: Request) => Reply): RequestListener =>
-    ({ method = "", url = "/", headers: { authorization = "" } }, response) => {
-      const request = { method, url: new URL(url, "http://127.0.0.1"), authorization };
-      requests.push(request);
-      const { status, phrase, body } = replyTo(request);
-      response
-        .writeHead(status, phrase)
-        .end(typeof body === "string" ? body : JSON.stringify(body));
+    (incoming, response) => {
+      const { method = "", url = "/", headers } = incoming;
+      const { authorization = "" } = headers;
+      const answer = (sent: string): void => {
+        const request = {
+          method,
+          url: new URL(url, "http://127.0.0.1"),
+          authorization,
+          body: sent,
+        };
+        requests.push(request);
+        const { status, phrase, body } = replyTo(request);
+        response
+          .writeHead(status, phrase)
+          .end(typeof body === "string" ? body : JSON.stringify(body));
+      };
+      void text(incoming).then(answer, () => response.destroy());
     };
   const { publicAddress } = accounts;
   const hetzner = createServer(
