@@ -2,6 +2,7 @@ import { imageKind } from "../../components/schematic";
 import { type Json, objectsAt, textAt, valueAt } from "../../config/json";
 import { imageSuffix } from "../../config/planning/proxmoxHosts";
 import { resourceType } from "../../config/resourceTypes";
+import type { VpsNodeSettings } from "../../config/schema";
 import { createContext } from "../doctor/createContext";
 import { jsonBody, sendRequest } from "../doctor/http";
 import { waitFor } from "../maintenance/health";
@@ -62,13 +63,42 @@ export function pulumiOptions(
   ];
 }
 
-/** Removes the protection of a server at Hetzner. The provider does not do that before a deletion. */
-export async function unprotectServer(stack: Stack, node: DeployedNode): Promise<void> {
+interface HetznerApi {
+  readonly endpoint: string;
+  readonly authorization: string;
+}
+
+/** An address that Hetzner has created with a server is deleted with it, unless its auto delete is off. */
+async function keepAddress(
+  stack: Stack,
+  { endpoint, authorization }: HetznerApi,
+  { name, primaryIpv4 }: VpsNodeSettings,
+): Promise<void> {
+  if (primaryIpv4 === undefined) return;
+  const { id, address } = primaryIpv4;
+  stack.log(`  switching off the auto delete of ${address} …`);
+  const url = `${endpoint}/primary_ips/${id}`;
+  const body = JSON.stringify({ auto_delete: false });
+  const reply = jsonBody(
+    url,
+    await sendRequest(url, { method: "PUT", authorization, body }),
+  ) as Json;
+  if (valueAt(reply, "primary_ip", "auto_delete") === false) return;
+  const reason = textAt(reply, "error", "message") || "unexpected response";
+  throw new Error(
+    `Hetzner does not keep the address ${address} of ${name}: ${reason}. Fix: hybrid doctor --stack ${stack.name} --only hetzner --only addresses`,
+  );
+}
+
+/** The provider does not remove the protection before a deletion. */
+async function unprotectServer(
+  stack: Stack,
+  { endpoint, authorization }: HetznerApi,
+  node: DeployedNode,
+): Promise<void> {
   const id = machineOf(stack, node)?.id;
-  if (node.site !== "vps" || id === undefined) return;
-  const { secrets, endpoints } = createContext(".", stack.name, stack.settings);
-  const authorization = `Bearer ${(await secrets())["hcloudToken"] ?? ""}`;
-  const server = `${endpoints.hetzner}/servers/${id}`;
+  if (id === undefined) return;
+  const server = `${endpoint}/servers/${id}`;
   const body = JSON.stringify({ delete: false, rebuild: false });
   const action = `${server}/actions/change_protection`;
   const response = await sendRequest(action, { method: "POST", authorization, body });
@@ -81,4 +111,15 @@ export async function unprotectServer(stack: Stack, node: DeployedNode): Promise
     const found = jsonBody(server, await sendRequest(server, { authorization })) as Json;
     return valueAt(found, "server", "protection", "delete") === false ? [] : ["still protected"];
   });
+}
+
+/** Lets Hetzner delete a server, but not its address. */
+export async function releaseServer(stack: Stack, node: DeployedNode): Promise<void> {
+  const entry = stack.settings.nodes.find(({ name }) => name === node.name);
+  if (entry?.site !== "vps") return;
+  const { secrets, endpoints } = createContext(".", stack.name, stack.settings);
+  const authorization = `Bearer ${(await secrets())["hcloudToken"] ?? ""}`;
+  const api = { endpoint: endpoints.hetzner, authorization };
+  await keepAddress(stack, api, entry);
+  await unprotectServer(stack, api, node);
 }

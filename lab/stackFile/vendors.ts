@@ -16,7 +16,8 @@ function setUpHetzner(cloud: HetznerCloud, { nodes, sites: { vps } }: Settings):
       location: node.location ?? vps.location,
       ip: address,
       assigneeId: null,
-      autoDelete: false,
+      // As for an address that Hetzner has created with a server.
+      autoDelete: true,
       protection: { delete: false },
     });
   }

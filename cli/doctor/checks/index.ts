@@ -2,6 +2,7 @@ import { featureFile } from "../../../config/features/featureFile";
 import { hasSite } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import type { Check } from "../check";
+import { addresses } from "./addresses";
 import { appBackups } from "./appBackups";
 import { backups } from "./backups";
 import { certificates } from "./certificates";
@@ -24,6 +25,7 @@ export const checks: readonly Check[] = [
   secretsSet,
   placeholders,
   hetznerTokens,
+  addresses,
   proxmoxToken,
   proxmoxHosts,
   clock,

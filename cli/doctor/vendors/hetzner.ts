@@ -80,7 +80,7 @@ const metaSchema = z.object({
 async function list<T>(
   access: HetznerAccess,
   token: string,
-  key: "server_types" | "volumes",
+  key: "primary_ips" | "server_types" | "volumes",
   entry: z.ZodType<T>,
 ): Promise<readonly T[]> {
   const schema = z.preprocess(
@@ -115,6 +115,15 @@ export const hetznerVolumes = (
   access: HetznerAccess,
   token: string,
 ): Promise<readonly HetznerVolume[]> => list(access, token, "volumes", volumeSchema);
+
+const primaryIpSchema = z.object({ id: z.number(), ip: z.string(), auto_delete: z.boolean() });
+
+/** All primary IPs of the Hetzner project. @throws UnavailableError */
+export const primaryIps = (
+  access: HetznerAccess,
+  token: string,
+): Promise<readonly z.infer<typeof primaryIpSchema>[]> =>
+  list(access, token, "primary_ips", primaryIpSchema);
 
 const serverTypeSchema = z.object({
   name: z.string(),

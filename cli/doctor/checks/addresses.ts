@@ -1,0 +1,32 @@
+import { type Check, ok, problem } from "../check";
+import { requireSecret } from "../secrets";
+import { primaryIps } from "../vendors/hetzner";
+
+/** Checks that each `primaryIpv4` exists, and outlives its server. The program does not manage these addresses. */
+export const addresses: Check = {
+  name: "addresses",
+  site: "vps",
+  run: async (context) => {
+    const given = context.settings.nodes.flatMap((node, index) =>
+      node.site === "vps" && node.primaryIpv4 !== undefined
+        ? [{ ...node.primaryIpv4, name: node.name, path: `hybrid:nodes[${index}].primaryIpv4` }]
+        : [],
+    );
+    if (given.length === 0) return [];
+    const existing = await primaryIps(context, await requireSecret(context, "hcloudToken"));
+    return given.map(({ id, address, name, path }) => {
+      const found = existing.find((one) => one.id === id);
+      if (found?.ip !== address) {
+        const seen = `the project has no primary IP ${id} with the address ${address}`;
+        return problem(name, seen, `set ${path} to an entry of: hcloud primary-ip list`);
+      }
+      return found.auto_delete
+        ? problem(
+            name,
+            `Hetzner would delete ${address} with its server`,
+            `hcloud primary-ip update ${id} --auto-delete=false`,
+          )
+        : ok(name, `${address} outlives its server`);
+    });
+  },
+};

@@ -1,0 +1,64 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { createContext } from "../../cli/doctor/createContext";
+import type { DeployedNode, Stack } from "../../cli/maintenance/stack";
+import { releaseServer } from "../../cli/replaceNode/machine";
+import { setUpVendors } from "../stackFile/vendors";
+import { HetznerCloud } from "../../simulation/hetzner/cloud";
+import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
+import { Store } from "../../simulation/store";
+import { settings } from "../../tests/support/settings";
+import { checkContext, outcomes, runCheck, secrets } from "../../tests/cli/doctor/checkContext";
+
+jest.mock("../../cli/doctor/createContext");
+
+const stackSettings = settings({});
+const [first, second] = [1_000_001, 1_000_002];
+const node = { name: "talos-vps-cp-0" } as DeployedNode;
+const stack = { name: "test", settings: stackSettings, resources: [], log: jest.fn() };
+
+let directory: string;
+let cloud: HetznerCloud;
+let vendors: ServedVendors;
+const context = () => checkContext({ origin: new URL(vendors.hetzner).origin });
+const findings = () => runCheck(context(), "addresses");
+const release = () => releaseServer(stack as unknown as Stack, node);
+
+beforeEach(async () => {
+  directory = mkdtempSync(path.join(tmpdir(), "hybrid-addresses-"));
+  cloud = new HetznerCloud(new Store(directory));
+  setUpVendors(cloud.store, stackSettings);
+  const hetznerTokens = { [secrets.hcloudToken]: "read and write" } as const;
+  vendors = await serveVendors(cloud.store, { hetznerTokens, proxmoxTokens: [] });
+  jest.mocked(createContext).mockImplementation(context);
+});
+
+afterEach(() => {
+  vendors.close();
+  rmSync(directory, { recursive: true });
+});
+
+describe("an existing primary IP", () => {
+  it("is reported by the doctor while it has auto delete", async () => {
+    expect((await findings()).map(({ fix }) => fix)).toEqual(
+      [first, second].map((id) => `hcloud primary-ip update ${id} --auto-delete=false`),
+    );
+  });
+
+  it("loses its auto delete before the replacement of its server", async () => {
+    await release();
+    expect(outcomes(await findings())).toEqual(["ok talos-vps-cp-0", "problem talos-vps-cp-1"]);
+  });
+
+  it("stops the replacement if it does not exist", async () => {
+    cloud.remove("primary_ip", first);
+    await expect(release()).rejects.toThrow("does not keep the address 5.78.43.147");
+    expect((await findings())[0]?.seen).toContain(`no primary IP ${first}`);
+  });
+
+  it("is reported by the doctor if its ID belongs to another address", async () => {
+    cloud.change("primary_ip", first, { ip: "198.51.100.9", autoDelete: false });
+    expect((await findings())[0]?.fix).toContain("hybrid:nodes[0].primaryIpv4");
+  });
+});
