@@ -4,7 +4,6 @@ import { switchedOffNotes } from "./features/deployedFeatures";
 import { deployedStackOf } from "./planning/deployedSettings";
 import {
   type DeployedStack,
-  fixedSettingProblems,
   type FixedSettings,
   fixedSettingsAfterReplacement,
   fixedSettingsOf,
@@ -13,7 +12,7 @@ import {
 } from "./planning/fixedSettings";
 import { namespaceHandovers } from "./planning/namespaceHandovers";
 import { protectedRemovals, removals } from "./planning/removals";
-import { shapeProblems, shapeWarnings } from "./planning/shapeChanges";
+import { changeProblems, shapeWarnings } from "./planning/shapeChanges";
 import type { Problem } from "./problem";
 import { replacedNode } from "./replaceRun";
 import type { Settings } from "./schema";
@@ -49,8 +48,7 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
   }
   const removed = removals(settings, stack);
   refuse([
-    ...fixedSettingProblems(settings, stack),
-    ...shapeProblems(settings, stack),
+    ...changeProblems(settings, stack),
     ...namespaceHandovers(settings, await deployedResources()),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
   ]);

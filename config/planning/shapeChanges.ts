@@ -5,7 +5,7 @@ import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings, Site } from "../schema";
 import { type DeployedNode, patchValue } from "./deployedNodes";
-import { type DeployedStack, fixedResources } from "./fixedSettings";
+import { type DeployedStack, fixedResources, fixedSettingProblems } from "./fixedSettings";
 import { nodeChanges } from "./nodeChanges";
 import { type RefusedChange, refusedChange } from "./refusedChange";
 import { hasSite, majorityOf, type Topology, type TopologyNode, topologyOf } from "./topology";
@@ -162,6 +162,13 @@ export function shapeProblems(settings: Settings, deployed: DeployedStack): read
   const change = unsupportedChange(settings, deployed);
   if (change !== undefined) return [change];
   return [newApiEndpoint, lostQuorum, movedFeatures].flatMap((find) => find(settings, deployed));
+}
+
+/** Changes of fixed settings and of the topology. If both name a key, the topology is the cause. */
+export function changeProblems(settings: Settings, deployed: DeployedStack): readonly Problem[] {
+  const ofShape = shapeProblems(settings, deployed);
+  const isOwn = ({ path }: Problem): boolean => !ofShape.some((one) => one.path === path);
+  return [...fixedSettingProblems(settings, deployed).filter(isOwn), ...ofShape];
 }
 
 /** Changes of the topology that affect clients, or new volumes. */

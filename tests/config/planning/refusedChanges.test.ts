@@ -14,7 +14,6 @@ import { deployedStackOf } from "../../../config/planning/deployedSettings";
 import {
   type DeployedStack,
   fixedResources,
-  fixedSettingProblems,
   fixedSettingsOf,
   fixedSettingsAfterReplacement,
   fixedSettingWarnings,
@@ -23,6 +22,7 @@ import {
 import { protectedRemovals, removals } from "../../../config/planning/removals";
 import {
   listedDeployedNodes,
+  changeProblems,
   shapeProblems,
   shapeWarnings,
 } from "../../../config/planning/shapeChanges";
@@ -134,8 +134,7 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
   const protectedUrns = new Set(resources.filter(({ protect }) => protect).map(({ urn }) => urn));
 
   const problemsOf = (settings: Settings, stack: DeployedStack = deployed): readonly Problem[] => [
-    ...fixedSettingProblems(settings, stack),
-    ...shapeProblems(settings, stack),
+    ...changeProblems(settings, stack),
     ...protectedRemovals(removals(settings, stack), protectedUrns),
   ];
   const refused = (edits: Edits, stack?: DeployedStack): readonly string[] =>
@@ -444,12 +443,17 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
       nodes,
       listedNodes: nodes.map(({ name }) => name),
       urns: [...deployed.urns, "urn:pulumi:prod::hybrid::hybrid:feature:gitops::gitops"],
+      fixedSettings: { ...deployed.fixedSettings, "gitops.site": "vps" },
     };
-    const changes = (followsBulkSite: boolean, state = stack) => {
-      const features = [{ key: "gitops", title: "", own: {}, plan: { followsBulkSite } }];
-      return shapeProblems({ ...running, features }, state).flatMap(({ fix }) => changesOf(fix));
+    const changes = (followsBulkSite: boolean, state = stack, value = "vps") => {
+      const fixedSettings = [{ path: "site", value, reason: "", steps: "" }];
+      const plan = { followsBulkSite, fixedSettings };
+      const features = [{ key: "gitops", title: "", own: {}, plan }];
+      return changeProblems({ ...running, features }, state).flatMap(({ fix }) => changesOf(fix));
     };
     expect(changes(true)).toMatchObject([{ path: "gitops.site", value: "vps" }]);
+    // A site that is also a fixed setting is reported once.
+    expect(changes(true, stack, "home")).toEqual(changes(true));
     expect(changes(false)).toEqual([]);
     // The worker is not new, but lost.
     expect(changes(true, { ...stack, listedNodes: deployed.listedNodes })).toEqual([]);
