@@ -9,7 +9,7 @@ export const hetznerVolumesAreCapped = resourceRule(
     name: "hetzner-volumes-are-capped",
     description: "The program has at most three Hetzner volumes.",
     severity: "high",
-    remediationSteps: "use the storage class proxmox or local-path, or remove another volume.",
+    remediationSteps: "remove a volume, or move it to a node at home.",
     thresholds: {
       maximumVolumes: {
         type: "integer",
