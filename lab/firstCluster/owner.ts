@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Document, parseDocument } from "yaml";
 import { shellWord } from "../../cli/shared/shell";
@@ -48,6 +48,9 @@ export class Owner {
       const entry = path.join(folder("project/node_modules/hybrid"), name);
       writeFileSync(entry, `module.exports = require(${source});\n`);
     }
+    // The language host looks for the SDK in the project.
+    const sdk = path.join("node_modules", "@pulumi");
+    symlinkSync(path.join(stage.options.root, sdk), path.join(this.project, sdk));
     writeFileSync(path.join(this.project, "package.json"), "{}\n");
     const uploader = [process.execPath, ...program("lab/firstCluster/uploader.ts"), directory];
     const script = `#!/bin/sh\nexec ${uploader.map(shellWord).join(" ")} "$@"\n`;

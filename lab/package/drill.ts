@@ -66,9 +66,10 @@ async function pack(context: DrillContext, owner: Owner, clone: string): Promise
   const name = readdirSync(path.dirname(clone)).find((one) => one.endsWith(".tgz"));
   const tarball = path.join(path.dirname(clone), name ?? "");
   const files = (await owner.outputOf(clone, "tar", "-tzf", tarball)).split("\n");
-  const ofTests = files.filter((file) =>
-    /\/(tests|drills?)(\/|\.js)|_test\.go|\.test\./.test(file),
-  );
+  // The tests of an example are for the owner.
+  const ofTests = files
+    .filter((file) => !file.startsWith("package/examples/"))
+    .filter((file) => /\/(tests|drills?)(\/|\.js)|_test\.go|\.test\./.test(file));
   context.check("tests and drills in it", ofTests, []);
   const publint = path.join(root, "node_modules", ".bin", "publint");
   const { code, output } = await owner.run(clone, publint, "run", tarball, "--strict");
