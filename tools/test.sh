@@ -43,6 +43,8 @@ lab)
 clusters)
   tools/packages.sh clusters
   projects=(clusters)
+  # Each drill has a whole cluster. With more of them than cores, their requests time out.
+  set -- "$@" --maxWorkers="$(node -p 'Math.min(4, os.availableParallelism())')"
   ;;
 *)
   echo "test.sh: expected program, lab or clusters, got '$group'" >&2
