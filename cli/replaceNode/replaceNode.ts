@@ -5,6 +5,7 @@ import { confirm } from "../maintenance/confirm";
 import { otherChanges } from "../maintenance/otherChanges";
 import { deploy, type ProgramOptions, tryPulumi, unlockStack } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
+import { backUpState } from "../maintenance/stateBackup";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
 import { identityOf, pulumiOptions } from "./machine";
@@ -100,7 +101,11 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
   }
   const isOld = recorded === undefined || recorded === identity;
   const plan = isOld ? await confirmedPlan(stack, node, request) : undefined;
-  if (recorded === undefined) await createRecord(stack, node.name, identity);
+  if (recorded === undefined) {
+    await backUpState(stack);
+    stack.signal.throwIfAborted();
+    await createRecord(stack, node.name, identity);
+  }
   try {
     if (plan !== undefined) await retire(stack, plan);
     // The stack file may have changed since the first run, so a continued run has its own preview.
@@ -119,6 +124,7 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
     );
   }
   await deleteRecord(stack, node.name);
+  await backUpState(stack);
   stack.log(`${node.name} is replaced and ready.`);
   if (node.site === "vps" && node.orderedOn !== undefined) {
     stack.log(

@@ -5,6 +5,7 @@ import { confirm } from "../maintenance/confirm";
 import { saveEtcdSnapshot } from "../maintenance/etcdSnapshot";
 import { unlockStack } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
+import { backUpState } from "../maintenance/stateBackup";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { describeTarget, earlierRunRefusals, schematicRefusals } from "./earlierRun";
 import { execute } from "./execute";
@@ -107,6 +108,7 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     );
   }
   if (isNew) refuse(await pullImages(stack, steps));
+  if (isNew) await backUpState(stack);
   const snapshot = earlier?.snapshot ?? (await saveEtcdSnapshot(stack));
 
   await journal.claim({ ...earlier, target, settingsHash, snapshot });
@@ -124,5 +126,6 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     );
   }
   await journal.remove();
+  await backUpState(stack);
   showResult(stack, target, goal);
 }

@@ -8,6 +8,7 @@ import { guard } from "../../tests/support/planGuard";
 import type { Cluster } from "../drills/cluster";
 import type { Drill, DrillContext } from "../drills/drill";
 import { converge, vendorObjects } from "../drills/scenarios/convergence";
+import { withStateBackups } from "../drills/stateBackups";
 import { Terminal } from "../drills/terminal";
 import { uidOf } from "../kubernetes/apiObject";
 import { checkEnd, runUpgrade } from "../upgrade/command";
@@ -25,7 +26,8 @@ function withTalos(text: string, version: string): string {
 async function upgrade(context: DrillContext, cluster: Cluster, text: string): Promise<void> {
   const { stage } = context;
   stage.lab.configure(stage.lab.adopt(withTalos(text, defaultVersions.talos)));
-  checkEnd(context, await runUpgrade(stage), defaultVersions.talos, true);
+  const end = await withStateBackups(context, stage.lab.directory, () => runUpgrade(stage));
+  checkEnd(context, end, defaultVersions.talos, true);
   const nodes = await cluster.client().list("v1", "Node");
   const images = nodes.map((node) => textAt(node, "status", "nodeInfo", "osImage"));
   context.check("Talos of the nodes", [...new Set(images)], [`Talos (${defaultVersions.talos})`]);

@@ -10,6 +10,7 @@ import { runReplaceNode } from "../../replaceNode/command";
 import type { Variables } from "../../runbooks/runCommands";
 import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
+import { withStateBackups } from "../stateBackups";
 import { Terminal } from "../terminal";
 
 export interface Replacement {
@@ -121,9 +122,9 @@ export async function replace(
   await prepare?.(context, terminal, cluster);
   const failure = await (switches === undefined
     ? replaceNode(context, terminal)
-    : runReplaceNode(context.stage, node, switches).then(({ code, output }) =>
-        code === 0 ? "" : output,
-      ));
+    : withStateBackups(context, lab.directory, () =>
+        runReplaceNode(context.stage, node, switches),
+      ).then(({ code, output }) => (code === 0 ? "" : output)));
   if (failure !== "") throw new Error(failure);
   await context.stage.cluster();
   await verify?.(context, cluster);

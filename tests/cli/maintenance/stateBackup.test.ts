@@ -1,0 +1,54 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
+import { backUpState } from "../../../cli/maintenance/stateBackup";
+
+jest.mock("../../../cli/backup/pulumiCli", () => ({
+  pulumiCli: {
+    version: () => Promise.resolve("3.259.0"),
+    backendUrl: () => Promise.resolve("https://api.pulumi.com"),
+    stacks: () => Promise.resolve([{ name: "mine" }]),
+    exportState: () =>
+      Promise.resolve(JSON.stringify({ version: 3, deployment: { resources: [{ urn: "a" }] } })),
+  },
+}));
+
+let directory: string;
+
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), "hybrid-maintenance-"));
+  writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
+  jest.spyOn(process, "cwd").mockReturnValue(directory);
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(directory, { recursive: true });
+});
+
+async function printed(settings?: object): Promise<string> {
+  if (settings) writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify(settings));
+  const lines: string[] = [];
+  const { signal } = new AbortController();
+  await backUpState({ name: "mine", command: "", signal, log: (line) => void lines.push(line) });
+  return lines.join("\n");
+}
+
+describe("the state backup of an upgrade or a replacement", () => {
+  it("writes one archive to the remote", async () => {
+    const remote = path.join(directory, "remote");
+    const recipients = [await identityToRecipient(await generateX25519Identity())];
+    expect(await printed({ remote, recipients })).not.toContain("warning");
+    const files = readdirSync(remote, { recursive: true, encoding: "utf8" });
+    expect(files.filter((file) => file.endsWith(".age"))).toHaveLength(1);
+  });
+
+  it("warns with the cause, and continues", async () => {
+    expect(await printed({ remote: directory })).toMatch(/warning: .*recipients: .*--stack mine/s);
+  });
+
+  it("prints nothing in a directory without settings", async () => {
+    expect(await printed()).toBe("");
+  });
+});
