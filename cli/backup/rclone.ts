@@ -16,9 +16,15 @@ export function rcloneEnvironment(): NodeJS.ProcessEnv {
 }
 
 /** Runs rclone with the user's configuration, whatever its exit code. */
-export const rclone = (args: readonly string[], input?: Buffer): Promise<RunResult> =>
-  run("rclone", [...flags, ...args], { input, env: rcloneEnvironment() }).catch(
-    (error: unknown) => {
-      throw error instanceof MissingProgramError ? new BackupError(error.message) : error;
-    },
-  );
+export const rclone = (
+  args: readonly string[],
+  input?: Buffer,
+  signal?: AbortSignal,
+): Promise<RunResult> =>
+  run("rclone", [...flags, ...args], {
+    input,
+    env: rcloneEnvironment(),
+    ...(signal && { signal }),
+  }).catch((error: unknown) => {
+    throw error instanceof MissingProgramError ? new BackupError(error.message) : error;
+  });

@@ -15,7 +15,11 @@ const ageFiles = "*/*/*.age*";
 
 /** A storage location of rclone: `gdrive:backups`, `s3:bucket/backups`, `/srv/backups`. */
 export class Remote {
-  public constructor(public readonly root: string) {}
+  /** @param signal ends its requests */
+  public constructor(
+    public readonly root: string,
+    private readonly signal?: AbortSignal,
+  ) {}
 
   /** The backups of all stacks, oldest first. */
   public async list(): Promise<readonly StoredBackup[]> {
@@ -63,7 +67,8 @@ export class Remote {
     input?: Buffer,
     expectedCodes: readonly number[] = [],
   ): Promise<RunResult> {
-    const captured = await rclone(args, input);
+    this.signal?.throwIfAborted();
+    const captured = await rclone(args, input, this.signal);
     if ([0, ...expectedCodes].includes(captured.code)) return captured;
     throw new BackupError(
       `the remote '${this.root}' rejected 'rclone ${args[0] ?? ""}':\n${captured.stderr.trim()}\n` +

@@ -76,7 +76,7 @@ const withoutEmptyKeys = (value: unknown): unknown =>
 /** The folder of a project for its backups, until the owner sets a remote. */
 export const localRemote = (directory: string): string => path.join(directory, "backups");
 
-/** Whether a directory has the file, or the identity that gives its defaults. */
+/** Whether a directory has `backup.yaml`, or the identity that gives its defaults. */
 export const hasSettings = (directory: string): boolean =>
   [path.join(directory, settingsFile), identityFile(directory)].some((file) => existsSync(file));
 

@@ -3,23 +3,30 @@ import { backUp } from "../backup/backUp";
 import { pulumiCli } from "../backup/pulumiCli";
 import { Remote } from "../backup/remote";
 import { hasSettings, loadSettings } from "../backup/settings";
+import { ensureTools } from "../tools/ensureTools";
 import type { StackRequest } from "./stack";
 
-/** Backs up the state. A failure is only a warning, because it must not prevent a repair. */
-export async function backUpState({ name, log }: StackRequest): Promise<void> {
+/** Backs up the state. A failure is only a warning: the remote may be at the site that needs the repair. */
+export async function backUpState(
+  { name, log, signal }: StackRequest,
+  timeoutSeconds = 120,
+): Promise<void> {
   const directory = process.cwd();
-  // The lab has none.
-  if (!hasSettings(directory)) return;
+  if (name === "lab" && !hasSettings(directory)) return;
   log("backing up the state …");
+  const indented = (line: string): void => {
+    log(`  ${line}`);
+  };
+  let timeout: AbortSignal | undefined;
   try {
     const settings = await loadSettings(directory, {}, "backup");
-    const remote = new Remote(settings.remote);
-    const indented = (line: string): void => {
-      log(`  ${line}`);
-    };
+    await ensureTools(["rclone"], signal);
+    timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
+    const remote = new Remote(settings.remote, AbortSignal.any([signal, timeout]));
     await backUp({ pulumi: pulumiCli, remote, settings, directory, log: indented }, name);
   } catch (error) {
-    log(`warning: the state is not backed up. ${messageOf(error)}`);
-    log(`After the fix: hybrid state backup --stack ${name}`);
+    const cause = timeout?.aborted ? `it took more than ${timeoutSeconds} s` : messageOf(error);
+    log(`warning: the state is not backed up: ${signal.aborted ? "interrupted" : cause}`);
+    log(`To try again: hybrid state backup --stack ${name}`);
   }
 }

@@ -17,7 +17,7 @@ export const replaceNodeCommand = defineCommand({
     verbose: verboseOption,
   },
   needs: () => ({
-    tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "rclone"],
+    tools: ["pulumi", "gateway-api", "talosctl", "kubectl"],
     passphrase: "required",
   }),
   onLab: ({ stack, args: [node = ""], options }) => [

@@ -8,6 +8,7 @@ import type { DeployedNode, Stack } from "../maintenance/stack";
 import { backUpState } from "../maintenance/stateBackup";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
+import { addressRefusals } from "./hetzner";
 import { identityOf, pulumiOptions } from "./machine";
 import {
   addressAfter,
@@ -62,13 +63,14 @@ async function checkedPlan(stack: Stack, node: DeployedNode, consent: Consent): 
   const found = [
     ...(await versionRefusals(stack, targetOf(stack))),
     ...schematicRefusals(stack, node),
+    ...(await addressRefusals(stack, node)),
     ...refusals(plan, consent, stack.command),
   ];
   if (found.length === 0) return plan;
   throw refused(node, found);
 }
 
-/** Checks, previews and asks, and changes nothing. @throws Error unless the plan is safe and confirmed */
+/** Checks, previews, asks and backs up the state. It does not change the cluster. @throws Error unless the plan is safe and confirmed */
 async function confirmedPlan(
   stack: Stack,
   node: DeployedNode,
@@ -80,7 +82,9 @@ async function confirmedPlan(
   if (!request.isConfirmed && !(await confirm(`Replace ${node.name}?`, stack.signal))) {
     throw new Error(`Not confirmed. Without a question: ${stack.command} --yes`);
   }
-  // The question may have been open for a long time.
+  await backUpState(stack);
+  stack.signal.throwIfAborted();
+  // The question and the backup may have taken a long time.
   const plan = await checkedPlan(stack, node, request);
   if (describePlan(plan) === text) return plan;
   throw new Error(`The cluster has changed since this plan. Fix: ${stack.command}`);
@@ -101,11 +105,7 @@ export async function replaceNode(stack: Stack, request: ReplaceRequest): Promis
   }
   const isOld = recorded === undefined || recorded === identity;
   const plan = isOld ? await confirmedPlan(stack, node, request) : undefined;
-  if (recorded === undefined) {
-    await backUpState(stack);
-    stack.signal.throwIfAborted();
-    await createRecord(stack, node.name, identity);
-  }
+  if (recorded === undefined) await createRecord(stack, node.name, identity);
   try {
     if (plan !== undefined) await retire(stack, plan);
     // The stack file may have changed since the first run, so a continued run has its own preview.

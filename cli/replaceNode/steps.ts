@@ -7,8 +7,8 @@ import { nodeProblems, passGate, podProblems, waitFor } from "../maintenance/hea
 import { nodeNameOf } from "../maintenance/objects";
 import { kubectl, talosctl } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
+import { prepareServerDeletion } from "./hetzner";
 import { heartbeatOf, runsTalos } from "./liveness";
-import { releaseServer } from "./machine";
 import { type Plan, volumesOn } from "./plan";
 import { ignoreMissing } from "./record";
 import { describeVolume, isReplica } from "./volumes";
@@ -117,7 +117,7 @@ export async function retire(stack: Stack, plan: Plan): Promise<void> {
   if (isControlPlane) await saveEtcdSnapshot(stack);
   await removePods(stack, plan);
   // Before the steps that cannot be undone: it fails with a read-only token.
-  await releaseServer(stack, plan.node);
+  await prepareServerDeletion(stack, plan.node);
   await deleteVolumes(stack, plan);
   const isReset = isControlPlane && (await leaveEtcd(stack, plan));
   if (plan.responds && !isReset) await leaveDiscovery(stack, plan.node);

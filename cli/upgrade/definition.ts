@@ -14,7 +14,7 @@ export const upgradeCommand = defineCommand({
     verbose: verboseOption,
   },
   needs: () => ({
-    tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "rclone"],
+    tools: ["pulumi", "gateway-api", "talosctl", "kubectl"],
     passphrase: "required",
   }),
   onLab: ({ stack, options }) => [

@@ -109,6 +109,7 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
   }
   if (isNew) refuse(await pullImages(stack, steps));
   if (isNew) await backUpState(stack);
+  signal.throwIfAborted();
   const snapshot = earlier?.snapshot ?? (await saveEtcdSnapshot(stack));
 
   await journal.claim({ ...earlier, target, settingsHash, snapshot });

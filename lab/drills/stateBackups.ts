@@ -1,7 +1,8 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import type { DrillContext } from "./drill";
+import { runSync } from "../../config/processes";
+import { CannotRunError, type DrillContext } from "./drill";
 
 /** Gives the commands in a directory a remote while `work` runs, and checks for a backup before and after the change. */
 export async function withStateBackups<T>(
@@ -9,6 +10,9 @@ export async function withStateBackups<T>(
   directory: string,
   work: () => Promise<T>,
 ): Promise<T> {
+  if (runSync("sh", ["-c", "command -v rclone"]).code !== 0) {
+    throw new CannotRunError("rclone: not installed. Fix: apt-get install rclone");
+  }
   const [file, remote] = [path.join(directory, "backup.yaml"), path.join(directory, "backups")];
   const recipients = [await identityToRecipient(await generateX25519Identity())];
   mkdirSync(remote);

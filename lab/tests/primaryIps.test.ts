@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createContext } from "../../cli/doctor/createContext";
 import type { DeployedNode, Stack } from "../../cli/maintenance/stack";
-import { releaseServer } from "../../cli/replaceNode/machine";
+import { addressRefusals, prepareServerDeletion } from "../../cli/replaceNode/hetzner";
 import { setUpVendors } from "../stackFile/vendors";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
+import { unassignPrimaryIp } from "../../simulation/hetzner/primaryIps";
 import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
 import { Store } from "../../simulation/store";
 import { settings } from "../../tests/support/settings";
@@ -15,15 +16,19 @@ jest.mock("../../cli/doctor/createContext");
 
 const stackSettings = settings({});
 const [first, second] = [1_000_001, 1_000_002];
-const node = { name: "talos-vps-cp-0" } as DeployedNode;
-const stack = { name: "test", settings: stackSettings, resources: [], log: jest.fn() };
+const node = stackSettings.nodes[0] as DeployedNode;
+const stack = {
+  name: "test",
+  settings: stackSettings,
+  resources: [],
+  log: jest.fn(),
+} as unknown as Stack;
 
 let directory: string;
 let cloud: HetznerCloud;
 let vendors: ServedVendors;
 const context = () => checkContext({ origin: new URL(vendors.hetzner).origin });
 const findings = () => runCheck(context(), "addresses");
-const release = () => releaseServer(stack as unknown as Stack, node);
 
 beforeEach(async () => {
   directory = mkdtempSync(path.join(tmpdir(), "hybrid-addresses-"));
@@ -46,14 +51,18 @@ describe("an existing primary IP", () => {
     );
   });
 
-  it("loses its auto delete before the replacement of its server", async () => {
-    await release();
+  it("outlives the server that a replacement deletes", async () => {
+    cloud.change("primary_ip", first, { assigneeId: 7 });
+    expect(await addressRefusals(stack, node)).toEqual([]);
+    await prepareServerDeletion(stack, node);
+    unassignPrimaryIp(cloud, 7);
     expect(outcomes(await findings())).toEqual(["ok talos-vps-cp-0", "problem talos-vps-cp-1"]);
   });
 
   it("stops the replacement if it does not exist", async () => {
     cloud.remove("primary_ip", first);
-    await expect(release()).rejects.toThrow("does not keep the address 5.78.43.147");
+    expect(await addressRefusals(stack, node)).toEqual([expect.stringContaining("no longer has")]);
+    await expect(prepareServerDeletion(stack, node)).rejects.toThrow("cannot be switched off");
     expect((await findings())[0]?.seen).toContain(`no primary IP ${first}`);
   });
 

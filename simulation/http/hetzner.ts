@@ -105,6 +105,8 @@ function objectReply(cloud: HetznerCloud, { method, url, body }: Request, id: nu
         rebuild: valueAt(sent(), "rebuild") === true,
       });
       return { status: 201, body: { action: { command: "change_protection", status: "success" } } };
+    case "GET /v1/primary_ips/<id>":
+      return { status: 200, body: { primary_ip: asPrimaryIp(cloud.get("primary_ip", id)) } };
     case "PUT /v1/primary_ips/<id>": {
       const autoDelete = valueAt(sent(), "auto_delete");
       const changes = typeof autoDelete === "boolean" ? { autoDelete } : {};

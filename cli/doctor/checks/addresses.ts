@@ -18,7 +18,8 @@ export const addresses: Check = {
       const found = existing.find((one) => one.id === id);
       if (found?.ip !== address) {
         const seen = `the project has no primary IP ${id} with the address ${address}`;
-        return problem(name, seen, `set ${path} to an entry of: hcloud primary-ip list`);
+        const fix = `correct ${path} from 'hcloud primary-ip list'. If the address of a deployed node was deleted: docs/runbooks/replace-nodes.md#the-node-is-lost`;
+        return problem(name, seen, fix);
       }
       return found.auto_delete
         ? problem(

@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -14,6 +17,8 @@ jest.mock("../../../cli/backup/pulumiCli", () => ({
   },
 }));
 
+jest.mock("../../../cli/tools/ensureTools");
+
 let directory: string;
 
 beforeEach(() => {
@@ -27,11 +32,14 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-async function printed(settings?: object): Promise<string> {
+async function printed(settings?: object, name = "mine", timeoutSeconds?: number): Promise<string> {
   if (settings) writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify(settings));
   const lines: string[] = [];
   const { signal } = new AbortController();
-  await backUpState({ name: "mine", command: "", signal, log: (line) => void lines.push(line) });
+  await backUpState(
+    { name, command: "", signal, log: (line) => void lines.push(line) },
+    timeoutSeconds,
+  );
   return lines.join("\n");
 }
 
@@ -48,7 +56,18 @@ describe("the state backup of an upgrade or a replacement", () => {
     expect(await printed({ remote: directory })).toMatch(/warning: .*recipients: .*--stack mine/s);
   });
 
-  it("prints nothing in a directory without settings", async () => {
-    expect(await printed()).toBe("");
+  it("gives up a remote that does not answer", async () => {
+    const server = createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const remote = `:webdav,url='http://127.0.0.1:${(server.address() as AddressInfo).port}':`;
+    const recipients = [await identityToRecipient(await generateX25519Identity())];
+    const text = await printed({ remote, recipients }, "mine", 1);
+    server.close().closeAllConnections();
+    expect(text).toContain("not backed up: it took more than 1 s");
+  });
+
+  it("warns of missing settings, except in the lab", async () => {
+    expect(await printed()).toContain("warning");
+    expect(await printed(undefined, "lab")).toBe("");
   });
 });

@@ -5,7 +5,7 @@ import type { Plan } from "../../../cli/replaceNode/plan";
 import { retire } from "../../../cli/replaceNode/steps";
 
 jest.mock("../../../cli/maintenance/programs");
-jest.mock("../../../cli/replaceNode/machine", () => ({ releaseServer: jest.fn() }));
+jest.mock("../../../cli/replaceNode/hetzner", () => ({ prepareServerDeletion: jest.fn() }));
 
 const node = { name: "a", role: "worker", address: "127.0.0.2" } as DeployedNode;
 

@@ -1,0 +1,87 @@
+import { type Json, textAt, valueAt } from "../../config/json";
+import type { VpsNodeSettings } from "../../config/schema";
+import { createContext } from "../doctor/createContext";
+import { jsonBody, sendRequest } from "../doctor/http";
+import { waitFor } from "../maintenance/health";
+import type { DeployedNode, Stack } from "../maintenance/stack";
+import { machineOf } from "./machine";
+
+interface HetznerApi {
+  readonly endpoint: string;
+  readonly authorization: string;
+}
+
+/** An address that Hetzner has created with a server is deleted with it, unless its auto delete is off. */
+async function keepAddress(
+  stack: Stack,
+  { endpoint, authorization }: HetznerApi,
+  { name, primaryIpv4 }: VpsNodeSettings,
+): Promise<void> {
+  if (primaryIpv4 === undefined) return;
+  const { id, address } = primaryIpv4;
+  stack.log(`  switching off the auto delete of ${address} …`);
+  const url = `${endpoint}/primary_ips/${id}`;
+  const body = JSON.stringify({ auto_delete: false });
+  const reply = jsonBody(
+    url,
+    await sendRequest(url, { method: "PUT", authorization, body }),
+  ) as Json;
+  if (valueAt(reply, "primary_ip", "auto_delete") === false) return;
+  const reason = textAt(reply, "error", "message") || "unexpected response";
+  throw new Error(
+    `${name}: the auto delete of ${address} cannot be switched off: ${reason}. Fix: hybrid doctor --stack ${stack.name} --only hetzner`,
+  );
+}
+
+/** The provider does not remove the protection before a deletion. */
+async function unprotectServer(
+  stack: Stack,
+  { endpoint, authorization }: HetznerApi,
+  node: DeployedNode,
+): Promise<void> {
+  const id = machineOf(stack, node)?.id;
+  if (id === undefined) return;
+  const server = `${endpoint}/servers/${id}`;
+  const body = JSON.stringify({ delete: false, rebuild: false });
+  const action = `${server}/actions/change_protection`;
+  const response = await sendRequest(action, { method: "POST", authorization, body });
+  if (response.status === 404) return;
+  if (response.status >= 400) {
+    const reason = textAt(jsonBody(action, response) as Json, "error", "message");
+    throw new Error(`Hetzner does not remove the protection of ${node.name}: ${reason}`);
+  }
+  await waitFor(stack, "Hetzner", async () => {
+    const found = jsonBody(server, await sendRequest(server, { authorization })) as Json;
+    return valueAt(found, "server", "protection", "delete") === false ? [] : ["still protected"];
+  });
+}
+
+async function hetznerApi({ name, settings }: Stack): Promise<HetznerApi> {
+  const { secrets, endpoints } = createContext(".", name, settings);
+  const authorization = `Bearer ${(await secrets())["hcloudToken"] ?? ""}`;
+  return { endpoint: endpoints.hetzner, authorization };
+}
+
+/** The new server needs the address of the old one. */
+export async function addressRefusals(
+  stack: Stack,
+  node: DeployedNode,
+): Promise<readonly string[]> {
+  if (node.site !== "vps" || node.primaryIpv4 === undefined) return [];
+  const { id, address } = node.primaryIpv4;
+  const { endpoint, authorization } = await hetznerApi(stack);
+  const { status } = await sendRequest(`${endpoint}/primary_ips/${id}`, { authorization });
+  if (status !== 404) return [];
+  return [
+    `primaryIpv4: Hetzner no longer has the primary IP ${id} (${address}). ` +
+      "Fix: remove the node, and add one with another name (docs/runbooks/replace-nodes.md#the-node-is-lost)",
+  ];
+}
+
+/** Lets Hetzner delete a server, but not its address. */
+export async function prepareServerDeletion(stack: Stack, node: DeployedNode): Promise<void> {
+  if (node.site !== "vps") return;
+  const api = await hetznerApi(stack);
+  await keepAddress(stack, api, node);
+  await unprotectServer(stack, api, node);
+}
