@@ -9,7 +9,7 @@ export const hetznerVolumesAreCapped = resourceRule(
     name: "hetzner-volumes-are-capped",
     description: "The program has at most three Hetzner volumes.",
     severity: "high",
-    remediationSteps: "remove a volume, or move it to a node at home.",
+    remediationSteps: "remove a volume, or use another storage class, such as local-path.",
     thresholds: {
       maximumVolumes: {
         type: "integer",

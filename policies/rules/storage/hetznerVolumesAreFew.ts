@@ -10,7 +10,7 @@ export const hetznerVolumesAreFew = resourceRule(
     description: "The program has fewer Hetzner volumes than allowed.",
     enforcementLevel: "advisory",
     severity: "medium",
-    remediationSteps: "plan which volume can be removed, or can move to a node at home.",
+    remediationSteps: "plan which volume can be removed, or can use another storage class.",
     thresholds: {
       warnAboveVolumes: {
         type: "integer",
