@@ -44,7 +44,8 @@ clusters)
   tools/packages.sh clusters
   projects=(clusters)
   # Each drill has a whole cluster. With more of them than cores, their requests time out.
-  set -- "$@" --maxWorkers="$(node -p 'Math.min(4, os.availableParallelism())')"
+  [[ " $*" == *" -w"* || $* == *--maxWorkers* ]] ||
+    set -- "$@" --maxWorkers="$(node -p 'Math.min(4, os.availableParallelism())')"
   ;;
 *)
   echo "test.sh: expected program, lab or clusters, got '$group'" >&2
