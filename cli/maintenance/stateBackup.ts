@@ -3,7 +3,7 @@ import { backUp } from "../backup/backUp";
 import { pulumiCli } from "../backup/pulumiCli";
 import { Remote } from "../backup/remote";
 import { hasSettings, loadSettings } from "../backup/settings";
-import { ensureTools } from "../tools/ensureTools";
+import { installTools } from "../tools/ensureTools";
 import type { StackRequest } from "./stack";
 
 /** Backs up the state. A failure is only a warning: the remote may be at the site that needs the repair. */
@@ -20,7 +20,7 @@ export async function backUpState(
   let timeout: AbortSignal | undefined;
   try {
     const settings = await loadSettings(directory, {}, "backup");
-    await ensureTools(["rclone"], signal);
+    await installTools(["rclone"], signal);
     timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
     const remote = new Remote(settings.remote, AbortSignal.any([signal, timeout]));
     await backUp({ pulumi: pulumiCli, remote, settings, directory, log: indented }, name);

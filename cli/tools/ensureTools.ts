@@ -9,6 +9,16 @@ export type { ToolName };
 /** What a run of the program needs. */
 export const engineTools: readonly ToolName[] = ["pulumi", "gateway-api"];
 
+/** Installs missing tools into `.tools/bin`. A running command uses this one, because it leaves `PATH` as it is. */
+export async function installTools(
+  names: readonly ToolName[],
+  interruption: AbortSignal,
+  progress: Progress = new Progress({ screen: process.stderr }),
+): Promise<void> {
+  const options = { directory: path.join(projectDirectory(), ".tools"), env: process.env };
+  for (const name of names) await install(toolOf(name), { ...options, interruption, progress });
+}
+
 /**
  * Installs the tools that are missing, and puts them on the PATH of this process, with the project's Node.js.
  * Prints nothing if none is missing.
@@ -18,13 +28,12 @@ export const engineTools: readonly ToolName[] = ["pulumi", "gateway-api"];
 export async function ensureTools(
   names: readonly ToolName[],
   interruption: AbortSignal,
-  progress: Progress = new Progress({ screen: process.stderr }),
+  progress?: Progress,
 ): Promise<void> {
+  await installTools(names, interruption, progress);
   const { env } = process;
-  const directory = path.join(projectDirectory(), ".tools");
-  for (const name of names) await install(toolOf(name), { directory, env, interruption, progress });
   const first = [
-    path.join(directory, "bin"),
+    path.join(projectDirectory(), ".tools", "bin"),
     path.join(projectDirectory(), "node_modules", ".bin"),
   ];
   const others = env["PATH"]?.split(path.delimiter).filter((one) => !first.includes(one)) ?? [];
