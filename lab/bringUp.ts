@@ -7,6 +7,7 @@ import type { Progress } from "../cli/shared/progress";
 import { engineFailure } from "../cli/shared/runEngine";
 import { ensureTools } from "../cli/tools/ensureTools";
 import { Connection } from "../components/kubernetes/connection";
+import { offerCount } from "../policies/engine/stackFileLine";
 import { WatchedClient } from "./kubernetes/watchedClient";
 import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
 import { labTools } from "./labTools";
@@ -80,9 +81,13 @@ async function deploy(
     );
     const { logFile } = lab;
     if (deployment.code !== 0) {
+      const merged =
+        offerCount(deployment.output) > 1
+          ? "\n'hybrid preview' prints the settings that allow it as one section, ready to paste."
+          : "";
       throw new LabError(
         `${forSourceFile(engineFailure("up", deployment, { logFile, progress }), record)}. ` +
-          `Fix: correct the cause and run '${makeLab(file)}' again, or 'hybrid lab down' to start from the beginning`,
+          `Fix: correct the cause and run '${makeLab(file)}' again, or 'hybrid lab down' to start from the beginning${merged}`,
       );
     }
     const view = await progress.phase("waiting for the pods", async () => {
