@@ -7,7 +7,7 @@ const check = volumesAbove("or fewer");
 export const hetznerVolumesAreFew = resourceRule(
   {
     name: "hetzner-volumes-are-few",
-    description: "The program has fewer Hetzner volumes than allowed.",
+    description: "The program has at most two Hetzner volumes, one below the limit.",
     enforcementLevel: "advisory",
     severity: "medium",
     remediationSteps: "plan which volume can be removed, or can use another storage class.",
