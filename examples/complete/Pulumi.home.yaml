@@ -35,7 +35,7 @@ config:
   # Outside the cluster. Yours: all values
   hybrid:certificates:
     email: ops@example.org
-    acme: { directory: "https://ca.example.org/acme/acme/directory" } # add caFile for a private root
+    acme: { directory: "https://ca.example.org/acme/acme/directory" } # for a private root, see docs/examples.md
   hybrid:vault:
     csi: true
     external: { url: "https://bao.example.org:8200" }
@@ -53,11 +53,12 @@ config:
   hybrid:serverless: { eventing: true }
   hybrid:scan: {}
 
-  # Other people
+  # A namespace for each group of the GitLab below
   hybrid:tenants:
-    - { name: projects, memoryGiB: 4, hostnames: [projects.example.org], gitlab: projects }
-    - { name: alice, memoryGiB: 4, hostnames: [alice.example.org], gitlab: peers/alice }
-    - { name: bob, memoryGiB: 4, hostnames: [bob.example.org], gitlab: peers/bob }
+    - { name: infra, memoryGiB: 1, gitlab: "https://gitlab.example.org/infra" }
+    - { name: projects, memoryGiB: 4, hostnames: [projects.example.org], gitlab: "https://gitlab.example.org/projects" }
+    - { name: alice, memoryGiB: 4, hostnames: [alice.example.org], gitlab: "https://gitlab.example.org/peers/alice" }
+    - { name: bob, memoryGiB: 4, hostnames: [bob.example.org], gitlab: "https://gitlab.example.org/peers/bob" }
   hybrid:selfService: { loginClient: true }
   hybrid:buckets: { hostname: buckets.example.org }
 
