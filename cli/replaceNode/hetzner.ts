@@ -71,7 +71,13 @@ export async function addressRefusals(
   const { id, address } = node.primaryIpv4;
   const { endpoint, authorization } = await hetznerApi(stack);
   const { status } = await sendRequest(`${endpoint}/primary_ips/${id}`, { authorization });
-  if (status !== 404) return [];
+  if (status === 200) return [];
+  if (status !== 404) {
+    return [
+      `primaryIpv4: Hetzner does not return the primary IP ${id} (${address}), got HTTP status ${status}. ` +
+        `Fix: hybrid doctor --stack ${stack.name} --only hetzner`,
+    ];
+  }
   return [
     `primaryIpv4: Hetzner no longer has the primary IP ${id} (${address}). ` +
       "Fix: remove the node, and add one with another name (docs/runbooks/replace-nodes.md#the-node-is-lost)",

@@ -66,6 +66,12 @@ describe("an existing primary IP", () => {
     expect((await findings())[0]?.seen).toContain(`no primary IP ${first}`);
   });
 
+  it("stops the replacement if Hetzner rejects the token", async () => {
+    vendors.close();
+    vendors = await serveVendors(cloud.store, { hetznerTokens: {}, proxmoxTokens: [] });
+    expect(await addressRefusals(stack, node)).toEqual([expect.stringContaining("status 401")]);
+  });
+
   it("is reported by the doctor if its ID belongs to another address", async () => {
     cloud.change("primary_ip", first, { ip: "198.51.100.9", autoDelete: false });
     expect((await findings())[0]?.fix).toContain("hybrid:nodes[0].primaryIpv4");
