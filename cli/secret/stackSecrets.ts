@@ -44,10 +44,14 @@ export class StackSecrets {
     if (code === 0) return;
     const isCreated =
       this.file.yaml.nodeAt(["encryptionsalt"]) ?? this.file.yaml.nodeAt(["secretsprovider"]);
+    const isLoggedOut = stderr.includes("PULUMI_ACCESS_TOKEN");
+    const creation = isLoggedOut
+      ? "skip this step in a trial: the preview and the lab need no secrets. For a real cluster, run 'hybrid init'"
+      : `pulumi stack init ${this.#stack}`;
     const remedy = isCreated
       ? "log in to its backend with 'pulumi login'. If the state is lost: docs/runbooks/lost-state.md"
-      : `pulumi stack init ${this.#stack}`;
-    const fix = stderr.includes("no stack named") ? `. Fix: ${remedy}` : "";
+      : creation;
+    const fix = isLoggedOut || stderr.includes("no stack named") ? `. Fix: ${remedy}` : "";
     throw new Error(`${key}: was not set: ${stderr.trim().replace(/^error: /, "")}${fix}`);
   }
 }

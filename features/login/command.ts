@@ -37,7 +37,7 @@ const command: FeatureCommand<LoginSettings> = async ({ own, args, interruption 
     const ofScript = /^(username|hybrid:login): .*/m.exec(stderr)?.[0];
     throw new Error(
       ofScript ??
-        `login: Authentik is not reachable with ${env.KUBECONFIG}: ${stderr.trim()}. Fix: run 'hybrid up', and 'hybrid credentials'`,
+        `login: Authentik is not reachable with ${env.KUBECONFIG}: ${stderr.trim()}. Fix: run 'hybrid up', and 'hybrid credentials'. The lab runs no containers, so it has no links`,
     );
   }
   console.error(`This link sets the password of ${username}, once and within 24 hours:`);

@@ -23,10 +23,15 @@ const pulumi = (...args: readonly string[]): string =>
   spawnSync("pulumi", args, { cwd: project, env: withPassphrase, encoding: "utf8" }).stdout;
 
 /** Runs in a folder below the project. */
-const hybrid = (line: string, input = "", node: readonly string[] = []): SpawnSyncReturns<string> =>
+const hybrid = (
+  line: string,
+  input = "",
+  node: readonly string[] = [],
+  variables: NodeJS.ProcessEnv = {},
+): SpawnSyncReturns<string> =>
   spawnSync(process.execPath, [...node, ...program("cli/main.ts"), ...line.split(" ")], {
     cwd: at("keys"),
-    env,
+    env: { ...env, ...variables },
     input,
     encoding: "utf8",
   });
@@ -104,6 +109,20 @@ describe("hybrid secret", () => {
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);
     expect(stderr).not.toContain("hunter2");
     expect(readFileSync(stackFile, "utf8")).toBe(before);
+  });
+
+  it.each([
+    ["mine", "Fix: log in to its backend"],
+    ["other", "Fix: skip this step in a trial"],
+  ])("names the fix for the stack %s without a login", (stack, fix) => {
+    const variables = { PULUMI_BACKEND_URL: "https://127.0.0.1:1" };
+    const { status, stderr } = hybrid(
+      `secret set hcloudToken --stack ${stack}`,
+      "x",
+      [],
+      variables,
+    );
+    expect([status, stderr]).toEqual([1, expect.stringContaining(fix)]);
   });
 
   it("refuses a stack file in which Pulumi would change a value", () => {
