@@ -9,7 +9,7 @@ export const hetznerVolumesAreCapped = resourceRule(
     name: "hetzner-volumes-are-capped",
     description: "The program has at most three Hetzner volumes.",
     severity: "high",
-    remediationSteps: "remove a volume, or use another storage class, such as local-path.",
+    remediationSteps: "raise the limit, or remove a volume that you do not need.",
     thresholds: {
       maximumVolumes: {
         type: "integer",

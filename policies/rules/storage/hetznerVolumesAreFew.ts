@@ -10,7 +10,7 @@ export const hetznerVolumesAreFew = resourceRule(
     description: "The program has at most two Hetzner volumes, one below the limit.",
     enforcementLevel: "advisory",
     severity: "medium",
-    remediationSteps: "plan which volume can be removed, or can use another storage class.",
+    remediationSteps: "check that you need each volume, because each has a monthly cost.",
     thresholds: {
       warnAboveVolumes: {
         type: "integer",
