@@ -8,7 +8,7 @@ import { labProcesses } from "../supervisor/labProcesses";
 import { takeDown } from "../takeDown";
 import type { Bench } from "./bench";
 
-/** Different from the networks of `make lab`, which may run at the same time. */
+/** Different from the networks of `hybrid lab`, which may run at the same time. */
 const networks = { publicPrefix: "127.58.0", homePrefix: "127.58.1" };
 
 /** The controller manager discovers new CRDs every 30 seconds, and then starts to watch them. */
@@ -22,7 +22,7 @@ const processorSeconds = (directory: string): number =>
     .flatMap(({ pid }) => statOf(pid).slice(11, 13))
     .reduce((sum, ticks) => sum + Number(ticks), 0) / ticksPerSecond;
 
-/** The duration of `make lab` and `make lab-down`, and the load of an idle lab. */
+/** The duration of `hybrid lab` and `hybrid lab down`, and the load of an idle lab. */
 export const labTimes: Bench = {
   name: "lab",
   title: "The lab",
@@ -44,8 +44,8 @@ export const labTimes: Bench = {
       rows.push(`| ${step} | ${seconds.toFixed(1)} s |`);
     };
     try {
-      await time("`make lab`, the first time", bringUp);
-      await time("`make lab` without a change", bringUp);
+      await time("`hybrid lab`, the first time", bringUp);
+      await time("`hybrid lab` without a change", bringUp);
       say(`idle for ${settlingSeconds + idleSeconds} s …`);
       await sleep(settlingSeconds * 1_000, undefined, { signal: interruption });
       const before = processorSeconds(directory);
@@ -55,7 +55,7 @@ export const labTimes: Bench = {
         `| idle for ${idleSeconds} s, from ${settlingSeconds} s later | ${percent.toFixed(1)} % of a core |`,
       );
     } finally {
-      await time("`make lab-down`", takeDown);
+      await time("`hybrid lab down`", takeDown);
     }
     return ["| step | measured |", "| --- | ---: |", ...rows].join("\n");
   },
