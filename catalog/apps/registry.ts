@@ -6,7 +6,8 @@ export const registry: ReadyMade = {
   purpose: "container images, and a cache for the nodes",
   repositories: ["docker.io/library/registry"],
   firstLogin: {
-    note: "The user is admin. Its password is the stack output registryPassword: docs/apps.md#registry.",
+    note: "The user is admin. Its password is the stack output registryPassword: docs/registry.md#your-images.",
   },
+  tested: "only as a daemon: pushed and pulled",
   settings: () => settings,
 };

@@ -97,6 +97,6 @@ async function run(context: DrillContext): Promise<void> {
 
 export const release: Drill = {
   name: "release",
-  description: "a cluster of the newest release is updated to this program without a replacement",
+  description: "a cluster of the previous release is updated to this program without a replacement",
   run,
 };

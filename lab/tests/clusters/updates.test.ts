@@ -2,6 +2,6 @@ import { describeDrills } from "../drills/describeDrills";
 import { sequences } from "../drills/sequences";
 
 describeDrills("a cluster that takes broken and killed updates", sequences.updates);
-describeDrills("a cluster of the newest release", sequences.release);
+describeDrills("a cluster of the previous release", sequences.release);
 describeDrills("a cluster whose machines change", sequences.changeRules);
 describeDrills("a cluster that gets the login", sequences.loginRollout);
