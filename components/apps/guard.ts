@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AppSettings } from "../../config/appSchema";
 import { checks } from "../../config/checks";
-import { completeAppsOf, duplicates } from "../../config/checks/appEntries";
+import { appsOf, completeAppsOf, duplicates } from "../../config/checks/appEntries";
 import { appStorageBudget } from "../../config/checks/appStorageBudget";
 import type { PartialSettings } from "../../config/checks/check";
 import { ConfigError } from "../../config/configError";
@@ -125,7 +125,13 @@ export function guardApps(settings: Settings, ownCode?: unknown): void {
 
 /** Adds the problems that only the state shows to the output for a rejected stack file. */
 export async function reportVolumeProblems(settings: PartialSettings): Promise<void> {
-  const entries = completeAppsOf(settings).filter(({ app }) => Object.keys(app.volumes).length > 0);
+  // The defaults of a ready-made application depend on the features, which a rejected file does not plan.
+  const readyMade = appsOf(settings).flatMap(({ path, app }) =>
+    app.use === undefined ? [] : [path],
+  );
+  const entries = completeAppsOf(settings).filter(
+    ({ path, app }) => !readyMade.includes(path) && Object.keys(app.volumes).length > 0,
+  );
   if (entries.length === 0) return;
   const problems = volumeProblems(await deployedApps(), entries);
   if (problems.length > 0)
