@@ -29,7 +29,10 @@ describe.each(recordedReleases)("a preview of a cluster that %s deployed", (rele
     expect(ownSteps(steps)).toEqual([]);
     expect(code).not.toBe(0);
   });
+});
 
+// The tenants of later states refuse the older version first.
+describe.each(["576cf37", "f4e3235"])("a downgrade of a cluster that %s deployed", (release) => {
   it("rejects an older minor version of Kubernetes, and registers no resource", async () => {
     const { code, stdout, steps } = await previewRecorded(release, (stackFile) =>
       stackFile.replace(/kubernetesVersion: .*/, "kubernetesVersion: v1.33.5"),
@@ -38,4 +41,12 @@ describe.each(recordedReleases)("a preview of a cluster that %s deployed", (rele
     expect(ownSteps(steps)).toEqual([]);
     expect(code).not.toBe(0);
   });
+});
+
+it("reports only the volume that shrinks beside another problem of the stack file", async () => {
+  const { stdout } = await previewRecorded("85856aa6", (stackFile) =>
+    stackFile.replace("cores: 4", "cores: many").replace("/var/lib/api: 10", "/var/lib/api: 5"),
+  );
+  expect(stdout).toContain("hybrid:nodes[2].cores");
+  expect(stdout.match(/(?<=the volume of ')[\w-]+/g)).toEqual(["api"]);
 });

@@ -1,3 +1,6 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { root } from "../support/engine";
 import {
   type RecordedPreview,
   type Step,
@@ -37,17 +40,23 @@ const unprotected = ({ steps, protectedUrns }: RecordedPreview): readonly string
     .filter((step) => protectedUrns.has(step.old?.urn ?? "") && step.new?.protect === false)
     .map(({ urn }) => urn);
 
-/** The current program, and the `index.ts` of the release as its owner may have kept it. */
-const programs = {
-  "the current program": (release: string) => previewRecorded(release),
-  "the index.ts of that release": (release: string) =>
-    previewRecordedWith(release, { "index.ts": recordedText(release, "index.ts.txt") }),
-};
+const currentIndex = readFileSync(path.join(root, "index.ts"), "utf8");
 
 const cases = [
-  ...recordedReleases.flatMap((release) =>
-    Object.entries(programs).map(([program, run]) => ({ release, program, run })),
-  ),
+  ...recordedReleases.map((release) => ({
+    release,
+    program: "the current program",
+    run: previewRecorded,
+  })),
+  // An owner may have kept the `index.ts` of the release.
+  ...recordedReleases
+    .filter((release) => recordedText(release, "index.ts.txt") !== currentIndex)
+    .map((release) => ({
+      release,
+      program: "the index.ts of that release",
+      run: () =>
+        previewRecordedWith(release, { "index.ts": recordedText(release, "index.ts.txt") }),
+    })),
   {
     release: "f4e3235",
     program: "the index.ts of 6d5375c9",

@@ -79,7 +79,7 @@ const printed = (outputs: Properties): Properties =>
   Object.fromEntries(
     Object.entries(outputs).map(([name, value]) => [
       name,
-      isHiddenSecret(value) ? hiddenSecret : value,
+      isHiddenSecret(value) ? hiddenSecret : isProperties(value) ? printed(value) : value,
     ]),
   );
 

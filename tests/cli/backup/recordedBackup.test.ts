@@ -6,7 +6,7 @@ import { readObjectPath } from "../../../cli/backup/objectName";
 import type { PulumiCli } from "../../../cli/backup/pulumiCli";
 import type { BackupStore } from "../../../cli/backup/remote";
 import { restore } from "../../../cli/backup/restore";
-import { recordedFile, recordedReleases } from "../../support/recordedState";
+import { recordedFile, releasesWith } from "../../support/recordedState";
 
 const notExpected = (): Promise<never> => Promise.reject(new Error("not expected"));
 
@@ -47,7 +47,7 @@ function resourcesOf(state: string): readonly unknown[] {
   return deployment.resources;
 }
 
-describe.each(recordedReleases)("a state backup of version %s", (release) => {
+describe.each(releasesWith("backups"))("a state backup of version %s", (release) => {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-recorded-backup-"));
   const stackFile = path.join(directory, "Pulumi.prod.yaml");
 

@@ -30,6 +30,7 @@ import { changesOf, parsePath, type Problem } from "../../../config/problem";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
 import { recordedFile, recordedReleases } from "../../support/recordedState";
 
 type Edits = Readonly<Record<string, unknown>>;
@@ -122,7 +123,13 @@ it("has an example for every refusal but those of applications, which have their
 
 describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
   const recorded = (name: string): string => readFileSync(recordedFile(release, name), "utf8");
-  const running = parseSettings(recorded("Pulumi.prod.yaml"));
+  const running = parseSettings(
+    recorded("Pulumi.prod.yaml"),
+    "prod",
+    undefined,
+    undefined,
+    features,
+  );
   const { resources } = (
     JSON.parse(recorded("state.json")) as {
       deployment: { resources: readonly (JsonObject & { urn: string; protect?: boolean })[] };
@@ -397,8 +404,9 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     const failed = stackOf(
       resources.map((one) => {
         if (one["type"] === "pulumi:pulumi:Stack") return { ...one, outputs: oldOutputs };
-        if (!one.urn.endsWith(`${resourceType.talosNode}::${added}`)) return one;
-        return { ...one, outputs: { ...objectAt(one, "outputs"), isInStackFile: true } };
+        if (one["type"] !== resourceType.talosNode) return one;
+        const isInStackFile = one.urn.endsWith(`::${added}`);
+        return { ...one, outputs: { ...objectAt(one, "outputs"), isInStackFile } };
       }),
     );
 
