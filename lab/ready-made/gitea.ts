@@ -141,11 +141,8 @@ export const gitea: PodDrill = {
 
       await replacePod(context, "gitea");
       await becomesReady(context, "gitea");
-      await context.eventually(
-        "the login in a new pod",
-        200,
-        () => logIn(context, provider, admin),
-        30,
+      await context.eventually("the login in a new pod", 200, () =>
+        logIn(context, provider, admin),
       );
       const accounts = objectsAt({ all: (await users(headers)).json() }, "all");
       context.check(

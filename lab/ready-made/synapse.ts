@@ -113,7 +113,7 @@ export const synapse: PodDrill = {
 
       await replacePod(context, "synapse");
       await becomesReady(context, "synapse");
-      await context.eventually("a new pod has the session and the message", "hello", newest, 30);
+      await context.eventually("a new pod has the session and the message", "hello", newest);
       context.check("and the signing key", await keys(), before);
     } finally {
       provider.stop();

@@ -85,7 +85,7 @@ export const syncthing: PodDrill = {
     await context.eventually("a changed password", 204, () => opens("changed by the owner"));
     await replacePod(context, "syncthing");
     await becomesReady(context, "syncthing");
-    await context.eventually("the same in a new pod", 204, () => opens("changed by the owner"), 30);
+    await context.eventually("the same in a new pod", 204, () => opens("changed by the owner"));
     await Promise.all([stop(context, "syncthing"), stop(context, "peer")]);
   },
 };
