@@ -2,6 +2,7 @@ import { type Json, textAt, valueAt } from "../../config/json";
 import type { VpsNodeSettings } from "../../config/schema";
 import { createContext } from "../doctor/createContext";
 import { jsonBody, sendRequest } from "../doctor/http";
+import { tokenPermissions } from "../doctor/vendors/hetzner";
 import { waitFor } from "../maintenance/health";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { machineOf } from "./machine";
@@ -62,12 +63,26 @@ async function hetznerApi({ name, settings }: Stack): Promise<HetznerApi> {
   return { endpoint: endpoints.hetzner, authorization };
 }
 
+async function tokenRefusals({ name, settings }: Stack): Promise<readonly string[]> {
+  const context = createContext(".", name, settings);
+  const token = (await context.secrets())["hcloudToken"] ?? "";
+  const fix = `Fix: hybrid doctor --stack ${name} --only hetzner`;
+  const { status } = await sendRequest(`${context.endpoints.hetzner}/servers?per_page=1`, {
+    authorization: `Bearer ${token}`,
+  });
+  if (status !== 200) {
+    return [
+      `hybrid:hcloudToken: Hetzner does not list the servers, got HTTP status ${status}. ${fix}`,
+    ];
+  }
+  // An unclear response must not block a repair.
+  const permissions = await tokenPermissions(context, token).catch(() => undefined);
+  return permissions === "read" ? [`hybrid:hcloudToken: the token is read-only. ${fix}`] : [];
+}
+
 /** The new server needs the address of the old one. */
-export async function addressRefusals(
-  stack: Stack,
-  node: DeployedNode,
-): Promise<readonly string[]> {
-  if (node.site !== "vps" || node.primaryIpv4 === undefined) return [];
+async function addressRefusals(stack: Stack, node: VpsNodeSettings): Promise<readonly string[]> {
+  if (node.primaryIpv4 === undefined) return [];
   const { id, address } = node.primaryIpv4;
   const { endpoint, authorization } = await hetznerApi(stack);
   const { status } = await sendRequest(`${endpoint}/primary_ips/${id}`, { authorization });
@@ -82,6 +97,16 @@ export async function addressRefusals(
     `primaryIpv4: Hetzner no longer has the primary IP ${id} (${address}). ` +
       "Fix: remove the node, and add one with another name (docs/runbooks/replace-nodes.md#the-node-is-lost)",
   ];
+}
+
+/** What would stop the replacement at Hetzner, after the node has left the cluster. */
+export async function hetznerRefusals(
+  stack: Stack,
+  node: DeployedNode,
+): Promise<readonly string[]> {
+  if (node.site !== "vps") return [];
+  const found = await tokenRefusals(stack);
+  return found.length > 0 ? found : addressRefusals(stack, node);
 }
 
 /** Lets Hetzner delete a server, but not its address. */

@@ -8,7 +8,7 @@ import type { DeployedNode, Stack } from "../maintenance/stack";
 import { backUpState } from "../maintenance/stateBackup";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
 import { targetOf } from "../upgrade/plan";
-import { addressRefusals } from "./hetzner";
+import { hetznerRefusals } from "./hetzner";
 import { identityOf, pulumiOptions } from "./machine";
 import {
   addressAfter,
@@ -63,7 +63,7 @@ async function checkedPlan(stack: Stack, node: DeployedNode, consent: Consent): 
   const found = [
     ...(await versionRefusals(stack, targetOf(stack))),
     ...schematicRefusals(stack, node),
-    ...(await addressRefusals(stack, node)),
+    ...(await hetznerRefusals(stack, node)),
     ...refusals(plan, consent, stack.command),
   ];
   if (found.length === 0) return plan;

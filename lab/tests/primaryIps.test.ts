@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createContext } from "../../cli/doctor/createContext";
 import type { DeployedNode, Stack } from "../../cli/maintenance/stack";
-import { addressRefusals, prepareServerDeletion } from "../../cli/replaceNode/hetzner";
+import { hetznerRefusals, prepareServerDeletion } from "../../cli/replaceNode/hetzner";
 import { setUpVendors } from "../stackFile/vendors";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { unassignPrimaryIp } from "../../simulation/hetzner/primaryIps";
@@ -53,7 +53,7 @@ describe("an existing primary IP", () => {
 
   it("outlives the server that a replacement deletes", async () => {
     cloud.change("primary_ip", first, { assigneeId: 7 });
-    expect(await addressRefusals(stack, node)).toEqual([]);
+    expect(await hetznerRefusals(stack, node)).toEqual([]);
     await prepareServerDeletion(stack, node);
     unassignPrimaryIp(cloud, 7);
     expect(outcomes(await findings())).toEqual(["ok talos-vps-cp-0", "problem talos-vps-cp-1"]);
@@ -61,19 +61,28 @@ describe("an existing primary IP", () => {
 
   it("stops the replacement if it does not exist", async () => {
     cloud.remove("primary_ip", first);
-    expect(await addressRefusals(stack, node)).toEqual([expect.stringContaining("no longer has")]);
+    expect(await hetznerRefusals(stack, node)).toEqual([expect.stringContaining("no longer has")]);
     await expect(prepareServerDeletion(stack, node)).rejects.toThrow("cannot be switched off");
     expect((await findings())[0]?.seen).toContain(`no primary IP ${first}`);
-  });
-
-  it("stops the replacement if Hetzner rejects the token", async () => {
-    vendors.close();
-    vendors = await serveVendors(cloud.store, { hetznerTokens: {}, proxmoxTokens: [] });
-    expect(await addressRefusals(stack, node)).toEqual([expect.stringContaining("status 401")]);
   });
 
   it("is reported by the doctor if its ID belongs to another address", async () => {
     cloud.change("primary_ip", first, { ip: "198.51.100.9", autoDelete: false });
     expect((await findings())[0]?.fix).toContain("hybrid:nodes[0].primaryIpv4");
+  });
+});
+
+describe.each([
+  ["with", node],
+  ["without", { ...node, primaryIpv4: undefined } as DeployedNode],
+])("the replacement of a server %s a primary IP", (_, server) => {
+  it.each([
+    ["rejected", {}, "status 401"],
+    ["read-only", { [secrets.hcloudToken]: "read" }, "read-only"],
+  ] as const)("is refused with a %s token", async (_kind, hetznerTokens, cause) => {
+    expect(await hetznerRefusals(stack, server)).toEqual([]);
+    vendors.close();
+    vendors = await serveVendors(cloud.store, { hetznerTokens, proxmoxTokens: [] });
+    expect(await hetznerRefusals(stack, server)).toEqual([expect.stringContaining(cause)]);
   });
 });
