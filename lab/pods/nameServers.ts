@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
 import { accountStatements, powerDnsDatabase } from "../../components/dns/galera/accounts";
 import { schemaStatements } from "../../components/dns/galera/schema";
@@ -11,13 +13,20 @@ import {
 import { dsCommand } from "../../components/dns/nameServerConfiguration";
 import { powerDnsImage } from "../../components/dns/nameServerDeployment";
 import { GaleraDns } from "../../components/galeraDns";
-import { type JsonObject, textAt } from "../../config/json";
+import { type JsonObject, numberAt, objectsAt, textAt } from "../../config/json";
 import { record } from "../../tests/support/record";
 import { prodNodes, settings } from "../../tests/support/settings";
 import { attempt } from "../daemons/command";
 import { objectsOf, password } from "../daemons/renderedApp";
 import type { Image } from "../realNode/images";
-import { addressOf, becomesReady, type PodDrill, restartsIn, shellOf } from "./podDrill";
+import {
+  addressOf,
+  becomesReady,
+  type Context,
+  crashesIn,
+  type PodDrill,
+  shellOf,
+} from "./podDrill";
 import { remove } from "./sampleApp";
 
 /** The release of Debian 12, which rejects the options of newer ones. */
@@ -95,6 +104,22 @@ async function render(address: string): Promise<readonly JsonObject[]> {
   );
 }
 
+/** PowerDNS exits if it starts without its database, and kube-proxy routes to a pod only after it is ready. */
+async function databaseIsRouted(context: Context): Promise<void> {
+  const services = await context.stage.client.list("v1", "Service", { namespace: dnsNamespace });
+  for (const service of services) {
+    const port = numberAt(objectsAt(service, "spec", "ports")[0], "port");
+    if (port !== 3_306) continue;
+    const name = textAt(service, "metadata", "name");
+    await context.eventually(`${name} answers`, undefined, async () => {
+      const socket = connect(port, textAt(service, "spec", "clusterIP"));
+      await once(socket, "data", { signal: AbortSignal.timeout(2_000) }).finally(() =>
+        socket.destroy(),
+      );
+    });
+  }
+}
+
 export const nameServers: PodDrill = {
   name: "name servers",
   description: "the pods of PowerDNS start read-only, and answer on port 53 of their node",
@@ -108,6 +133,7 @@ export const nameServers: PodDrill = {
     // A pod needs the default account of its namespace.
     await context.eventually("the database is created", undefined, () => stage.apply(database));
     await becomesReady(context, dnsNamespace);
+    await databaseIsRouted(context);
     await stage.apply(rendered.filter(isServer));
     await becomesReady(context, dnsNamespace, 3);
 
@@ -156,7 +182,7 @@ export const nameServers: PodDrill = {
     const printed = await stage.kubectl(...dsCommand(zone).split(" ").slice(1));
     context.check("the printed command for DS records", printed.includes(`${zone}. IN DS`), true);
 
-    context.check("restarts", await restartsIn(context, dnsNamespace), 0);
+    context.check("restarts", await crashesIn(context, dnsNamespace), []);
     await remove(context, dnsNamespace);
   },
 };

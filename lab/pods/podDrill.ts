@@ -34,6 +34,23 @@ export const restartsIn = async ({ stage }: Context, namespace: string): Promise
     .flatMap((pod) => objectsAt(pod, "status", "containerStatuses"))
     .reduce((sum, status) => sum + numberAt(status, "restartCount"), 0);
 
+/** The last lines that each restarted container wrote before its restart. */
+export const crashesIn = async (
+  { stage }: Context,
+  namespace: string,
+): Promise<readonly string[]> =>
+  Promise.all(
+    (await stage.pods(namespace)).flatMap((pod) =>
+      objectsAt(pod, "status", "containerStatuses")
+        .filter((status) => numberAt(status, "restartCount") > 0)
+        .map(async (status) => {
+          const name = textAt(pod, "metadata", "name");
+          const target = ["-n", namespace, name, "-c", textAt(status, "name")];
+          return `${name}: ${await stage.kubectl("logs", ...target, "--previous", "--tail=3")}`;
+        }),
+    ),
+  );
+
 /** A shell in a container. It returns both outputs of a script, also of one that fails. */
 export const shellOf =
   ({ stage }: Context, namespace: string, workload: string, container?: string) =>
