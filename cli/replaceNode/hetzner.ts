@@ -2,6 +2,7 @@ import { type Json, textAt, valueAt } from "../../config/json";
 import type { VpsNodeSettings } from "../../config/schema";
 import { createContext } from "../doctor/createContext";
 import { jsonBody, sendRequest } from "../doctor/http";
+import { setSecretCommand } from "../doctor/secrets";
 import { tokenPermissions } from "../doctor/vendors/hetzner";
 import { waitFor } from "../maintenance/health";
 import type { DeployedNode, Stack } from "../maintenance/stack";
@@ -66,18 +67,23 @@ async function hetznerApi({ name, settings }: Stack): Promise<HetznerApi> {
 async function tokenRefusals({ name, settings }: Stack): Promise<readonly string[]> {
   const context = createContext(".", name, settings);
   const token = (await context.secrets())["hcloudToken"] ?? "";
-  const fix = `Fix: hybrid doctor --stack ${name} --only hetzner`;
+  const refusal = (fault: string): readonly string[] => [
+    `hybrid:hcloudToken: the token is ${fault}. ` +
+      `Fix: create one with read and write permissions, then ${setSecretCommand(context, "hcloudToken")}`,
+  ];
   const { status } = await sendRequest(`${context.endpoints.hetzner}/servers?per_page=1`, {
     authorization: `Bearer ${token}`,
   });
+  if (status === 401) return refusal("invalid");
   if (status !== 200) {
     return [
-      `hybrid:hcloudToken: Hetzner does not list the servers, got HTTP status ${status}. ${fix}`,
+      `Hetzner does not list the servers, got HTTP status ${status}. ` +
+        "Fix: check https://status.hetzner.com, then run the command again",
     ];
   }
-  // An unclear response must not block a repair.
+  // A token whose permissions stay unknown must not block a repair.
   const permissions = await tokenPermissions(context, token).catch(() => undefined);
-  return permissions === "read" ? [`hybrid:hcloudToken: the token is read-only. ${fix}`] : [];
+  return permissions === "read" ? refusal("read-only") : [];
 }
 
 /** The new server needs the address of the old one. */
@@ -99,7 +105,7 @@ async function addressRefusals(stack: Stack, node: VpsNodeSettings): Promise<rea
   ];
 }
 
-/** What would stop the replacement at Hetzner, after the node has left the cluster. */
+/** Checks the token and the primary IP before the drain. */
 export async function hetznerRefusals(
   stack: Stack,
   node: DeployedNode,

@@ -77,7 +77,7 @@ describe.each([
   ["without", { ...node, primaryIpv4: undefined } as DeployedNode],
 ])("the replacement of a server %s a primary IP", (_, server) => {
   it.each([
-    ["rejected", {}, "status 401"],
+    ["rejected", {}, "is invalid"],
     ["read-only", { [secrets.hcloudToken]: "read" }, "read-only"],
   ] as const)("is refused with a %s token", async (_kind, hetznerTokens, cause) => {
     expect(await hetznerRefusals(stack, server)).toEqual([]);

@@ -5,7 +5,8 @@ import { defaultVersions } from "../../catalog/images";
 import { textAt } from "../../config/json";
 import { root } from "../../config/root";
 import type { Drill, DrillContext } from "../drills/drill";
-import { checkEnd, runCommand, runUpgrade } from "./command";
+import { runReplaceNode } from "../replaceNode/command";
+import { checkEnd, runUpgrade } from "./command";
 
 const oldTalos = "v1.13.0";
 
@@ -24,8 +25,7 @@ async function run(context: DrillContext): Promise<void> {
   const [name = ""] = cluster.named(() => true);
 
   await context.step("the node cannot be replaced", async () => {
-    const options = ["STACK=lab", `NODE=${name}`];
-    const refused = await runCommand(stage, "cli/replaceNode/main.ts", { options });
+    const refused = await runReplaceNode(stage, name);
     checkEnd(context, refused, "is the only control plane");
   });
 

@@ -14,6 +14,9 @@ import type {
 
 const tokenLength = 64;
 
+/** It has the right form, but Hetzner rejects it. */
+export const revokedToken = "revoked".padEnd(tokenLength, "0");
+
 export interface Kinds {
   readonly server: Server;
   readonly primary_ip: PrimaryIp;
@@ -77,7 +80,10 @@ export class HetznerCloud {
    */
   public request<T>(operation: string, work: () => T): T {
     if (this.#isInRequest) return work();
-    if (this.token !== undefined && this.token.length !== tokenLength) {
+    if (
+      this.token === revokedToken ||
+      (this.token !== undefined && this.token.length !== tokenLength)
+    ) {
       throw new VendorError("unable to authenticate", "unauthorized");
     }
     const fault = this.#faults.take("hetzner", operation);

@@ -1,7 +1,7 @@
 import { exportedState } from "../../../cli/recover/lock";
 import { messageOf } from "../../../config/messageOf";
 import { Faults } from "../../../simulation/faults";
-import { HetznerCloud } from "../../../simulation/hetzner/cloud";
+import { HetznerCloud, revokedToken } from "../../../simulation/hetzner/cloud";
 import { deleteServer, protectServer } from "../../../simulation/hetzner/servers";
 import { Outages } from "../../../simulation/outages";
 import { etcdEvents } from "../../../simulation/talos/records";
@@ -36,6 +36,30 @@ export const replaceNode = (
 
 function checkFailure(context: DrillContext, what: string, output: string, message: string): void {
   context.check(what, output.includes(message) ? message : output, message);
+}
+
+/** The state has a token that Hetzner rejects, and the stack file has a new one. */
+async function renewToken(context: DrillContext, terminal: Terminal): Promise<void> {
+  const { lab } = context.stage;
+  const setToken = (token = ""): Promise<string> =>
+    terminal.run("rotate-secrets#set-hetzner-token", {}, token);
+  const storeTokens = (): Promise<string> => terminal.run("replace-lost-vps#store-tokens");
+  await setToken(revokedToken);
+  await storeTokens();
+  checkFailure(
+    context,
+    "the token is refused",
+    await replaceNode(context, terminal),
+    "hybrid secret set hcloudToken",
+  );
+  await setToken(lab.secrets["hybrid:hcloudToken"]);
+  checkFailure(
+    context,
+    "the token in the state is refused",
+    await replaceNode(context, terminal),
+    "#the-token-is-rejected",
+  );
+  await storeTokens();
 }
 
 const [firstVps, secondVps] = ["lab-vps-cp-0", "lab-vps-cp-1"] as const;
@@ -85,6 +109,7 @@ const deadVps: Replacement = {
       output,
       `etcd: ${firstVps} is not ready`,
     );
+    await renewToken(context, terminal);
   },
 };
 const deletedVps: Replacement = {
