@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
+import { runSync } from "../../config/processes";
 
 const quickExitSeconds = 10;
 const quickExitsAllowed = 5;
@@ -13,6 +14,19 @@ const env = {
   // With more threads, an idle program spends most of its time on waking them.
   GOMAXPROCS: "1",
 };
+
+/**
+ * Lets the kernel kill a program when this process ends, where `setpriv` can do that. After Ctrl-C, an API
+ * server would wait for the etcd that has already stopped.
+ */
+function endingWithParent(
+  file: string,
+  args: readonly string[],
+): readonly [string, readonly string[]] {
+  const options = ["--pdeathsig", "KILL"];
+  const isAvailable = runSync("setpriv", [...options, "true"], { env }).code === 0;
+  return isAvailable ? ["setpriv", [...options, file, ...args]] : [file, args];
+}
 
 /** A program of the control plane, restarted unless it exits soon after each start. */
 export class ControlPlaneProcess {
@@ -45,7 +59,10 @@ export class ControlPlaneProcess {
       );
     }
     const log = openSync(this.logFile, "a", 0o600);
-    const child = spawn(this.file, this.args, { env, stdio: ["ignore", log, log] });
+    const child = spawn(...endingWithParent(this.file, this.args), {
+      env,
+      stdio: ["ignore", log, log],
+    });
     closeSync(log);
     this.#child = child;
     this.#startedAt = performance.now();
