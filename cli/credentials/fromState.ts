@@ -20,7 +20,7 @@ export async function exportState(stack: string): Promise<unknown> {
 }
 
 /** Replaces the secret objects of a state that was exported with `--show-secrets` by their values. */
-function unwrapSecrets(value: unknown): unknown {
+export function unwrapSecrets(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(unwrapSecrets);
   if (typeof value !== "object" || value === null) return value;
   if (signatureKey in value && "plaintext" in value) {

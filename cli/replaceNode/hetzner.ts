@@ -1,5 +1,6 @@
 import { type Json, textAt, valueAt } from "../../config/json";
 import type { VpsNodeSettings } from "../../config/schema";
+import { unwrapSecrets } from "../credentials/fromState";
 import { createContext } from "../doctor/createContext";
 import { jsonBody, sendRequest } from "../doctor/http";
 import { setSecretCommand } from "../doctor/secrets";
@@ -64,8 +65,15 @@ async function hetznerApi({ name, settings }: Stack): Promise<HetznerApi> {
   return { endpoint: endpoints.hetzner, authorization };
 }
 
-async function tokenRefusals({ name, settings }: Stack): Promise<readonly string[]> {
-  const context = createContext(".", name, settings);
+/** The token of the server's provider. A run with targets uses it in place of the one in the stack file. */
+function storedToken(stack: Stack, node: DeployedNode): string {
+  const reference = machineOf(stack, node)?.provider;
+  const provider = stack.resources.find(({ urn, id = "" }) => `${urn}::${id}` === reference);
+  return textAt(unwrapSecrets(provider?.inputs) as Json | undefined, "token");
+}
+
+async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly string[]> {
+  const context = createContext(".", stack.name, stack.settings);
   const token = (await context.secrets())["hcloudToken"] ?? "";
   const refusal = (fault: string): readonly string[] => [
     `hybrid:hcloudToken: the token is ${fault}. ` +
@@ -82,8 +90,16 @@ async function tokenRefusals({ name, settings }: Stack): Promise<readonly string
     ];
   }
   // A token whose permissions stay unknown must not block a repair.
-  const permissions = await tokenPermissions(context, token).catch(() => undefined);
-  return permissions === "read" ? refusal("read-only") : [];
+  const permissionsOf = (one: string) => tokenPermissions(context, one).catch(() => undefined);
+  if ((await permissionsOf(token)) === "read") return refusal("read-only");
+  const stored = storedToken(stack, node);
+  if (stored === "" || stored === token) return [];
+  const permissions = await permissionsOf(stored);
+  if (permissions !== "read" && permissions !== "none") return [];
+  return [
+    `hybrid:hcloudToken: the state still has the previous token, which is ${permissions === "read" ? "read-only" : "invalid"}. ` +
+      "Fix: run the command in docs/runbooks/replace-nodes.md#the-token-is-rejected",
+  ];
 }
 
 /** The new server needs the address of the old one. */
@@ -111,7 +127,7 @@ export async function hetznerRefusals(
   node: DeployedNode,
 ): Promise<readonly string[]> {
   if (node.site !== "vps") return [];
-  const found = await tokenRefusals(stack);
+  const found = await tokenRefusals(stack, node);
   return found.length > 0 ? found : addressRefusals(stack, node);
 }
 

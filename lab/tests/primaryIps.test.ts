@@ -1,9 +1,13 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createContext } from "../../cli/doctor/createContext";
 import type { DeployedNode, Stack } from "../../cli/maintenance/stack";
 import { hetznerRefusals, prepareServerDeletion } from "../../cli/replaceNode/hetzner";
+import { resourceType } from "../../config/resourceTypes";
 import { setUpVendors } from "../stackFile/vendors";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { unassignPrimaryIp } from "../../simulation/hetzner/primaryIps";
@@ -84,5 +88,37 @@ describe.each([
     vendors.close();
     vendors = await serveVendors(cloud.store, { hetznerTokens, proxmoxTokens: [] });
     expect(await hetznerRefusals(stack, server)).toEqual([expect.stringContaining(cause)]);
+  });
+});
+
+describe("the replacement of a server", () => {
+  it.each([
+    ["revoked", {}, [expect.stringContaining("previous token, which is invalid")]],
+    ["read-only", { old: "read" }, [expect.stringContaining("previous token, which is read-only")]],
+    ["valid", { old: "read and write" }, []],
+  ] as const)("checks a %s token in the state", async (_kind, old, expected) => {
+    vendors.close();
+    const hetznerTokens = { [secrets.hcloudToken]: "read and write", ...old } as const;
+    vendors = await serveVendors(cloud.store, { hetznerTokens, proxmoxTokens: [] });
+    const { server } = resourceType;
+    const resources = [
+      { urn: "vps", id: "1", type: "pulumi:providers:hcloud", inputs: { token: "old" } },
+      { urn: `node$${server}::${node.name}`, type: server, provider: "vps::1" },
+    ];
+    expect(await hetznerRefusals({ ...stack, resources }, node)).toEqual(expected);
+  });
+
+  it.each([
+    [429, "/servers"],
+    [503, "/primary_ips"],
+  ])("is refused after HTTP status %i for %s", async (status, failing) => {
+    const server = createServer(({ url = "" }, response) => {
+      response.writeHead(url.includes(failing) ? status : 200).end("{}");
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    jest.mocked(createContext).mockImplementation(() => checkContext({ origin }));
+    const found = await hetznerRefusals(stack, node).finally(() => server.close());
+    expect(found).toEqual([expect.stringContaining(`got HTTP status ${status}. Fix:`)]);
   });
 });

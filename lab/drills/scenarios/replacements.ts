@@ -57,7 +57,7 @@ async function renewToken(context: DrillContext, terminal: Terminal): Promise<vo
     context,
     "the token in the state is refused",
     await replaceNode(context, terminal),
-    "#the-token-is-rejected",
+    "the previous token, which is invalid",
   );
   await storeTokens();
 }
