@@ -8,6 +8,7 @@ import { tokenPermissions } from "../doctor/vendors/hetzner";
 import { waitFor } from "../maintenance/health";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { machineOf } from "./machine";
+import { tokenRunbook } from "./rejectedToken";
 
 interface HetznerApi {
   readonly endpoint: string;
@@ -68,7 +69,12 @@ async function hetznerApi({ name, settings }: Stack): Promise<HetznerApi> {
 /** The token of the server's provider. A run with targets uses it in place of the one in the stack file. */
 function storedToken(stack: Stack, node: DeployedNode): string {
   const reference = machineOf(stack, node)?.provider;
-  const provider = stack.resources.find(({ urn, id = "" }) => `${urn}::${id}` === reference);
+  // A refresh removes a deleted server from the state.
+  const provider = stack.resources.find(({ urn, id = "" }) =>
+    reference === undefined
+      ? urn.endsWith("pulumi:providers:hcloud::hetzner")
+      : `${urn}::${id}` === reference,
+  );
   return textAt(unwrapSecrets(provider?.inputs) as Json | undefined, "token");
 }
 
@@ -77,7 +83,8 @@ async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly
   const token = (await context.secrets())["hcloudToken"] ?? "";
   const refusal = (fault: string): readonly string[] => [
     `hybrid:hcloudToken: the token is ${fault}. ` +
-      `Fix: create one with read and write permissions, then ${setSecretCommand(context, "hcloudToken")}`,
+      `Fix: create one with read and write permissions, run '${setSecretCommand(context, "hcloudToken")}', ` +
+      `then follow ${tokenRunbook}`,
   ];
   const { status } = await sendRequest(`${context.endpoints.hetzner}/servers?per_page=1`, {
     authorization: `Bearer ${token}`,
@@ -98,7 +105,7 @@ async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly
   if (permissions !== "read" && permissions !== "none") return [];
   return [
     `hybrid:hcloudToken: the state still has the previous token, which is ${permissions === "read" ? "read-only" : "invalid"}. ` +
-      "Fix: run the command in docs/runbooks/replace-nodes.md#the-token-is-rejected",
+      `Fix: follow ${tokenRunbook}`,
   ];
 }
 

@@ -20,6 +20,7 @@ import {
   shapeRefusals,
 } from "./plan";
 import { createRecord, deleteRecord, recordedIdentity } from "./record";
+import { rejectedToken } from "./rejectedToken";
 import { awaitNewNode, retire } from "./steps";
 import { schematicRefusals, versionRefusals } from "./versions";
 
@@ -44,13 +45,10 @@ async function preview(stack: Stack, node: DeployedNode, replaces: boolean): Pro
   const pending = code === 0 ? [] : otherChanges(stack, output);
   if (pending.length > 0) throw refused(node, pending);
   stack.log(output);
-  if (code !== 0 && /\(unauthorized|\(401\)|HTTP 401/.test(output)) {
-    throw refused(node, [
-      "a token is rejected. The refresh uses the one in the state, not the one in the stack file. " +
-        "Fix: follow docs/runbooks/replace-nodes.md#the-token-is-rejected",
-    ]);
-  }
-  if (code !== 0) throw new Error("'pulumi preview' failed: see its output above");
+  if (code === 0) return;
+  const rejected = rejectedToken(node.site, output);
+  if (rejected.length > 0) throw refused(node, rejected);
+  throw new Error("'pulumi preview' failed: see its output above");
 }
 
 function nodeNamed({ name, nodes }: Stack, nodeName: string): DeployedNode {

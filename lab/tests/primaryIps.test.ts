@@ -7,6 +7,7 @@ import path from "node:path";
 import { createContext } from "../../cli/doctor/createContext";
 import type { DeployedNode, Stack } from "../../cli/maintenance/stack";
 import { hetznerRefusals, prepareServerDeletion } from "../../cli/replaceNode/hetzner";
+import { signatureKey } from "../../cli/shared/engineValues";
 import { resourceType } from "../../config/resourceTypes";
 import { setUpVendors } from "../stackFile/vendors";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
@@ -101,10 +102,14 @@ describe("the replacement of a server", () => {
     const hetznerTokens = { [secrets.hcloudToken]: "read and write", ...old } as const;
     vendors = await serveVendors(cloud.store, { hetznerTokens, proxmoxTokens: [] });
     const { server } = resourceType;
+    const type = "pulumi:providers:hcloud";
+    const token = { [signatureKey]: "1b47061264138c4ac30d75fd1eb44270", plaintext: '"old"' };
+    const provider = { urn: `${type}::hetzner`, id: "1", type, inputs: { token } };
     const resources = [
-      { urn: "vps", id: "1", type: "pulumi:providers:hcloud", inputs: { token: "old" } },
-      { urn: `node$${server}::${node.name}`, type: server, provider: "vps::1" },
+      provider,
+      { urn: `node$${server}::${node.name}`, type: server, provider: `${provider.urn}::1` },
     ];
+    expect(await hetznerRefusals({ ...stack, resources: [provider] }, node)).toEqual(expected);
     expect(await hetznerRefusals({ ...stack, resources }, node)).toEqual(expected);
   });
 
