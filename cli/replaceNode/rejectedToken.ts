@@ -1,10 +1,18 @@
-import type { NodeSettings } from "../../config/schema";
-
 export const tokenRunbook = "docs/runbooks/replace-nodes.md#the-token-is-rejected";
 
-/** @param output of the failed preview for a node of this site */
-export function rejectedToken(site: NodeSettings["site"], output: string): readonly string[] {
-  if (!/\(unauthorized|\(401\)|HTTP 401/.test(output)) return [];
-  const key = site === "vps" ? "hcloudToken" : "proxmoxApiToken";
-  return [`hybrid:${key}: the token in the state is rejected. Fix: follow ${tokenRunbook}`];
+/** How each vendor's provider reports a rejected token. */
+const rejections = { hcloudToken: /\(unauthorized/, proxmoxApiToken: /\(401\)|HTTP 401/ };
+
+/**
+ * The program calls both vendors, whichever has the node. A warning does not fail the preview.
+ *
+ * @param output of a failed preview
+ */
+export function rejectedTokens(output: string): readonly string[] {
+  const errors = output.replaceAll(/^.*\bwarning: .*$/gm, "");
+  return Object.entries(rejections)
+    .filter(([, pattern]) => pattern.test(errors))
+    .map(
+      ([key]) => `hybrid:${key}: the token in the state is rejected. Fix: follow ${tokenRunbook}`,
+    );
 }

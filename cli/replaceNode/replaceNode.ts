@@ -20,7 +20,7 @@ import {
   shapeRefusals,
 } from "./plan";
 import { createRecord, deleteRecord, recordedIdentity } from "./record";
-import { rejectedToken } from "./rejectedToken";
+import { rejectedTokens } from "./rejectedToken";
 import { awaitNewNode, retire } from "./steps";
 import { schematicRefusals, versionRefusals } from "./versions";
 
@@ -46,7 +46,7 @@ async function preview(stack: Stack, node: DeployedNode, replaces: boolean): Pro
   if (pending.length > 0) throw refused(node, pending);
   stack.log(output);
   if (code === 0) return;
-  const rejected = rejectedToken(node.site, output);
+  const rejected = rejectedTokens(output);
   if (rejected.length > 0) throw refused(node, rejected);
   throw new Error("'pulumi preview' failed: see its output above");
 }
