@@ -164,7 +164,7 @@ export const publishedNamesHaveCertificates = programRule(
     description: "Routes and Ingresses are served with TLS only, with certificates of an issuer.",
     severity: "high",
     remediationSteps:
-      "give the listener or Ingress a certificate and the annotation `cert-manager.io/cluster-issuer`.",
+      "give the listener or Ingress a certificate and the annotation `cert-manager.io/cluster-issuer`. Without an ingress controller, replace the Ingress with `publicRoute`.",
     thresholds: {},
   },
   ({ inputs }, _settings, report) => {

@@ -7,7 +7,7 @@ const check = volumesAbove("or fewer");
 export const hetznerVolumesAreFew = resourceRule(
   {
     name: "hetzner-volumes-are-few",
-    description: "The program has at most two Hetzner volumes, one below the limit.",
+    description: "The program has few Hetzner volumes: by default at most two.",
     enforcementLevel: "advisory",
     severity: "medium",
     remediationSteps: "check that you need each volume, because each has a monthly cost.",
