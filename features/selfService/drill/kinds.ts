@@ -3,7 +3,7 @@ import { gatewayName } from "../../../config/planning/gatewayListeners";
 import type { Drill } from "../../../lab/drills/drill";
 import { type Context, shellOf } from "../../../lab/pods/podDrill";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
-import { images } from "../../postgres/chart";
+import { cloudNativePg, images } from "../../postgres/chart";
 import { group } from "../kinds/kind";
 import { docsFile, issuer, kubectlOf } from "./setup";
 
@@ -199,6 +199,9 @@ async function database(context: Context): Promise<void> {
     await shell("psql -At -c 'TABLE notes'"),
     "kept",
   );
+  const operator = ["-n", cloudNativePg.namespace, "deployment/cnpg-controller-manager"];
+  const refused = /exceeded quota[^"]*/.exec(await stage.kubectl("logs", ...operator));
+  context.check("the quota refused no request of the operator", refused?.[0] ?? "", "");
 }
 
 export const kinds: Drill<RealNodeStage> = {

@@ -7,6 +7,11 @@ import { composed, composedSecret, condition, type Kind, name, withSecret } from
 
 const [cnpgGroup = "", cnpgVersion = ""] = cnpgApi.split("/");
 const most = 3;
+/**
+ * The operator tries to create its Lease in each reconciliation. A quota counts every attempt until its next
+ * recount, which can take five minutes. At the limit, the operator stops reconciling.
+ */
+const leaseAttempts = 100;
 const memory = "{{ int $spec.memoryMiB }}Mi";
 
 /** The admission policies of tenants add the site and the storage class. */
@@ -79,7 +84,10 @@ export const database: Kind = {
   ],
   composes: [{ apiGroups: [cnpgGroup], resources: ["clusters"] }],
   tenants: {
-    quota: { [`count/clusters.${cnpgGroup}`]: String(most) },
+    quota: {
+      [`count/clusters.${cnpgGroup}`]: String(most),
+      "count/leases.coordination.k8s.io": String(most * leaseAttempts),
+    },
     ingress: [{ fromEndpoints: [podsOf(cloudNativePg.namespace, {})], toPorts: [tcp(8_000)] }],
     // An instance reads its `Cluster`.
     egress: [{ toEntities: ["kube-apiserver"], toPorts: [tcp(6_443)] }],
