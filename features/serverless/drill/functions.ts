@@ -106,6 +106,14 @@ export const functions: Drill<RealNodeStage> = {
   name: "knative functions",
   description: "a tenant deploys services below its domain, and within its limits",
   async run(context) {
+    // A quota refuses a new kind until its controller has counted it, which takes up to five minutes.
+    const used = String.raw`-o=jsonpath={.status.used.count/services\.serving\.knative\.dev}`;
+    await context.eventually(
+      "the quota counts services",
+      "0",
+      () => asAlice(context, "get", "resourcequota/hybrid-tenant", used),
+      360,
+    );
     await context.step("deploy as kn and func do", async () => {
       const hidden = { labels: { ...owner, "networking.knative.dev/visibility": "cluster-local" } };
       const variants = Object.entries({ hello: {}, greet: ofFunc, hidden });
