@@ -158,7 +158,7 @@ export class RealNodeStage implements DaemonStage {
   public async diagnosis(): Promise<string> {
     const script = `"$0" get nodes; "$0" get pods -A -o wide; "$0" get events -A --field-selector type=Warning
       for log in nodes/*/var/log/*.log; do echo "==> $log"; grep -Ev '^I[0-9]|level=info' "$log" | tail -n 8; done
-      tail -n 12 nodes/*/var/log/pods/*/*/*.log | cut -c 1-400`;
+      tail -n 12 nodes/*/var/log/pods/*/*/*.log | cut -c 1-800`;
     const env = { ...process.env, ...this.#kubectlVariables };
     return (await run("sh", ["-c", script, programOf("kubectl")], { cwd: nodesDirectory, env }))
       .output;
