@@ -32,7 +32,7 @@ export const release: Bench = {
   run: async (directory, say) => {
     say("previews of the production example …");
     const sources = path.join(directory, "release");
-    checkOutRelease(root, sources);
+    checkOutRelease(root, sources, releaseCommit);
     const preview = await previewOf(path.join(directory, "stack"), readStackFile(root, "prod"));
     const sides = [root, sources].map((checkout) => () => preview(packOf(checkout), checkout));
     // Fills the caches.

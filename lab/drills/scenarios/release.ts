@@ -3,7 +3,7 @@ import { parse, stringify } from "yaml";
 import { type JsonObject, objectAt, objectsAt, valueAt } from "../../../config/json";
 import type { ApiClient } from "../../kubernetes/apiClient";
 import { uidOf } from "../../kubernetes/apiObject";
-import { checkOutRelease, releaseCommit as commit } from "../../releaseSources";
+import { checkOutRelease, releaseCommits } from "../../releaseSources";
 import type { Drill, DrillContext } from "../drill";
 import { converge, vendorObjects } from "./convergence";
 
@@ -51,7 +51,8 @@ async function run(context: DrillContext): Promise<void> {
   const { lab, stackFile } = stage;
   const sources = path.join(lab.directory, "release");
   const command = ["serve"];
-  checkOutRelease(stage.options.root, sources);
+  const commit = releaseCommits["0.2.0"];
+  checkOutRelease(stage.options.root, sources, commit);
   const cluster = await context.step(`${commit} deploys the cluster and three applications`, () =>
     stage.cluster(withApps(stackFile, { command }), ["--cwd", sources]),
   );
