@@ -4,6 +4,7 @@ import path from "node:path";
 import { ok } from "../../cli/doctor/check";
 import { Progress } from "../../cli/shared/progress";
 import { isFirstDeployment, offerVerification } from "../../cli/up/verification";
+import { announcingNode } from "../../cli/verify/announcingNode";
 import { failed, notChecked } from "../../cli/verify/diagnosis";
 import { gateway } from "../../cli/verify/checks/gateway";
 import { smallMtu } from "../../cli/verify/checks/network";
@@ -12,7 +13,7 @@ import { mtuOf } from "../../cli/verify/probes";
 import { exitCodeOfResults, reportText } from "../../cli/verify/report";
 import { timeoutOf } from "../../cli/verify/run";
 import { Sandbox } from "../../cli/verify/sandbox";
-import { ApiError, type Call, Connection } from "../../components/kubernetes/connection";
+import { type Call, Connection } from "../../components/kubernetes/connection";
 import type { Json } from "../../config/json";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
@@ -104,17 +105,34 @@ it("removes the namespace of a killed run, but not that of a run in progress", a
   expect(deleted).toEqual(["/api/v1/namespaces/killed"]);
 });
 
-it("reports a Gateway address that no node announces", async () => {
+describe("the Gateway's address", () => {
   const home = parseSettings(exampleText("home"));
-  const sandbox = sandboxOn(({ path: called }) => {
-    if (called.includes("/leases/")) throw new ApiError(404, "NotFound", "");
-    return {};
+  const node = home.nodes[0]?.name ?? "";
+  const lease = (service: string, holderIdentity: string, time = "12:00") => ({
+    metadata: { name: `cilium-l2announce-${service}` },
+    spec: { holderIdentity, renewTime: `2026-01-01T${time}:00.000000Z` },
   });
-  const withAddress = { ...home, gateway: { ...home.gateway, address: "192.168.1.80" } };
-  const probes = () => Promise.resolve({ running: [], failures: [] });
-  expect(await gateway.run({ sandbox, settings: withAddress, probes })).toMatchObject([
-    { outcome: "problem", seen: "no node announces 192.168.1.80" },
-  ]);
+  const [current, earlier] = ["gateway.cilium-gateway-shared", "gateway-cilium-gateway-shared"];
+  const findingsWith = (...items: readonly Json[]) =>
+    gateway.run({
+      sandbox: sandboxOn((call) => (call.path.endsWith("/kube-system/leases") ? { items } : {})),
+      settings: { ...home, gateway: { ...home.gateway, address: "192.168.1.80" } },
+      probes: () => Promise.resolve({ running: [], failures: [notChecked(node, "", "")] }),
+    });
+
+  it.each([current, earlier])("is tested on the holder of the lease for %s", async (name) => {
+    expect(await findingsWith(lease(name, node))).toMatchObject([{ subject: node }]);
+  });
+
+  it("is reported if its lease is released, and only another Service has a holder", async () => {
+    expect(await findingsWith(lease(current, ""), lease("mail.mail", node))).toMatchObject([
+      { outcome: "problem", seen: "no node announces 192.168.1.80" },
+    ]);
+  });
+
+  it("belongs to the newest lease after an upgrade of Cilium", () => {
+    expect(announcingNode([lease(earlier, "old", "09:00"), lease(current, "new")])).toBe("new");
+  });
 });
 
 describe("hybrid up", () => {

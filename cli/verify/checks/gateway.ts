@@ -4,13 +4,14 @@ import { objectsAt, textAt } from "../../../config/json";
 import { httpListener } from "../../../config/planning/gatewayListeners";
 import { topologyOf } from "../../../config/planning/topology";
 import { type Finding, ok } from "../../doctor/check";
+import { announcingNode } from "../announcingNode";
 import type { Check, VerifyContext } from "../check";
 import { failed, notChecked, restartCilium } from "../diagnosis";
 import { type Probe, type Probes, withoutPods } from "../probes";
 import type { Sandbox } from "../sandbox";
 
 const gatewayApi = "gateway.networking.k8s.io/v1";
-const lease = `cilium-l2announce-${gatewayNamespace}-cilium-gateway-${gatewayName}`;
+const leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 const routeSeconds = 45;
 /** Envoy answers 503 after five seconds without a connection to the backend. */
 const requestMilliseconds = 8_000;
@@ -148,10 +149,7 @@ export const gateway: Check = {
     const { nodes, address } = topologyOf(settings).entry;
     let entries = nodes.map((node) => node.name);
     if (address !== undefined) {
-      const held = await sandbox.get(
-        `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${lease}`,
-      );
-      entries = [textAt(held, "spec", "holderIdentity")];
+      entries = [announcingNode(await sandbox.list(leases)) ?? ""];
       if (!settings.nodes.some((node) => entries.includes(node.name))) {
         const cause = "Cilium has not given the address to the Gateway's Service";
         return [
