@@ -62,7 +62,7 @@ export class GaleraDns extends pulumi.ComponentResource {
       {
         metadata: {
           name: dnsNamespace,
-          // The name servers use host ports, which the baseline profile forbids.
+          // Until an update has replaced them, the name servers of 0.3.0 need host ports.
           labels: { "pod-security.kubernetes.io/enforce": "privileged" },
         },
       },

@@ -43,20 +43,30 @@ const roleOf = (endpoint: PublicEndpoint | undefined): NameServerRole =>
   endpoint === undefined ? "api" : "server";
 
 type PodTemplate = k8s.types.input.core.v1.PodTemplateSpec;
-type Ports = k8s.types.input.core.v1.ContainerPort[];
+
+const dnsPorts = (["UDP", "TCP"] as const).map((protocol) => ({
+  name: `dns-${protocol.toLowerCase()}`,
+  protocol,
+}));
+
+const labelsOf = (endpoint: PublicEndpoint | undefined): Record<string, string> => ({
+  ...pdnsLabels(roleOf(endpoint)),
+  ...(endpoint !== undefined && { "hybrid.cluster/node": endpoint.node }),
+});
 
 /**
- * Host port 53 on the public address only. Without `hostIP`, the pod would also receive the node's own
- * queries to the resolver that Talos runs on loopback.
+ * Port 53 on the public address of a name server. Not a host port: Cilium sends its replies to other nodes outside
+ * KubeSpan, where they are lost. A pod's own node translates an external IP, so the query uses the pod network.
  */
-const publicPorts = ({ address }: PublicEndpoint): Ports =>
-  (["UDP", "TCP"] as const).map((protocol) => ({
-    name: `dns-${protocol.toLowerCase()}`,
-    containerPort: dnsPort,
-    hostPort: 53,
-    hostIP: address,
-    protocol,
-  }));
+export const nameServerServiceSpec = (
+  endpoint: PublicEndpoint,
+): k8s.types.input.core.v1.ServiceSpec => ({
+  selector: labelsOf(endpoint),
+  externalIPs: [endpoint.address],
+  ports: dnsPorts.map((port) => ({ ...port, port: 53, targetPort: dnsPort })),
+  // The pod of a node that is not ready can still answer, and no other pod can take its place.
+  publishNotReadyAddresses: true,
+});
 
 function podTemplate(
   settings: NameServerSettings,
@@ -105,7 +115,7 @@ function podTemplate(
           ports:
             endpoint === undefined
               ? [{ name: "api", containerPort: apiPort, protocol: "TCP" }]
-              : publicPorts(endpoint),
+              : dnsPorts.map((port) => ({ ...port, containerPort: dnsPort })),
           livenessProbe: { ...tcpProbe, periodSeconds: 10, timeoutSeconds: 5 },
           readinessProbe: { ...tcpProbe, periodSeconds: 5, timeoutSeconds: 5 },
           resources: serverResources(dns),
@@ -149,15 +159,14 @@ export function nameServerSpec(
   configurationHash: pulumi.Input<string>,
   endpoint?: PublicEndpoint,
 ): k8s.types.input.apps.v1.DeploymentSpec {
-  const labels = {
-    ...pdnsLabels(roleOf(endpoint)),
-    ...(endpoint !== undefined && { "hybrid.cluster/node": endpoint.node }),
-  };
+  const labels = labelsOf(endpoint);
   return {
     replicas: 1,
-    // `server` pods use a host port, so the old pod must stop first. The API must stay available, because
-    // powerdns-operator does not retry a failed change.
+    // The API must stay available, because powerdns-operator does not retry a failed change. A `server` pod of
+    // 0.3.0 keeps the address from its Service until it is deleted, so it must end before the rollout does.
     strategy: { type: endpoint === undefined ? "RollingUpdate" : "Recreate" },
+    // Cilium must forward to the new pod before the next name server stops.
+    ...(endpoint !== undefined && { minReadySeconds: 5 }),
     selector: { matchLabels: labels },
     template: podTemplate(settings, labels, configurationHash, endpoint),
   };

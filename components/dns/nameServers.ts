@@ -13,7 +13,7 @@ import {
   pdnsLabels,
 } from "./names";
 import { configMapName, configurationFiles, secretName } from "./nameServerConfiguration";
-import { nameServerSpec, type PublicEndpoint } from "./nameServerDeployment";
+import { nameServerServiceSpec, nameServerSpec, type PublicEndpoint } from "./nameServerDeployment";
 import { secretConfiguration, secretFileName } from "./powerdns/configuration";
 
 export interface NameServersArgs {
@@ -102,14 +102,26 @@ export function createNameServers(
   // A disruption budget does not limit rollouts, so each server is updated after the one before it.
   let previous: readonly pulumi.Resource[] = [];
   for (const endpoint of endpoints) {
+    const metadata = { name: `pdns-${endpoint.node}`, namespace: dnsNamespace };
+    const address = new k8s.core.v1.Service(
+      `${name}-${metadata.name}`,
+      {
+        metadata: {
+          ...metadata,
+          // The name of a Service has the same limit as that of a node.
+          ...(metadata.name.length > 63 && { name: endpoint.node }),
+          // It precedes its pod, so that a server answers as soon as its rollout ends.
+          annotations: { "pulumi.com/skipAwait": "true" },
+        },
+        spec: nameServerServiceSpec(endpoint),
+      },
+      child,
+    );
     previous = [
       new k8s.apps.v1.Deployment(
-        `${name}-pdns-${endpoint.node}`,
-        {
-          metadata: { name: `pdns-${endpoint.node}`, namespace: dnsNamespace },
-          spec: nameServerSpec(settings, serverConfiguration.hash, endpoint),
-        },
-        { parent, dependsOn: [...serverConfiguration.objects, ...dependsOn, ...previous] },
+        `${name}-${metadata.name}`,
+        { metadata, spec: nameServerSpec(settings, serverConfiguration.hash, endpoint) },
+        { parent, dependsOn: [...serverConfiguration.objects, address, ...dependsOn, ...previous] },
       ),
     ];
   }

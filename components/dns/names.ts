@@ -39,7 +39,7 @@ export const pdnsLabels = (role: NameServerRole): Record<string, string> => ({
 });
 export const apiName = "pdns-api";
 export const apiPort = 8_081;
-/** DNS port inside the pod. The host port is 53. */
+/** DNS port inside the pod. Its Service has port 53. */
 export const dnsPort = 5_353;
 export const apiUrl = `http://${apiName}.${dnsNamespace}.svc.cluster.local:${String(apiPort)}`;
 

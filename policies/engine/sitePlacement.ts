@@ -4,7 +4,9 @@ import { eligibleNodes, nodeList } from "../read/placement";
 import { provisionerPlaces } from "../read/programClaims";
 import { eachProgramWorkload } from "../read/programWorkloads";
 import type { Program, Report } from "./rule";
-import { elementReaders, toText, valueAt } from "../../config/values";
+import { known } from "./unknown";
+import { eachObject, type KubernetesObject } from "../read/kubernetesObjects";
+import { elementReaders, isRecord, toText, valueAt } from "../../config/values";
 import { someContainer, type Workload } from "../read/workloads";
 
 /** Whether a workload is an authoritative name server. */
@@ -13,13 +15,36 @@ export const isNameServer = ({ podSpec }: Workload): boolean =>
     /(?:^|\/)pdns-auth/.test(repositoryOf(toText(valueAt(container, "image")))),
   );
 
-/** Whether a workload listens on a port of its node. */
-export function takesPort({ podSpec }: Workload, hostPort: number): boolean {
-  return someContainer(podSpec, (container) =>
-    elementReaders(valueAt(container, "ports")).some(
-      (read) => valueAt(read(), "hostPort") === hostPort,
-    ),
-  );
+const hasPort = (owner: unknown, key: string, port: number): boolean =>
+  elementReaders(valueAt(owner, "ports")).some((read) => valueAt(read(), key) === port);
+
+/** Returns a test of whether a workload serves a port of its node: as a host port, or by a Service with `externalIPs`. */
+export function takesPort({ inputs }: Program, port: number): (workload: Workload) => boolean {
+  const services: KubernetesObject[] = [];
+  for (const resource of inputs) {
+    // An owner's Service with unknown values must not stop the check of the others.
+    known(() => {
+      eachObject(resource, (one) => {
+        if (one.kind !== "Service") return;
+        const spec = valueAt(one.object, "spec");
+        if (hasPort(spec, "port", port) && valueAt(spec, "externalIPs") !== undefined)
+          services.push(one);
+      });
+    });
+  }
+  const selects = (service: KubernetesObject, workload: Workload): boolean => {
+    const selector = valueAt(service.object, "spec", "selector");
+    return (
+      isRecord(selector) &&
+      Object.entries(selector).every(
+        ([key, value]) => valueAt(workload.podMetadata, "labels", key) === value,
+      ) &&
+      service.namespace === workload.namespace()
+    );
+  };
+  return (workload) =>
+    services.some((service) => known(() => selects(service, workload))?.value === true) ||
+    someContainer(workload.podSpec, (container) => hasPort(container, "hostPort", port));
 }
 
 /** Whether a workload is in one of the namespaces. Without any, its namespace may be unknown. */

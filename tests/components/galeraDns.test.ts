@@ -60,7 +60,7 @@ describe("GaleraDns", () => {
     expect(new Set(namespaces)).toEqual(new Set(["dns", "cert-manager"]));
   });
 
-  it("allows host ports in its namespace", () => {
+  it("allows the host ports of earlier releases in its namespace", () => {
     expect(named(recording, "dns", "kubernetes:core/v1:Namespace")).toMatchObject({
       inputs: {
         metadata: {
@@ -358,24 +358,39 @@ describe("PowerDNS Deployments", () => {
         ["UDP", "TCP"].map((protocol) => ({
           name: `dns-${protocol.toLowerCase()}`,
           containerPort: 5_353,
-          hostPort: 53,
-          hostIP: `192.0.2.${index + 1}`,
           protocol,
         })),
       );
       expect(pod(name)).not.toHaveProperty("hostNetwork");
+      const service = named(recording, name, "kubernetes:core/v1:Service");
+      expect(service.inputs).toMatchObject({
+        metadata: { annotations: { "pulumi.com/skipAwait": "true" } },
+        spec: {
+          selector: { "hybrid.cluster/node": `talos-vps-cp-${index}` },
+          externalIPs: [`192.0.2.${index + 1}`],
+          ports: ["UDP", "TCP"].map((protocol) => ({ protocol, port: 53, targetPort: 5_353 })),
+          publishNotReadyAddresses: true,
+        },
+      });
     }
   });
 
-  it("stop the old name server before the new one, which needs the same host port", () => {
+  it("end the rollout of a name server only after its Service has the address and the new pod", () => {
     for (const node of ["talos-vps-cp-0", "talos-vps-cp-1"]) {
       const deployment = named(recording, `dns-pdns-${node}`, "kubernetes:apps/v1:Deployment");
-      expect(specOf(deployment)).toMatchObject({ replicas: 1, strategy: { type: "Recreate" } });
+      expect(specOf(deployment)).toMatchObject({
+        replicas: 1,
+        strategy: { type: "Recreate" },
+        minReadySeconds: 5,
+      });
+      expect(deployment.dependsOn).toContain(`dns-pdns-${node}`);
     }
   });
 
   it("update one name server after the other", () => {
-    expect(dependenciesOf("dns-pdns-talos-vps-cp-1")).toContain("dns-pdns-talos-vps-cp-0");
+    expect(
+      named(recording, "dns-pdns-talos-vps-cp-1", "kubernetes:apps/v1:Deployment").dependsOn,
+    ).toContain("dns-pdns-talos-vps-cp-0");
   });
 
   it("add only the capability NET_BIND_SERVICE and do not run as root", () => {

@@ -31,7 +31,7 @@ export const criticalServicesStayOnVps = programRule(
       if (placement !== undefined) return undefined;
       if (isNameServer(workload)) {
         // The server without the port is the API of the zones, which the operators use.
-        return coreSite === entrySite || takesPort(workload, 53) ? entrySite : coreSite;
+        return coreSite === entrySite || takesPort(program, 53)(workload) ? entrySite : coreSite;
       }
       return isInNamespace(workload, namespaces) ? coreSite : undefined;
     };

@@ -24,8 +24,9 @@ function nameServerNodes(
 ): ReadonlySet<string> | undefined {
   const found = new Set<string>();
   const servers: string[] = [];
+  const isServer = takesPort(program, port);
   eachProgramWorkload(program, (workload, nodes) => {
-    if (!takesPort(workload, port)) return;
+    if (!isServer(workload)) return;
     servers.push(workload.subject);
     const atEntry = eligibleNodes(workload.podSpec, nodes).filter(({ site }) => site === entrySite);
     const own = workload.kind === "DaemonSet" ? atEntry : atEntry.slice(0, workload.replicas());

@@ -18,6 +18,19 @@ const nameServer = (host: string) =>
     { ...ports, nodeSelector: { "kubernetes.io/hostname": host } },
     { namespace: "dns" },
   );
+const behindService = (host: string, spec: object = {}) => [
+  manifest("apps/v1:Deployment", host, {
+    spec: {
+      template: {
+        metadata: { labels: { host } },
+        spec: { nodeSelector: { "kubernetes.io/hostname": host } },
+      },
+    },
+  }),
+  manifest("core/v1:Service", host, {
+    spec: { selector: { host }, ports: [{ port: 53 }], externalIPs: [unknown], ...spec },
+  }),
+];
 const gateway = (matchLabels: unknown) =>
   release("cilium", { gatewayAPI: { enabled: true, hostNetwork: { nodes: { matchLabels } } } });
 const stands = (what: string, count: number): string =>
@@ -35,6 +48,10 @@ describeRule(losingOneVpsKeepsServices, {
         nameServer("vps-1"),
         gateway({ "hybrid.cluster/site": "vps" }),
       ],
+    },
+    {
+      of: "a Service for each name server, whose address is not known yet",
+      resources: [...compliantCluster, ...behindService("vps-0"), ...behindService("vps-1")],
     },
     {
       of: "a DaemonSet of name servers",
@@ -57,6 +74,15 @@ describeRule(losingOneVpsKeepsServices, {
       resources: [...compliantCluster, nameServer("vps-0")],
       findings: [stands("authoritative DNS", 1)],
     },
+    ...Object.entries({
+      "has no external IP": { externalIPs: undefined },
+      "has another port": { ports: [{ port: 54 }] },
+      "selects other pods": { selector: { host: "other" } },
+    }).map(([fault, spec]) => ({
+      of: `a second name server whose Service ${fault}`,
+      resources: [...compliantCluster, ...behindService("vps-0"), ...behindService("vps-1", spec)],
+      findings: [stands("authoritative DNS", 1)],
+    })),
     {
       of: "two name servers on one VPS",
       resources: [...compliantCluster, nameServer("vps-0"), nameServer("vps-0")],
