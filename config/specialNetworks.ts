@@ -40,5 +40,25 @@ export const documentationNetworks: readonly string[] = [
   "3fff::/20",
 ];
 
+/** Top-level domains that are reserved, or common in home networks and not delegated. */
+export const privateDomains: readonly string[] = [
+  "alt",
+  "arpa",
+  "example",
+  "internal",
+  "invalid",
+  "local",
+  "localhost",
+  "onion",
+  "test",
+  "corp",
+  "home",
+  "intranet",
+  "lan",
+  "localdomain",
+  "private",
+  "fritz.box",
+];
+
 /** Defaults of `hybrid:network`. */
 export const defaultClusterNetworks = { podCidr: "10.244.0.0/16", serviceCidr: "10.96.0.0/12" };

@@ -1,11 +1,19 @@
 import type { PlannedFeature } from "../../config/features/plan";
-import { type Json, type JsonObject, objectAt, templateText, textAt } from "../../config/json";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  templateText,
+  textAt,
+} from "../../config/json";
+import { gatewayName } from "../../config/planning/gatewayListeners";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
 import { toStrings } from "../../config/values";
 import { splitOffer } from "../../policies/engine/stackFileLine";
 import { fixesIn, offeredSection } from "./fixes";
-import { homeLines, recordLines } from "./records";
+import { entryLines, homeLines, managedLines, recordLines } from "./records";
 import { table } from "../shared/table";
 import { costPolicy } from "../shared/engineOutput";
 
@@ -55,6 +63,8 @@ interface Preview {
   readonly hasGalera: boolean;
   /** Of the applications with `access: home` after the run. */
   readonly homeHostnames: readonly string[];
+  /** Of the routes of the shared Gateway after the run. */
+  readonly routedHostnames: readonly string[];
 }
 
 const lastPart = (text: string, separator: string): string =>
@@ -157,6 +167,13 @@ function readPreview(log: string): Preview {
       .filter((step) => textAt(step, "type") === resourceType.app)
       .map((step) => objectAt(step, "new", "inputs"))
       .flatMap((app) => (textAt(app, "access") === "home" ? toStrings(app["hostnames"]) : [])),
+    routedHostnames: steps
+      .filter((step) => /:(HTTP|GRPC)Route$/.test(textAt(step, "type")))
+      .map((step) => objectAt(step, "new", "inputs", "spec"))
+      .filter((spec) => objectsAt(spec, "parentRefs").some(({ name }) => name === gatewayName))
+      .flatMap((spec) => toStrings(spec["hostnames"]))
+      // The engine's marks of unknown and secret values have no dot.
+      .filter((name) => name.includes(".")),
   };
 }
 
@@ -181,6 +198,31 @@ function groupLines(group: string, changes: readonly Change[]): readonly string[
 }
 
 const indented = (text: string): string => text.replaceAll(/^/gm, "  ");
+
+const section = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : ["", title, ...lines];
+
+/** Where each host name will point. */
+function hostnameSections(
+  settings: Settings,
+  { outputs, routedHostnames, homeHostnames }: Preview,
+): readonly string[] {
+  const records = [
+    ...section(
+      "DNS records that the cluster manages",
+      managedLines(settings, outputs, routedHostnames).map(indented),
+    ),
+    ...section(
+      "DNS records to create",
+      recordLines(settings, outputs, routedHostnames).map(indented),
+    ),
+  ];
+  return [
+    ...records,
+    ...(records.length === 0 ? [] : entryLines(settings, outputs).map(indented)),
+    ...section("Names to create in your router", homeLines(settings, homeHostnames).map(indented)),
+  ];
+}
 
 /** Findings below the name of their policy. The engine starts each message with the policy's description. */
 const findingLines = (findings: readonly Finding[]): readonly string[] =>
@@ -211,7 +253,7 @@ const explainImpact = (impact: string, members: readonly string[]): string =>
  * @param log event log of the engine
  * @param policySection the section `hybrid:policy` of the stack file
  * @param features the enabled ones, whose plans can add lines
- * @param settings for the DNS records that the owner creates
+ * @param settings for the DNS records
  */
 export function previewReport(
   stack: string,
@@ -220,8 +262,8 @@ export function previewReport(
   features: readonly PlannedFeature[] = [],
   settings?: Settings,
 ): string {
-  const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera, homeHostnames } =
-    readPreview(log);
+  const preview = readPreview(log);
+  const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera } = preview;
   if (changes.length + unchangedCount + findings.length + errors.length === 0) return "";
   const groups = [...new Set(changes.map(({ group }) => group))].sort();
   const counts = Object.keys(signs).flatMap((operation) => {
@@ -244,8 +286,6 @@ export function previewReport(
   const mandatory = others.filter(({ isMandatory }) => isMandatory);
   const advisory = others.filter(({ isMandatory }) => !isMandatory);
   const fixes = fixesIn([...errors, ...mandatory.map(({ message }) => message)]);
-  const section = (title: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : ["", title, ...lines];
   const offered = offeredSection(
     mandatory.map(({ message }) => message),
     policySection,
@@ -265,14 +305,7 @@ export function previewReport(
       ),
     ),
     ...features.flatMap(({ title, plan }) => section(title, plan.summary?.map(indented) ?? [])),
-    ...section(
-      "DNS records to create",
-      settings ? recordLines(settings, outputs).map(indented) : [],
-    ),
-    ...section(
-      "Names to create in your router",
-      settings ? homeLines(settings, homeHostnames).map(indented) : [],
-    ),
+    ...(settings ? hostnameSections(settings, preview) : []),
     ...section("Cost", cost?.map(indented) ?? []),
     ...section(
       "Failure impact",

@@ -4,28 +4,9 @@ import { managedZones } from "../planning/zones/managedZones";
 import { isWithin } from "../planning/zones/names";
 import { parseZones } from "../planning/zones/parseZones";
 import { type Problem, formatValue } from "../problem";
+import { privateDomains } from "../specialNetworks";
 import { appProblem, appsOf } from "./appEntries";
 import type { Check } from "./check";
-
-/** Top-level domains that are reserved, or common in home networks and not delegated. */
-const privateDomains = [
-  "alt",
-  "arpa",
-  "example",
-  "internal",
-  "invalid",
-  "local",
-  "localhost",
-  "onion",
-  "test",
-  "corp",
-  "home",
-  "intranet",
-  "lan",
-  "localdomain",
-  "private",
-  "fritz.box",
-];
 
 /** Checks that each host name has one user and can get a certificate. */
 export const appHostnames: Check = (settings) => {

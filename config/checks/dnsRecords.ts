@@ -1,24 +1,10 @@
 import { featureHostnames, listenerHostnames } from "../planning/apps";
 import { homeCertificateNames, homeHostnames, publicHostnames } from "../planning/homeAccess";
 import { isAddress } from "../planning/hostnames";
-import { topologyOf } from "../planning/topology";
+import { recordTargets } from "../planning/recordTargets";
 import { zoneProblems } from "../planning/zones/plan";
 import { appsOf } from "./apps";
-import type { Check, PartialSettings } from "./check";
-
-/** The addresses to which the records of routes point; undefined for one that the stack file does not name. */
-function targetsOf(settings: PartialSettings): readonly (string | undefined)[] {
-  const { entry } = topologyOf(settings);
-  const target = settings.dns?.target ?? entry.address;
-  if (target !== undefined) return [isAddress(target) ? target : undefined];
-  return entry.nodes.map((node) =>
-    node.site === "home"
-      ? node.address
-      : node.site === "vps"
-        ? node.primaryIpv4?.address
-        : undefined,
-  );
-}
+import type { Check } from "./check";
 
 /** Rejects invalid records, and records that conflict with each other or with those of the program. */
 export const dnsRecords: Check = (settings) => {
@@ -39,6 +25,6 @@ export const dnsRecords: Check = (settings) => {
       ...homeCertificateNames(dns, homeHostnames(apps)),
     ],
     hasOwnAuthority: settings.certificates?.acme !== undefined,
-    addresses: targetsOf(settings),
+    addresses: recordTargets(settings).map((one) => (isAddress(one ?? "") ? one : undefined)),
   });
 };

@@ -2,6 +2,7 @@ import { privateRoots } from "../certificates/roots";
 import type { Settings } from "../schema";
 import { featureHostnames } from "./apps";
 import { publicHostnames } from "./homeAccess";
+import { recordTargets } from "./recordTargets";
 import { topologyOf } from "./topology";
 import { managedZones } from "./zones/managedZones";
 import { isWithin } from "./zones/names";
@@ -36,26 +37,31 @@ export interface ManualRecord {
 export const isAddress = (target: string): boolean => /^[\d.]+$/.test(target);
 
 /**
- * The records of the host names that no ExternalDNS manages.
+ * Type and values of the record of each host name of the Gateway.
  *
  * @param deployed address of each node by name, where it is known
  */
+export function gatewayRecord(
+  settings: Settings,
+  deployed: ReadonlyMap<string, string>,
+): Omit<ManualRecord, "name"> {
+  const { dns, gateway } = settings;
+  const { nodes } = topologyOf(settings).entry;
+  const values = recordTargets(settings).map((target, index) => {
+    const name = gateway.proxy ? "your proxy" : (nodes[index]?.name ?? "");
+    return target ?? deployed.get(name) ?? `<address of ${name}>`;
+  });
+  return { type: dns.target === undefined || isAddress(dns.target) ? "A" : "CNAME", values };
+}
+
+/** The records of the host names that no ExternalDNS manages. */
 export function manualRecords(
   settings: Settings,
   deployed: ReadonlyMap<string, string> = new Map(),
 ): readonly ManualRecord[] {
-  const { dns, gateway } = settings;
-  const { entry } = topologyOf(settings);
-  const ofNodes = entry.nodes.map(
-    (node) =>
-      (node.site === "home" ? node.address : node.primaryIpv4?.address) ??
-      deployed.get(node.name) ??
-      `<address of ${node.name}>`,
-  );
-  const target = dns.target ?? (gateway.proxy ? "<address of your proxy>" : entry.address);
-  const type = dns.target === undefined || isAddress(dns.target) ? "A" : "CNAME";
-  const zones = managedZones(dns);
+  const record = gatewayRecord(settings, deployed);
+  const zones = managedZones(settings.dns);
   return gatewayNames(settings)
     .filter((name) => !zones.some((zone) => isWithin(name, zone)))
-    .map((name) => ({ name, type, values: target === undefined ? ofNodes : [target] }));
+    .map((name) => ({ name, ...record }));
 }

@@ -1,0 +1,95 @@
+import { previewReport } from "../../../cli/preview/report";
+import { validate } from "../../../config/validate";
+import { exampleInput } from "../../support/examples";
+import type { Sections } from "../../support/featureExamples";
+import { merged } from "../../support/settings";
+
+const www = "www.example.org";
+const provider = { name: "cloudflare", zones: ["example.org"] };
+const managed = "DNS records that the cluster manages";
+const manual = "DNS records to create";
+
+/** The report of a run with one route, without its headline. */
+function linesOf(
+  example: string,
+  changes: object,
+  hostnames: readonly string[] = [www],
+): readonly string[] {
+  const { settings, problems } = validate(merged(exampleInput(example), changes) as Sections);
+  expect(problems).toEqual([]);
+  const type = "kubernetes:gateway.networking.k8s.io/v1:HTTPRoute";
+  const inputs = { spec: { parentRefs: [{ name: "shared" }], hostnames } };
+  const outputs = { nodes: [{ name: "vps-0", address: "203.0.113.1" }] };
+  const log = [
+    { resourcePreEvent: { metadata: { op: "same", type, new: { inputs } } } },
+    { resOutputsEvent: { metadata: { type: "pulumi:pulumi:Stack", new: { outputs } } } },
+  ].map((event) => JSON.stringify(event));
+  return previewReport("prod", log.join("\n"), {}, [], settings).split(/\n\s*/).slice(1);
+}
+
+it.each<readonly [string, string, object, readonly unknown[]]>([
+  [
+    "own zones",
+    "hybrid",
+    {},
+    [managed, "A 203.0.113.1, <address of vps-1> (on its name servers)", www],
+  ],
+  [
+    "a static record",
+    "hybrid",
+    {
+      dns: {
+        zones: [
+          { name: "example.org", records: [{ name: "www", type: "A", values: ["192.0.2.1"] }] },
+        ],
+      },
+    },
+    [managed, "A 192.0.2.1 (a record in hybrid:dns.zones)", www],
+  ],
+  [
+    "a provider",
+    "home",
+    { dns: { provider } },
+    [managed, "A 10.0.3.19 (at Cloudflare)", www, expect.stringMatching(/^Only your LAN.*rebind/)],
+  ],
+  [
+    "dynamic DNS",
+    "home",
+    { dns: { provider, target: "me.example.net" } },
+    [
+      managed,
+      "CNAME me.example.net (at Cloudflare)",
+      www,
+      "me.example.net must lead to ports 80 and 443 of 10.0.3.19.",
+    ],
+  ],
+  ["no zone", "one-vps", {}, [manual, `${www}.  A  203.0.113.1`]],
+  [
+    "a proxy",
+    "home",
+    { gateway: { proxy: { tls: false } } },
+    [
+      manual,
+      `${www}.  A  <address of your proxy>`,
+      "Your proxy must lead to port 80 of 10.0.3.19.",
+    ],
+  ],
+])("prints where a host name points with %s", (_, example, changes, expected) => {
+  expect(linesOf(example, changes)).toEqual(expected);
+});
+
+it("promises no record for a listener without a route", () => {
+  expect(linesOf("hybrid", {}, [])[1]).toContain("once a route has the name");
+});
+
+it("lists the routes of the owner's code on a few lines, without unknown names", () => {
+  const names = Array.from({ length: 20 }, (_, index) => `app-${index + 10}.example.org`);
+  const lines = linesOf("hybrid", {}, [www, ...names, "04da6b54-80e4-46f7-96ec-b56ff0331ba9"]);
+  expect(lines.slice(2).join(" ")).toBe([...names, www].join(", "));
+  expect(lines).toHaveLength(7);
+  expect(linesOf("one-vps", {}, ["own.example.net"])).toContain("own.example.net.  A  203.0.113.1");
+});
+
+it("prints nothing without a host name", () => {
+  expect(linesOf("home", { gateway: { hostnames: [] } }, [])).toEqual([]);
+});
