@@ -54,6 +54,6 @@ config:
     email: ops@example.org # yours
   hybrid:gateway:
     address: 10.0.3.19 # yours: a free address, outside the range of DHCP
-    hostnames: [www.example.org] # yours
+    hostnames: [www.example.org] # yours; its certificate needs a step of docs/internet.md
     # If your own reverse proxy terminates TLS:
     # proxy: { tls: false }

@@ -22,4 +22,4 @@ config:
   hybrid:certificates:
     email: ops@example.org # yours
   hybrid:gateway:
-    hostnames: [www.example.org] # yours
+    hostnames: [www.example.org] # yours; its certificate needs a step of docs/internet.md

@@ -25,7 +25,9 @@ import { dnsNameServers } from "./dnsNameServers";
 import { dnsProvider } from "./dnsProvider";
 import { dnsRecords } from "./dnsRecords";
 import { endpoints } from "./endpoints";
+import { entryReachability } from "./entryReachability";
 import { extensions } from "./extensions";
+import { gatewayAnnouncement } from "./gatewayAnnouncement";
 import { gatewayEntry } from "./gatewayEntry";
 import { gatewayHostnames } from "./gatewayHostnames";
 import { gpu } from "./gpu";
@@ -35,9 +37,11 @@ import { homeLan } from "./homeLan";
 import { homeAppMemory, homeMemory } from "./homeMemory";
 import { inference } from "./inference";
 import { localPathSize } from "./localPathSize";
+import { mailFromVps } from "./mailFromVps";
 import { mtu } from "./mtu";
 import { hostBits, overlappingNetworks } from "./networks";
 import { placementGroup } from "./placementGroup";
+import { privateServers } from "./privateServers";
 import { proxmoxHa } from "./proxmoxHa";
 import { publicAddresses } from "./publicAddresses";
 import { publishedPorts } from "./publishedPorts";
@@ -88,6 +92,7 @@ const inOrder: readonly Check[] = [
   homeMemory,
   homeAppMemory,
   gatewayEntry,
+  gatewayAnnouncement,
   gatewayHostnames,
   tenantHostnames,
   certificateAuthority,
@@ -118,6 +123,9 @@ const inOrder: readonly Check[] = [
   appVpn,
   appImageTraps,
   appConnectionTraps,
+  mailFromVps,
+  privateServers,
+  entryReachability,
 ];
 
 /** All checks of the stack file, in the order of their problems in the error message. */

@@ -4,21 +4,36 @@ import { contains } from "../cidr";
 import { editFix } from "../fix";
 import { topologyOf } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
-import type { PartialSettings } from "./check";
+import type { Site } from "../schema";
+import { privateNetworks } from "../specialNetworks";
+import { homeNodesOf, type PartialSettings } from "./check";
 
 /**
- * Warns of a server in the home network whose client runs on a VPS: KubeSpan routes only the addresses of
+ * Warns of a server in a private network whose client runs on a VPS: KubeSpan routes only the addresses of
  * nodes. A VPN of the owner may add the route.
+ *
+ * @param client its default site is the core site
  */
 export function unreachableServer(
   path: string,
   host: string | undefined,
   settings: PartialSettings,
+  client: { readonly name: string; readonly site?: Site | undefined } = { name: "cert-manager" },
 ): readonly Problem[] {
-  const lan = homeSiteOf(settings)?.lanCidr;
-  if (host === undefined || lan === undefined || !isIPv4(host) || !contains(lan, host)) return [];
-  if (topologyOf(settings).core !== "vps") return [];
-  const message = `expected a server that the VPS reach, got ${formatValue(host)} in the home network; cert-manager runs on a VPS, and KubeSpan connects only nodes`;
-  const fix = editFix(`write a public address of the server at hybrid:${path}`);
+  if (host === undefined || !isIPv4(host)) return [];
+  if ((client.site ?? topologyOf(settings).core) !== "vps") return [];
+  const isIn = (cidr: string | undefined): boolean => cidr !== undefined && contains(cidr, host);
+  const { network } = settings;
+  const routed = [
+    network?.podCidr,
+    network?.serviceCidr,
+    ...homeNodesOf(settings).map(({ node }) => node.address),
+  ];
+  const unrouted = [homeSiteOf(settings)?.lanCidr, ...privateNetworks.map(({ cidr }) => cidr)];
+  if (routed.some(isIn) || !unrouted.some(isIn)) return [];
+  const message = `expected a server that the VPS reach, got ${formatValue(host)} in a private network; ${client.name} runs on a VPS, and KubeSpan connects only nodes`;
+  const fix = editFix(
+    `write a public address of the server at hybrid:${path}, or a host name if a VPN of yours adds the route`,
+  );
   return [{ path, message, ...fix, isWarning: true }];
 }

@@ -160,6 +160,8 @@ export interface Plan {
   /** By upstream registry, a mirror that the nodes try after those of the stack file. */
   readonly mirrors?: Readonly<Record<string, string>>;
   readonly backups?: readonly PlannedBackup[];
+  /** Its pods that connect to the relay of `hybrid:smtp`. The checks warn if they cannot reach it. */
+  readonly mailSenders?: readonly { readonly name: string; readonly site: "vps" | "home" }[];
   /** OIDC clients for services of the core. */
   readonly coreLogins?: CoreLogins;
   /**

@@ -1,3 +1,4 @@
+import { unreachableServer } from "../../config/checks/unreachableServer";
 import { editFix, removalFix, textFix } from "../../config/fix";
 import { formatValue, type Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
@@ -91,12 +92,16 @@ export function accessProblems(
 
 export function checkGitops(
   own: ValidParts<Gitops>,
-  { cluster }: ValidParts<CoreSettings>,
+  core: ValidParts<CoreSettings>,
 ): readonly Problem[] {
-  const version = cluster?.kubernetesVersion;
-  if (version === undefined || minorDistance(oldestKubernetes, version) >= 0)
-    return accessProblems(own);
-  return accessProblems(own).concat({
+  const host = own.url === undefined ? undefined : repositoryUrl(own.url)?.hostname;
+  const problems = [
+    ...accessProblems(own),
+    ...unreachableServer("gitops.url", host, core, { name: "Flux" }),
+  ];
+  const version = core.cluster?.kubernetesVersion;
+  if (version === undefined || minorDistance(oldestKubernetes, version) >= 0) return problems;
+  return problems.concat({
     path: "gitops",
     message: `needs Kubernetes ${oldestKubernetes} or newer, got ${version}`,
     ...textFix("upgrade Kubernetes before you add this section (docs/upgrades.md)"),

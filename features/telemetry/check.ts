@@ -1,4 +1,6 @@
+import { unreachableServer } from "../../config/checks/unreachableServer";
 import { editFix, settingFix } from "../../config/fix";
+import { topologyOf } from "../../config/planning/topology";
 import { formatValue, type Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
@@ -35,4 +37,8 @@ export const checkTelemetry = (
 ): readonly Problem[] =>
   collectionProblems({ namespace, nodePort }, site, core).concat(
     (endpoint === undefined ? undefined : endpointProblem(endpoint)) ?? [],
+    unreachableServer(path, URL.parse(endpoint ?? "")?.hostname, core, {
+      name: "the collector",
+      site: site ?? topologyOf(core).bulkSite,
+    }),
   );

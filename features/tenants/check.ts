@@ -1,6 +1,8 @@
+import { unreachableServer } from "../../config/checks/unreachableServer";
 import { checkSite } from "../../config/features/siteCheck";
 import { editFix, removalFix, textFix } from "../../config/fix";
 import { covers, terminatesTls } from "../../config/planning/gatewayListeners";
+import { topologyOf } from "../../config/planning/topology";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import { isWithin } from "../../config/planning/zones/names";
 import { formatValue, type Problem } from "../../config/problem";
@@ -66,13 +68,21 @@ function domainProblems({ path, domain }: Entry, { dns = {}, gateway }: Core): r
   ];
 }
 
-function gitlabProblems({ path, gitlab, gitlabAgentServer }: Entry): readonly Problem[] {
+function gitlabProblems(
+  { path, gitlab, gitlabAgentServer, site }: Entry,
+  core: Core,
+): readonly Problem[] {
   if (gitlab === undefined) {
     const unused = `${path}.gitlabAgentServer`;
     if (gitlabAgentServer === undefined) return [];
     return [{ path: unused, message: "has no effect without gitlab", ...removalFix(unused) }];
   }
-  if (gitlabGroupOf(gitlab) !== undefined) return [];
+  if (gitlabGroupOf(gitlab) !== undefined) {
+    const key = gitlabAgentServer === undefined ? "gitlab" : "gitlabAgentServer";
+    const host = URL.parse(gitlabAgentServer ?? gitlab)?.hostname;
+    const agent = { name: "the agent", site: site ?? topologyOf(core).bulkSite };
+    return unreachableServer(`${path}.${key}`, host, core, agent);
+  }
   const got = /[@?]|^gl\w+-/.test(gitlab) ? "another text (not shown)" : formatValue(gitlab);
   const message = `expected 'https://gitlab.example.org/peers/alice', or 'peers/alice' on gitlab.com, got ${got}`;
   return [problem(`${path}.gitlab`, message, "use the address of the group's page")];
@@ -112,7 +122,7 @@ export function checkTenants(
     ...entries.flatMap((entry) => [
       ...domainProblems(entry, core),
       ...checkSite(`${entry.path}.site`, entry.site, core),
-      ...gitlabProblems(entry),
+      ...gitlabProblems(entry, core),
       ...gitProblems(entry, enabled),
     ]),
   ];

@@ -40,7 +40,9 @@ const db = {
   ports: [{ port: 5432 }],
 } satisfies AppInput;
 const apps = [wiki, db, { use: "gitea", hostname: "git.example.org" }];
-const provider = { dns: { provider: { name: "cloudflare", zones: ["example.org"] } } };
+const provider = {
+  dns: { provider: { name: "cloudflare", zones: ["example.org"] }, target: "203.0.113.7" },
+};
 const example = (name: string, more: object): Sections =>
   merged(exampleInput(name), { apps, ...more }) as Sections;
 
@@ -207,7 +209,7 @@ it("renders the resolver only beside a VPS, and the proxy only for a host name",
   expect(files(shapes.entry)).toEqual(["resolver", "proxy"]);
   expect(files(shapes["one-vm"])).toEqual(["proxy"]);
   expect(files(example("hybrid", portsOnly))).toEqual(["resolver"]);
-  expect(files(example("one-vm", portsOnly))).toEqual([]);
+  expect(files(example("one-vm", { ...portsOnly, gateway: { hostnames: [] } }))).toEqual([]);
   expect(files(exampleInput("hybrid"))).toEqual([]);
   expect(podOf("home", "Deployment", "wiki")).not.toHaveProperty("dnsPolicy");
 });

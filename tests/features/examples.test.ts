@@ -1,3 +1,4 @@
+import { hasSite } from "../../config/planning/topology";
 import { neededCoreSecrets } from "../../config/secrets";
 import { parseStackFile } from "../../config/stackText";
 import { validate } from "../../config/validate";
@@ -17,11 +18,15 @@ it.each(["one-vm", "one-vps"])("the example %s has at most 25 lines", (name) => 
 });
 
 it.each(exampleNames)(
-  "the example %s passes the checks and the pack without a finding, with only the secrets of its sites",
+  "the example %s passes the checks and the pack, with only the secrets of its sites",
   async (name) => {
     const sections = exampleInput(name);
     const { settings, problems, warnings } = validate(sections, features);
-    expect([...problems, ...warnings]).toEqual([]);
+    expect(problems).toEqual([]);
+    // Only the owner knows whether visitors come through the router.
+    expect(warnings.map(({ path }) => path)).toEqual(
+      hasSite(settings ?? {}, "vps") ? [] : ["dns.target"],
+    );
     const keys = neededCoreSecrets(settings ?? {}).map(({ key }) => key);
     const { requests } = await recordStack(sections, features, keys);
     const hasVendor = (vendor: string): boolean =>
