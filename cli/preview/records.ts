@@ -58,7 +58,7 @@ export function managedLines(
   const provider = dns.provider?.name === "rfc2136" ? dns.provider.server : "Cloudflare";
   const withRoute = [
     ...routed,
-    inference?.hostname,
+    inference.hostname,
     ...gatewayNames({ ...settings, gateway: { ...gateway, hostnames: [] } }),
   ];
   const headingOf = (name: string): string | undefined => {

@@ -20,6 +20,7 @@ import { kubeconfigLeadsToVps } from "./network/kubeconfigLeadsToVps";
 import { loadBalancersAreServed } from "./network/loadBalancersAreServed";
 import { metadataServiceIsDenied } from "./network/metadataServiceIsDenied";
 import { mtuFitsTheMesh } from "./network/mtuFitsTheMesh";
+import { nodesReachHostPorts } from "./network/nodesReachHostPorts";
 import { openPortsAreAllowlisted } from "./network/openPortsAreAllowlisted";
 import { publishedNamesHaveCertificates } from "./network/publishedNamesHaveCertificates";
 import { rejectedNetworksAreAbsent } from "./network/rejectedNetworksAreAbsent";
@@ -146,6 +147,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   homeApplicationsStayInTheLan,
   loadBalancersAreServed,
   ingressesAreServed,
+  nodesReachHostPorts,
   certificatesComeFromOneAuthority,
   nameServersOwnNoDatabase,
   zonesAreNotTransferred,

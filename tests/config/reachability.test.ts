@@ -92,7 +92,7 @@ it.each<Case>([
     "a proxy with the certificates",
     "home",
     { gateway: { proxy: { tls: false } }, dns: { target: "10.0.3.2" } },
-    none,
+    /^(?!.*dns\.target)/s,
   ],
   [
     "a private proxy with HTTP-01",

@@ -210,6 +210,8 @@ describe("the program without Hetzner, with its preset", () => {
       "heavy-services-stay-at-home": 4,
       // Its control planes run workloads.
       "pods-can-be-scheduled": 1,
+      // The rule applies only beside a VPS.
+      "nodes-reach-host-ports": 1,
       // Firewalls, the metadata service and servers exist only at Hetzner.
       "open-ports-are-allowlisted": 2,
       "metadata-service-is-denied": 2,

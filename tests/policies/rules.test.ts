@@ -63,6 +63,7 @@ describe("the pack's rules", () => {
       "ingresses-are-served",
       "monthly-cost-is-shown",
       "node-leftovers-are-absent",
+      "nodes-reach-host-ports",
       "rejected-networks-are-absent",
       "rejected-storage-is-absent",
       "sites-are-required-not-preferred",

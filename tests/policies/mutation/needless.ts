@@ -38,6 +38,11 @@ const needless: readonly NeedlessRead[] = [
     why: "an unknown value is a text of a resource, and no type of a Service",
   },
   {
+    rule: /^nodes-reach-host-ports$/,
+    kind: /^kubernetes:|^hybrid:cluster:TalosNode outputs address$/,
+    why: "host-access-is-allowlisted lists unknown ports, and no resolver names an address before it exists",
+  },
+  {
     rule: /^kubeconfig-leads-to-vps$/,
     kind: /^pulumi:providers:kubernetes inputs kubeconfig/,
     why: "no first preview knows the program's own kubeconfig, and the update checks it",

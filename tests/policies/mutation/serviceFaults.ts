@@ -118,6 +118,9 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
     added(object("networking.k8s.io/v1:Ingress", { rules: [{ host: "a.example.org" }] })),
     added(release("nextcloud", { ingress: { enabled: true } })),
   ),
+  "nodes-reach-host-ports": added(
+    deployment("apps", {}, { ports: [{ containerPort: 80, hostPort: 80 }] }),
+  ),
   "zones-are-proved-by-dns": property(
     ofType("ClusterIssuer"),
     ["spec", "acme", "solvers"],
