@@ -35,7 +35,7 @@ describe("the repository", () => {
     [` ${https}\n`, https],
     ["HTTPS://Git.Example.org:8443/Me/x", "https://git.example.org:8443/Me/x"],
     [ssh, "ssh://git@git.example.org/me/cluster.git"],
-    ["git@10.2.0.9:/srv/x.git", "ssh://git@10.2.0.9/srv/x.git"],
+    ["git@192.0.2.9:/srv/x.git", "ssh://git@192.0.2.9/srv/x.git"],
     ["ssh://git@git.example.org:2222/x.git", "ssh://git@git.example.org:2222/x.git"],
   ])("accepts %j", (url, expected) => {
     const isSsh = expected.startsWith("ssh");
