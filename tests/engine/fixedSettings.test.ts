@@ -44,7 +44,7 @@ describe.each(["576cf37", "f4e3235"])("a downgrade of a cluster that %s deployed
 });
 
 it("reports only the volume that shrinks beside another problem of the stack file", async () => {
-  const { stdout } = await previewRecorded("85856aa6", (stackFile) =>
+  const { stdout } = await previewRecorded("f328bef9", (stackFile) =>
     stackFile.replace("cores: 4", "cores: many").replace("/var/lib/api: 10", "/var/lib/api: 5"),
   );
   expect(stdout).toContain("hybrid:nodes[2].cores");

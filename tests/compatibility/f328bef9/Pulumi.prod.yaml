@@ -1,9 +1,11 @@
-encryptionsalt: v1:jYicqFetbpk=:v1:AVTp3iMaSGGk01ie:GDowl0hL/tnJZGebISa4Su6Kd+yzZw==
+encryptionsalt: v1:uHcT3aXYPw8=:v1:ps0oQ1CqTxe0gSwv:bOyPCEfJ6FX2K+H4LDco2al7qisLqQ==
 config:
   apps:smtpPassword:
-    secure: v1:kmwzUo6NNmXnVDYA:gtLn6Cr8uOfQnkZZNs0FH4u1O2rT
+    secure: v1:aQQY4wUK3I4jJSxH:Uili768wndZTnKXLlsGpzh2SmWe2
   apps:ghcrToken:
-    secure: v1:PUDlim0NAfl//1YW:ozBrvrMN533kWjPoe9nA9pG9eTcy
+    secure: v1:UroNBkAWcq4Ne5js:j0cFkm6N0c1ujKDiUMknL8HR+uEM
+  apps:vpnPrivateKey:
+    secure: v1:R0N+myPGGzZXuzaC:x0dX9tlWiDj7yQbq1TNONi71k7BS
   hybrid:cluster:
     name: hybrid
     talosVersion: v1.13.9
@@ -15,7 +17,7 @@ config:
         recipients:
           - age1dt2xh0uzrlrkp338a60xttpgx89cr4ydf9qanf3c9qsmvg0p65lsxk0tj5
     gate:
-      timeoutSeconds: 300
+      timeoutSeconds: 600
       pollSeconds: 0.2
       settleSeconds: 0.2
   hybrid:network:
@@ -83,6 +85,7 @@ config:
     hostnames:
       - ai.example.org
   hybrid:dns:
+    databaseMemoryMiB: 512
     backup:
       bucket: hybrid-backups
       endpoint: https://s3.example.net/
@@ -210,6 +213,11 @@ config:
           - admins
     - use: searxng
       scaleToZero: true
+    - use: syncthing
+      hostname: sync.example.org
+    - use: qbittorrent
+      vpn:
+        provider: protonvpn
   hybrid:admission:
     requiredLabels:
       - owner
@@ -235,6 +243,9 @@ config:
     alerts:
       ntfy: true
       heartbeat: true
+  hybrid:telemetry:
+    endpoint: https://otel.example.org:4318
+    authorization: true
   hybrid:harbor:
     hostname: harbor.example.org
   hybrid:scan:
@@ -251,32 +262,36 @@ config:
   hybrid:selfService:
     bucketGiB: 2
   hybrid:hcloudToken:
-    secure: v1:izyxubzV9afV+jTO:Xlu+WqoxANX/JeD8UWILZq0jcq38pYrY5hdb64Dbl9zBCY1D/lbxolaqWnVd1UdaZP+rS1JQZtTpysdJeVjvR/5jYrFyh0QtU/vacrPy6iw=
+    secure: v1:LtT3WHvg5ovgsDGr:Smv/33htktVGU7Nz9BufpUsq5bI2WTa50sIdLzSvxawS9JlEt/NmHcoFuB91vdl9t9HjgFnPFQfdRLDM7X8s7NYrLro/gxC8eUWlEu4WAmg=
   hybrid:hcloudCsiToken:
-    secure: v1:A/EOFf+mYRVSakID:DbFlR+jAmvPNXfGEc7Is8gSlkKwiadsV6yV+1YOD97Gx55I8U1zCpNQ03/0zZJgBGzf1/v5WMS82WfWa3EBHAq77WfIxArREak10HAEFqZQ=
+    secure: v1:u5oARdENSt6P3UoN:fiHqOZqq9yOudPf92cPgBaJioe/6MVnW81N5dF2VoUPGb4JTMzmHpccSZUdoDXikVFegjjgN7KeP+rQpVwkr3+BEOk4C8lJ2g8WR4GjbY5U=
   hybrid:proxmoxApiToken:
-    secure: v1:yUCrT3c1XmKD8Qcq:DGpzG1iz6v+XQOGzxVGkGXu65GHGhQnnN68wWapTurWJOxvpitB7vHu4Bpx8I5Ksy0mPjckBf2FERZK/4Xf8YSdGa1U=
+    secure: v1:oot3//7vwX8YRFOh:ZbMFajn1JfPBt/2b/uQLwcIAr71Wpt8Q0L18Kkg5d+id7FlmIqdM0l//hAvBy/rnfIs843FatnjLcU22I67YZ0u5X8Q=
   hybrid:sealingCertificate:
-    secure: v1:v6EO9F1ssp13S/KH:TrrRHd2Jv7tqenAIz1lcpb21c8Z/ug4eEYT+BXQfzcZg2BdO201OFJqAyRQE3is8wrM71lHK+bppSUSNmM5QPtiSZug9r2wwkmRlMKauYrIguexXvNP+VdzMyb0hMYwIAfyBn8bgBrSqlu6NlaZ2YLA4K3+V9TgTEGX3Xxj0DouiLEYhNCIYCA7jJHHG2m+U5id3sjzW/q74Ul6fbCuErCAwXntS/sbxvp3N0tRZnraeyo1BCEKc+SFc7KaptmS2wg372NJ6/ds=
+    secure: v1:SqU1Zd/3kvLx6QWG:Htu8FLyx1UDOhlCdwLYEUTT7p10WjTbtiAdDoyEHGjAhQKQiRzfIuhysNBilmWMY6bKYEy6EA/7qmJ+vBpaXU8OvwEf583F+H+VsrJNaTw0pz9ybpqmRooQiQl3BRup8Eg10eFjF5i3oxqBD5AhQbaroWxVsM3E0Kc2fxwcqX/zk24O2H0CM2FnolssePR1veZbJwQqHVK4cagNKTIhYPnQ2XBPkSIxrrP4snRP5urJ1Xn0Lpbtb/fxBtEz8pQzmRvmtzeDWIHw=
   hybrid:sealingPrivateKey:
-    secure: v1:7lUJUESEDGmJ7tvL:pL50j57h1lGL5x1ePBjureEc/PIo7FIuTg7/efX/l2LBU0x7yKi29zNu0sziD+w7S49rpaNsxASs29BvSnCQ4sXhblfHb2G9pFoJo7dWO8PiW78ud/yjfXIEBiWbBijyHLC9KsFVIhGD/KQgXXhL1L98AH8n6j+b/P96J6O8AC9BC+c3C/ktXw4gc5b/uvLs2pE1v5W6hyOd0ipP1NDS0eXx8wBVg48/sYg6WKXz5C58avudCOn28mvVOe4IWZuvgpbzg9+NqeM=
+    secure: v1:/lVukHxzwA3g85Ny:keUvEh7JlHBaftmptgA5Vk5U13JvT2H7DuaXV2FN5fUYs5i0sjrkQjB5/SAQuzvkzQQwu1+ISn/tPFVz3JgVXRfoawVNGZb+ur/KdHZ78iybM/BIt6MMKVsE4zNXezA6V6tgwueXBVS+z4339IvWtrZvzxFO+FpkwYJMnU8kUU4kbRe46nHaTgKTqaWWqCCug0ZtpW1suAHAjf5Avn97CAvWL5adW50j471oJu0W0yVFbXUBDJaextJDk4leiN3UechEReE7YAE=
   hybrid:backupAccessKeyId:
-    secure: v1:BH7weNZTJLU0R8Kv:k/WEdr/pBWUMtymeg7xaWZJuwD5W6pBKqe5QYM2qDVJiXQbjdNJgneFcuRblySypQY2Cph6R2bOZoLeq/6V4qfWWH9GogPsaVmPtCAv2Y/Q=
+    secure: v1:z/P2QMjKy8caNma2:C2AWu2kpF5eab6ntBJbCQlzQb3ArnhieK+ndRuc7ReRviOa+/Vnfc9rdQs835U66rlw65y/4u9Me2has6orLXuCEjFimud66H0emSAVubvo=
   hybrid:backupSecretKey:
-    secure: v1:UdxaD8jC0/0glBFQ:dxKlwhx5B1KsqEW6Y2zZXb5k/eLlzjuvVPeCMGZeiKm4rHF6GGCc7jNTukqkEG8HqsqW6f507hefxloRP3OoFX47acV/W23d89nPN0/Gsr4=
+    secure: v1:hBgj1qry0aPvP4Yr:mpdDug84BgwjBT1gyuNKHotrCQiGhWARC1dgmnR/O07QrHfg06OrvqpH9WPIDhPat1+u41AynBWGsq1g6nCc2qGcdxfcD1Za1Ap/5R13NOI=
   hybrid:monitoringNtfyUrl:
-    secure: v1:lkNkLOgnidUHcdB7:ymO0LL1GKQkvc8PUPhUaTG3q2PZWrOmrKzlnwt5GpIS1mTbEymlmxFbC
+    secure: v1:mn+nPYELiXqoC5wb:1Lvt3Nd0Owqc2vwAeIJaN6obhLOpOCUFgZvnCn5DJZV67UB7BTYcCGVr
   hybrid:monitoringHeartbeatUrl:
-    secure: v1:0LNaJoFCK1zJu2WG:lD+ZlfhNSPH9Z6MahpCmGWTZu1KcF/Y8EZ2dQfZmNKeeergUXYCnGKfjSSY2uhM=
+    secure: v1:JXysqa7dZNXrXRSd:5vz3PNxAnudw8yXRh+zZkG86nrenDE2RvGlbDIS4JgQj7Eb7E2x+eNPaL7+XG5U=
   hybrid:vaultTransitToken:
-    secure: v1:m9+hhw3tZ1dasovB:qz3TRIMJITLiqgqGev/cjICAnJqSivpsXIFM1bUHmwLpZ2CIKV7rsyzL7t/mwRhy1jZFCuMjkpo34umAzenuy21x58tXSfDKW3VNDrsxJfM=
+    secure: v1:hL3jKViOwaL4T1dY:k/aNGLOA1nbQhPLXAtCYE0aDTfGQ8EPWYYjwncPK7OxAoJynV9CX/sapQdHdYp/uOhBeXdtB6tgxu9l8wDD/gZ0Fo9SdPcNd4ajYgLB0R+Q=
   hybrid:vaultAwsAccessKeyId:
-    secure: v1:DbkYHGzgJpQOdW47:Wel7eASBU30DIXgxFf1F/gx68OVxFSEbZA3HY82x34bgunovEcG3dDWEe6dODzdhR4UQUSUSeVSJXDstoOOr1+M+IqKEPCpqUE4LST+VZxA=
+    secure: v1:Krb3iqYN/2nqXxux:Kq2lx1g4Xhh/ouHuJD0/SjX652c6J5pNWZujCJmzIa8zXXVEWm2+9noIGq4L4TfJfuaRhqleBwZQuJdDuBDWZBMTblnfaOx2je84uRtCTFk=
   hybrid:vaultAwsSecretAccessKey:
-    secure: v1:Jn88DSFXjyOZAo8X:m1PBKcUlwEIfBZGEVg9N4zKlg+1RtduxcdLOuQKOj74AWRUMcSi6vFegE6ZkGLD+8bw0oeeX/NXU7iUvZ98nEbRxEmnYOckr8UZDp6zjvgw=
+    secure: v1:dfb87o5uBX+gtJZ1:q/2+MlRAYt4Gpb6r6nuw7EOyva1stTDZUcsmeMKHQdwThp6wqR9bB+Z3/PukCaHRoks8sj8voPoojj9PzM/96/XvCA8w8KB0KV7tTGHytSA=
   hybrid:vaultGcpCredentials:
-    secure: v1:JEI6orfoas12Q+NF:F0MyrZ62j+vjFQUJL0LB7vcOg5xPrgZX3n7abK10O/eAqoDEQc9RGzLVcOHHDHBvwsleAmuvYBWnoW0kG7TUc/oktSEbusFvqIsB2UO2MYg=
+    secure: v1:woSLKuwCkoALNExU:Y0wgnalKJ8rzSyZVET6g7RHyK0DiJgpoPYsxxO5lynfnfvVE5hjCUbd8SsWWAtCHioaOAZyUfGXW0w/SczOwUOsKygA95OsVv5JVv5UjQh4=
   hybrid:vaultAzureClientSecret:
-    secure: v1:ouQs8PhteiNkjEWJ:4rBWsk2noY+1L499AOaXMfP1DIXF6V5HH1vDhFDbXd+XUCUy3zVHj1lubmar5yb/B1N8DI6HSBo4wPDDQY2puM4yaXisFH7AjrIBxl9eaVE=
+    secure: v1:NMZMIe4iNMr0ZoFB:E/zs4FqXJ4EZzQp/A+ki3YuFd/MXFLAY5RVCYPDaFS2WD4//AerkIxZ2RVo3eOOOOwjRdWn6CSVMFeMxUCkxiaN83MWfAnZGr33Jx54f56c=
   hybrid:vaultPostgresUrl:
-    secure: v1:5yfhAQz1gw5/PKJ1:uhQHIY6OPkMZxzaoShX5ixx09tRqswBGNiWTl/Wrl78/rmsCauAGzN2ZgATaBAAc8I2t/ktSpAw8u7vuLaebFaiYExOkZLGEXQrzhqym3lw=
+    secure: v1:POXSBdkV0hT2w6cm:a3z06DYMpKdTkZNS0j+27lSk9tPdEITZQebOBqgjnkM5p4q9wMeisP4oLX4P5uG96Es3QuJSieMV0lE1cwAt6MZ7snhvLlYxsAoQFxs3Jdc=
+  hybrid:telemetryAuthorization:
+    secure: v1:xkqPBuk4HhiAoZgj:pMCCTbhxkcqxlg2B17I9ScT/kpC4
+  hybrid:vaultOidcClientSecret:
+    secure: v1:1lNkHGwZnM0CX31c:/9WSu2OWYtKSM7hzBBeexSbE2mPiLgyXjrzjeACcCbhoaiLpwNgHvO2PXABILqTolp4EVpHEy87Wl0ePSbFEj0/m2tb5y30+Q73dMNpMEeM=
