@@ -75,6 +75,7 @@ export class App extends pulumi.ComponentResource {
       ),
       sharedStorage,
       placement: placementOf(settings),
+      proxyAddress: settings.gateway.proxy?.address,
     };
     const { hostnames, schedule, access } = app;
     // The policy pack reads them.

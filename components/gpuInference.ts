@@ -24,6 +24,7 @@ import { routeSpec } from "./inference/route";
 import { operatorObject } from "./platform/operatorObject";
 import { proxmoxStorageClass } from "./platform/proxmoxCsiValues";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
+import { ownNameRules } from "../config/networkRules";
 import { hasGpu } from "../config/nodeLabels";
 
 export interface GpuInferenceArgs extends Dependencies {
@@ -88,7 +89,9 @@ export class GpuInference extends pulumi.ComponentResource {
           apiVersion: "cilium.io/v2",
           kind: "CiliumNetworkPolicy",
           ...metadata("gateway-egress"),
-          spec: login ? loginEgress(login) : gatewayEgress,
+          spec: login
+            ? loginEgress(login)
+            : { ...gatewayEgress, egress: ownNameRules(settings.gateway.proxy?.address) },
         },
         inNamespace,
       );

@@ -2,7 +2,14 @@ import { z } from "zod";
 import { readyMadeEntries, type ReadyMadeName } from "../catalog/apps/entries";
 import { callSchema } from "./appCalls";
 import { cleanArguments } from "./cleanForm";
-import { cronSchedule, dnsLabel, dnsName, imageReference, ipv4HostOrNetwork } from "./formats";
+import {
+  cronSchedule,
+  dnsLabel,
+  dnsName,
+  hostWithPort,
+  imageReference,
+  ipv4HostOrNetwork,
+} from "./formats";
 import { sharedDirectory } from "./sharedStorageSchema";
 import { numbers, portEntries, spelt, texts, variableLists } from "./spellings";
 import { isRecord } from "./values";
@@ -355,13 +362,13 @@ const entry = z.strictObject({
     .union(
       [
         z.enum(["internet", "none"]),
-        z.array(z.union([z.literal("internet"), ipv4HostOrNetwork, dnsName])),
+        z.array(z.union([z.literal("internet"), ipv4HostOrNetwork, dnsName, hostWithPort])),
       ],
-      "'internet', 'none', or a list of 'internet', host names and networks such as '192.168.1.20/32'",
+      "'internet', 'none', or a list of 'internet', hosts such as 'nas.example.org:445' and networks such as '192.168.1.20/32'",
     )
     .optional()
     .describe(
-      "What it may connect to besides `calls`: `internet`, `none`, or a list of `internet`, host names and IPv4 networks. `internet` excludes the home network. Default: `internet`.",
+      "What it may connect to besides `calls`: `internet`, `none`, or a list of `internet`, host names and IPv4 networks. `<host>:<port>` and `<host>:<port>/udp` open one port; other entries open all. `internet` excludes the home network. Default: `internet`.",
     ),
   calls: z
     .array(callSchema)

@@ -265,7 +265,14 @@ const rules = {
   "certificates.acme.caFile": nodeByNode,
   "certificates.acme.ca": nodeByNode,
   "gateway.hostnames": inPlace,
-  "gateway.address": { ...inPlace, note: "Change your DNS records, router or proxy too." },
+  "gateway.address": {
+    ...inPlace,
+    note: "Change your DNS records, router or proxy too. With Authentik, the API servers can restart one by one.",
+  },
+  "gateway.proxy.address": {
+    ...inPlace,
+    note: "With Authentik at home, the API servers restart one by one.",
+  },
   "gateway.proxy.hops": inPlace,
   "gateway.proxy.tls": { ...inPlace, note: "Change your proxy too." },
   registryMirrors: nodeByNode,

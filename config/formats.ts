@@ -63,6 +63,24 @@ export const anyCidr = z.union(
 export const hostOrNetwork = spelt(anyCidr.clone(), addresses);
 export const ipv4HostOrNetwork = spelt(ipv4Cidr.clone(), addresses);
 
+const withPort = /^([a-z0-9.-]+):([1-9]\d{0,4})(?:\/(tcp|udp))?$/;
+
+function isHostWithPort(text: string): boolean {
+  const [, host, port] = withPort.exec(text) ?? [];
+  return Number(port) <= 65_535 && [ipv4, dnsName].some((one) => one.safeParse(host).success);
+}
+
+const expectedPort = "a host with a port from 1 to 65535, such as 'nas.example.org:445'";
+
+/** `nas.example.org:445`, `192.168.1.5:161/udp`. */
+export const hostWithPort = spelt(
+  z
+    .string()
+    .regex(withPort, { error: expectedPort, abort: true })
+    .refine(isHostWithPort, expectedPort),
+  texts(/^[A-Za-z0-9.-]+:\d+(\/[A-Za-z]+)?$/, (text) => text.toLowerCase()),
+);
+
 /** An HTTPS URL. Plain HTTP is rejected because credentials are sent to these servers. */
 export const httpsUrl = z.url({ protocol: /^https$/, error: "an https:// URL" });
 

@@ -304,6 +304,11 @@ const gateway = z.strictObject({
     ),
   proxy: z
     .strictObject({
+      address: ipv4
+        .optional()
+        .describe(
+          "Address at which the cluster reaches the proxy, on port 443. Pods that call the cluster's host names need it.",
+        ),
       hops: z
         .int()
         .min(1)

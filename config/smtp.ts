@@ -49,5 +49,5 @@ export const smtpExtension = ({ host, port, security, username, from }: Smtp): A
     ...(username === undefined && { SMTP_PASSWORD: "" }),
   },
   secrets: username === undefined ? {} : { SMTP_PASSWORD: smtpSecret },
-  hosts: [host],
+  hosts: [`${host}:${port}`],
 });

@@ -26,11 +26,11 @@ export const guacamole: ReadyMade = {
           {
             key: "egress",
             expected: "the computers that Guacamole may connect to",
-            edit: "add 'egress', such as [192.168.1.20/32],",
+            edit: "add 'egress', such as [192.168.1.20:3389],",
           },
         ]
       : [],
-  example: { egress: ["192.168.1.20/32"] },
+  example: { egress: ["192.168.1.20:3389"] },
   staysAwake: () => "Knative would end each remote session after five minutes",
   settings: () => ({
     image: "docker.io/guacamole/guacamole:1.6.0",

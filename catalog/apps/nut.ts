@@ -37,8 +37,12 @@ const hasDevice = ({ own }: EntryFacts): boolean => own["devices"] !== undefined
 /** The UPS alone if its address is known; otherwise the LAN. */
 function egressOf({ own, homeNetwork }: EntryFacts): string | readonly string[] {
   const address = (own["env"] as Readonly<Record<string, unknown>> | undefined)?.["UPS_ADDRESS"];
-  const [, ip] = /^((?:\d+\.){3}\d+)(:\d+)?$/.exec(String(address)) ?? [];
-  if (ip !== undefined) return [`${ip}/32`];
+  const [, ip, port = "161"] = /^((?:\d+\.){3}\d+)(?::(\d+))?$/.exec(String(address)) ?? [];
+  // The owner's file can name another driver, with other ports.
+  const hasOwnFile = [own["templates"], own["files"]].some((files) =>
+    Object.hasOwn(files ?? {}, upsFile),
+  );
+  if (ip !== undefined) return [hasOwnFile ? `${ip}/32` : `${ip}:${port}/udp`];
   return homeNetwork === undefined ? "none" : [homeNetwork];
 }
 

@@ -54,7 +54,7 @@ with new.open("w", encoding="utf-8") as output:
 new.replace(file)
 EOF`;
 
-/** With a proxy, the network policy allows no other host. */
+/** With a proxy, the network policy allows no other host. All its ports are open, because it chooses one for each UDP relay. */
 function proxyEgress({ own }: EntryFacts): readonly string[] | undefined {
   const host = (own["env"] as Readonly<Record<string, unknown>> | undefined)?.["SOCKS5_HOST"];
   if (typeof host !== "string" || own["vpn"] !== undefined) return undefined;

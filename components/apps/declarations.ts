@@ -14,6 +14,8 @@ export interface Route {
   readonly hostnames: readonly string[];
   readonly namespace: string;
   readonly pods: RoutePods | undefined;
+  /** Any pod of the namespace can serve it. */
+  readonly isTenant?: true;
 }
 
 /**

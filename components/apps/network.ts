@@ -1,10 +1,17 @@
 import { httpRule } from "../../config/appCalls";
-import { dns, gateway, podsOf, portRule, publicAddresses, tcp } from "../../config/networkRules";
+import { destinationRules, destinationsOf, isNetwork } from "../../config/destinations";
+import {
+  dns,
+  ownNameRules,
+  podsOf,
+  portRule,
+  publicAddresses,
+  tcp,
+} from "../../config/networkRules";
 import { type PathRoute, portsOf, servedPorts } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
-import { networksBesideVpn, type Vpn, vpnPort } from "../../config/planning/appVpn";
+import { destinationsBesideVpn, type Vpn, vpnPort } from "../../config/planning/appVpn";
 import { type HomeAccess, isHomeOnly } from "../../config/planning/homeAccess";
-import { isAddress } from "../../config/planning/hostnames";
 import { hybridPlacement } from "../../config/planning/placement";
 import { fromKnative, scalesToZero, toKourier } from "../../config/planning/scaleToZero";
 import { homePods, proxyName } from "../home/names";
@@ -37,7 +44,11 @@ export const backendRules = (routes: readonly Route[]) =>
       : [{ toEndpoints: [podsOf(namespace, pods.labels)], toPorts: [tcp(pods.port)] }],
   );
 
-const internet = [publicAddresses, gateway];
+/** The same for tenants, whose pods and ports the program does not know. */
+function tenantRules(routes: readonly Route[]) {
+  const namespaces = new Set(routes.flatMap((route) => (route.isTenant ? [route.namespace] : [])));
+  return namespaces.size > 0 ? [{ toEndpoints: [...namespaces].map(namespaced) }] : [];
+}
 
 /** The rules for DNS, for the names of a pattern only. */
 const dnsRulesFor = (home: HomeAccess | undefined, matchPattern: string) =>
@@ -59,14 +70,13 @@ const podRules = ({ calls, callsKourier, extension }: App) => [
 /** Holds without Gluetun's own firewall: only the tunnel's port leads to the internet, and no query for its names. */
 function vpnEgressRules(app: App, vpn: Vpn) {
   const port = vpnPort(vpn);
-  const networks = networksBesideVpn(app);
   const { protocol = "udp" } = vpn;
   return [
     ...dnsRulesFor(app.home, "**.cluster.local"),
     ...(port === undefined
       ? []
       : [{ ...publicAddresses, toPorts: [portRule({ port, protocol })] }]),
-    ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
+    ...destinationRules(destinationsBesideVpn(app)),
     ...podRules(app),
   ];
 }
@@ -74,23 +84,24 @@ function vpnEgressRules(app: App, vpn: Vpn) {
 function egressRules(app: App, routes: readonly Route[]) {
   if (app.vpn !== undefined) return vpnEgressRules(app, app.vpn);
   const { egress, site, extension, home, placement = hybridPlacement } = app;
-  const added = (extension?.hosts ?? []).map((host) => (isAddress(host) ? `${host}/32` : host));
-  const targets = [...new Set([egress, added].flat())];
-  const networks = targets.filter((target) => target.includes("/"));
-  const hosts = targets.filter((target) => target.includes(".") && !networks.includes(target));
+  const targets = [egress, extension?.hosts ?? []].flat();
+  const destinations = destinationsOf(targets);
+  const hosts = destinations.filter((one) => !isNetwork(one));
+  const overHttps = hosts
+    .filter(({ port }) => port === undefined || (port.port === 443 && port.protocol === "tcp"))
+    .map(({ host }) => host);
   // Cilium learns the addresses of host names only from queries that a DNS rule matches.
   const observed = dnsRulesFor(home, "*");
   const hasInternet = targets.includes("internet");
-  const called = hasInternet ? routes : routesFor(hosts, routes);
+  const called = hasInternet ? routes : routesFor(overHttps, routes);
   return [
     ...(hosts.length > 0 ? observed : dnsRules(home)),
-    ...(hasInternet ? internet : []),
-    ...(!hasInternet && called.length > 0 ? [gateway] : []),
-    ...(networks.length > 0 ? [{ toCIDR: networks }] : []),
-    ...(hosts.length > 0 ? [{ toFQDNs: hosts.map((matchName) => ({ matchName })) }] : []),
+    ...(hasInternet ? [publicAddresses] : []),
+    ...(hasInternet || called.length > 0 ? ownNameRules(app.proxyAddress) : []),
+    ...destinationRules(destinations),
     ...podRules(app),
     // The Gateway runs only at the site of the entry.
-    ...(site === placement.entrySite ? backendRules(called) : []),
+    ...(site === placement.entrySite ? [...backendRules(called), ...tenantRules(called)] : []),
   ];
 }
 

@@ -1,4 +1,5 @@
 import { featureHostnames } from "../../config/planning/apps";
+import { tenantListenersOf } from "../../config/planning/gatewayListeners";
 import type { Settings } from "../../config/schema";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../inference/names";
 import { type Route, allDeclared } from "./declarations";
@@ -28,6 +29,12 @@ export async function allRoutes(settings: RouteSettings): Promise<readonly Route
     for (const { hostname: name, namespace, pods } of plan.routes ?? []) {
       routes.push({ hostnames: [name], namespace, pods });
     }
+  }
+  for (const {
+    hostname: name,
+    namespaces: [namespace = ""],
+  } of tenantListenersOf(settings)) {
+    routes.push({ hostnames: [name], namespace, pods: undefined, isTenant: true });
   }
   // Other host names of features, and routes that the program does not create. A wildcard also covers hosts elsewhere.
   const others = [

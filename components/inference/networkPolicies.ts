@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { destinationRules, destinationsOf, isNetwork } from "../../config/destinations";
 import type { CoreLogin } from "../../config/features/coreLogin";
-import { isAddress } from "../../config/planning/hostnames";
 import { inferenceLabels, metricsPort, proxyPort } from "./names";
 
 type Spec = k8s.types.input.networking.v1.NetworkPolicySpec;
@@ -72,9 +72,8 @@ const podsIn = (namespace: string, labels: Readonly<Record<string, string>>) => 
 ];
 
 /** The same for the login of a feature, whose provider can also be in a private network or have another port. */
-export function loginEgress({ hosts, pods }: CoreLogin) {
-  const names = hosts.filter((host) => !isAddress(host));
-  const addresses = hosts.filter(isAddress);
+export function loginEgress({ hosts, destinations = hosts, pods }: CoreLogin) {
+  const provider = destinationsOf(destinations);
   const byName = [
     // Cilium learns the addresses of host names only from queries that a DNS rule matches.
     {
@@ -83,7 +82,6 @@ export function loginEgress({ hosts, pods }: CoreLogin) {
         { ports: [{ port: "53", protocol: "ANY" }], rules: { dns: [{ matchPattern: "*" }] } },
       ],
     },
-    { toFQDNs: names.map((matchName) => ({ matchName })) },
   ];
   // For a client on its own node, the Gateway applies the client's policy to the backend (cilium#47768).
   const backend = pods && {
@@ -94,8 +92,8 @@ export function loginEgress({ hosts, pods }: CoreLogin) {
     ...gatewayEgress,
     egress: [
       ...gatewayEgress.egress,
-      ...(names.length > 0 ? byName : []),
-      ...(addresses.length > 0 ? [{ toCIDR: addresses.map((address) => `${address}/32`) }] : []),
+      ...(provider.every(isNetwork) ? [] : byName),
+      ...destinationRules(provider),
       ...(backend ? [backend] : []),
     ],
   };

@@ -9,6 +9,7 @@ import { type TopologyNode, topologyOf } from "../../config/planning/topology";
 import { allDeclared, declarationsOf } from "../apps/declarations";
 import type { ClusterNetwork } from "./clusterNetwork";
 import { createGatewayObjects } from "./gatewayObjects";
+import { resolveOwnNames } from "./ownNames";
 
 export interface SharedGatewayArgs extends Dependencies {
   readonly settings: Pick<Settings, "gateway" | "certificates" | "dns"> &
@@ -60,4 +61,8 @@ export function sharedGateway(
     },
     network,
   );
+  void resolveOwnNames(`${name}-own-names`, settings, {
+    parent: network,
+    dependsOn: [...network.podNetwork],
+  });
 }

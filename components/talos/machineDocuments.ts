@@ -11,6 +11,7 @@ import {
   kubeSpanConfig,
 } from "./network";
 import { type RegistryMirrorConfig, registryMirrors } from "./registries";
+import { staticHosts } from "./staticHosts";
 import { type TimeSyncConfig, timeDocuments } from "./time";
 import { trustedRoots, type TrustedRootsConfig } from "./trustedRoots";
 import { localPathVolumes, type UserVolumeConfig, type VolumeConfig } from "./volumes";
@@ -47,13 +48,14 @@ export function machineDocuments(
   ];
 }
 
-/** The same with the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
+/** The same with its static hosts and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
 export const nodeDocuments = (
   settings: Settings,
   node: NodeSettings,
   mtu: MtuChain,
 ): readonly object[] => [
   ...machineDocuments(settings, node, mtu),
+  ...staticHosts(settings, node),
   ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {} } }) => [
     ...(talosPatches.all ?? []),
     ...(talosPatches[node.role] ?? []),

@@ -67,7 +67,8 @@ function trafficProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   const targets = [app.egress].flat();
   if (!targets.includes("internet")) {
     const message = `expected "internet" beside 'vpn', got ${formatValue(app.egress)}; no policy sees into the tunnel`;
-    const edit = `set 'egress: [${["internet", ...networksBesideVpn(app)].join(", ")}]'`;
+    const kept = targets.filter((one) => networksBesideVpn({ egress: [one] }).length > 0);
+    const edit = `set 'egress: [${["internet", ...kept].join(", ")}]'`;
     problems.push(appProblem(path, "egress", message, edit));
   }
   if (!isHomeOnly(app) && publishedPortsOf(app).length > 0) {

@@ -1,5 +1,6 @@
 import { homeSiteOf } from "../absentKeys";
 import { contains, isNetwork, networkOf } from "../cidr";
+import { destinationsOf } from "../destinations";
 import { changesFix, placeholder, removalFix, settingFix } from "../fix";
 import { homeCertificateNames, homeHostnames, isHomeOnly } from "../planning/homeAccess";
 import { isUntainted, topologyOf } from "../planning/topology";
@@ -104,7 +105,8 @@ function clientsInCluster({ path, app }: AppEntry, all: readonly AppEntry[]): re
         const message = `expected a registry that nodes reach, got ${got}`;
         return [appProblem(path, "image", message, "choose an image of another registry")];
       }
-      if (![app.egress].flat().includes(hostname)) return [];
+      if (!destinationsOf([app.egress ?? []].flat()).some(({ host }) => host === hostname))
+        return [];
       const edit = `remove it from 'egress', list ${target.name} in 'calls', and connect to http://${target.name}.${target.name}`;
       return [appProblem(path, "egress", `expected a host that pods reach, got ${got}`, edit)];
     }),

@@ -49,6 +49,7 @@ import { quorumMembers } from "./quorumMembers";
 import { readyMade } from "./readyMade";
 import { serverLocations } from "./serverLocations";
 import { siteSettings } from "./siteSettings";
+import { ownNames } from "./ownNames";
 import { smtp } from "./smtp";
 import { talosPatches } from "./talosPatches";
 import { tenantHostnames } from "./tenantHostnames";
@@ -119,6 +120,7 @@ const inOrder: readonly Check[] = [
   appAttachments,
   appExtensions,
   smtp,
+  ownNames,
   appHardware,
   appVpn,
   appImageTraps,

@@ -17,6 +17,8 @@ export interface CoreLogin {
   readonly roots: string | undefined;
   /** The host names and IPv4 addresses that the client connects to. */
   readonly hosts: readonly string[];
+  /** The same as `<host>:<port>`. Default: all ports of `hosts`. */
+  readonly destinations?: readonly string[];
   /** The pods of the provider, if it runs in the cluster. */
   readonly pods?: {
     readonly namespace: string;

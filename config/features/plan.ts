@@ -145,6 +145,10 @@ export interface Plan {
   readonly tenantListeners?: readonly TenantListener[];
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];
+  /** Hosts from which nodes pull images. Those of the cluster enter `/etc/hosts` of the nodes. */
+  readonly registryHosts?: readonly string[];
+  /** The same for hosts that the API servers call. */
+  readonly apiServerHosts?: readonly string[];
   /** Created last. Their host names need not be in `hostnames`. */
   readonly routes?: readonly PlannedRoute[];
   /** Keys below `apps:` that must be set, for secrets whose number varies. `component.ts` gets them with the prefix. */
@@ -209,7 +213,7 @@ export interface AppExtension extends Variables {
     readonly labels: Readonly<Record<string, string>>;
     readonly port: number;
   }[];
-  /** Host names and IPv4 addresses that it may connect to, whatever its `egress` is. */
+  /** Host names and IPv4 addresses that it may connect to, whatever its `egress` is. `<host>:<port>` opens only that port. */
   readonly hosts?: readonly string[];
   /** Created in the namespace of the application before its pods, such as an ExternalSecret. */
   readonly objects?: readonly PlannedObject[];

@@ -1,5 +1,6 @@
 import type { AppSettings } from "../appSchema";
 import { contains } from "../cidr";
+import { type Destination, destinationsOf, isNetwork } from "../destinations";
 import { ownValue } from "../json";
 import { privateNetworks } from "../specialNetworks";
 
@@ -35,12 +36,18 @@ export const vpnSecrets = (vpn: Vpn): NonNullable<Vpn["secrets"]> => ({
   ...vpn.secrets,
 });
 
-/** The private networks of `egress`, which the pod reaches beside the tunnel. */
-export const networksBesideVpn = ({ egress }: Pick<AppSettings, "egress">): readonly string[] =>
-  [egress ?? []]
-    .flat()
-    .filter((target) => target.includes("/"))
-    .filter((network) => privateNetworks.some(({ cidr }) => contains(cidr, network)));
+/** The private addresses of `egress`, which the pod reaches beside the tunnel. */
+export const destinationsBesideVpn = ({
+  egress,
+}: Pick<AppSettings, "egress">): readonly Destination[] =>
+  destinationsOf([egress ?? []].flat())
+    .filter(isNetwork)
+    .filter(({ host }) => privateNetworks.some(({ cidr }) => contains(cidr, host)));
+
+/** The same without their ports. */
+export const networksBesideVpn = (app: Pick<AppSettings, "egress">): readonly string[] => [
+  ...new Set(destinationsBesideVpn(app).map(({ host }) => host)),
+];
 
 /** Gluetun's own servers on the loopback address. Its default for the first, 8000, is a port of many applications. */
 export const vpnOwnPorts = { control: 9_998, health: 9_999 } as const;

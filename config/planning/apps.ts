@@ -60,6 +60,8 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly sharedStorage?: Settings["sharedStorage"];
     /** Default: that of a hybrid cluster. */
     readonly placement?: ClusterPlacement;
+    /** `gateway.proxy.address`. */
+    readonly proxyAddress?: string | undefined;
     /** Set if it has `access: home`, or runs at home for such an application. */
     readonly home?: HomeAccess;
     /** What features add. Its variables are not in `env` and `secrets`. */

@@ -30,7 +30,7 @@ config:
     - { name: k8s-2, host: pve-2, address: 10.0.3.18, vmId: 1032, site: home, role: controlplane, workloads: true, cores: 8, memoryMiB: 16384, systemDiskGiB: 100, localPathGiB: 20 }
   hybrid:gateway:
     address: 10.0.3.19 # yours: a free address, outside the range of DHCP
-    proxy: {} # a reverse proxy in front, such as Caddy
+    proxy: { address: 10.0.3.2 } # yours: a reverse proxy in front, such as Caddy
 
   # Outside the cluster. Yours: all values
   hybrid:certificates:
@@ -72,8 +72,8 @@ config:
     - use: open-webui
       hostname: chat.example.org
       env: { OPENAI_API_BASE_URL: "http://10.0.3.3:11434/v1" } # yours: Ollama
-      egress: [internet, 10.0.3.3/32]
-    - { use: litellm, hostname: llm.example.org, scaleToZero: true, egress: [internet, 10.0.3.3/32] }
+      egress: [internet, "10.0.3.3:11434"]
+    - { use: litellm, hostname: llm.example.org, scaleToZero: true, egress: [internet, "10.0.3.3:11434"] }
     - { use: searxng, scaleToZero: true }
     - { use: firecrawl }
     - use: mcpo

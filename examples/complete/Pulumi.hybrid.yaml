@@ -78,7 +78,7 @@ config:
     - { use: attic, hostname: nix.example.org }
     - { use: bazel-remote, hostname: bazel.example.org }
     - { use: firecrawl }
-    - { use: guacamole, hostname: desk.example.org, egress: [10.2.0.10/32] } # yours: the desktops
+    - { use: guacamole, hostname: desk.example.org, egress: ["10.2.0.10:3389"] } # yours: the desktops, with the port of RDP
     # The household
     - { use: synapse, hostname: matrix.example.org }
     - { use: paperless, hostname: papers.example.org }

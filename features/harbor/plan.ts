@@ -1,9 +1,11 @@
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject } from "../../config/features/plan";
+import { podsOf, tcp } from "../../config/networkRules";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { loginOf, type LoginRequest } from "../login/requests";
 import { monitored } from "../monitoring/requests";
+import type { TenantRequest } from "../tenants/requests";
 import { adminPasswordKey, harborChart, namespace, secretName } from "./chart";
 import { mirrorLabels, mirrorName, mirrorObjects, mirrorPort, mirrors, mirrorSize } from "./mirror";
 import type { Harbor } from "./schema";
@@ -31,6 +33,11 @@ const networkPolicies = [
   policy("harbor-gateway", entry.labels, from(["ingress"], entry.port)),
   policy(mirrorName, mirrorLabels, from(["host", "remote-node"], mirrorPort)),
 ];
+
+/** The Gateway applies the policy of a client to these pods. Their own policy denies direct connections. */
+const forTenants: TenantRequest = {
+  egress: [{ toEndpoints: [podsOf(namespace, entry.labels)], toPorts: [tcp(entry.port)] }],
+};
 
 const steps = "replicate the images to another registry and back (docs/harbor.md#move-it)";
 
@@ -74,6 +81,7 @@ export function planHarbor(
     objects: mirrorObjects(site, Math.floor((sizeGiB * 2 ** 30) / 5)),
     routes: [{ hostname, namespace, service: "harbor", port: 80, pods: entry }],
     mirrors,
+    registryHosts: [hostname],
     pods: [
       {
         name: mirrorName,
@@ -84,6 +92,7 @@ export function planHarbor(
     requests: {
       postgres: [databaseAt(site)],
       login: [loginRequest],
+      ...(enabled?.some(({ key }) => key === "tenants") && { tenants: [forTenants] }),
       ...monitored({ hostnames: [hostname] }, enabled),
     },
     followsBulkSite: own.site === undefined,

@@ -38,7 +38,7 @@ function loginExtension(
   const wanted = appLoginsOf(core).find((one) => one.app === app.name);
   if (wanted === undefined) return undefined;
   const client = appClient(wanted, own, core);
-  const { hosts, secret } = client.login;
+  const { destinations: hosts, secret } = client.login;
   if (wanted.mode === "oidc") {
     return { env: variablesOf(client), secrets: { OIDC_CLIENT_SECRET: secret }, hosts };
   }

@@ -5,8 +5,8 @@ import { monitored } from "../monitoring/requests";
 import { planAuthentik } from "./authentik/plan";
 import { clientsOf, requestedClient, requestsOf, storedSecretOf } from "./clients";
 import { coreLoginsOf } from "./coreClients";
-import { kubectlBindings, kubectlPatches } from "./kubernetes";
-import { namespace } from "./requests";
+import { kubectlBindings, kubectlClient, kubectlPatches } from "./kubernetes";
+import { loginFor, namespace } from "./requests";
 import type { LoginSettings } from "./schema";
 import { serviceProxy } from "./serviceProxy";
 import { summaryOf } from "./summary";
@@ -30,6 +30,7 @@ export function planLogin(
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
     objects: [...parts.flatMap(({ objects = [] }) => objects), ...kubectlBindings(own)],
     talosPatches: { controlplane: kubectlPatches(own, core) },
+    apiServerHosts: own.kubectl.enabled ? loginFor(own, kubectlClient, core).hosts : [],
     coreLogins: coreLoginsOf(clients),
     routes: parts.flatMap(({ routes = [] }) => routes),
     pods: parts.flatMap(({ pods = [] }) => pods),

@@ -1,4 +1,5 @@
 import { canonicalRoots } from "../../config/certificates/roots";
+import { hostWithPortOf } from "../../config/destinations";
 import type { EnabledSection } from "../../config/features/feature";
 import type { CoreSettings } from "../../config/schema";
 import { discoveryOf, type Endpoints, endpointsOf, issuerOf } from "./provider";
@@ -85,6 +86,8 @@ export interface Login extends Endpoints {
   readonly userGroup: string;
   /** The host names that a client connects to. */
   readonly hosts: readonly string[];
+  /** The same as `<host>:<port>`. */
+  readonly destinations: readonly string[];
   /** Whether the provider is the cluster's own Authentik. */
   readonly isOwn: boolean;
   /** The roots of the provider's certificate in PEM, unless they are public. */
@@ -111,6 +114,7 @@ export function loginFor(own: LoginSettings, client: string, core: Certificates 
     adminGroup,
     userGroup,
     hosts: [...new Set(called.map((url) => new URL(url).hostname))],
+    destinations: [...new Set(called.map(hostWithPortOf))],
     isOwn: provider === undefined,
     // Most clients trust only these, so the cluster's own authority must not apply to another provider.
     roots: canonicalRoots(provider === undefined ? core.certificates?.acme?.ca : provider.ca),

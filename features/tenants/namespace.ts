@@ -1,5 +1,5 @@
 import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
-import { dns, gateway, podsOf, publicAddresses, tcp } from "../../config/networkRules";
+import { dns, ownNameRules, podsOf, publicAddresses, tcp } from "../../config/networkRules";
 import { completeAppIn } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { placementOf } from "../../config/planning/placement";
@@ -86,7 +86,11 @@ export function backendRules(core: CoreSettings): readonly object[] {
   ];
 }
 
-function networkPolicy(tenant: Tenant, requests: readonly TenantRequest[]): PlannedObject {
+function networkPolicy(
+  tenant: Tenant,
+  core: CoreSettings,
+  requests: readonly TenantRequest[],
+): PlannedObject {
   const own = [podsOf(tenant.namespace, {})];
   return {
     apiVersion: "cilium.io/v2",
@@ -104,7 +108,7 @@ function networkPolicy(tenant: Tenant, requests: readonly TenantRequest[]): Plan
         { toEndpoints: own },
         dns,
         publicAddresses,
-        gateway,
+        ...ownNameRules(core.gateway.proxy?.address),
         ...requests.flatMap(({ egress = [] }) => egress),
       ],
       // Spam would have the addresses of the owner.
@@ -123,6 +127,6 @@ export function limitsOf(
   return tenants.flatMap((tenant) => [
     quota(tenant, requests),
     limitRange(tenant),
-    networkPolicy(tenant, tenant.site === entrySite ? besideGateway : requests),
+    networkPolicy(tenant, core, tenant.site === entrySite ? besideGateway : requests),
   ]);
 }

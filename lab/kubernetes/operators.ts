@@ -7,6 +7,7 @@ import { definitions } from "./definitions/schema";
 import { featureOperators } from "./featureOperators";
 import { galeraObjects, galeraUpdate, generationKey } from "./galera";
 import { ownConditions, writeStatus } from "./statusConditions";
+import { talosCoreDns } from "./talosCoreDns";
 import { volumes } from "./volumes";
 import type { WatchedClient } from "./watchedClient";
 
@@ -83,8 +84,16 @@ async function defineTalosAccounts(client: ApiClient): Promise<void> {
   for (const definition of talosAccounts) await client.apply(definition, { manager: "talos" });
 }
 
+/** Talos creates it once, and leaves an existing one as it is. */
+async function createCorefile(client: ApiClient): Promise<void> {
+  const existing = await client.list("v1", "ConfigMap", { namespace: "kube-system" });
+  if (existing.some(({ metadata }) => metadata.name === talosCoreDns.metadata.name)) return;
+  await client.apply(talosCoreDns, { manager: "talos" });
+}
+
 const operators: readonly Controller[] = [
   { name: "talos (simulated)", reconcile: defineTalosAccounts },
+  { name: "talos manifests (simulated)", reconcile: createCorefile },
   { name: "operators (simulated)", reconcile: reportSuccess },
   {
     name: "mariadb-operator (simulated)",

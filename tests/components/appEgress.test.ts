@@ -239,3 +239,41 @@ describe("calls with paths", () => {
     expect(problems.map((one) => one.message)).toEqual([expect.stringMatching(message)]);
   });
 });
+
+describe("a port in egress", () => {
+  const nas = { entity: "world", address: "10.2.0.9", name: "nas.example.net" } as const;
+
+  it.each([
+    ["nas.example.net", [445, 9000]],
+    ["nas.example.net:445", [445]],
+    ["10.2.0.9:445/tcp", [445]],
+    ["10.2.0.9:445/udp", []],
+  ])("%s opens the TCP ports %j", async (entry, open) => {
+    const { network, pod } = await cluster([{ ...client, egress: [entry] }]);
+    expect([445, 9000].filter((port) => network.connects(pod("client"), nas, port))).toEqual(open);
+  });
+
+  it.each([
+    [443, works],
+    [22, timesOut],
+  ])("%d of an own host name gives %j at the Gateway", async (port, result) => {
+    const egress = [`login.example.org:${port}`];
+    const { network, pod } = await cluster([{ ...client, egress }, login]);
+    expect(network.callsRoute(pod("client"), pod("login"), 9000)).toEqual(result);
+  });
+
+  it.each(["a.example.net:0", "a.example.net:65536", "nas:80", "10.2.0.256:80", "10.2.0.9:1/sctp"])(
+    "is rejected in %s",
+    (entry) => {
+      const { problems } = validate(settingsInput({ apps: [{ ...client, egress: [entry] }] }));
+      expect(problems.map(({ path }) => path)).toEqual([expect.stringContaining("egress")]);
+    },
+  );
+});
+
+it("opens only the port of the mail relay", async () => {
+  const smtp = { host: "mail.example.net", port: 587, from: "cluster@example.org" };
+  const { network, pod } = await cluster([{ ...client, egress: "none", smtp: true }], { smtp });
+  const relay = { entity: "world", address: "10.2.0.9", name: smtp.host } as const;
+  expect([22, 587].filter((port) => network.connects(pod("client"), relay, port))).toEqual([587]);
+});

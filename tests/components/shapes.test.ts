@@ -139,7 +139,9 @@ it("keeps the types and names of all resources when one node becomes three, or g
       ({ type, name, options }) => `${options?.parent}/${type}::${name}`,
     );
   expect(ids("vps")).toEqual(expect.arrayContaining([...ids("oneVps")]));
-  expect(ids("entry")).toEqual(expect.arrayContaining([...ids("oneVm")]));
+  // With a VPS, the cluster's host names resolve by public DNS.
+  const kept = ids("oneVm").filter((id) => !id.endsWith("-own-names"));
+  expect(ids("entry")).toEqual(expect.arrayContaining(kept));
 });
 
 it("reports code that reads the provider of a site without nodes", () => {

@@ -84,7 +84,7 @@ describe("NUT", () => {
       expect.stringContaining("apps[0].env.UPS_ADDRESS: is missing"),
     ]);
     expect(resolved([{ use: "nut", env: { UPS_ADDRESS: "10.2.0.5" } }])).toMatchObject({
-      egress: ["10.2.0.5/32"],
+      egress: ["10.2.0.5:161/udp"],
       ports: [{ port: 3_493, publish: false }],
     });
   });

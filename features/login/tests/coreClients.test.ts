@@ -166,6 +166,7 @@ describe("Vault and the model proxy", () => {
       const [policy] = objectsIn(requests, "inference", "CiliumNetworkPolicy");
       expect(objectsAt(policy, "spec", "egress")).toContainEqual({
         toFQDNs: [{ matchName: "sso.example.net" }],
+        toPorts: [{ ports: [{ port: "443", protocol: "TCP" }] }],
       });
       expect(await packViolations(sections, requests)).toEqual([]);
     });

@@ -181,6 +181,7 @@ describe("a stack with another provider", () => {
     const [policy] = objectsIn(requests, "wiki", "CiliumNetworkPolicy");
     expect(objectsAt(policy, "spec", "egress")).toContainEqual({
       toFQDNs: [{ matchName: "sso.example.net" }],
+      toPorts: [{ ports: [{ port: "443", protocol: "TCP" }] }],
     });
   });
 

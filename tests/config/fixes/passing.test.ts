@@ -47,7 +47,7 @@ it.each<[object, string]>([
   [withApp({ port: 80, hostname: "https://A.example.org/" }), '"a.example.org"'],
   [
     withApp({ egress: ["internet", "https://a.example.net:8443/"] }),
-    '["internet","a.example.net"]',
+    '["internet","a.example.net:8443"]',
   ],
   [{ sites: { home: { nameservers: "10.2.0.1, 10.2.0.3" } } }, '["10.2.0.1","10.2.0.3"]'],
   [{ sites: { home: { proxmox: { endpoint: "10.2.0.2:8006" } } } }, '"https://10.2.0.2:8006"'],
