@@ -10,7 +10,7 @@ import { isWithin } from "./zones/names";
 export function recordTargets(settings: ValidParts<CoreSettings>): readonly (string | undefined)[] {
   const { dns, gateway } = settings;
   if (dns?.target !== undefined) return [dns.target];
-  if (gateway?.proxy !== undefined) return [undefined];
+  if (gateway?.proxy !== undefined) return [gateway.proxy.address];
   const { entry } = topologyOf(settings);
   if (entry.address !== undefined) return [entry.address];
   return entry.nodes.map((node) =>

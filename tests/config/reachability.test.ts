@@ -91,13 +91,13 @@ it.each<Case>([
   [
     "a proxy with the certificates",
     "home",
-    { gateway: { proxy: { tls: false } }, dns: { target: "10.0.3.2" } },
-    /^(?!.*dns\.target)/s,
+    { gateway: { proxy: { tls: false, address: "10.0.3.2" } } },
+    none,
   ],
   [
     "a private proxy with HTTP-01",
     "home",
-    { gateway: { proxy: {} }, dns: { target: "10.0.3.2" } },
+    { gateway: { proxy: { address: "10.0.3.2" } } },
     /no certificate/,
   ],
   [

@@ -67,11 +67,12 @@ it.each<readonly [string, string, object, readonly unknown[]]>([
   [
     "a proxy",
     "home",
-    { gateway: { proxy: { tls: false } } },
+    { gateway: { proxy: { tls: false, address: "10.0.3.2" } } },
     [
       manual,
-      `${www}.  A  <address of your proxy>`,
+      `${www}.  A  10.0.3.2`,
       "Your proxy must lead to port 80 of 10.0.3.19.",
+      expect.stringMatching(/^Only your LAN/),
     ],
   ],
 ])("prints where a host name points with %s", (_, example, changes, expected) => {
