@@ -18,7 +18,11 @@ const blog = { name: "blog", image: "a:1", site: "home", port: 80, hostname: "bl
 const oldCluster = { name: "k8s", kubernetesVersion: "v1.35.1" };
 
 const directivesOf = async (sections: object): Promise<string> =>
-  textAt((await ownNameObjects(homeSettings(sections))).at(-1)?.inputs, "data", "own-names");
+  textAt(
+    (await ownNameObjects(homeSettings(sections))).at(-1)?.inputs as JsonObject,
+    "data",
+    "own-names",
+  );
 
 describe("CoreDNS", () => {
   it("answers only A and AAAA, and passes other names on", async () => {

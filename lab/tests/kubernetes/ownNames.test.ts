@@ -41,10 +41,10 @@ describeWithKubectl("the Corefile of Talos", () => {
     expect(await corefile()).toMatch(/^\.:53 \{\n.*first.*cache 31/s);
 
     const [, , changed = {}] = await objectsFor("second.example.org");
-    await cluster.provider().update(resource, item, changed);
+    await cluster.provider().update({ ...item, ...resource }, item, changed);
     expect((await corefile()).match(/first|second/g)).toEqual(["second", "second"]);
 
-    await cluster.provider().delete(resource, item);
+    await cluster.provider().delete({ ...item, ...resource }, item);
     expect(await corefile()).toBe(Corefile);
   });
 });
