@@ -71,6 +71,7 @@ export const cilium = {
       tolerations: [
         { key: "node-role.kubernetes.io/control-plane", operator: "Exists" },
         { key: "node-role.kubernetes.io/master", operator: "Exists" },
+        { key: "node-role.kubernetes.io/etcd", operator: "Exists" },
         { key: "node.kubernetes.io/not-ready", operator: "Exists" },
         { key: "node.cloudprovider.kubernetes.io/uninitialized", operator: "Exists" },
       ],

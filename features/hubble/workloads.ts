@@ -13,8 +13,8 @@ import { ciliumCluster, clientSecret, namespace } from "./certificates";
 const images = {
   /** Of the same minor version as Cilium. */
   relay: "quay.io/cilium/hubble-relay:v1.20.5",
-  page: "quay.io/cilium/hubble-ui:v0.13.5",
-  backend: "quay.io/cilium/hubble-ui-backend:v0.13.5",
+  page: "quay.io/cilium/hubble-ui:v0.13.6",
+  backend: "quay.io/cilium/hubble-ui-backend:v0.13.6",
 } as const;
 
 const sizes = { relay: size(10, 64, 256), page: size(5, 16, 64), backend: size(10, 64, 256) };
