@@ -1,7 +1,8 @@
 import { stringify } from "yaml";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
-import { hasGalera, hasGpu } from "./collection/targets";
+import { hasGalera, hasGpu, tunnelMetric } from "./collection/targets";
+import { lanPeers } from "./collection/tunnelProbe";
 import { type Alert, backupTooOld, quorumAtRisk } from "./requests";
 
 /* The alerts of the core. docs/runbooks/alerts.md has a section for each name. */
@@ -60,6 +61,22 @@ const nodeAlerts: readonly Alert[] = [
     'quantile_over_time(0.5, probe_duration_seconds{job="link"}[10m]) > 0.25 and probe_success == 1',
   ),
 ];
+
+const tunnelBypassed = critical(
+  "TunnelDown",
+  10,
+  "Node {{ $labels.node }} has no KubeSpan tunnel to {{ $labels.peer }}. Their traffic is not encrypted.",
+  `max by (node, peer) (${tunnelMetric}) == 0`,
+);
+
+/** Each agent probes one endpoint on each node. The type `node` counts several addresses for a node. */
+const tunnelDrops = critical(
+  "TunnelDown",
+  10,
+  "Node {{ $labels.node }} does not reach the pods of {{ $value }} of the running nodes through KubeSpan.",
+  `max by (node) (cilium_node_health_connectivity_status{type="endpoint",status="unreachable"})
+    - scalar(count(${nodeIsDown}) or vector(0)) > 0`,
+);
 
 const renewal = "certmanager_certificate_renewal_timestamp_seconds";
 const expiry = "certmanager_certificate_expiration_timestamp_seconds";
@@ -180,6 +197,8 @@ export const testName = "Test";
 export const coreAlerts = (core: CoreSettings): readonly Alert[] => [
   ...(topologyOf(core).sites.length > 1 ? [siteDown] : []),
   ...nodeAlerts,
+  ...(core.nodes.length > 1 ? [tunnelDrops] : []),
+  ...(lanPeers(core).length > 0 ? [tunnelBypassed] : []),
   ...serviceAlerts,
   ...quorumAlerts(core),
   ...backupAlerts(core),

@@ -34,6 +34,7 @@ export const alertNames = [
   "NodeNotReady",
   "NodeMemoryLow",
   "LinkSlow",
+  "TunnelDown",
   "QuorumAtRisk",
   "DiskFillsUp",
   "VolumeFillsUp",

@@ -6,6 +6,7 @@ import type { CoreSettings } from "../../../config/schema";
 import { images } from "../images";
 import type { Scraper } from "./scrapeConfigs";
 import { exporterPorts, hasGalera, hasGpu } from "./targets";
+import { lanPeers, tunnelProbe, tunnelProbeFlags } from "./tunnelProbe";
 import {
   configDirectory,
   type Container,
@@ -16,7 +17,7 @@ import {
 } from "./workload";
 
 /** On the network of its node, so that its address does not depend on a pod. */
-const nodeExporter = ({ namespace, nodePort }: Scraper): Workload => ({
+const nodeExporter = ({ namespace, nodePort }: Scraper, peers: readonly string[]): Workload => ({
   name: "node-exporter",
   namespace,
   runsOn: "every",
@@ -34,6 +35,7 @@ const nodeExporter = ({ namespace, nodePort }: Scraper): Workload => ({
         "--collector.filesystem.mount-points-exclude=^/(dev|etc|proc|run|sys|system|usr|var/lib/.+)($|/)",
         "--collector.netdev.device-exclude=^(lxc|veth)",
         "--collector.netclass.ignored-devices=^(lxc|veth)",
+        ...(peers.length > 0 ? tunnelProbeFlags : []),
       ],
       env: [fieldVariable("NODE_ADDRESS", "status.hostIP")],
       port: nodePort,
@@ -41,6 +43,7 @@ const nodeExporter = ({ namespace, nodePort }: Scraper): Workload => ({
         { name: "host", mountPath: "/host", readOnly: true, mountPropagation: "HostToContainer" },
       ],
     },
+    ...(peers.length > 0 ? [tunnelProbe(peers, nodePort)] : []),
   ],
   volumes: [{ name: "host", hostPath: { path: "/" } }],
   podSpec: { hostNetwork: true },
@@ -128,7 +131,7 @@ const gpuExporter = ({ namespace }: Scraper): Workload => ({
 });
 
 export const exportersOf = (scraper: Scraper, core: CoreSettings): readonly Workload[] => [
-  nodeExporter(scraper),
+  nodeExporter(scraper, lanPeers(core)),
   stateMetrics(scraper),
   ...(hasGalera(core) ? [galeraExporter(scraper, core)] : []),
   ...(hasGpu(core) ? [gpuExporter(scraper)] : []),

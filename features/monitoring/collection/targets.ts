@@ -26,6 +26,9 @@ export const exporterPorts = { state: 8_080, galera: 9_104, gpu: 9_835, prober: 
 const secured = { isTls: true, isAuthenticated: true } as const;
 const ofControlPlane = { ...secured, isControlPlane: true } as const;
 
+/** Whether the tunnel to `peer` works, for each home node that answers. */
+export const tunnelMetric = "kubespan_peer_up";
+
 export const nodeExporterTarget = (port: number): NodeTarget => ({
   job: "node",
   port,
@@ -106,7 +109,10 @@ const platformTargets = (core: CoreSettings): readonly Target[] => [
     namespace: charts.cilium.namespace,
     labels: { "k8s-app": "cilium" },
     port: ciliumMetricsPort,
-    metrics: named("cilium", "drop_count_total forward_count_total endpoint_state"),
+    metrics: named(
+      "cilium",
+      "drop_count_total forward_count_total endpoint_state node_health_connectivity_status",
+    ),
   },
   {
     job: "gateway",
@@ -224,6 +230,7 @@ export const podTargets = (core: CoreSettings, scraper: string): readonly Target
 /** The names that alerts and dashboards of a stack can use, besides those of other features. */
 export const collectedMetrics = (core: CoreSettings): readonly string[] => [
   "up",
+  tunnelMetric,
   ...probeMetrics,
   ...[nodeExporterTarget(0), ...kubernetesTargets, ...podTargets(core, "")].flatMap(
     ({ metrics }) => metrics,

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
 import { features } from "../..";
+import { images as coreImages } from "../../../catalog/images";
 import type { PlannedObject } from "../../../config/features/plan";
 import { objectsOf } from "../../../config/features/planObjects";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
@@ -17,7 +18,8 @@ import { urlSecrets } from "../schema";
 import { hostname, ports } from "./receivers";
 
 const controlPlaneImage = "lab.hybrid.cluster/control-plane:1";
-const appImage = "busybox:1";
+/** Also that of the tunnel probe. */
+const appImage = coreImages.busybox;
 
 const debian = (name: string, program: string) => ({
   name,

@@ -30,6 +30,8 @@ const atRisk = "has 2 of 3 members, and tolerates no further failure.";
 const ofCluster = ',namespace="databases",created_by_kind="Cluster"';
 const pg = (metric: string, pod: number, labels = ""): string =>
   `${metric}{pod="postgres-${pod}"${labels}}`;
+const health = (type: string, status: string): string =>
+  `cilium_node_health_connectivity_status{node="a",type="${type}",status="${status}"}`;
 
 export const scenarios: readonly Scenario[] = [
   { rule: ["SiteDown"], series: homeFails, summary: homeIsDown },
@@ -109,6 +111,25 @@ export const scenarios: readonly Scenario[] = [
     },
     summary: "The last scan of the host names has findings, or could not run.",
   },
+  {
+    rule: ["TunnelDown", "kubespan_peer_up"],
+    series: {
+      'kubespan_peer_up{node="a",peer="b"}': fails,
+      'kubespan_peer_up{node="a",peer="c"}': ["1"],
+    },
+    summary: "Node a has no KubeSpan tunnel to b. Their traffic is not encrypted.",
+  },
+  // A node that is off has its own alert.
+  ...[0, 1].map((off): Scenario => ({
+    rule: ["TunnelDown", "cilium"],
+    series: {
+      [node("c", "home")]: [`${1 - off}`],
+      [health("endpoint", "unreachable")]: [`${off}`, `${off + 1}`],
+      [health("endpoint", "reachable")]: ["3", "2"],
+      [health("node", "unreachable")]: ["2"],
+    },
+    summary: "Node a does not reach the pods of 1 of the running nodes through KubeSpan.",
+  })),
   {
     rule: ["LinkSlow"],
     series: {
