@@ -128,7 +128,7 @@ REAL_NODE_TOOLS := $(LAB_TOOLS) $(BIN)/kubectl
 DRILL_real-node := $(REAL_NODE_TOOLS)
 DRILL_pods := $(REAL_NODE_TOOLS) $(STATE_TOOLS)
 POLICY_TOOLS := $(BIN)/kube-network-policies
-DRILL_verify := $(REAL_NODE_TOOLS) $(POLICY_TOOLS) $(CHART)
+DRILL_verify := $(REAL_NODE_TOOLS) $(POLICY_TOOLS) $(CHART) $(TALOSCTL)
 setup: $(POLICY_TOOLS)
 $(POLICY_TOOLS): tools/controllers/go.mod tools/controllers/go.sum | go
 	@$(STEP) $(@F) "building $(@F) (a minute, once)" "$(AGAIN)" \

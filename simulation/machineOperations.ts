@@ -7,7 +7,9 @@ import { recordsOf } from "./talos/records";
 import { MachineUpgrades } from "./talos/upgrades";
 
 /** Operations of the Talos API on the machines of a simulated world. */
-export function machineOperations(directory: string): Omit<MachineOperations, "etcdSnapshot"> {
+export function machineOperations(
+  directory: string,
+): Omit<MachineOperations, "etcdSnapshot" | "peers"> {
   const store = new Store(directory);
   const api = new MachineApi(store, machineVendors(store));
   const upgrades = new MachineUpgrades(store, machineVendors(store));

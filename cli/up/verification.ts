@@ -24,7 +24,7 @@ export async function offerVerification(
   ask: typeof confirm | undefined,
 ): Promise<number> {
   const { directory, stack, progress, interruption } = context;
-  const subjects = "network, DNS, Gateway, volumes and secrets";
+  const subjects = "network, DNS, HTTPS, volumes and secrets";
   progress.say("");
   if (
     (await ask?.(
@@ -42,6 +42,7 @@ export async function offerVerification(
   const results = await verifyCluster({
     ...context,
     kubeconfig,
+    talosconfig: path.join(directory, "talosconfig"),
     only: [],
     timeoutSeconds: defaultTimeoutSeconds,
   });

@@ -6,6 +6,9 @@ import type { Sandbox } from "./sandbox";
 export interface VerifyContext {
   readonly settings: Settings;
   readonly sandbox: Sandbox;
+  /** The file with the credentials for the Talos API. */
+  readonly talosconfig: string;
+  readonly interruption: AbortSignal;
   /** Starts the pods on all nodes, once. */
   readonly probes: () => Promise<Probes>;
 }

@@ -3,11 +3,16 @@ import { jsonOption } from "../commandLine/options";
 
 /** In the order in which they run. `policy` restricts the pods of the checks before it. */
 export const checkNames = [
+  "kubespan",
   "pods",
   "network",
   "services",
   "dns",
+  "nameservers",
+  "delegation",
   "gateway",
+  "https",
+  "login",
   "registry",
   "policy",
   "volumes",
@@ -19,10 +24,10 @@ export const defaultTimeoutSeconds = 180;
 
 export const verifyCommand = defineCommand({
   name: "verify",
-  summary: "test network, DNS, Gateway, volumes and secrets of the running cluster",
+  summary: "test network, DNS, HTTPS, login, volumes and secrets of the running cluster",
   details:
     "It runs small pods in a namespace that it removes afterwards. Each failure names its likely cause. " +
-    "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.",
+    "It uses the cluster of $KUBECONFIG and $TALOSCONFIG, or else of the files kubeconfig and talosconfig.",
   stack: true,
   options: {
     only: {
@@ -37,7 +42,10 @@ export const verifyCommand = defineCommand({
     },
     json: jsonOption,
   },
-  needs: () => ({ tools: ["kubectl"], passphrase: "stored" }),
+  needs: ({ only }) => ({
+    tools: only.length === 0 || only.includes("kubespan") ? ["kubectl", "talosctl"] : ["kubectl"],
+    passphrase: "stored",
+  }),
   examples: ["hybrid verify", "hybrid verify --only network --only gateway --json"],
   load: () => import("./run"),
 });

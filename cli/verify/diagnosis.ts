@@ -1,3 +1,4 @@
+import { messageOf } from "../../config/messageOf";
 import { type Finding, problem, unknown } from "../doctor/check";
 
 /** The likely cause of a failure, and the next step. */
@@ -18,3 +19,13 @@ export const noSocketPrograms: Diagnosis = {
   cause: "Cilium's socket programs are not attached (cilium#48420)",
   fix: restartCilium,
 };
+
+export const notJoined = (node: string): Finding =>
+  notChecked(node, "has not joined the cluster", "'hybrid verify --only pods' names the cause");
+
+export const useProduction =
+  "set hybrid:certificates.environment to production, and run 'hybrid up'";
+
+/** Such as `ECONNREFUSED`. */
+export const codeOf = (error: unknown): string =>
+  (error as NodeJS.ErrnoException).code ?? messageOf(error);

@@ -1,9 +1,11 @@
-import { type Json, objectsAt, textAt } from "../../config/json";
+import { type Json, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import type { NodeSettings } from "../../config/schema";
 import type { Finding } from "../doctor/check";
 import { isReady, nameOf } from "../maintenance/objects";
 import { failed, notChecked } from "./diagnosis";
+import { inBatches } from "./inBatches";
+import { addressOf } from "./nodeAddresses";
 import { idle, lacksImage, noImage, obstacleOf, onNode, podOf, startPod } from "./pods";
 import type { NewObject, Sandbox } from "./sandbox";
 
@@ -73,11 +75,7 @@ async function startProbe(
       fix: "hybrid up",
     });
   }
-  const addresses = objectsAt(object, "status", "addresses");
-  const nodeAddress = textAt(
-    addresses.find(({ type }) => type === "InternalIP"),
-    "address",
-  );
+  const nodeAddress = addressOf(object);
   if (!isReady(object)) {
     return failed(node.name, "is not ready", {
       cause: "it is off, or does not reach a control plane",
@@ -152,22 +150,11 @@ export async function startProbes(
   };
 }
 
-/** Kubectl runs once for each node, and takes 50 MiB. */
-const concurrentNodes = 8;
-
 /** Runs a check on each node with pods. */
-export async function onEachNode(
+export const onEachNode = (
   { running }: Probes,
   check: (probe: Probe) => Promise<readonly Finding[]>,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
-  for (let start = 0; start < running.length; start += concurrentNodes) {
-    findings.push(
-      ...(await Promise.all(running.slice(start, start + concurrentNodes).map(check))).flat(),
-    );
-  }
-  return findings;
-}
+): Promise<readonly Finding[]> => inBatches(running, check);
 
 export const namesOf = (probes: readonly Probe[]): string =>
   probes.map(({ node }) => node.name).join(", ");

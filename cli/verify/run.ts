@@ -38,11 +38,13 @@ export async function run({
       `--stack: the nodes of the lab run no containers, got '${stack}'. Fix: name a deployed stack`,
     );
   }
+  const { TALOSCONFIG = "" } = process.env;
   const results = await verifyCluster({
     timeoutSeconds: timeoutOf(timeout),
     stack,
     settings: loadSettings(directory, stack, features),
     kubeconfig: kubeconfigFiles(),
+    talosconfig: TALOSCONFIG === "" ? "talosconfig" : TALOSCONFIG,
     only,
     progress: new Progress({ screen: json ? process.stderr : process.stdout }),
     interruption,

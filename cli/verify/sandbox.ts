@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { Duplex, PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Connection, isNotFound } from "../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
@@ -146,6 +147,46 @@ export class Sandbox {
       if (isDone(result) || performance.now() > end) return result;
       await sleep(pollMilliseconds, undefined, { signal: this.options.interruption });
     }
+  }
+
+  /** A TCP connection that a pod opens. Its error has the message of `nc` or kubectl. */
+  public connect(pod: string, host: string, port: string): Duplex {
+    const [readable, writable] = [new PassThrough(), new PassThrough()];
+    const closed = new AbortController();
+    const connection = Duplex.from({ readable, writable }).on("close", () => {
+      closed.abort();
+    });
+    const args = [
+      "exec",
+      "--stdin",
+      "--namespace",
+      this.name,
+      pod,
+      "--",
+      "nc",
+      "-w",
+      "10",
+      host,
+      port,
+    ];
+    run("kubectl", args, {
+      env: { ...process.env, KUBECONFIG: this.options.kubeconfig },
+      stdio: "pipe",
+      signal: closed.signal,
+      interrupts: "nobody",
+      onStart: ({ stdin, stdout }) => {
+        if (stdin) writable.pipe(stdin);
+        stdout?.pipe(readable, { end: false });
+      },
+    })
+      .then(({ code, stderr, bytes }) => {
+        if (code === 0 || bytes.length > 0) return readable.end();
+        // Some builds of `nc` fail without a message.
+        const message = /^(?!command terminated|[EW]\d{4} ).+/m.exec(stderr)?.[0];
+        throw new Error(message ?? "a refusal or a timeout");
+      })
+      .catch((error: unknown) => connection.destroy(error as Error));
+    return connection;
   }
 
   /**

@@ -17,6 +17,7 @@ import { Sandbox, type SandboxOptions } from "./sandbox";
 export interface Verification extends Omit<SandboxOptions, "connection"> {
   readonly stack: string;
   readonly settings: Settings;
+  readonly talosconfig: string;
   /** Names of checks; empty for all. */
   readonly only: readonly string[];
   readonly progress: Progress;
@@ -39,12 +40,14 @@ async function requireOwnCluster(
 
 async function runChecks(
   sandbox: Sandbox,
-  { settings, only, progress, interruption }: Verification,
+  { settings, talosconfig, only, progress, interruption }: Verification,
 ): Promise<readonly CheckResult[]> {
   let probes: Promise<Probes> | undefined;
   const context: VerifyContext = {
     settings,
     sandbox,
+    talosconfig,
+    interruption,
     probes: () => (probes ??= startProbes(sandbox, settings.nodes)),
   };
   const results: CheckResult[] = [];
@@ -61,6 +64,11 @@ async function runChecks(
         notChecked(check, messageOf(error), `hybrid verify --only ${check}`),
       ]);
     interruption.throwIfAborted();
+    if (findings.length === 0 && only.length > 0)
+      results.push({
+        check,
+        ...notChecked(check, "found nothing to test", `omit --only ${check}`),
+      });
     results.push(...findings.map((finding) => ({ check, ...finding })));
   }
   return results;

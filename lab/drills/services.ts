@@ -21,7 +21,7 @@ const services = {
   registry: "the real registry as rendered, and containerd: caches, fallback, login, pushes",
   volumes: "volume backups with real restic and S3: retention, damage, newer data, Ctrl-C",
   pods: "real pods on a real node: applications, jobs, backups, the name servers, Vault",
-  verify: "'hybrid verify' on two real nodes: it passes, and names each planted fault",
+  verify: "'hybrid verify' on three real nodes: it passes, and names each planted fault",
   "ready-made":
     "real Syncthing, Gitea and Synapse as rendered: first password, strangers, the login",
 };

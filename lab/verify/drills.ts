@@ -2,26 +2,22 @@ import { image } from "../../cli/verify/pods";
 import { mtuChain } from "../../config/planning/mtuChain";
 import { onSite } from "../../config/siteLabel";
 import type { Needs } from "../daemons/prerequisites";
-import type { Drill } from "../drills/drill";
 import { drillAddress, podCidr, serviceCidr } from "../realNode/network";
-import {
-  enforceNetworkPolicies,
-  policyImage,
-  policyProgram,
-  queueRule,
-} from "../realNode/networkPolicies";
-import type { RealNode } from "../realNode/node";
-import type { RealNodeOptions, RealNodeStage } from "../realNode/stage";
+import { policyImage, policyProgram, queueRule } from "../realNode/networkPolicies";
+import type { RealNodeOptions } from "../realNode/stage";
+import { dnsImage } from "./dnsServers";
+import { delegation, https, login, loginHosts, nameServers } from "./nameScenarios";
 import {
   authorityHost,
-  type Context,
   expectReport,
   homeNode,
   hybridVerify,
   leftovers,
   only,
   stackNodes,
+  talosconfigFile,
 } from "./owner";
+import { dropping, nodeOf, scenario, storageClass } from "./scenario";
 import {
   createGateway,
   createStores,
@@ -31,69 +27,27 @@ import {
   startCaches,
   startProxy,
 } from "./standIns";
+import { exporterImage, kubeSpan, tunnelMetrics } from "./tunnelScenarios";
 
-export const verifyNeeds = { programs: [policyProgram] } as const satisfies Needs;
+export const verifyNeeds = {
+  programs: [policyProgram, "talosctl"],
+  commands: { nginx: "nginx" },
+} as const satisfies Needs;
 
 export const options: RealNodeOptions & { readonly needs: Needs } = {
-  images: [{ name: image }, policyImage, relayImage],
-  nodes: (["vps", "home"] as const).map((site) => ({ name: `${site}-0`, labels: onSite(site) })),
-  hostnames: [authorityHost],
+  images: [{ name: image }, policyImage, relayImage, dnsImage, exporterImage],
+  nodes: [
+    ...(["vps", "home"] as const).map((site) => ({ name: `${site}-0`, labels: onSite(site) })),
+    // Only in the stacks with two name servers.
+    { name: "vps-1" },
+  ],
+  hostnames: [authorityHost, ...loginHosts],
   podMtuBytes: mtuChain([1_500]).podRouteMtuBytes,
   needs: verifyNeeds,
 };
 
 /** For faults that show only when the time is over. */
 const shortTimeout = ["--timeout", "45"];
-
-const storageClass = (name: string, provisioner = "replaced by the stage") => ({
-  apiVersion: "storage.k8s.io/v1",
-  kind: "StorageClass",
-  metadata: { name },
-  provisioner,
-  reclaimPolicy: "Retain",
-  volumeBindingMode: "WaitForFirstConsumer",
-});
-
-const prepared = new WeakSet<RealNodeStage>();
-
-/** A scenario on nodes with policies and the stack's classes. It must leave nothing behind. */
-const scenario = (
-  name: string,
-  description: string,
-  run: (context: Context) => Promise<void>,
-): Drill<RealNodeStage> => ({
-  name,
-  description,
-  run: async (context) => {
-    const { stage } = context;
-    if (!prepared.has(stage)) {
-      prepared.add(stage);
-      await stage.apply(
-        ["hcloud-volumes", "proxmox", "local-path"].map((one) => storageClass(one)),
-      );
-      await enforceNetworkPolicies(stage);
-    }
-    await run(context);
-    await context.eventually("left in the cluster", [], () => leftovers(context));
-  },
-});
-
-const nodeOf = ({ stage }: Context, name: string): RealNode =>
-  stage.nodes.find((node) => node.name === name) ?? stage.nodes[0];
-
-/** Drops packets on a node during `work`, before their addresses are translated. @param matches by hook of nftables */
-async function dropping(
-  node: RealNode,
-  matches: Readonly<Record<string, string>>,
-  work: () => Promise<unknown>,
-): Promise<void> {
-  const chains = Object.entries(matches).map(
-    ([hook, match]) => `chain ${hook} { type filter hook ${hook} priority raw; ${match} drop; };`,
-  );
-  await node.run("nft", `table ip fault { ${chains.join(" ")} }`);
-  await work();
-  await node.run("nft", "delete table ip fault");
-}
 
 const onBothNodes = (line: string, pattern: RegExp) => ({
   [`${line} vps-0`]: pattern,
@@ -104,7 +58,7 @@ const toService = `ip daddr ${serviceCidr} tcp dport 80`;
 
 const healthy = scenario(
   "healthy",
-  "what the nodes have passes; the Gateway and Vault are not checked",
+  "what the nodes have passes; KubeSpan, the Gateway and Vault are not checked",
   async (context) => {
     const { code, output } = await hybridVerify(context, {});
     context.measure("its output", `\n${output}`);
@@ -112,6 +66,7 @@ const healthy = scenario(
       (match) => match.slice(1).join(" "),
     );
     context.check("report", lines, [
+      `not checked kubespan ${talosconfigFile}`,
       ...["pods", "network", "services", "dns"].map((check) => `ok ${check} vps-0, home-0`),
       "not checked gateway gateway/shared",
       "ok policy vps-0, home-0",
@@ -371,5 +326,11 @@ export const drills = [
   gateway,
   registry,
   vault,
+  nameServers,
+  delegation,
+  https,
+  login,
+  kubeSpan,
+  tunnelMetrics,
   nodes,
 ];

@@ -3,7 +3,7 @@ import { runOnRealNode } from "../realNode/run";
 import { drills, options } from "./drills";
 
 /*
- * `node start.js lab/verify/main.ts [--only <part of a name>] [--logs <directory>]`: `hybrid verify` on two real
+ * `node start.js lab/verify/main.ts [--only <part of a name>] [--logs <directory>]`: `hybrid verify` on three real
  * nodes. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 

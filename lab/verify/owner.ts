@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { stringify } from "yaml";
 import type { CheckResult } from "../../cli/doctor/runChecks";
-import { type Json, type JsonObject, mergeJson } from "../../config/json";
+import { type JsonObject, mergeJson } from "../../config/json";
 import { run, type RunResult } from "../../config/processes";
 import { program, root } from "../../config/root";
 import type { DrillContext } from "../drills/drill";
@@ -14,6 +14,7 @@ export type Context = DrillContext<RealNodeStage>;
 
 export const authorityHost = "ca.drill.test";
 const project = path.join(nodesDirectory, "project");
+export const talosconfigFile = path.join(nodesDirectory, "talosconfig");
 
 export const homeNode = (name: string, index: number): JsonObject => ({
   name,
@@ -29,6 +30,11 @@ export const stackNodes = [
   { name: "vps-0", site: "vps", role: "controlplane", serverType: "cx43", localPathGiB: 20 },
   homeNode("home-0", 0),
 ];
+
+/** The smallest cluster with two name servers. */
+export const threeNodes = [...stackNodes, { ...stackNodes[0], name: "vps-1", role: "worker" }].map(
+  (node) => ({ ...node, localPathGiB: 20 }),
+);
 
 const sections: JsonObject = {
   "hybrid:cluster": { name: "drill" },
@@ -48,6 +54,9 @@ const sections: JsonObject = {
     acme: { directory: `https://${authorityHost}/directory` },
   },
 };
+
+export const stackFile = (changes: JsonObject): string =>
+  stringify({ config: mergeJson(sections, changes) });
 
 export interface Call {
   readonly args?: readonly string[];
@@ -69,12 +78,11 @@ export function hybridVerify(
     for (const file of ["Pulumi.yaml", "package.json"])
       writeFileSync(path.join(project, file), "{}");
   }
-  const config: Json = mergeJson(sections, changes);
-  writeFileSync(path.join(project, "Pulumi.drill.yaml"), stringify({ config }));
+  writeFileSync(path.join(project, "Pulumi.drill.yaml"), stackFile(changes));
   let command: ChildProcess | undefined;
   return run(process.execPath, [...program("cli/main.ts"), "verify", ...args], {
     cwd: project,
-    env: { ...process.env, HOME: project, KUBECONFIG: "" },
+    env: { ...process.env, HOME: project, KUBECONFIG: "", TALOSCONFIG: talosconfigFile },
     onStart: (child) => (command = child),
     onOutput: (text) => {
       if (at !== undefined && command !== undefined && text.includes(at[0])) at[1](command);

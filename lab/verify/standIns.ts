@@ -28,8 +28,46 @@ async function serve(port: number, listener: RequestListener): Promise<void> {
   await once(createServer(listener).listen(port, drillAddress), "listening");
 }
 
+interface Server {
+  readonly image: Image;
+  readonly script: string;
+  /** Contents by name, in /tmp. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** The pod is ready when this TCP port is open. */
+  readonly port?: number;
+  readonly spec: JsonObject;
+}
+
+/** @returns the address of the ready pod */
+export async function startPod(context: Context, name: string, server: Server): Promise<string> {
+  const { script, files = {}, port, spec } = server;
+  const writes = Object.entries(files).map(
+    ([file, text]) => `cat >/tmp/${file} <<'END'\n${text}\nEND`,
+  );
+  const container = {
+    name: "main",
+    image: server.image.name,
+    command: ["sh", "-c", [...writes, script].join("\n")],
+    ...(port !== undefined && {
+      startupProbe: { tcpSocket: { port }, periodSeconds: 1, failureThreshold: 300 },
+    }),
+  };
+  await context.stage.apply([
+    {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name, namespace: "kube-system", labels: { name } },
+      spec: { ...spec, terminationGracePeriodSeconds: 0, containers: [container] },
+    },
+  ]);
+  const pods = (): Promise<readonly ApiObject[]> =>
+    context.stage.pods("kube-system", `name=${name}`);
+  await context.eventually(`the pod ${name}`, true, async () => (await pods()).some(isReady));
+  return textAt((await pods())[0], "status", "podIP");
+}
+
 /** Starts a pod that forwards ports to a server of the drill. @param listens such as `80` or `30051,bind=127.0.0.1` */
-async function relay(
+export async function relay(
   context: Context,
   name: string,
   listens: readonly string[],
@@ -39,21 +77,7 @@ async function relay(
   const script = listens.map(
     (listen) => `socat TCP-LISTEN:${listen},fork,reuseaddr TCP:${drillAddress}:${port} &`,
   );
-  const containers = [
-    { name: "relay", image: relayImage.name, command: ["sh", "-c", `${script.join(" ")} wait`] },
-  ];
-  const metadata = { name, namespace: "kube-system", labels: { name } };
-  await context.stage.apply([
-    {
-      apiVersion: "v1",
-      kind: "Pod",
-      metadata,
-      spec: { ...spec, terminationGracePeriodSeconds: 0, containers },
-    },
-  ]);
-  await context.eventually(`the pod ${name}`, true, async () =>
-    (await context.stage.pods("kube-system", `name=${name}`)).some(isReady),
-  );
+  await startPod(context, name, { image: relayImage, script: `${script.join(" ")} wait`, spec });
 }
 
 const gatewayApi = "gateway.networking.k8s.io/v1";

@@ -117,7 +117,10 @@ export async function execute(
       if (read("Text")["text"] !== "/proc/sys/kernel/random/boot_id") unimplemented();
       return chunksOf(Buffer.from(`${operation("boot")(caller).id}\n`));
     case "/cosi.resource.State/List":
-      return listResources(body, operation("boot")(caller)) ?? unimplemented();
+      return (
+        listResources(body, operation("boot")(caller), () => operation("peers")(caller)) ??
+        unimplemented()
+      );
     case "MachineService/ImagePull":
       operation("pull")(caller, String(read("LegacyPullRequest")["image"]));
       return reply();

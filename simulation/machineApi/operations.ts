@@ -10,12 +10,20 @@ export interface Caller {
   readonly certificatePem: string;
 }
 
+/** The spec of a KubeSpanPeerStatus. */
+export interface PeerStatus {
+  /** The name of the peer's node. */
+  readonly label: string;
+  readonly state: "unknown" | "up" | "down";
+}
+
 /** Operations on simulated machines. @throws VendorError with the gRPC status */
 export interface MachineOperations {
   readonly reset: (caller: Caller, options: ResetOptions) => void;
   /** @param memberId 64 bits in hexadecimal */
   readonly removeMember: (caller: Caller, memberId: string) => void;
   readonly boot: (caller: Caller) => Boot;
+  readonly peers: (caller: Caller) => readonly PeerStatus[];
   readonly pull: (caller: Caller, image: string) => void;
   readonly install: (caller: Caller, image: string) => void;
   readonly upgrade: (caller: Caller, image: string) => void;

@@ -1,6 +1,7 @@
 import { parse } from "protobufjs";
 import { stringify } from "yaml";
 import type { Boot } from "../talos/records";
+import type { PeerStatus } from "./operations";
 
 /** The messages of the resource API that `talosctl get` uses. */
 const messages = parse(
@@ -22,6 +23,11 @@ const extensions = {
   namespace: "runtime",
   all_aliases: ["extensions"],
 } as const;
+const peerStatuses = {
+  type: "KubeSpanPeerStatuses.kubespan.talos.dev",
+  namespace: "kubespan",
+  all_aliases: ["kubespanpeerstatuses"],
+} as const;
 
 const encode = (name: string, message: object): Uint8Array =>
   messages.lookupType(name).encode(message).finish();
@@ -32,17 +38,31 @@ const response = (namespace: string, type: string, id: string, spec: object): Ui
   });
 
 /**
- * The response to a request for a list of resources. Only `talosctl get extensions` is simulated, and of
+ * The response to a request for a list of resources. Only KubeSpan's peers and the extensions are simulated, and of
  * the extensions only the one that names the schematic.
  *
  * @returns undefined for any other type
  */
-export function listResources(body: Uint8Array, boot: Boot): readonly Uint8Array[] | undefined {
+export function listResources(
+  body: Uint8Array,
+  boot: Boot,
+  peers: () => readonly PeerStatus[],
+): readonly Uint8Array[] | undefined {
   const request = messages.lookupType("ListRequest");
   const { type } = request.toObject(request.decode(body));
   if (type === definitionType) {
-    const spec = { proto_spec: encode("Definition", extensions) };
-    return [response("meta", definitionType, extensions.type.toLowerCase(), spec)];
+    return [extensions, peerStatuses].map((one) =>
+      response("meta", definitionType, one.type.toLowerCase(), {
+        proto_spec: encode("Definition", one),
+      }),
+    );
+  }
+  if (type === peerStatuses.type) {
+    return peers().map((peer, index) =>
+      response(peerStatuses.namespace, peerStatuses.type, `key-${index}`, {
+        yaml_spec: stringify(peer),
+      }),
+    );
   }
   if (type !== extensions.type) return undefined;
   if (!boot.schematic) return [];

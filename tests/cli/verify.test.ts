@@ -22,6 +22,7 @@ import { exampleText } from "../support/examples";
 
 const settings = parseSettings(exampleText("hybrid"));
 const interruption = new AbortController().signal;
+const common = { talosconfig: "", interruption };
 
 function sandboxOn(answer: (call: Call) => Json): Sandbox {
   const ask = (call: Call): Promise<Json> => Promise.resolve(call).then(answer);
@@ -87,7 +88,7 @@ it("prints the refusal of a storage driver, with the datastore as its cause", as
     return { status: { phase: "Pending" }, items: isOfClaim ? [{ message: "out of space" }] : [] };
   });
   const probes = () => Promise.resolve({ running: [], failures: [] });
-  const [finding] = await volumes.run({ sandbox, settings, probes });
+  const [finding] = await volumes.run({ ...common, sandbox, settings, probes });
   expect(finding?.seen).toBe("a claim gets no volume: out of space");
   expect(finding?.fix).toContain("the datastore local-zfs is full");
 });
@@ -115,6 +116,7 @@ describe("the Gateway's address", () => {
   const [current, earlier] = ["gateway.cilium-gateway-shared", "gateway-cilium-gateway-shared"];
   const findingsWith = (...items: readonly Json[]) =>
     gateway.run({
+      ...common,
       sandbox: sandboxOn((call) => (call.path.endsWith("/kube-system/leases") ? { items } : {})),
       settings: { ...home, gateway: { ...home.gateway, address: "192.168.1.80" } },
       probes: () => Promise.resolve({ running: [], failures: [notChecked(node, "", "")] }),

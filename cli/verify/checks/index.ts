@@ -1,8 +1,13 @@
 import { ok } from "../../doctor/check";
 import type { Check } from "../check";
 import type { CheckName } from "../definition";
+import { delegation } from "./delegation";
 import { dns } from "./dns";
 import { gateway } from "./gateway";
+import { https } from "./https";
+import { kubeSpan } from "./kubeSpan";
+import { login } from "./login";
+import { nameServers } from "./nameServers";
 import { network } from "./network";
 import { policy } from "./policy";
 import { registry } from "./registry";
@@ -19,11 +24,16 @@ const pods: Check = {
 };
 
 export const checks: Readonly<Record<CheckName, Check>> = {
+  kubespan: kubeSpan,
   pods,
   network,
   services,
   dns,
+  nameservers: nameServers,
+  delegation,
   gateway,
+  https,
+  login,
   registry,
   policy,
   volumes,
