@@ -1,17 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
 import { registryCredentials } from "../../components/apps/registry";
-import { isObject, type Json, type JsonObject } from "../../config/json";
+import type { JsonObject } from "../../config/json";
 import { appSecretKeys } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
-import { record, type Recorded } from "../../tests/support/record";
+import { record, type Recorded, unwrapSecret } from "../../tests/support/record";
 
 /** Every secret of a drill. */
 export const password = "drill";
 const bcryptHash = "$2a$10$abcdefghijklmnopqrstuuhotN0dRUYbHuX0nn8JfqHUUTf/JqE1e";
-
-const unwrapSecret = (_key: string, value: Json): Json | undefined =>
-  isObject(value) && pulumi.runtime.specialSigKey in value ? value["value"] : value;
 
 /** The inputs of the Kubernetes resources, with secrets in clear. */
 export const objectsOf = (recorded: readonly Recorded[]): readonly JsonObject[] =>

@@ -5,6 +5,7 @@ import type { Feature, Features } from "../../config/features/feature";
 import { allSecretKeys } from "../../config/secrets";
 import { secret } from "../../simulation/plugins/values";
 import { generatedNames, providerMocks } from "./generatedSecrets";
+import type { Simulation } from "./record";
 import { type RecordedRun, recordProgram } from "./recordProgram";
 
 /** Sections of a stack file, by their key without `hybrid:`. */
@@ -48,6 +49,20 @@ const generatedTexts: Readonly<Record<string, string>> = {
   "key of k8sServiceaccount": btoa(String(privateKey.export({ type: "sec1", format: "pem" }))),
 };
 
+/** Mocks of all providers, for one run of the whole program. */
+export async function stackMocks(): Promise<Simulation> {
+  const textOf = (name: string): string => generatedTexts[name] ?? name;
+  const generated = generatedNames.map(
+    (name) => [name, { text: textOf(name), core: name }] as const,
+  );
+  const { call, outputs } = await providerMocks(Object.fromEntries(generated));
+  const primaryIp = primaryIps();
+  return {
+    ...(call && { call }),
+    outputs: (args) => ({ ...outputs?.(args), ...randomBytes(args), ...primaryIp(args) }),
+  };
+}
+
 /** Runs the whole program with a list of features against mocks. Each secret but those in `stored` has a dummy value. */
 export async function recordStack(
   sections: Sections,
@@ -71,19 +86,6 @@ export async function recordStack(
     ),
     ...stored,
   };
-  const textOf = (name: string): string => generatedTexts[name] ?? name;
-  const generated = generatedNames.map(
-    (name) => [name, { text: textOf(name), core: name }] as const,
-  );
-  const { call, outputs } = await providerMocks(Object.fromEntries(generated));
-  const primaryIp = primaryIps();
-  return recordProgram(
-    { ...engineConfig(sections), ...secrets },
-    Object.keys(secrets),
-    {
-      ...(call && { call }),
-      outputs: (args) => ({ ...outputs?.(args), ...randomBytes(args), ...primaryIp(args) }),
-    },
-    features,
-  );
+  const config = { ...engineConfig(sections), ...secrets };
+  return recordProgram(config, Object.keys(secrets), await stackMocks(), features);
 }

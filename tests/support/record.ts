@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { isObject, type Json } from "../../config/json";
 
 // The SDK records the stack trace of each resource for the engine, and Jest maps every frame to its source.
 Object.assign(pulumi.Resource, { callsites: () => [] });
@@ -27,6 +28,10 @@ export interface Simulation {
 
 type Registration = Pick<Recorded, "type" | "name" | "opts"> & { readonly resource: unknown };
 type Received = Pick<Recorded, "inputs" | "custom">;
+
+/** For `JSON.parse` of recorded inputs: gives their secrets in clear. */
+export const unwrapSecret = (_key: string, value: Json): Json | undefined =>
+  isObject(value) && pulumi.runtime.specialSigKey in value ? value["value"] : value;
 
 /** Makes the SDK's mock monitor accept resource hooks, which it does not implement. */
 export function acceptHooks(): void {
