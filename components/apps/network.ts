@@ -51,7 +51,7 @@ function tenantRules(routes: readonly Route[]) {
 }
 
 /** The rules for DNS, for the names of a pattern only. */
-const dnsRulesFor = (home: HomeAccess | undefined, matchPattern: string) =>
+export const dnsRulesFor = (home: HomeAccess | undefined, matchPattern: string) =>
   dnsRules(home).map((rule) => ({
     ...rule,
     toPorts: rule.toPorts.map((ports) => ({ ...ports, rules: { dns: [{ matchPattern }] } })),

@@ -12,7 +12,7 @@ import { runsAs } from "./pod";
 import { backupScript, restoreScript, volumeDirectory } from "./backupScripts";
 import type { Route } from "./declarations";
 import { labelsOf, volumeName } from "./names";
-import { backendRules } from "./network";
+import { backendRules, dnsRulesFor } from "./network";
 import { routesFor } from "./routes";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -133,6 +133,7 @@ export function restoreJob(app: App, settings: BucketSettings): CronJobSpec {
 export function backupPolicy(
   { endpoint }: Pick<BucketSettings, "endpoint">,
   routes: readonly Route[] = [],
+  { vpn, home }: Partial<Pick<App, "vpn" | "home">> = {},
 ) {
   const url = new URL(endpoint);
   const port = url.port || "443";
@@ -143,6 +144,9 @@ export function backupPolicy(
         toEntities: ["world", "host", "remote-node"],
         toPorts: [{ ports: [{ port, protocol: "TCP" }] }],
       },
+      // The namespace of a VPN resolves only Services. Not the bucket's name alone: musl stops at a refused name of
+      // the search list.
+      ...(vpn === undefined ? [] : dnsRulesFor(home, "*")),
       ...(port === "443" ? backendRules(routesFor([url.hostname], routes)) : []),
     ],
   };

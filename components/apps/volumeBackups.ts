@@ -40,7 +40,7 @@ export function volumeBackups(
         apiVersion: "cilium.io/v2",
         kind: "CiliumNetworkPolicy",
         ...metadata("backup"),
-        spec: backupPolicy(settings, all),
+        spec: backupPolicy(settings, all, app),
       },
       opts,
     ),
