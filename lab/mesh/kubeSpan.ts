@@ -15,6 +15,7 @@ import { allNodes, ip, nft } from "./network";
 
 const outerMark = 0x20;
 const tunnelMark = 0x40;
+const markMask = outerMark | tunnelMark;
 const tunnelTable = 180;
 
 interface Keys {
@@ -57,17 +58,63 @@ async function configure(node: Host, keys: ReadonlyMap<Host, Keys>): Promise<voi
   if (answer.trim() !== "errno=0") throw new Error(`${node.name}: WireGuard answers ${answer}`);
 }
 
-/** Starts WireGuard and the pod network on every node. */
-export async function startMesh(): Promise<void> {
+/** Starts WireGuard on each node. */
+export async function startTunnels(nodes: readonly Host[]): Promise<void> {
   mkdirSync("/run/wireguard");
-  const keys = new Map(allNodes.map((node) => [node, newKeys()]));
-  for (const node of allNodes) {
-    const { name, address } = node;
+  const keys = new Map(nodes.map((node) => [node, newKeys()]));
+  for (const [index, node] of nodes.entries()) {
     Daemon.start(node, [programOf("wireguard-go"), "-f", tunnel(node)], `/run/${tunnel(node)}.log`);
     await configure(node, keys);
     await ip(
+      node.name,
+      `address add fd00::${index + 1}/64 dev ${tunnel(node)}`,
+      `rule add fwmark ${tunnelMark}/${markMask} table ${tunnelTable} priority 32500`,
+    );
+  }
+}
+
+/** Sets the MTU of the tunnels, and routes the packets between the nodes through them: their own, and forwarded ones. */
+export async function routeThroughTunnels(nodes: readonly Host[], mtuBytes: number): Promise<void> {
+  for (const node of nodes) {
+    const peers = nodes.filter((peer) => peer !== node).map(({ address }) => address);
+    await ip(
+      node.name,
+      `link set ${tunnel(node)} mtu ${mtuBytes} up`,
+      `route replace default dev ${tunnel(node)} table ${tunnelTable}`,
+    );
+    const mark = `meta mark & ${markMask} == ${outerMark} accept
+    meta nfproto ipv6 accept
+    ip daddr != { ${peers.join(", ")} } accept
+    meta mark set meta mark & ${~markMask >>> 0} ^ ${tunnelMark}`;
+    await nft(
+      node.name,
+      `
+table inet kubespan
+delete table inet kubespan
+table inet kubespan {
+  chain prerouting {
+    type filter hook prerouting priority filter; policy accept;
+    ${mark}
+  }
+  chain outgoing {
+    type route hook output priority filter; policy accept;
+    oifname lo accept
+    ${mark}
+    tcp flags syn tcp option maxseg size set ${mtuBytes - 40}
+  }
+}
+`,
+    );
+  }
+}
+
+/** Starts WireGuard and the pod network on every node. */
+export async function startMesh(): Promise<void> {
+  await startTunnels(allNodes);
+  for (const node of allNodes) {
+    const { name, address } = node;
+    await ip(
       name,
-      `rule add fwmark ${tunnelMark} table ${tunnelTable}`,
       // Cilium allows fragments of the outer packet; here, a packet that is too large is lost.
       `link add pods type vxlan id 2 dstport 8472 local ${address} df set`,
       `address add ${podAddress(node)}/24 dev pods`,
@@ -81,31 +128,8 @@ export async function startMesh(): Promise<void> {
 
 /** Sets the MTU of the tunnels and of the pod network, and routes all packets between nodes. */
 export async function setMtus({ kubeSpanMtuBytes, ciliumMtuBytes }: MtuChain): Promise<void> {
-  for (const node of allNodes) {
-    const peers = allNodes.filter((peer) => peer !== node).map(({ address }) => address);
-    await ip(
-      node.name,
-      `link set ${tunnel(node)} mtu ${kubeSpanMtuBytes} up`,
-      `route replace default dev ${tunnel(node)} table ${tunnelTable}`,
-    );
-    await nft(
-      node.name,
-      `
-table inet kubespan
-delete table inet kubespan
-table inet kubespan {
-  chain outgoing {
-    type route hook output priority filter; policy accept;
-    meta mark ${outerMark} accept
-    ip daddr != { ${peers.join(", ")} } accept
-    tcp flags syn tcp option maxseg size set ${kubeSpanMtuBytes - 40}
-    meta mark set ${tunnelMark}
-  }
-}
-`,
-    );
-    await ip(node.name, `link set pods mtu ${ciliumMtuBytes} up`);
-  }
+  await routeThroughTunnels(allNodes, kubeSpanMtuBytes);
+  for (const node of allNodes) await ip(node.name, `link set pods mtu ${ciliumMtuBytes} up`);
 }
 
 /** Options of `ping` for a packet that bypasses the tunnel and is too large for the underlay. */

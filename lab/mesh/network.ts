@@ -18,7 +18,7 @@ export const allNodes: readonly Host[] = Object.values(nodes);
 
 type Client = Pick<Host, "name" | "address">;
 
-const router: Client = { name: "router", address: "198.51.100.1" };
+export const router: Client = { name: "router", address: "198.51.100.1" };
 /** Address of the home router after it has reconnected. */
 const movedRouter: Client = { ...router, address: "198.51.100.2" };
 /** Clients outside the cluster. */
@@ -28,7 +28,6 @@ export const administrator: Client = { name: "admin", address: "203.0.113.1" };
 const internetHosts = [nodes.vps0, nodes.vps1, router, stranger, administrator];
 /** As at Hetzner. */
 const internetGateway = "172.31.1.1";
-const homeGateway = "10.2.0.1";
 const kubeSpanPort = 51_820;
 
 /** Configures links, addresses and routes of a machine; each line is a command of `ip`. */
@@ -117,26 +116,44 @@ table inet firewall {
 }
 `;
 
+/** Connects a network namespace to the simulated internet. */
+export async function joinInternet(host: Client): Promise<void> {
+  await connect(host.name, "internet");
+  await ip("internet", `address add ${internetGateway}/32 dev ${host.name}`);
+  await giveInternetAddress(host);
+}
+
+/** The network behind the home router. */
+export interface Lan {
+  readonly hosts: readonly Client[];
+  readonly gateway: string;
+  readonly prefixLength: number;
+}
+
+const meshLan: Lan = { hosts: [nodes.home0, nodes.home1], gateway: "10.2.0.1", prefixLength: 24 };
+
 /** Builds the underlay. */
-export async function buildNetwork(rules: readonly FirewallRule[]): Promise<void> {
-  const home = [nodes.home0, nodes.home1];
+export async function buildNetwork(
+  rules: readonly FirewallRule[],
+  { hosts: home, gateway, prefixLength }: Lan = meshLan,
+): Promise<void> {
   for (const name of ["internet", ...[...internetHosts, ...home].map((host) => host.name)]) {
     await run("ip", ["netns", "add", name]);
   }
   for (const name of ["internet", "router"]) {
     await run(...inside(name, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward"));
   }
-  for (const host of internetHosts) {
-    await connect(host.name, "internet");
-    await ip("internet", `address add ${internetGateway}/32 dev ${host.name}`);
-    await giveInternetAddress(host);
-  }
+  for (const host of internetHosts) await joinInternet(host);
   const bridge = ["link add lan type bridge", "link set lan up"];
-  await ip("router", ...bridge, `address add ${homeGateway}/24 dev lan`);
+  await ip("router", ...bridge, `address add ${gateway}/${prefixLength} dev lan`);
   for (const { name, address } of home) {
     await connect(name, "router");
     await ip("router", `link set ${name} master lan`);
-    await ip(name, `address add ${address}/24 dev eth0`, `route add default via ${homeGateway}`);
+    await ip(
+      name,
+      `address add ${address}/${prefixLength} dev eth0`,
+      `route add default via ${gateway}`,
+    );
   }
   await nft("router", addressTranslation);
   await nft("internet", counters + firewall(rules));
