@@ -147,6 +147,8 @@ $(BIN)/$(1): tools/controllers/go.mod tools/controllers/go.sum | go
 		awk 'FNR == 1 { print "---" } 1' "$$$$module"/$(3)/*.yaml >$$@
 endef
 
+include $(wildcard lab/*/drill.mk)
+
 # The drill of a feature sets DRILL_<key> in its own folder.
 FEATURE_DRILLS := $(wildcard features/*/drill.mk)
 include $(FEATURE_DRILLS)

@@ -3,7 +3,7 @@ const { default: Sequencer } = require("@jest/test-sequencer");
 
 /** Test files that take minutes, the slowest first. */
 const slow = [
-  /\/lab\/tests\/clusters\/(features|complete|updates)\.test/,
+  /\/lab\/tests\/clusters\/(features|cilium|complete|updates)\.test/,
   /\/lab\/tests\/(clusters|drills)\//,
   /\/lab\/tests\/services\//,
   /\/lab\/tests\/(commands|mesh)\/|\/tests\/engine\//,

@@ -47,6 +47,11 @@ if [[ $group != program ]]; then
 fi
 if [[ $group == clusters ]]; then
   need chromium chromium
+  need clang-19 clang-19
+  need iptables iptables
+  need ipset ipset
+  need bpftool bpftool
+  need dnsmasq-base dnsmasq
 fi
 ((${#missing[@]} == 0)) && exit 0
 

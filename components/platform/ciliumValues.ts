@@ -15,7 +15,7 @@ const kubePrism = new URL(kubePrismUrl);
 /** The chart's default is two, which could be both VPS. */
 const oneAtATime = { rollingUpdate: { maxUnavailable: 1 } } as const;
 
-/** The chart's list without SYS_MODULE, which Talos does not allow for pods. */
+/** The chart's list without SYS_MODULE, which Talos does not allow for pods, and without SYSLOG. */
 const agentCapabilities = [
   "CHOWN",
   "KILL",

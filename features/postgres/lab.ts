@@ -40,7 +40,7 @@ function podSpec(spec: JsonObject, matchLabels: JsonObject): JsonObject {
 }
 
 /** The operator manages pods and claims itself. A StatefulSet gives them the same places. */
-function instancesOf(cluster: ApiObject): ApiObject {
+export function instancesOf(cluster: ApiObject): ApiObject {
   const { apiVersion, kind, metadata } = cluster;
   const { name } = metadata;
   const spec = objectAt(cluster, "spec");
@@ -65,7 +65,7 @@ function instancesOf(cluster: ApiObject): ApiObject {
       podManagementPolicy: "Parallel",
       selector: { matchLabels },
       template: {
-        metadata: { labels: { ...matchLabels, ...modelledLabel } },
+        metadata: { labels: { ...matchLabels, "cnpg.io/podRole": "instance", ...modelledLabel } },
         spec: podSpec(spec, matchLabels),
       },
       volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],

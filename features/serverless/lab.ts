@@ -45,7 +45,7 @@ function deploymentOf(owner: ApiObject, name: string, template: JsonObject): Api
   };
 }
 
-const workloadsOf = (installation: ApiObject): readonly ApiObject[] =>
+export const workloadsOf = (installation: ApiObject): readonly ApiObject[] =>
   objectsAt(installation, "spec", "workloads")
     .filter(({ replicas }) => replicas !== 0)
     .map((workload) =>

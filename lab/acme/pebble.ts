@@ -54,7 +54,11 @@ export interface Pebble {
 }
 
 /** Starts Pebble, the test server of Let's Encrypt. It queries only the name server on its host. */
-export async function startPebble(host: Host, parentDirectory: string): Promise<Pebble> {
+export async function startPebble(
+  host: Host,
+  parentDirectory: string,
+  dnsPort: number = ports.dns,
+): Promise<Pebble> {
   const { address } = host;
   const directory = `${parentDirectory}/pebble`;
   mkdirSync(directory);
@@ -75,7 +79,7 @@ export async function startPebble(host: Host, parentDirectory: string): Promise<
     retryAfter: { authz: 1, order: 1 },
   };
   writeFileSync(file, JSON.stringify({ pebble }));
-  const dnsServer = `-dnsserver=${address}:${ports.dns}`;
+  const dnsServer = `-dnsserver=${address}:${dnsPort}`;
   // Without a delay before a validation, and without reuse of earlier validations.
   const environment = ["PEBBLE_VA_NOSLEEP=1", "PEBBLE_AUTHZREUSE=0"];
   const command = [programOf("pebble"), "-strict", dnsServer, "-config", file];

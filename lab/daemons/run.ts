@@ -16,7 +16,7 @@ export interface DaemonStage extends Interruptible {
   readonly tables?: ReadonlyMap<string, readonly Row[]>;
 }
 
-const argumentOf = (name: string): string | undefined => {
+export const argumentOf = (name: string): string | undefined => {
   const index = process.argv.indexOf(`--${name}`);
   return index === -1 ? undefined : process.argv[index + 1];
 };

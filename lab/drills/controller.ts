@@ -29,7 +29,10 @@ export async function applyDefinitions(client: ApiClient, program: string): Prom
   }
 }
 
-async function tokenOf(kubeconfig: string, controller: RealController): Promise<string> {
+export async function tokenOf(
+  kubeconfig: string,
+  controller: Pick<RealController, "namespace" | "serviceAccount">,
+): Promise<string> {
   const { namespace, serviceAccount } = controller;
   const connection = Connection.fromKubeconfig(kubeconfig);
   try {

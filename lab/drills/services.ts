@@ -6,6 +6,8 @@ import { cannotRun, CannotRunError, type Drill } from "./drill";
 /** Drills of single services with their real software, each a program `lab/<name>/main.ts`. */
 const services = {
   mesh: "real WireGuard tunnels and etcd between the nodes: packet sizes, NAT, closed ports",
+  cilium:
+    "real Cilium and cert-manager under the examples: certificates, flows, denials, the update of DNS",
   galera: "three real Galera nodes: kills, partition, cold start, restore; no write is lost",
   dns: "real PowerDNS on Galera: answers while the database fails, DNSSEC, load, migration",
   records: "API calls of ExternalDNS and powerdns-operator at once: deadlocks, outages, owners",

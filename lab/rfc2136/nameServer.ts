@@ -23,6 +23,7 @@ export async function startNameServer(
   zone: string,
   key: Key,
   records: readonly string[],
+  nameServers: readonly string[] = ["ns"],
 ): Promise<void> {
   mkdirSync(directory, { recursive: true });
   const database = new DatabaseSync(`${directory}/zones.db`);
@@ -44,7 +45,11 @@ export async function startNameServer(
   };
   const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
   writeFileSync(`${directory}/pdns.conf`, lines.join(""));
-  const apex = ["@ SOA ns hostmaster 1 3600 600 86400 60", "@ NS ns", `ns A ${host.address}`];
+  const apex = [
+    "@ SOA ns hostmaster 1 3600 600 86400 60",
+    ...nameServers.map((name) => `@ NS ${name}`),
+    `ns A ${host.address}`,
+  ];
   writeFileSync(`${directory}/zone`, ["$TTL 60", ...apex, ...records, ""].join("\n"));
   const configuration = `--config-dir=${directory}`;
   for (const command of [

@@ -1,3 +1,4 @@
+import { charts } from "../../catalog";
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -36,6 +37,13 @@ describe("a version that is pinned in two places is the same", () => {
     for (const module of ["operator", "serving", "eventing"]) {
       expect(required("knative", `knative.dev/${module}`)).toMatch(`0.${Number(minor) + 27}.`);
     }
+  });
+
+  it("for the charts of Cilium and cert-manager, and the programs of their drill", () => {
+    expect(required("cilium", "github.com/cilium/cilium")).toBe(charts.cilium.version);
+    expect(`v${required("cilium", "github.com/cert-manager/cert-manager")}`).toBe(
+      charts.certManager.version,
+    );
   });
 
   it("for the CRDs of the Gateway API", () => {

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { root } from "../../../config/root";
 import { needs as acmeNeeds } from "../../acme/drills";
 import { needs as rfc2136Needs } from "../../rfc2136/drills";
+import { ciliumNeeds } from "../../cilium/prerequisites";
 import { programNames } from "../../controlPlane/programs";
 import { drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
@@ -42,6 +43,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["identity", [...programNames, "talos-config", "kubectl"]],
   ["admission", ["gator"]],
   ["acme", acmeNeeds.programs],
+  ["cilium", [...ciliumNeeds.programs, "coredns"]],
   ["etcd", etcdNeeds.programs],
   ["mesh", meshNeeds.programs],
   ["pods", [...realNodeNeeds.programs, ...podNeeds.programs]],

@@ -1,0 +1,37 @@
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+import { stackFiles } from "../../cilium/example";
+import { changes, machineState, unifiedCgroup } from "../../cilium/machine";
+import { ciliumNeeds, missingForCilium } from "../../cilium/prerequisites";
+import { until } from "../../daemons/command";
+import { describeDrill, startDrill } from "../services/ownProcess";
+
+describeDrill(
+  "the cilium drill",
+  () => {
+    it.each(Object.keys(stackFiles))("passes for the example %s", async (name) => {
+      const child = startDrill("cilium", "--only", name);
+      const streams = [child.stdout, child.stderr].flatMap((one) => (one ? [text(one)] : []));
+      await once(child, "close");
+      expect((await Promise.all(streams)).join("")).toContain(`\n${name}: passed`);
+    });
+
+    it("leaves no cgroup and no BPF object after kill -9", async () => {
+      const before = machineState(unifiedCgroup());
+      const changed = (): readonly string[] => changes(before, machineState(unifiedCgroup()));
+      const child = startDrill("cilium", "--only", "one-vm");
+      child.stdout?.resume();
+      child.stderr?.resume();
+      const isAttached = await until(
+        () => Promise.resolve(changed().some((one) => one.startsWith("is BPF link"))),
+        900,
+      );
+      child.kill("SIGKILL");
+      expect(isAttached).toBeDefined();
+      await until(() => Promise.resolve(changed().length === 0), 120);
+      expect(changed()).toEqual([]);
+    });
+  },
+  ciliumNeeds,
+  missingForCilium(),
+);
