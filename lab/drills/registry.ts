@@ -21,7 +21,7 @@ import { interrupted, interruptedSoak } from "./scenarios/interrupted";
 import { leave } from "./scenarios/leave";
 import { loginRollout } from "./scenarios/loginRollout";
 import { losses } from "./scenarios/losses";
-import { release } from "./scenarios/release";
+import { releases } from "./scenarios/release";
 import { renew } from "./scenarios/renew";
 import { replacements } from "./scenarios/replacements";
 import { rotateSecrets } from "./scenarios/rotations";
@@ -35,7 +35,7 @@ export const drills: readonly Drill[] = [
   firstCluster,
   again,
   updates,
-  release,
+  ...releases,
   packageDrill,
   changeRules,
   loginRollout,

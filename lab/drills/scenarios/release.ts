@@ -1,10 +1,15 @@
 import path from "node:path";
 import { parse, stringify } from "yaml";
+import { dnsNamespace, pdnsLabels } from "../../../components/dns/names";
+import { Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, objectAt, objectsAt, valueAt } from "../../../config/json";
+import { readStackFile } from "../../../config/stackFile";
 import type { ApiClient } from "../../kubernetes/apiClient";
 import { uidOf } from "../../kubernetes/apiObject";
-import { checkOutRelease, releaseCommits } from "../../releaseSources";
+import { checkOutRelease, releaseCommit, releaseCommits } from "../../releaseSources";
+import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
+import { readyPodsDuring } from "../readyPods";
 import { converge, vendorObjects } from "./convergence";
 
 /** @param api settings of the application `api` */
@@ -46,13 +51,54 @@ async function keptObjects(client: ApiClient): Promise<readonly string[]> {
   return lists.flat().map((one) => `${one.metadata.name} ${uidOf(one)}`);
 }
 
-async function run(context: DrillContext): Promise<void> {
+/** @returns the directory of the release's sources */
+function checkOut({ stage }: DrillContext, commit: string): string {
+  const sources = path.join(stage.lab.directory, "release");
+  checkOutRelease(stage.options.root, sources, commit);
+  return sources;
+}
+
+/** Deploys the current program to the cluster of a release, twice. */
+async function update(context: DrillContext, cluster: Cluster): Promise<void> {
+  const { stage } = context;
+  const { lab } = stage;
+  const [objects, machines] = [await keptObjects(cluster.client()), vendorObjects(lab)];
+  const preview = await lab.pulumi(["preview", ...lab.forOperators.policies]);
+  context.check("the preview passes", preview.code === 0 ? "" : preview.output, "");
+  const api = Connection.fromKubeconfig(cluster.adminKubeconfig());
+  const counts = await readyPodsDuring(api, dnsNamespace, pdnsLabels("server"), async () => {
+    await converge(context);
+    await stage.cluster();
+  }).finally(() => {
+    api.close();
+  });
+  context.measure("ready name servers", counts.join(", "));
+  context.check("a name server is ready at every moment", Math.min(...counts) > 0, true);
+  const now = await keptObjects(cluster.client());
+  const lost = objects.filter((one) => !now.includes(one));
+  context.check("objects that are replaced or deleted", lost, []);
+  context.check("servers, VMs and addresses", vendorObjects(lab), machines);
+  const again = await lab.upAgain("--expect-no-changes");
+  context.check("a second run changes nothing", again.code === 0 ? "" : again.output, "");
+}
+
+async function updateCompleteExample(context: DrillContext): Promise<void> {
+  const { stage } = context;
+  const sources = checkOut(context, releaseCommit);
+  const example = readStackFile(path.join(sources, "examples", "complete"), "hybrid");
+  const cluster = await context.step(`${releaseCommit} deploys its complete example 'hybrid'`, () =>
+    stage.cluster(stage.lab.adopt(example), ["--cwd", sources]),
+  );
+  await context.step("the current program updates it", () => update(context, cluster));
+}
+
+/** The objects of 0.2.0 have other field managers. */
+async function updateAndChangeApps(context: DrillContext): Promise<void> {
   const { stage } = context;
   const { lab, stackFile } = stage;
-  const sources = path.join(lab.directory, "release");
   const command = ["serve"];
   const commit = releaseCommits["0.2.0"];
-  checkOutRelease(stage.options.root, sources, commit);
+  const sources = checkOut(context, commit);
   const cluster = await context.step(`${commit} deploys the cluster and three applications`, () =>
     stage.cluster(withApps(stackFile, { command }), ["--cwd", sources]),
   );
@@ -67,21 +113,13 @@ async function run(context: DrillContext): Promise<void> {
     });
     return objectAt(found, "spec");
   };
-  const [objects, machines] = [await keptObjects(client), vendorObjects(lab)];
   const { output } = await lab.pulumi(["stack", "export"]);
   context.check("the state is of the release", output.includes("enablePatchForce"), false);
 
   const volumes = { "/data": 1 };
   await context.step("the current program updates it, and adds a first volume", async () => {
     lab.configure(withApps(stackFile, { command, volumes }));
-    const preview = await lab.pulumi(["preview", ...lab.forOperators.policies]);
-    context.check("the preview passes", preview.code === 0 ? "" : preview.output, "");
-    await converge(context);
-    await stage.cluster();
-    const now = await keptObjects(client);
-    const lost = objects.filter((one) => !now.includes(one));
-    context.check("objects that are replaced or deleted", lost, []);
-    context.check("servers, VMs and addresses", vendorObjects(lab), machines);
+    await update(context, cluster);
     context.check("the strategy", valueAt(await api(), "strategy"), { type: "Recreate" });
   });
   await context.step("a field that the release has set is removed", async () => {
@@ -96,8 +134,16 @@ async function run(context: DrillContext): Promise<void> {
   });
 }
 
-export const release: Drill = {
-  name: "release",
-  description: "a cluster of the previous release is updated to this program without a replacement",
-  run,
-};
+export const releases: readonly Drill[] = [
+  {
+    name: "release",
+    description:
+      "a cluster of the last release is updated without a replacement, and always has a ready name server",
+    run: updateCompleteExample,
+  },
+  {
+    name: "older-release",
+    description: "a cluster of 0.2.0 is updated without a replacement, and its applications change",
+    run: updateAndChangeApps,
+  },
+];

@@ -3,5 +3,6 @@ import { sequences } from "../drills/sequences";
 
 describeDrills("a cluster that takes broken and killed updates", sequences.updates);
 describeDrills("a cluster of the previous release", sequences.release);
+describeDrills("a cluster of release 0.2.0", sequences.olderRelease);
 describeDrills("a cluster whose machines change", sequences.changeRules);
 describeDrills("a cluster that gets the login", sequences.loginRollout);

@@ -31,6 +31,7 @@ export const sequences = {
   updates: ["updates"],
   upgradeOneNode: ["upgrade-one-node"],
   release: ["release"],
+  olderRelease: ["older-release"],
   package: ["package"],
   changeRules: ["change-rules"],
   loginRollout: ["login-rollout"],
