@@ -7,6 +7,7 @@ import { options } from "../daemons/run";
 import type { Drill, DrillContext } from "../drills/drill";
 import { flipBit, restic, storedObjects } from "./bucket";
 import { resticProgram } from "./kubelet";
+import { recorded } from "./recorded";
 import type { Typing, VolumeStage } from "./stage";
 
 export const volumeNeeds: Needs = {
@@ -174,4 +175,4 @@ const interruptions: Drill<VolumeStage> = {
   },
 };
 
-export const drills = [restores, damage, ...(options.soak ? [interruptions] : [])];
+export const drills = [restores, damage, ...(options.soak ? [interruptions] : []), recorded];

@@ -1,20 +1,22 @@
 import { podDirectory } from "../daemons/container";
 import { runInside } from "../daemons/inside";
 import { missingPrerequisites } from "../daemons/prerequisites";
-import { keepLogs, runDrills } from "../daemons/run";
+import { keepLogs, options, runDrills } from "../daemons/run";
 import { drills, volumeNeeds } from "./drills";
+import { recordTo } from "./recorded";
 import { VolumeStage } from "./stage";
 
 /*
- * `node start.js lab/volumes/main.ts [--only <part of a name>] [--logs <directory>]`: the drill of
- * volume backups. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ * `node start.js lab/volumes/main.ts [--only <part of a name>] [--logs <directory>] [--record <directory>]`:
+ * the drill of volume backups. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
 runInside(
   __filename,
   () => missingPrerequisites(volumeNeeds),
   async () => {
-    const code = await runDrills(await VolumeStage.open(), drills);
+    const chosen = options.record === undefined ? drills : [recordTo(options.record)];
+    const code = await runDrills(await VolumeStage.open(), chosen);
     keepLogs(podDirectory);
     return code;
   },

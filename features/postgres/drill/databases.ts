@@ -79,11 +79,15 @@ async function removeAndAdd(context: Context): Promise<void> {
   context.check("its data", await wiki("SELECT title FROM pages"), "Ärger");
 }
 
+export async function serveBucket({ stage }: Context): Promise<void> {
+  const server = await stage.authority.sign({ subject: "CN=bucket", names: [bucketHost] });
+  await startBucket({ cert: server.certificatePem, key: server.privateKeyPem }, drillAddress);
+}
+
 /** Each instance restarts with the container of the plugin. */
 async function addBackup(context: Context): Promise<void> {
   const { stage } = context;
-  const server = await stage.authority.sign({ subject: "CN=bucket", names: [bucketHost] });
-  await startBucket({ cert: server.certificatePem, key: server.privateKeyPem }, drillAddress);
+  await serveBucket(context);
   await applyAll(context, settingsWith({ image, backup: appBackups }));
   const hasPlugin = (pod: JsonObject): boolean =>
     objectsAt(pod, "status", "initContainerStatuses").some(

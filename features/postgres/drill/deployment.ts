@@ -199,13 +199,12 @@ export function manifestOf({ chart, values }: PlannedRelease): readonly JsonObje
 }
 
 /** Installs the operators, and applies the objects. */
-export async function applyAll(
+export async function install(
   context: Context,
   settings: Settings,
-  wikiSeed?: string,
+  objects: readonly JsonObject[],
 ): Promise<void> {
   const { stage } = context;
-  const objects = await rendered(settings, wikiSeed);
   const releases = settings.features?.flatMap(({ plan }) => plan.releases ?? []) ?? [];
   await stage.apply(objects.filter(({ kind }) => kind === "Namespace"));
   await stage.apply(releases.flatMap(manifestOf));
@@ -214,6 +213,12 @@ export async function applyAll(
     stage.apply(objects),
   );
 }
+
+export const applyAll = async (
+  context: Context,
+  settings: Settings,
+  wikiSeed?: string,
+): Promise<void> => install(context, settings, await rendered(settings, wikiSeed));
 
 /** Runs SQL in the pod of an application, with nothing but its variables. @returns the rows, or the error */
 export const sqlOf =

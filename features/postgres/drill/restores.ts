@@ -141,17 +141,21 @@ async function afterLoss(context: Context): Promise<void> {
   await backUp(context, "--other-stack");
 }
 
+/** Nothing adapts the objects that the command creates. */
+export async function addStorageClasses(context: Context): Promise<void> {
+  const retaining = (name: string) => ({
+    ...storageClass,
+    metadata: { name },
+    reclaimPolicy: "Retain",
+  });
+  await context.stage.apply(["local-path", "proxmox"].map(retaining));
+}
+
 export const restores: Drill<RealNodeStage> = {
   name: "restores",
   description: "databases return from the bucket: to a moment, from a former version, after a loss",
   run: async (context) => {
-    // Nothing adapts the objects that the command creates.
-    const retaining = (name: string) => ({
-      ...storageClass,
-      metadata: { name },
-      reclaimPolicy: "Retain",
-    });
-    await context.stage.apply(["local-path", "proxmox"].map(retaining));
+    await addStorageClasses(context);
     await context.step("to a moment", () => toMoment(context));
     await context.step("an own instance", () => acrossVersions(context));
     await context.step("the doctor", () => runDoctor(context));
