@@ -1,10 +1,11 @@
 import { stringify } from "yaml";
 import { size } from "../../catalog/chart";
+import { ownNameAddresses } from "../../config/planning/ownNames";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings, Site } from "../../config/schema";
 import { alertmanagerSecret } from "./alertmanager";
 import { coreAlerts, ruleFile, watcherAlerts } from "./alerts";
-import { scrapeConfigsOf } from "./collection/collection";
+import { probedHostnames, scrapeConfigsOf } from "./collection/collection";
 import { prober, proberFiles } from "./collection/exporters";
 import {
   discoveryAccess,
@@ -103,6 +104,12 @@ const volumes = [{ name: "secret", secret: { secretName: alertmanagerSecret.name
 /** CoreDNS can be at the site that is lost. */
 const resolvesByNode = { dnsPolicy: "Default" };
 
+/** The node's resolver asks the router, so the probes need the addresses that CoreDNS has for the cluster's own names. */
+function ownNames(core: CoreSettings, hostnames: readonly string[]): object {
+  const hostAliases = ownNameAddresses(core).map((ip) => ({ ip, hostnames }));
+  return hostnames.length > 0 && hostAliases.length > 0 ? { hostAliases } : {};
+}
+
 export function prometheus(
   own: Monitoring,
   core: CoreSettings,
@@ -127,7 +134,7 @@ export function prometheus(
     },
     containers: [server(size(100, memory, 3 * memory), ...retention), alertmanager, prober],
     volumes,
-    podSpec: resolvesByNode,
+    podSpec: { ...resolvesByNode, ...ownNames(core, probedHostnames(core, requests)) },
   };
 }
 

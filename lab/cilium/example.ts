@@ -32,11 +32,12 @@ export const stackFiles = {
   hybrid: (read) => read("examples/complete/Pulumi.hybrid.yaml"),
   home: (read) => read("examples/complete/Pulumi.home.yaml"),
   // Its login is behind the router.
-  "one-vm": (read) => `${read("examples/Pulumi.one-vm.yaml")}
+  "one-vm": (read) => `${read("examples/Pulumi.one-vm.yaml").replace("8192", "16384")}
     address: 192.168.1.80
   hybrid:login:
     hostname: login.example.org
     people: [{ username: me, email: me@example.org, groups: [admins] }]
+  hybrid:monitoring: { hostname: grafana.example.org, alerts: { ntfy: true } }
   hybrid:apps:
     - { use: website, hostname: notes.example.org, login: proxy, files: { /public/index.html: Hello } }
 `,

@@ -8,7 +8,7 @@ import { tokenOf } from "../drills/controller";
 import { type ApiObject, referenceTo, uidOf } from "../kubernetes/apiObject";
 import type { WatchedClient } from "../kubernetes/watchedClient";
 import { dnsAddress } from "../realNode/network";
-import type { Node } from "./nodes";
+import { hostsFile, type Node } from "./nodes";
 import { programFor } from "./programs";
 import type { Sandbox } from "./sandbox";
 
@@ -27,7 +27,7 @@ const apiService = { KUBERNETES_SERVICE_HOST: "10.96.0.1", KUBERNETES_SERVICE_PO
 function resolverFiles(pod: ApiObject): Readonly<Record<string, string>> {
   const spec = objectAt(pod, "spec");
   if (isOnHostNetwork(spec)) return {};
-  const hosts = { "/etc/hosts": "127.0.0.1 localhost\n" };
+  const hosts = hostsFile(objectsAt(spec, "hostAliases"), "ip");
   if (spec["dnsPolicy"] === "Default") return hosts;
   const ndots = objectsAt(spec, "dnsConfig", "options").find(({ name }) => name === "ndots");
   const search = `${namespaceOf(pod)}.svc.cluster.local svc.cluster.local cluster.local`;

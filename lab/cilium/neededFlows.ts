@@ -87,6 +87,14 @@ function configured(example: Example): readonly Flow[] {
 }
 
 function scrapeOf(example: Example, from: RegExp, job: JsonObject): readonly Flow[] {
+  if (job["job_name"] === "hostname") {
+    const targets = textsIn(job["static_configs"]);
+    return targets.map((name) => ({
+      kind: "probes of host names",
+      from,
+      ...requestFor(example, name),
+    }));
+  }
   const [discovery] = objectsAt(job, "kubernetes_sd_configs");
   const address = objectsAt(job, "relabel_configs").find(
     (one) => one["target_label"] === "__address__",
@@ -179,7 +187,7 @@ function hostnames(example: Example): readonly Flow[] {
       // Pods without a narrower `egress`.
       {
         ...request,
-        from: /^(dns\/galera|monitoring\/prometheus|tenant-alice\/app|gitlab\/gitlab|gitea\/gitea)$/,
+        from: /^(dns\/galera|monitoring\/grafana|tenant-alice\/app|gitlab\/gitlab|gitea\/gitea)$/,
       },
       ...(address === undefined ? [] : [{ ...request, from: /^scan\//, to: address }]),
     ];

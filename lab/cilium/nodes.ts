@@ -76,6 +76,16 @@ export const forward = (port: number, target: string): readonly string[] => [
   target,
 ];
 
+export function hostsFile(
+  entries: readonly JsonObject[],
+  addressKey: string,
+): Readonly<Record<string, string>> {
+  const lines = entries.map(
+    (one) => `${textAt(one, addressKey)} ${toStrings(one["hostnames"]).join(" ")}\n`,
+  );
+  return { "/etc/hosts": `127.0.0.1 localhost\n${lines.join("")}` };
+}
+
 /** Starts what Talos has on a node without pods. @param cgroups the parent of its cgroup */
 export async function bootNode(
   node: PlannedNode,
@@ -85,9 +95,9 @@ export async function bootNode(
 ): Promise<Node> {
   const cgroup = path.join(cgroups, node.name);
   mkdirSync(cgroup);
-  const staticHosts = (example.machineConfigs.get(node.nodeName) ?? [])
-    .filter(({ kind }) => kind === "StaticHostConfig")
-    .map((one) => `${textAt(one, "name")} ${toStrings(one["hostnames"]).join(" ")}\n`);
+  const staticHosts = (example.machineConfigs.get(node.nodeName) ?? []).filter(
+    ({ kind }) => kind === "StaticHostConfig",
+  );
   const sandbox = await Sandbox.open({
     name: node.name,
     cgroup,
@@ -109,7 +119,7 @@ export async function bootNode(
     ],
     files: {
       "/etc/resolv.conf": `nameserver ${hostDnsAddress}\n`,
-      "/etc/hosts": `127.0.0.1 localhost\n${staticHosts.join("")}`,
+      ...hostsFile(staticHosts, "name"),
     },
   });
   sandbox.start(dnsmasq(`--listen-address=${hostDnsAddress}`, `--server=${resolver}`));

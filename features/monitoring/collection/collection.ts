@@ -40,24 +40,28 @@ const targetsOf = (
   ...requests.flatMap(({ targets = [] }) => targets),
 ];
 
-export function scrapeConfigsOf(
-  scraper: Scraper,
+export function probedHostnames(
   core: CoreSettings,
   requests: readonly MonitoringRequest[],
-): readonly ScrapeConfig[] {
+): readonly string[] {
   const hostnames = [
     // A probe would wake it.
     ...publicHostnames(core.apps.filter((app) => !scalesToZero(app))),
     core.inference.hostname ?? [],
     ...requests.map((request) => request.hostnames ?? []),
   ].flat();
+  return [...new Set(hostnames)].filter((name) => !name.startsWith("*"));
+}
+
+export function scrapeConfigsOf(
+  scraper: Scraper,
+  core: CoreSettings,
+  requests: readonly MonitoringRequest[],
+): readonly ScrapeConfig[] {
   return [
     ...[nodeExporterTarget(scraper.nodePort), ...kubernetesTargets].map(nodeJob),
     ...targetsOf(scraper, core, requests).map(podJob),
-    ...probeJobs(
-      scraper,
-      [...new Set(hostnames)].filter((name) => !name.startsWith("*")),
-    ),
+    ...probeJobs(scraper, probedHostnames(core, requests)),
   ];
 }
 

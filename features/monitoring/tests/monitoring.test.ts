@@ -29,6 +29,17 @@ const jobsIn = (sections: object): readonly JsonObject[] => {
   return objectsAt(fileIn(plan, "prometheus", "prometheus.yaml"), "scrape_configs");
 };
 
+it.each([
+  ["home", [{ ip: "10.0.3.19", hostnames: ["grafana.example.org"] }]],
+  ["hybrid", []],
+])("the probes of the example %s need no router for the host names", (name, aliases) => {
+  const plan = planIn(
+    settingsWith({ ...exampleInput(name), monitoring: { hostname: "grafana.example.org" } }),
+  );
+  const pod = objectAt(objectIn(plan, "Deployment", "prometheus"), "spec", "template", "spec");
+  expect(objectsAt(pod, "hostAliases")).toEqual(aliases);
+});
+
 describe("the alerts", () => {
   it("each have a section in the runbook, which has no other", () => {
     const page = readFileSync(path.join(root, "docs/runbooks/alerts.md"), "utf8");
