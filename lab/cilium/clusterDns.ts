@@ -6,7 +6,7 @@ import { root } from "../../config/root";
 
 export const coreDnsProgram = `${root}/.tools/coredns/bin/coredns`;
 
-/** CoreDNS on each node, with Talos' Corefile. As with Talos, a query can go to any of its pods. */
+/** CoreDNS on each node. As with Talos, a query can go to any of its pods. */
 export const coreDnsObjects: readonly ApiObject[] = clusterDns([]).map((one) => {
   if (one.kind === "ConfigMap") return talosCoreDns;
   return one.kind === "Service"

@@ -89,8 +89,7 @@ export async function programFor(pod: JsonObject, client: ApiClient): Promise<Pr
     case "cilium-envoy":
       return { command: [programOf("envoy-stand-in")] };
     case "coredns":
-      // The packaged release lacks this option of the cache.
-      await write("coredns", (text) => text.replaceAll(/^ *disable .*\n/gm, ""));
+      await write("coredns");
       return { command: [coreDnsProgram, "-conf", `${directory}/Corefile`] };
     case "cert-manager-controller":
       await write("cert-manager");

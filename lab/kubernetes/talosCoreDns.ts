@@ -1,36 +1,15 @@
-/** The ConfigMap of Talos 1.13.9 (`k8stemplates/coredns.go`). */
+const plugins = [
+  "errors",
+  "kubernetes cluster.local",
+  "forward . /etc/resolv.conf",
+  "cache 30",
+  "reload",
+];
+
+/** The ConfigMap that Talos creates, with its one server block and the plugins that decide an answer. */
 export const talosCoreDns = {
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: "coredns", namespace: "kube-system" },
-  data: {
-    Corefile: `.:53 {
-    errors
-    health {
-        lameduck 5s
-    }
-    ready
-    log . {
-        class error
-    }
-    prometheus :9153
-
-    kubernetes cluster.local in-addr.arpa ip6.arpa {
-        pods insecure
-        fallthrough in-addr.arpa ip6.arpa
-        ttl 30
-    }
-    forward . /etc/resolv.conf {
-       max_concurrent 1000
-    }
-    cache 30 {
-       disable success cluster.local
-       disable denial cluster.local
-    }
-    loop
-    reload
-    loadbalance
-}
-`,
-  },
+  data: { Corefile: `.:53 {\n${plugins.map((one) => `    ${one}\n`).join("")}}\n` },
 } as const;
