@@ -2,9 +2,11 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { type Json, objectAt, objectsAt, templateText, textAt } from "../../config/json";
 import { gatewayNames } from "../../config/planning/hostnames";
+import { hasSite } from "../../config/planning/topology";
 import type { CheckResult } from "../doctor/runChecks";
 import { homeLines, recordLines } from "../preview/records";
 import { identityFile, passphraseFile } from "../shared/passphrase";
+import { repeatOrders } from "../shared/repeatOrders";
 import { table } from "../shared/table";
 import type { BackupResult } from "./backup";
 import type { ClusterStatus } from "./cluster";
@@ -73,11 +75,15 @@ function dnsTasks({ settings, stack, outputs, status }: Result): readonly string
   const router = withLines("Create these names in your router:", homeLines(settings));
   const isStaging =
     (hasTls || router.length > 0) && certificates.environment === "staging" && !certificates.acme;
+  const [action, command] = hasSite(settings, "vps")
+    ? [
+        "restart cert-manager",
+        "kubectl --namespace cert-manager rollout restart deployment cert-manager",
+      ]
+    : ["repeat the orders of cert-manager", repeatOrders];
   const restart = withLines(
-    "Once the names resolve, restart cert-manager, which may otherwise wait half an hour or longer:",
-    hasTls && records.length > 0
-      ? ["kubectl --namespace cert-manager rollout restart deployment cert-manager"]
-      : [],
+    `Once the names resolve, ${action}, which may otherwise wait half an hour or longer:`,
+    hasTls && records.length > 0 ? [command] : [],
   );
   const production = `Browsers do not trust staging certificates. Once they are issued, set hybrid:certificates.environment\nto production in Pulumi.${stack}.yaml, and run 'hybrid up' again.`;
   return [

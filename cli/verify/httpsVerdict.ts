@@ -4,6 +4,7 @@ import { isWithin } from "../../config/planning/zones/names";
 import { hasSite } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
 import { type Finding, ok } from "../doctor/check";
+import { repeatOrders } from "../shared/repeatOrders";
 import { type Diagnosis, failed, notChecked, useProduction } from "./diagnosis";
 import type { Hostname } from "./hostnames";
 import type { ServedCertificate, Visit } from "./visit";
@@ -162,7 +163,7 @@ export function httpsVerdict(seen: Observation, settings: Settings): Finding {
     return failed(name, `its certificate is not issued: ${pending}`, {
       cause:
         "the order is new, or the authority does not reach port 80 of the name, or the name servers of its zone",
-      fix: `wait five minutes, and correct its record or delegation; ${certificates}`,
+      fix: `wait five minutes; or correct its record, delegation or port forward, then '${repeatOrders}'; ${certificates}`,
     });
   }
   const finding = connectionVerdict(seen, settings);

@@ -47,6 +47,12 @@ export function certManagerValues(
       apiVersion: "controller.config.cert-manager.io/v1alpha1",
       kind: "ControllerConfiguration",
       gatewayAPI: { enabled: true },
+      // At home, the self-check of HTTP-01 passes without the public record, so an early order fails. The default
+      // wait is 1 to 32 hours. Let's Encrypt allows five failures an hour.
+      ...(placement.entrySite === "home" && {
+        certificateRequestMinimumBackoffDuration: "15m",
+        certificateRequestMaximumBackoffDuration: "4h",
+      }),
       // A resolver finds the zone of a challenge and its name servers. That of a LAN may override a public zone.
       ...(dnsProvider?.name === "cloudflare" && {
         acmeDNS01Config: { recursiveNameservers: ["1.1.1.1:53", "1.0.0.1:53"] },

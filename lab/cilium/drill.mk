@@ -24,5 +24,5 @@ $(CILIUM_PROGRAMS): $(CILIUM_MODULE) | go
 		$(STEP) coredns "installing CoreDNS" "$(AGAIN)" tools/condaForge.sh "$(CURDIR)/.tools/coredns" "$(CURDIR)/.tools/coredns" coredns
 
 DRILL_cilium := $(CILIUM_PROGRAMS) .tools/cilium/.ready .tools/coredns/bin/coredns $(CHART) $(LAB_TOOLS) \
-	$(addprefix $(BIN)/,helm pebble wireguard-go)
+	$(addprefix $(BIN)/,helm kubectl pebble wireguard-go)
 setup: $(DRILL_cilium)

@@ -8,6 +8,7 @@ import { agentsSettle, type Context, deploy, rollOutNameServers } from "./deploy
 import type { Example } from "./example";
 import type { Flow } from "./flow";
 import { builtIn } from "./knownFlows";
+import { forwardLate } from "./lateForward";
 import { metadataIsDenied } from "./metadata";
 import { attemptsOf, failuresOf } from "./probes";
 import type { CiliumStage } from "./stage";
@@ -43,6 +44,7 @@ const certificates = (released?: Example): CiliumDrill => ({
     await (released
       ? updateNameServers(context, released)
       : rollOutNameServers(context, stage.example));
+    if (stage.example.name === "one-vm") await forwardLate(context);
     await applyIssuers(stage);
     await context.step("waiting for the orders", () => certificatesAreIssued(context));
     await agentsSettle(context);

@@ -20,7 +20,7 @@ export const ciliumNeeds = {
   files: { [sqliteSchema]: "pdns-backend-sqlite3" },
   programs: [
     ...programNames,
-    ..."talos-config cilium-agent cilium-operator cilium-cni cilium-dbg cert-manager envoy-stand-in peer pebble helm wireguard-go".split(
+    ..."talos-config cilium-agent cilium-operator cilium-cni cilium-dbg cert-manager envoy-stand-in peer pebble helm kubectl wireguard-go".split(
       " ",
     ),
   ],

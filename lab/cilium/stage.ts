@@ -67,8 +67,9 @@ export class CiliumStage {
     public readonly flows: readonly Flow[],
     public readonly world: World,
     public readonly nodes: readonly Node[],
-    kubeconfig: string,
+    public readonly controlPlane: ControlPlane,
   ) {
+    const { kubeconfig } = controlPlane;
     this.client = WatchedClient.fromKubeconfig(kubeconfig);
     this.kubelet = new Kubelet(this.client, kubeconfig, (pod) => {
       const workload = this.workloadOf(pod);
@@ -93,17 +94,17 @@ export class CiliumStage {
     const flows = neededFlows(example);
     const world = await buildWorld(example, planned, flows);
     writeFileSync(rootFile, world.pebble.issuingRoot);
-    const { ports, kubeconfig } = await startControlPlane();
+    const controlPlane = await startControlPlane();
     world.visitor.start([
       "socat",
       `UNIX-LISTEN:${apiSocket},fork,backlog=256`,
-      `TCP4:127.0.0.1:${ports.api}`,
+      `TCP4:127.0.0.1:${controlPlane.ports.api}`,
     ]);
     const resolvers = { vps: outside.address, home: lanOf(example).gateway };
     const nodes = await Promise.all(
       planned.map((node) => bootNode(node, example, resolvers[node.site], cgroups)),
     );
-    const stage = new CiliumStage(example, flows, world, nodes, kubeconfig);
+    const stage = new CiliumStage(example, flows, world, nodes, controlPlane);
     await stage.#register();
     return stage;
   }

@@ -37,6 +37,8 @@ func readOptions(path string) (options controller.ContextOptions, workers int) {
 	http01, dns01 := config.ACMEHTTP01Config, config.ACMEDNS01Config
 	options.KubernetesAPIQPS, options.KubernetesAPIBurst = config.KubernetesAPIQPS, config.KubernetesAPIBurst
 	options.EnableGatewayAPI = config.GatewayAPIConfig.Enabled
+	options.EnableOwnerRef = config.EnableCertificateOwnerRef
+	options.DefaultAutoCertificateAnnotations = config.IngressShimConfig.DefaultAutoCertificateAnnotations
 	options.MaxConcurrentChallenges = config.MaxConcurrentChallenges
 	options.DefaultIssuerGroup = config.IngressShimConfig.DefaultIssuerGroup
 	options.CertificateRequestMinimumBackoffDuration = config.CertificateRequestMinimumBackoffDuration
