@@ -161,6 +161,15 @@ function problemsOf(issue: Issue, subject: Subject, written: unknown): Problem[]
   if (issue.code === "invalid_key") return [invalidKey(issue, subject)];
   const path = z.core.toDotPath(issue.path);
   const found = valueAtPath(input, issue.path);
+  // A long list is shortened in the message, so name its wrong entries.
+  const ofEntries =
+    issue.code === "invalid_union" &&
+    issue.errors.find(([first]) => typeof first?.path[0] === "number");
+  if (ofEntries && formatValue(found).endsWith("…")) {
+    return ofEntries.flatMap((one) =>
+      problemsOf({ ...one, path: [...issue.path, ...one.path] }, subject, written),
+    );
+  }
   const isHidden = holdsAppSecrets(issue.path) && issue.path.at(-1) !== "generate";
   const shown = isHidden
     ? "a value that may be a secret"

@@ -35,7 +35,13 @@ function targetProblems(settings: PartialSettings): readonly Problem[] {
     if (gateway?.proxy === undefined || zones.length === 0) return [];
     const message =
       "is missing, expected the address of hybrid:gateway.proxy; the records would bypass the proxy";
-    return [{ path, message, ...settingFix(path, placeholder("address of the proxy")) }];
+    return [
+      {
+        path,
+        message,
+        ...settingFix(path, gateway.proxy.address ?? placeholder("address of the proxy")),
+      },
+    ];
   }
   if (isAddress(target)) return [];
   const routes = [

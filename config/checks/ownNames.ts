@@ -1,3 +1,4 @@
+import ipaddr from "ipaddr.js";
 import { contains } from "../cidr";
 import { editFix, placeholder, settingFix } from "../fix";
 import { featureHostnames } from "../planning/apps";
@@ -7,6 +8,7 @@ import { hasSite } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
 import { appsOf } from "./appEntries";
 import { type Check, homeNodesOf, type PartialSettings } from "./check";
+import { bucketEndpoints } from "./privateServers";
 
 const path = "gateway.proxy.address";
 const fix = settingFix(path, placeholder("address of your proxy"));
@@ -16,6 +18,13 @@ const noHosts = ["0.0.0.0/8", "127.0.0.0/24", "169.254.0.0/16", "224.0.0.0/3"];
 function proxyAddress(settings: PartialSettings, address: string): readonly Problem[] {
   const { gateway, network } = settings;
   const own = [gateway?.address, ...homeNodesOf(settings).map(({ node }) => node.address)];
+  const lan = settings.sites?.home?.lanCidr;
+  if (lan !== undefined)
+    own.push(
+      ...[ipaddr.IPv4.networkAddressFromCIDR(lan), ipaddr.IPv4.broadcastAddressFromCIDR(lan)].map(
+        String,
+      ),
+    );
   const networks = [...noHosts, network?.podCidr, network?.serviceCidr];
   const isInside =
     own.includes(address) || networks.some((cidr) => cidr && contains(cidr, address));
@@ -23,18 +32,43 @@ function proxyAddress(settings: PartialSettings, address: string): readonly Prob
   return isInside ? [{ path, message, ...fix }] : [];
 }
 
+/** The host names of a Gateway behind a router. */
+const namesAtHome = (settings: PartialSettings): readonly (string | undefined)[] =>
+  hasSite(settings, "vps") || !hasSite(settings, "home")
+    ? []
+    : [
+        ...featureHostnames(settings).map((one) => one.hostname),
+        ...publicHostnames(appsOf(settings).map(({ app }) => app)),
+        ...(settings.gateway?.hostnames ?? []),
+      ];
+
+/** Warns of servers that share a name with the Gateway, and to which only a forward of the router leads. */
+function sharedNames(settings: PartialSettings): readonly Problem[] {
+  const { appBackups, smtp } = settings;
+  const names = namesAtHome(settings);
+  const buckets = [...bucketEndpoints(settings), ["appBackups", appBackups?.endpoint] as const];
+  const servers = buckets.flatMap(([key, endpoint]) => {
+    const url = URL.parse(endpoint ?? "");
+    return url?.port ? [[`${key}.endpoint`, url.hostname] as const] : [];
+  });
+  return [...servers, ["smtp.host", smtp?.host] as const]
+    .filter(([, host]) => host !== undefined && names.includes(host))
+    .map(([key, host]) => ({
+      path: key,
+      message: `expected a host name that the Gateway does not have, got ${formatValue(host)}; inside the cluster, no forward of the router applies to it`,
+      ...editFix("give that server its own host name"),
+      isWarning: true,
+    }));
+}
+
 /** Warns of a cluster that depends on the router to reach its own host names. */
 function routerWarnings(settings: PartialSettings): readonly Problem[] {
   const { gateway, cluster } = settings;
-  const [hostname] = [
-    ...featureHostnames(settings).map((one) => one.hostname),
-    ...publicHostnames(appsOf(settings).map(({ app }) => app)),
-    ...(gateway?.hostnames ?? []),
-  ];
-  if (hostname === undefined || hasSite(settings, "vps") || !hasSite(settings, "home")) return [];
+  const [hostname] = namesAtHome(settings);
+  if (hostname === undefined) return [];
   const names = `the cluster's host names, such as ${hostname}`;
   if (gateway?.proxy !== undefined && gateway.proxy.address === undefined) {
-    const message = `expected the address of your proxy, got none; without it, network policies or the router can block pods that call ${names}`;
+    const message = `expected the address of your proxy, got no valid one; without it, network policies or the router can block pods that call ${names}`;
     return [{ path, message, ...fix, isWarning: true }];
   }
   const version = cluster?.kubernetesVersion;
@@ -55,5 +89,6 @@ export const ownNames: Check = (settings) => {
   return [
     ...(address === undefined ? [] : proxyAddress(settings, address)),
     ...routerWarnings(settings),
+    ...sharedNames(settings),
   ];
 };

@@ -54,7 +54,7 @@ export function gatewayRecord(
   return { type: dns.target === undefined || isAddress(dns.target) ? "A" : "CNAME", values };
 }
 
-/** The records of the host names that no ExternalDNS manages. */
+/** The records of the host names that no ExternalDNS manages. The target has its own. */
 export function manualRecords(
   settings: Settings,
   deployed: ReadonlyMap<string, string> = new Map(),
@@ -62,6 +62,6 @@ export function manualRecords(
   const record = gatewayRecord(settings, deployed);
   const zones = managedZones(settings.dns);
   return gatewayNames(settings)
-    .filter((name) => !zones.some((zone) => isWithin(name, zone)))
+    .filter((name) => name !== settings.dns.target && !zones.some((zone) => isWithin(name, zone)))
     .map((name) => ({ name, ...record }));
 }

@@ -132,7 +132,9 @@ describe("the stack file", () => {
   const pathsOf = (sections: object): readonly (readonly string[])[] => {
     const { problems, warnings } = validate({ ...exampleInput("home"), ...sections }, features);
     return [problems, warnings].map((list) =>
-      list.map((one) => one.path).filter((one) => /proxy|Version/.test(one)),
+      list
+        .map((one) => one.path)
+        .filter((one) => /proxy|Version|endpoint|smtp.host|egress/.test(one)),
     );
   };
 
@@ -140,16 +142,34 @@ describe("the stack file", () => {
     [{ gateway: { hostnames, proxy: {} } }, [path]],
     [{ gateway: { proxy: {} }, apps: [] }, []],
     [{ gateway: { hostnames, proxy: { address: proxy } } }, []],
+    [
+      { appBackups: { bucket: "backups", endpoint: "https://www.example.org:9000" } },
+      ["appBackups.endpoint"],
+    ],
+    [{ appBackups: { bucket: "backups", endpoint: "https://nas.example.org:9000" } }, []],
+    [{ smtp: { host: "www.example.org", from: "ops@example.org" } }, ["smtp.host"]],
     [{ cluster: oldCluster }, ["cluster.kubernetesVersion"]],
   ])("with %j has the warnings %j", (sections, warnings) => {
     expect(pathsOf(sections)).toEqual([[], warnings]);
   });
 
-  it.each([address, "10.0.3.16", "127.0.0.1", "proxy.lan"])("rejects the proxy %s", (value) => {
-    expect(pathsOf({ gateway: { address, hostnames, proxy: { address: value } } })[0]).toEqual([
-      path,
-    ]);
+  it("names the wrong entry of a long egress", () => {
+    const egress = [
+      ...["a", "b", "c", "d", "e"].map((one) => `${one}.example.org:443`),
+      "192.168.1.0/24:445",
+    ];
+    const app = { name: "shop", image: "ghcr.io/me/shop:1.0", site: "home", egress };
+    expect(pathsOf({ apps: [app] })[0]).toEqual(["apps[0].egress[5]"]);
   });
+
+  it.each([address, "10.0.3.255", "10.0.3.16", "127.0.0.1", "proxy.lan"])(
+    "rejects the proxy %s",
+    (value) => {
+      expect(pathsOf({ gateway: { address, hostnames, proxy: { address: value } } })[0]).toEqual([
+        path,
+      ]);
+    },
+  );
 });
 
 describe("the complete example behind a proxy", () => {

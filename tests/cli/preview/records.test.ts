@@ -94,3 +94,10 @@ it("lists the routes of the owner's code on a few lines, without unknown names",
 it("prints nothing without a host name", () => {
   expect(linesOf("home", { gateway: { hostnames: [] } }, [])).toEqual([]);
 });
+
+it("prints no CNAME from the name of dynamic DNS to itself", () => {
+  const lines = linesOf("home", { dns: { target: "me.example.net" } }, ["me.example.net"]);
+  expect(lines.filter((line) => line.includes("CNAME"))).toEqual([
+    `${www}.  CNAME  me.example.net.`,
+  ]);
+});
