@@ -86,7 +86,7 @@ const expectedCounts = {
   "kubernetes:core/v1:Secret": 11,
   "kubernetes:core/v1:ConfigMap": 5,
   "kubernetes:core/v1:ServiceAccount": 4,
-  "kubernetes:core/v1:Service": 3,
+  "kubernetes:core/v1:Service": 5,
   "kubernetes:core/v1:PersistentVolumeClaim": 1,
   "kubernetes:apps/v1:Deployment": 4,
   "kubernetes:apps/v1:DeploymentPatch": 1,

@@ -73,7 +73,9 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
     api.close();
   });
   context.measure("ready name servers", counts.join(", "));
-  context.check("a name server is ready at every moment", Math.min(...counts) > 0, true);
+  context.check("fewest ready name servers", Math.min(...counts), 1);
+  const pods = await cluster.client().list("v1", "Pod", { namespace: dnsNamespace });
+  context.check("a pod still has a host port", JSON.stringify(pods).includes('"hostPort"'), false);
   const now = await keptObjects(cluster.client());
   const lost = objects.filter((one) => !now.includes(one));
   context.check("objects that are replaced or deleted", lost, []);
