@@ -4,7 +4,6 @@ import { eligibleNodes, nodeList } from "../read/placement";
 import { provisionerPlaces } from "../read/programClaims";
 import { eachProgramWorkload } from "../read/programWorkloads";
 import type { Program, Report } from "./rule";
-import { known } from "./unknown";
 import { eachObject, type KubernetesObject } from "../read/kubernetesObjects";
 import { elementReaders, isRecord, toText, valueAt } from "../../config/values";
 import { someContainer, type Workload } from "../read/workloads";
@@ -22,14 +21,11 @@ const hasPort = (owner: unknown, key: string, port: number): boolean =>
 export function takesPort({ inputs }: Program, port: number): (workload: Workload) => boolean {
   const services: KubernetesObject[] = [];
   for (const resource of inputs) {
-    // An owner's Service with unknown values must not stop the check of the others.
-    known(() => {
-      eachObject(resource, (one) => {
-        if (one.kind !== "Service") return;
-        const spec = valueAt(one.object, "spec");
-        if (hasPort(spec, "port", port) && valueAt(spec, "externalIPs") !== undefined)
-          services.push(one);
-      });
+    eachObject(resource, (one) => {
+      if (one.kind !== "Service") return;
+      const spec = valueAt(one.object, "spec");
+      if (hasPort(spec, "port", port) && valueAt(spec, "externalIPs") !== undefined)
+        services.push(one);
     });
   }
   const selects = (service: KubernetesObject, workload: Workload): boolean => {
@@ -43,7 +39,7 @@ export function takesPort({ inputs }: Program, port: number): (workload: Workloa
     );
   };
   return (workload) =>
-    services.some((service) => known(() => selects(service, workload))?.value === true) ||
+    services.some((service) => selects(service, workload)) ||
     someContainer(workload.podSpec, (container) => hasPort(container, "hostPort", port));
 }
 
