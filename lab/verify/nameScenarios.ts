@@ -61,7 +61,7 @@ export const nameServers = scenario(
         context,
         { ...call, changes: withZones(["unserved.org"]) },
         1,
-        onEach("nameservers", all, /does not serve unserved.org, got REFUSED.*hybrid up/),
+        onEach("nameservers", all, /does not serve unserved.org, got REFUSED.*hybrid\sup/),
         2,
       ),
     );
