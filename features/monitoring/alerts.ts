@@ -197,8 +197,8 @@ export const testName = "Test";
 export const coreAlerts = (core: CoreSettings): readonly Alert[] => [
   ...(topologyOf(core).sites.length > 1 ? [siteDown] : []),
   ...nodeAlerts,
-  ...(core.nodes.length > 1 ? [tunnelDrops] : []),
-  ...(lanPeers(core).length > 0 ? [tunnelBypassed] : []),
+  ...(core.nodes.length > 1 ? [{ ...tunnelDrops, labels: { traffic: "dropped" } }] : []),
+  ...(lanPeers(core).length > 0 ? [{ ...tunnelBypassed, labels: { traffic: "unencrypted" } }] : []),
   ...serviceAlerts,
   ...quorumAlerts(core),
   ...backupAlerts(core),
