@@ -4,7 +4,7 @@ import * as talos from "@pulumiverse/talos";
 import { locationOf } from "../config/nodeLabels";
 import type { MtuChain } from "../config/planning/mtuChain";
 import type { NodeSettings, Role, Settings } from "../config/schema";
-import { generatorContract } from "../config/talosLibrary";
+import { generatorContract } from "../config/planning/talosLibrary";
 import type { HeldVersions } from "../config/upgradeRun";
 import { authorityOf } from "./certificates/credentials";
 import { vpsFirewallRules } from "./firewallRules";

@@ -8,7 +8,7 @@ import { hasSite } from "../config/planning/topology";
 import { projectDirectory } from "../config/root";
 import { smtpPasswordKey } from "../config/smtp";
 import { fullKey } from "../config/stackKeys";
-import { generatorContract } from "../config/talosLibrary";
+import { generatorContract } from "../config/planning/talosLibrary";
 import { App } from "./app";
 import { guardApps, reportVolumeProblems } from "./apps/guard";
 import { registryCredentials } from "./apps/registry";

@@ -5,7 +5,7 @@ import { messageOf } from "../../config/messageOf";
 import { MissingProgramError, runSync } from "../../config/processes";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { StackFileError } from "../../config/stackFile";
-import { generatorContract } from "../../config/talosLibrary";
+import { generatorContract } from "../../config/planning/talosLibrary";
 import { minorDistance, versionIn } from "../../config/versions";
 import { toolDirectory } from "../../simulation/installation";
 import {

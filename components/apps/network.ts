@@ -1,5 +1,5 @@
 import { httpRule } from "../../config/appCalls";
-import { destinationRules, destinationsOf, isNetwork } from "../../config/destinations";
+import { destinationRules, destinationsOf, isNetwork } from "../../config/planning/destinations";
 import {
   dns,
   ownNameRules,

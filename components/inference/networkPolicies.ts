@@ -1,5 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { destinationRules, destinationsOf, isNetwork } from "../../config/destinations";
+import { destinationRules, destinationsOf, isNetwork } from "../../config/planning/destinations";
 import type { CoreLogin } from "../../config/features/coreLogin";
 import { inferenceLabels, metricsPort, proxyPort } from "./names";
 

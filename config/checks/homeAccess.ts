@@ -1,6 +1,6 @@
 import { homeSiteOf } from "../absentKeys";
 import { contains, isNetwork, networkOf } from "../cidr";
-import { destinationsOf } from "../destinations";
+import { destinationsOf } from "../planning/destinations";
 import { changesFix, placeholder, removalFix, settingFix } from "../fix";
 import { homeCertificateNames, homeHostnames, isHomeOnly } from "../planning/homeAccess";
 import { isUntainted, topologyOf } from "../planning/topology";

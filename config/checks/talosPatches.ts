@@ -2,7 +2,7 @@ import { editFix, removalFix } from "../fix";
 import { type Json, textAt } from "../json";
 import { nearest } from "../nearest";
 import { formatValue, type Problem } from "../problem";
-import { pluginLibrary } from "../talosLibrary";
+import { pluginLibrary } from "../planning/talosLibrary";
 import { type Check, nodesOf, type PartialSettings } from "./check";
 
 const groups = ["all", "controlplane", "worker"];

@@ -1,6 +1,6 @@
 import type { AppSettings } from "../appSchema";
 import { contains } from "../cidr";
-import { type Destination, destinationsOf, isNetwork } from "../destinations";
+import { type Destination, destinationsOf, isNetwork } from "./destinations";
 import { ownValue } from "../json";
 import { privateNetworks } from "../specialNetworks";
 

@@ -1,5 +1,5 @@
 import { canonicalRoots } from "../../config/certificates/roots";
-import { hostWithPortOf } from "../../config/destinations";
+import { hostWithPortOf } from "../../config/planning/destinations";
 import type { EnabledSection } from "../../config/features/feature";
 import type { CoreSettings } from "../../config/schema";
 import { discoveryOf, type Endpoints, endpointsOf, issuerOf } from "./provider";

@@ -15,7 +15,7 @@ import { type JsonObject, objectAt, textAt } from "../../config/json";
 import { root } from "../../config/root";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
 import { parseSettings } from "../../config/stackSettings";
-import { generatorContract } from "../../config/talosLibrary";
+import { generatorContract } from "../../config/planning/talosLibrary";
 import { toolDirectory } from "../../simulation/installation";
 import { generateConfiguration, generateSecrets } from "../../simulation/talos/talosctl";
 import { readyTimeoutSeconds } from "../daemons/timeouts";

@@ -3,7 +3,7 @@ import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { defaultVersions } from "../../catalog/images";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { pluginLibrary } from "../../config/talosLibrary";
+import { pluginLibrary } from "../../config/planning/talosLibrary";
 import { knativeOperator } from "../../features/serverless/chart";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
 import { settings } from "../support/settings";

@@ -8,7 +8,7 @@ import { outputOf } from "../../../config/processes";
 import { packageDirectory } from "../../../config/root";
 import type { NodeSettings, Settings } from "../../../config/schema";
 import { loadSettings } from "../../../config/stackSettings";
-import { generatorContract, pluginLibrary } from "../../../config/talosLibrary";
+import { generatorContract, pluginLibrary } from "../../../config/planning/talosLibrary";
 import { features } from "../../../features";
 import { prodNodes, settings } from "../../../tests/support/settings";
 

@@ -1,5 +1,5 @@
-import { portRule } from "./networkRules";
-import type { AppPort } from "./planning/appPorts";
+import { portRule } from "../networkRules";
+import type { AppPort } from "./appPorts";
 
 /* The hosts and networks in an application's `egress`, and those that the program adds. */
 
