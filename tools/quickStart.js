@@ -1,10 +1,7 @@
 "use strict";
 /* Shortens the runs of processes that use Pulumi's SDK. Their results do not change. */
 const Module = require("node:module");
-
-// The SDK records a stack trace for each promise, and looks up every frame in source maps. Our sources have
-// none, and the lookups take a third of the program's time.
-Error.prepareStackTrace = undefined;
+const { isTestedSdk } = require("./testedSdk.js");
 
 /** Large modules that the SDK rarely uses, by the directory that requires them. They load on their first use. */
 const deferred = new Map([
@@ -43,19 +40,27 @@ function skipRoutineMessages({ EngineClient: { prototype } }) {
   };
 }
 
-const load = Module.prototype.require;
-Module.prototype.require = function (name) {
-  if (deferred.has(name) && this.path.endsWith(deferred.get(name))) {
-    return new Proxy({}, { get: (_, key) => key === "__esModule" || load.call(this, name)[key] });
-  }
-  const loaded = load.call(this, name);
-  // PULUMI_DEBUG_PROMISE_LEAKS restores all diagnostics of the SDK.
-  if (name === "./debuggable" && !loaded.debugPromiseLeaks) {
-    skipStackTraces(loaded);
-    skipRoutineMessages(load.call(this, "../proto/engine_grpc_pb"));
-  }
-  return loaded;
-};
+function shortenSdk() {
+  // The SDK records a stack trace for each promise, and looks up every frame in source maps. Our sources have
+  // none, and the lookups take a third of the program's time.
+  Error.prepareStackTrace = undefined;
+
+  const load = Module.prototype.require;
+  Module.prototype.require = function (name) {
+    if (deferred.has(name) && this.path.endsWith(deferred.get(name))) {
+      return new Proxy({}, { get: (_, key) => key === "__esModule" || load.call(this, name)[key] });
+    }
+    const loaded = load.call(this, name);
+    // PULUMI_DEBUG_PROMISE_LEAKS restores all diagnostics of the SDK.
+    if (name === "./debuggable" && !loaded.debugPromiseLeaks) {
+      skipStackTraces(loaded);
+      skipRoutineMessages(load.call(this, "../proto/engine_grpc_pb"));
+    }
+    return loaded;
+  };
+}
+
+if (isTestedSdk()) shortenSdk();
 
 // The engine kills the policy pack, so Node cannot write its compile cache at the exit.
 setTimeout(() => Module.flushCompileCache?.()).unref();

@@ -37,6 +37,8 @@ export function isSecretAt(properties: object, path: string): boolean {
 /**
  * Makes the SDK read the properties of a resource once, and not once for each rule. All rules get the
  * same object, which is the key of the caches in `oncePerResource.ts`.
+ *
+ * The rules need it for nulls and secrets, so it is always on. It changes only `@pulumi/policy`, whose version is fixed.
  */
 export function readPropertiesOnce(): void {
   const sdk = deserialization as unknown as Deserialization;

@@ -134,6 +134,8 @@ export function initialSettings(
 /**
  * Calls `apply` with the configuration of the stack. Pulumi's own language host gives it to the process.
  * Otherwise the engine sends it before it asks for the rules, and `apply` is called again.
+ *
+ * The rules need their settings, so it is on with every SDK. It only reads a request of the engine's protocol.
  */
 export function onStackConfiguration(apply: (config: Config, stack: string) => void): void {
   apply(pulumi.runtime.allConfig(), pulumi.getStack());

@@ -5,6 +5,7 @@
  */
 const { existsSync, readFileSync } = require("node:fs");
 const Module = require("node:module");
+const { isTestedSdk } = require("../../tools/testedSdk.js");
 
 const runners = "/@pulumi/pulumi/cmd/";
 
@@ -36,5 +37,5 @@ function shortenRunner() {
   };
 }
 
-if (process.argv[1]?.includes(runners)) shortenRunner();
+if (process.argv[1]?.includes(runners) && isTestedSdk()) shortenRunner();
 require("../../tools/compileCache.js");

@@ -51,7 +51,9 @@ const pulumi = (...args: readonly string[]): Promise<Finished> =>
 
 beforeAll(async () => {
   for (const name of ["home", "state", "custom"]) mkdirSync(at(name));
-  const loader = ["typescript", "compileCache", "quickStart"].map((name) => `tools/${name}.js`);
+  const loader = ["typescript", "compileCache", "quickStart", "testedSdk"].map(
+    (name) => `tools/${name}.js`,
+  );
   for (const name of [...loader, "start.js", "package.json", "package-lock.json", "Pulumi.yaml"]) {
     cpSync(path.join(root, name), at(name));
   }

@@ -46,6 +46,7 @@ beforeAll(async () => {
     "tools/typescript.js",
     "tools/compileCache.js",
     "tools/quickStart.js",
+    "tools/testedSdk.js",
     "package.json",
     "package-lock.json",
     "Pulumi.yaml",

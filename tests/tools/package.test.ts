@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
-import { symlinkSync, writeFileSync } from "node:fs";
+import { readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { writeProject } from "../../cli/init/project";
@@ -11,6 +11,12 @@ import { packageDirectory, projectDirectory, root } from "../../config/root";
 import manifest from "../../package.json";
 
 /* The drill `package` installs and runs the package. */
+
+/** The files that the wildcards of 0.3.0 exported, without their extension. */
+const releasedFiles: readonly string[] =
+  readFileSync(path.join(root, "tests/compatibility/f328bef9/exports.txt"), "utf8").match(
+    /^.+(?=\.ts:)/gm,
+  ) ?? [];
 
 let directory: string;
 
@@ -38,16 +44,18 @@ describe("the modules of the package", () => {
     return { files: stdout.trim().split(" "), error: stderr };
   }
 
-  it("include the command line, the pack, the plugins and the lab", () => {
+  it("include the released files, private ones that they load, the command line, the pack, the plugins and the lab", () => {
     const { files, error } = compile(root);
     expect(error).toBe("");
-    const started = [
+    const names = [
+      ...releasedFiles,
+      "config/planning/destinations",
       "cli/main",
       "policies/index",
       "simulation/plugins/main",
       "lab/supervisor/main",
     ];
-    expect(files).toEqual(expect.arrayContaining(started.map((name) => `lib/${name}.js`)));
+    expect(files).toEqual(expect.arrayContaining(names.map((name) => `lib/${name}.js`)));
   });
 
   it.each([
@@ -73,11 +81,27 @@ describe("package.json", () => {
     expect(manifest.exports["."].default).toBe("./start.js");
   });
 
-  it("has every recorded entry point", () => {
+  it("exports the recorded entry points and the files of 0.3.0, and nothing else", () => {
     const report = readFileSync(path.join(root, "tests/compatibility/api.txt"), "utf8");
-    const entries = [...report.matchAll(/^entry (.+)$/gm)].map(([, entry]) => entry);
-    expect(entries).toContain("./policies");
-    expect(Object.keys(manifest.exports)).toEqual(expect.arrayContaining(entries));
+    const entries = report.match(/(?<=^entry ).+/gm) ?? [];
+    expect(manifest.exports).toEqual(
+      Object.fromEntries([
+        ...entries.map((entry) => [entry, expect.anything() as unknown] as const),
+        ...releasedFiles.map((file) => [`./${file}`, `./lib/${file}.js`] as const),
+      ]),
+    );
+  });
+
+  it("exports every module that the manual names", () => {
+    const named = readdirSync(path.join(root, "docs"), { recursive: true, encoding: "utf8" })
+      .filter((page) => page.endsWith(".md"))
+      .map((page) => readFileSync(path.join(root, "docs", page), "utf8"))
+      .flatMap(
+        (text) =>
+          text.match(/(?<=["`]hybrid)\/(catalog|components|config|features)\/[\w/]+/g) ?? [],
+      );
+    expect(named).toContain("/components/publicRoute");
+    expect(named.filter((name) => !(`.${name}` in manifest.exports))).toEqual([]);
   });
 
   it("denies the install script of every dependency but Node", () => {
@@ -94,6 +118,13 @@ describe("package.json", () => {
   it("cannot be published under the name, which belongs to another package", () => {
     expect(manifest.private).toBe(true);
   });
+});
+
+it("a file of config/ that 0.3.0 did not have is in a folder of its subject", () => {
+  const loose = readdirSync(path.join(root, "config"))
+    .filter((name) => /\.[jt]s$/.test(name))
+    .filter((name) => !releasedFiles.includes(`config/${path.parse(name).name}`));
+  expect(loose).toEqual([]);
 });
 
 describe("the command of the package", () => {
@@ -137,6 +168,7 @@ it("a package that npm has not built names the fix, without a stack trace", () =
     "tools/typescript.js",
     "tools/compileCache.js",
     "tools/quickStart.js",
+    "tools/testedSdk.js",
   ]) {
     cpSync(path.join(root, name), path.join(directory, name));
   }

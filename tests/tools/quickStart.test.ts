@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { root } from "../../config/root";
+import { dependencies } from "../../package.json";
 
 const output = (script: string): string =>
   execFileSync(process.execPath, ["--no-warnings", "-e", script], {
@@ -39,4 +40,40 @@ test("loads the TypeScript compiler and npm when the SDK first needs them", () =
       console.log(JSON.stringify([before, text.includes("6 * 7"), loaded()]));
     })();`;
   expect(JSON.parse(output(script))).toEqual([[], true, ["typescript", "@npmcli/arborist"]]);
+});
+
+test.each([
+  ["the tested SDK gets every shortcut", "", true],
+  ["another SDK gets no shortcut", "-untested", false],
+])("%s, and the pack gets its settings and its properties", (_, suffix, isOn) => {
+  const script = `
+    require("@pulumi/pulumi/package.json").version += "${suffix}";
+    process.argv[1] = require.resolve("@pulumi/pulumi/cmd/run-policy-pack");
+    const changesRequire = (file) => {
+      const before = module.require;
+      require(file);
+      return module.require !== before;
+    };
+    const shortcuts = ["./simulation/engine/preload.js", "./tools/typescript.js"].map(changesRequire);
+
+    const { remediate, configureStack } = require("@pulumi/pulumi/proto/analyzer_grpc_pb").AnalyzerService;
+    const decode = remediate.requestDeserialize;
+    let settings;
+    require("@pulumi/policy/server").serve = (...all) => (settings = all.at(-1));
+    require("./policies/start.js");
+    shortcuts.push(remediate.requestDeserialize !== decode);
+
+    const request = new configureStack.requestType();
+    request.getConfigMap().set("hybrid:vault", '{ "refresh": { "apiKeySeconds": 300 } }');
+    configureStack.requestDeserialize(request.serializeBinary());
+    const { apiKeySeconds } = settings["external-secrets-are-refreshed-as-agreed"];
+
+    const sent = require("google-protobuf/google/protobuf/struct_pb").Struct.fromJavaScript({ set: 1, unset: null });
+    const properties = require("@pulumi/policy/deserialize").deserializeProperties(sent, false);
+    console.log(JSON.stringify([shortcuts, apiKeySeconds, properties]));`;
+  expect(JSON.parse(output(script))).toEqual([[isOn, isOn, isOn], 300, { set: 1 }]);
+});
+
+test("an owner gets the tested version of @pulumi/policy, which the pack always patches", () => {
+  expect(dependencies["@pulumi/policy"]).toMatch(/^[\d.]+$/);
 });

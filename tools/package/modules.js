@@ -15,12 +15,12 @@ const filesIn = (folder) =>
 
 const talosSdk = "sdks/talos";
 
-/** The modules that an owner can import. They get type declarations. */
-const publicModules = () => [
-  "api.ts",
-  "features/index.ts",
-  ...["catalog", "components", "config", talosSdk].flatMap(filesIn),
-];
+/** The modules that an owner can import. They and their imports get type declarations. */
+const publicModules = () =>
+  Object.values(manifest.exports)
+    .map((target) => target.require ?? target.default ?? target)
+    .filter((file) => file.startsWith("./lib/"))
+    .map((file) => file.replace(/^\.\/lib\/(.+)\.js$/, "$1.ts"));
 
 /** No import names these. */
 const entryPoints = () => [

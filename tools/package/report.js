@@ -2,12 +2,15 @@
 /*
  * Prints what a release must keep, for tests/compatibility:
  *   node tools/package/report.js api       the entry points, the exports of api.ts and their properties
- *   node tools/package/report.js exports   the exports of catalog/, components/ and config/, by file
+ *   node tools/package/report.js exports   the exports of the public files of catalog/, components/ and config/
  * It reads the clone in the working directory.
  */
 const { readFileSync } = require("node:fs");
 const path = require("node:path");
 const ts = require("typescript");
+
+const entries = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).exports);
+const isFile = (entry) => /^\.\/(catalog|components|config)\//.test(entry);
 
 function exportsOf(files) {
   const { compilerOptions } = JSON.parse(readFileSync("tsconfig.json", "utf8"));
@@ -32,9 +35,8 @@ const isOwnAndPublic = ({ name, declarations = [] }) =>
 
 function api() {
   const { checker, symbols } = exportsOf(["api.ts"]);
-  const entries = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).exports);
   return [
-    ...entries.map((entry) => `entry ${entry}`),
+    ...entries.filter((entry) => !isFile(entry)).map((entry) => `entry ${entry}`),
     ...symbols[0].flatMap((exported) => {
       const { name } = exported;
       const isAlias = exported.flags & ts.SymbolFlags.Alias;
@@ -51,9 +53,9 @@ function api() {
 }
 
 function exportsByFile() {
-  const files = ["catalog", "components", "config"]
-    .flatMap((folder) => ts.sys.readDirectory(folder, [".ts"]))
-    .map((file) => path.normalize(file))
+  const files = entries
+    .filter(isFile)
+    .map((entry) => path.normalize(`${entry}.ts`))
     .sort();
   return exportsOf(files).symbols.flatMap((symbols, index) =>
     symbols.length === 0 ? [] : `${files[index]}: ${symbols.map(({ name }) => name).join(" ")}`,
