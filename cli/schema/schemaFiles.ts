@@ -3,6 +3,7 @@ import type { ChangeRule } from "../../config/changeRules";
 import { editorSchemas } from "../../config/editorSchema";
 import type { Feature, Features } from "../../config/features/feature";
 import { stackSchemaOf } from "../../config/features/stackSchema";
+import { relationsOf } from "../../config/features/relations";
 import {
   type Json,
   type JsonObject,
@@ -209,14 +210,15 @@ function indented(example: string): string {
 
 /** How a feature is switched on. */
 function featureNote(feature: Feature, features: Features): string {
+  const { needs, isImplied } = relationsOf(feature);
   const needed = Object.entries(features)
-    .filter(([, other]) => feature.needs?.includes(other))
+    .filter(([, other]) => needs.includes(other))
     .map(([key]) => `[\`hybrid:${key}\`](#hybrid${key.toLowerCase()})`);
   const appKeys = Object.keys(feature.appKeys ?? {}).map((key) => `\`${key}\``);
   const charts = feature.charts.map(({ name }) => `\`${name}\``);
   const causes = [
     ...(appKeys.length === 0 ? [] : [`an application sets ${appKeys.join(" or ")}`]),
-    ...(feature.isImplied ? ["another section needs it"] : []),
+    ...(isImplied ? ["another section needs it"] : []),
   ];
   return [
     `Optional. It is off without this section${causes.length === 0 ? "" : `, unless ${causes.join(", or ")}`}.`,

@@ -3,14 +3,14 @@ import type { FeatureRequest } from "../../config/features/plan";
 import type { Settings } from "../../config/schema";
 
 /** The argument of the function in a feature's `component.ts`. */
-export interface FeatureContext<Own = unknown> {
+export interface FeatureContext<Own = unknown, Request = unknown> {
   /** The name of the feature's component, and the prefix of the names of its resources. */
   readonly name: string;
   /** The validated section of the feature. */
   readonly own: Own;
   readonly settings: Settings;
   /** What the other features ask of it. */
-  readonly requests: readonly FeatureRequest[];
+  readonly requests: readonly FeatureRequest<Request>[];
   /** The secrets that enabled features declare, by key. */
   readonly secrets: Readonly<Record<string, pulumi.Output<string>>>;
   /** A secret from which it can derive others. It stays the same when the feature is switched off and on again. */
@@ -40,4 +40,6 @@ export interface FeatureAdditions {
 }
 
 /** The default export of `component.ts`. It creates what a plan cannot state, such as a generated key. */
-export type FeatureComponent<Own = unknown> = (context: FeatureContext<Own>) => FeatureAdditions;
+export type FeatureComponent<Own = unknown, Request = unknown> = (
+  context: FeatureContext<Own, Request>,
+) => FeatureAdditions;

@@ -7,6 +7,7 @@ import { type ValidParts, validParts } from "../validParts";
 import { valueAt } from "../values";
 import type { Feature, Features } from "./feature";
 import { withReadyMadeKeys } from "./readyMadeKeys";
+import { relationsOf } from "./relations";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -30,8 +31,8 @@ function keyOf(needed: Feature, features: Features): string {
 }
 
 /** All that a feature needs, each after its own needs. */
-const needsOf = ({ needs = [] }: Feature): readonly Feature[] =>
-  needs.flatMap((needed) => [...needsOf(needed), needed]);
+const needsOf = (feature: Feature, written?: unknown): readonly Feature[] =>
+  relationsOf(feature, written).needs.flatMap((needed) => [...needsOf(needed), needed]);
 
 /** The sections, with an empty one for each feature that only an application or another feature enables. */
 export function withRequestedSections(sections: Sections, features: Features = {}): Sections {
@@ -40,17 +41,19 @@ export function withRequestedSections(sections: Sections, features: Features = {
     Object.keys(appKeys).some((key) => apps.some((app) => (valueAt(app, key) ?? false) !== false));
   const entries = Object.entries(features);
   const needed = entries
-    .filter(([key, feature]) => sections[key] !== undefined || isRequested(feature))
+    .filter(([key]) => sections[key] !== undefined)
     .flatMap(([key, feature]) => [
-      ...needsOf(feature),
-      ...(feature.implies?.(sections[key]) ?? []),
+      ...needsOf(feature, sections[key]),
+      ...relationsOf(feature, sections[key]).implies,
     ]);
   const isImplied = (feature: Feature): boolean =>
-    feature.isImplied === true && needed.includes(feature);
+    needed.includes(feature) && relationsOf(feature).isImplied;
   const added = entries
     .filter(([key, one]) => sections[key] === undefined && (isRequested(one) || isImplied(one)))
     .map(([key]) => [key, {}] as const);
-  return { ...sections, ...Object.fromEntries(added) };
+  const all = { ...sections, ...Object.fromEntries(added) };
+  // An added section has its own needs.
+  return added.length === 0 ? all : withRequestedSections(all, features);
 }
 
 /** The enabled features, each after those that it needs. */
@@ -59,14 +62,18 @@ export function enabledFeatures(
   features: Features = {},
 ): readonly EnabledFeature[] {
   const sections = withRequestedSections(withReadyMadeKeys(input, features), features);
-  return [...new Set(Object.values(features).flatMap((one) => [...needsOf(one), one]))]
+  const ordered = Object.entries(features).flatMap(([key, one]) => [
+    ...needsOf(one, sections[key]),
+    one,
+  ]);
+  return [...new Set(ordered)]
     .map((feature) => {
       const key = keyOf(feature, features);
       return {
         key,
         feature,
         written: sections[key],
-        needs: (feature.needs ?? []).map((one) => keyOf(one, features)),
+        needs: relationsOf(feature, sections[key]).needs.map((one) => keyOf(one, features)),
       };
     })
     .filter(({ written }) => written !== undefined);
@@ -110,11 +117,13 @@ export function missingNeeds(
   enabled: readonly EnabledFeature[],
   features: Features = {},
 ): readonly Problem[] {
-  return [...new Set(enabled.flatMap(({ feature }) => needsOf(feature)))]
+  return [...new Set(enabled.flatMap(({ feature, written }) => needsOf(feature, written)))]
     .filter((needed) => !enabled.some(({ feature }) => feature === needed))
     .map((needed): Problem => {
       const path = keyOf(needed, features);
-      const users = enabled.filter(({ feature }) => needsOf(feature).includes(needed));
+      const users = enabled.filter(({ feature, written }) =>
+        needsOf(feature, written).includes(needed),
+      );
       return {
         path,
         message: `is missing, expected this section because of ${users.map(({ key }) => `hybrid:${key}`).join(" and ")}`,

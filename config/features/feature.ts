@@ -32,12 +32,31 @@ export interface Privileges {
 
 /** The validated section of an enabled feature. */
 export type EnabledSection = Pick<PlannedFeature, "key" | "own"> & {
-  /** Only for a feature with `readsPlans`. */
+  /** Only for a feature with the role `guard`. */
   readonly plan?: Plan;
 };
 
+/** A feature that only some sections need. */
+interface ConditionalNeed {
+  readonly feature: Feature;
+  /** @param written the section that needs it, before its validation */
+  when(written: unknown): boolean;
+}
+
+/** Members of release 0.3.0. `relations.ts` translates them. */
+interface FormerFeature {
+  /** @deprecated Use `when` in `needs`. */
+  implies?(written: unknown): readonly Feature[];
+  /** @deprecated Use the role `provider`. */
+  readonly precedesRequesters?: true;
+  /** @deprecated Use the role `implied provider`. */
+  readonly isImplied?: true;
+  /** @deprecated Use the role `guard`. */
+  readonly readsPlans?: true;
+}
+
 /** One optional capability. `Own` is its section of the stack file. */
-export interface Feature<Own = unknown> {
+export interface Feature<Own = unknown> extends FormerFeature {
   readonly title: string;
   /** Schema of `hybrid:<key>`. Without the section, the feature is off. */
   readonly schema: z.ZodType<Own>;
@@ -46,16 +65,15 @@ export interface Feature<Own = unknown> {
   /** Every chart that a plan can install. */
   readonly charts: readonly InstalledChart[];
   readonly privileges?: Privileges;
-  /** Features that must be on too. */
-  readonly needs?: readonly Feature[];
-  /** A feature that needs this one switches it on, as if its section were empty. */
-  readonly isImplied?: true;
-  /** Features with `isImplied` that only some sections need. It is created after those that precede requesters. */
-  implies?(written: unknown): readonly Feature[];
-  /** Features that send it a request are created after it, so its `sharedSecrets` can be in their namespaces. */
-  readonly precedesRequesters?: true;
-  /** It plans once more after all others, and then finds their plans in `enabled`. */
-  readonly readsPlans?: true;
+  /** Features that must be on too. It is created after them. */
+  readonly needs?: readonly (Feature | ConditionalNeed)[];
+  /**
+   * What it is to other features. Each role includes the one before it.
+   * - `provider`: those that ask it are created after it, so its `sharedSecrets` can be in their namespaces.
+   * - `implied provider`: one that needs it switches it on, as if its section were empty.
+   * - `guard`: it plans once more after all others, and then finds their plans in `enabled`.
+   */
+  readonly role?: "provider" | "implied provider" | "guard";
   readonly secrets?: readonly FeatureSecret<Own>[];
   /** Optional keys of each entry of `hybrid:apps`. An application that sets one enables the feature. */
   readonly appKeys?: z.ZodRawShape;
@@ -74,7 +92,7 @@ export interface Feature<Own = unknown> {
     written?: Readonly<Record<string, unknown>>,
   ): readonly Problem[];
   /**
-   * @param requests what the plans of the enabled features ask of this one
+   * @param requests what the plans of the enabled features ask of this one. Declare it as `Received<"key">`
    * @param enabled for the functions in the `requests.ts` of other features
    */
   plan(

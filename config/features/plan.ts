@@ -117,6 +117,10 @@ export interface TenantListener {
   readonly namespaces: readonly string[];
 }
 
+/** By the key of a feature, what others can ask of it. Each adds its own member, in its `requests.ts`. */
+// oxlint-disable-next-line typescript/no-empty-object-type
+export interface Requests {}
+
 /** Everything that an enabled feature adds to a cluster, as data. */
 export interface Plan {
   /** Created first. No application can have one of these names. */
@@ -174,6 +178,8 @@ export interface Plan {
    * What it asks of other features, by their keys: a database, a login client, alerts. A request has no
    * effect while its provider is off. List a provider in `needs` to require it, or to switch an implied one on.
    */
+  readonly asks?: { readonly [Key in keyof Requests]?: readonly Requests[Key][] };
+  /** @deprecated Use `asks`, which has types. */
   readonly requests?: Readonly<Record<string, readonly unknown[]>>;
   /** For `hybrid app password <key of the feature>`. */
   readonly firstLogin?: PlannedAccount;
@@ -222,7 +228,7 @@ export interface AppExtension extends Variables {
   readonly proxy?: AppProxy;
 }
 
-/** An entry of `Plan.requests`, as its provider gets it. The provider exports the type of the content. */
+/** An entry of `Plan.asks`, as its provider gets it. */
 export interface FeatureRequest<Content = unknown> {
   /** The key of the feature that asks. */
   readonly from: string;

@@ -3,8 +3,9 @@ import { cleanForm } from "../cleanForm";
 import { completeAppIn } from "../planning/apps";
 import type { CoreSettings } from "../schema";
 import type { EnabledFeature } from "./enabled";
-import type { Feature, Features } from "./feature";
-import type { PlannedFeature } from "./plan";
+import type { EnabledSection, Feature, Features } from "./feature";
+import type { FeatureRequest, Plan, PlannedFeature } from "./plan";
+import { relationsOf, withFormerRequests } from "./relations";
 
 /** What a feature adds to the applications of the stack file. The checks report incomplete ones. */
 const appExtensionsOf = (feature: Feature, own: unknown, core: CoreSettings) =>
@@ -31,10 +32,8 @@ function inOrder(planned: readonly PlannedFeature[]): readonly PlannedFeature[] 
   return [...new Set(planned.flatMap((one) => withNeeds(one, [])))];
 }
 
-interface Request {
-  readonly from: string;
+interface Request extends FeatureRequest {
   readonly to: string;
-  readonly content: unknown;
 }
 
 const requestsOf = (
@@ -42,10 +41,10 @@ const requestsOf = (
   features: Features,
 ): readonly Request[] =>
   drafts.flatMap(({ key: from, plan }) =>
-    Object.entries(plan.requests ?? {}).flatMap(([to, contents]) => {
+    Object.entries<readonly unknown[]>(plan.asks ?? {}).flatMap(([to, contents]) => {
       if (Object.hasOwn(features, to)) return contents.map((content) => ({ from, to, content }));
       throw new Error(
-        `features/${from}: expected requests to a feature of features/index.ts, got one to "${to}". Fix: correct the key in 'requests' of its plan`,
+        `features/${from}: expected requests to a feature of features/index.ts, got one to "${to}". Fix: correct the key in the requests of its plan`,
       );
     }),
   );
@@ -67,10 +66,15 @@ export function plansOf(
     const { success, data: own } = feature.schema.safeParse(cleanForm(feature.schema, written));
     return success ? [{ ...one, own }] : [];
   });
+  const planOf = (
+    { feature, own }: { readonly feature: Feature; readonly own: unknown },
+    received: readonly FeatureRequest[] = [],
+    others: readonly EnabledSection[] = sections,
+  ): Plan => withFormerRequests(feature.plan(own, core, received, others));
   let drafts = sections.map((one) => ({
     ...one,
-    received: [] as readonly Omit<Request, "to">[],
-    plan: one.feature.plan(one.own, core, [], sections),
+    received: [] as readonly FeatureRequest[],
+    plan: planOf(one),
   }));
   let requests = requestsOf(drafts, features);
   for (let round = 0; ; round += 1) {
@@ -79,10 +83,10 @@ export function plansOf(
       if (isDeepStrictEqual(received, one.received)) return one;
       if (round > drafts.length) {
         throw new Error(
-          `features/${one.key}: its requests change with their own effects. Fix: derive 'requests' of its plan from the stack file only`,
+          `features/${one.key}: its requests change with their own effects. Fix: derive the requests of its plan from the stack file only`,
         );
       }
-      return { ...one, received, plan: one.feature.plan(one.own, core, received, sections) };
+      return { ...one, received, plan: planOf(one, received) };
     });
     if (next.every((one, index) => one === drafts[index])) break;
     drafts = next;
@@ -91,7 +95,7 @@ export function plansOf(
   const planned = drafts.map(({ key, feature, needs, own, plan, received }) => {
     const appExtensions = appExtensionsOf(feature, own, core);
     const providers = drafts
-      .filter((one) => one.feature.precedesRequesters && one.key !== key)
+      .filter((one) => relationsOf(one.feature).precedesRequesters && one.key !== key)
       .map((one) => one.key)
       .filter((provider) => requests.some(({ from, to }) => from === key && to === provider));
     return {
@@ -107,8 +111,8 @@ export function plansOf(
   return inOrder(
     planned.map((one) => {
       const feature = features[one.key];
-      if (feature?.readsPlans === undefined) return one;
-      return { ...one, plan: feature.plan(one.own, core, one.received ?? [], planned) };
+      if (feature === undefined || !relationsOf(feature).readsPlans) return one;
+      return { ...one, plan: planOf({ ...one, feature }, one.received, planned) };
     }),
   );
 }

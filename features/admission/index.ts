@@ -9,8 +9,7 @@ export const admission: Feature<Admission> = {
   schema: admissionSchema,
   example: "requiredLabels: [owner]\ngatekeeper: true\n",
   charts: [gatekeeper],
-  isImplied: true,
-  readsPlans: true,
+  role: "guard",
   changes: {
     "admission.requiredLabels": { kind: "in place", note: "Existing workloads keep running." },
     "admission.gatekeeper": {

@@ -1,4 +1,4 @@
-import type { FeatureRequest } from "../../config/features/plan";
+import { contentsOf, type Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
 import { valueAt } from "../../config/values";
 import type { BucketRequest } from "./requests";
@@ -19,12 +19,9 @@ export const hasBucket = (app: unknown): boolean => valueAt(app, "bucket") === t
 export const appUsers = ({ apps }: Pick<CoreSettings, "apps">): readonly User[] =>
   apps.filter(hasBucket).map(({ name }) => ({ namespace: name, buckets: bucketOf(name) }));
 
-export const contentsOf = (requests: readonly FeatureRequest[]): readonly BucketRequest[] =>
-  requests.map(({ content }) => content as BucketRequest);
-
 export const usersOf = (
   core: Pick<CoreSettings, "apps">,
-  requests: readonly FeatureRequest[],
+  requests: Received<"buckets">,
 ): readonly User[] => [
   ...appUsers(core),
   ...contentsOf(requests).map((one) => ({ ...one, buckets: `${one.prefix}.*` })),

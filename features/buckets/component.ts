@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
+import type { Requests } from "../../config/features/plan";
 import { appUsers, iamConfig, identityOf, usersOf } from "./access";
 import { appSecret, urlOf } from "./plan";
 import { namespace, serverName } from "./requests";
@@ -10,7 +11,7 @@ import type { Buckets } from "./schema";
 import { configSecret } from "./server";
 
 /** Generates the key of each user. No data depends on a key. */
-const component: FeatureComponent<Buckets> = (context) => {
+const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
   const { name, own, settings, requests, opts } = context;
   const generated = (id: string, length: number): pulumi.Output<string> =>
     pulumi.secret(

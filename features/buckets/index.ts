@@ -11,8 +11,7 @@ export const buckets: Feature<Buckets> = {
   schema: bucketsSchema,
   example: "hostname: buckets.example.org\n",
   charts: [],
-  isImplied: true,
-  precedesRequesters: true,
+  role: "implied provider",
   appKeys: { bucket: appBucketSchema },
   changes: {
     "buckets.hostname": restarts,

@@ -1,9 +1,10 @@
-import type { AppExtension, FeatureRequest, Plan, PlannedObject } from "../../config/features/plan";
+import type { AppExtension, Plan, PlannedObject } from "../../config/features/plan";
+import { contentsOf, type Received } from "../../config/features/requests";
 import { podsOf, tcp } from "../../config/networkRules";
 import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
-import { appUsers, bucketOf, contentsOf, hasBucket, type User, usersOf } from "./access";
+import { appUsers, bucketOf, hasBucket, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
 import type { Buckets } from "./schema";
 import { keeperSize, serverObjects, serverSize } from "./server";
@@ -36,11 +37,7 @@ function networkPolicy(users: readonly User[], { hostname }: Buckets): PlannedOb
   };
 }
 
-export function planBuckets(
-  own: Buckets,
-  core: CoreSettings,
-  requests: readonly FeatureRequest[],
-): Plan {
+export function planBuckets(own: Buckets, core: CoreSettings, requests: Received<"buckets">): Plan {
   const { hostname, memoryMiB, site = placementOf(core).bulkSite } = own;
   // On a VPS, the default storage budget covers no more.
   const { sizeGiB = site === "home" ? 100 : 10 } = own;

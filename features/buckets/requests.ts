@@ -1,5 +1,11 @@
 /* What a feature imports to ask for buckets. */
 
+declare module "../../config/features/plan" {
+  interface Requests {
+    readonly buckets: BucketRequest;
+  }
+}
+
 export const namespace = "seaweedfs";
 export const serverName = "seaweedfs";
 
@@ -22,7 +28,7 @@ export const endpointVariables = {
 export const keyVariables = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"] as const;
 
 /**
- * An entry of `requests.buckets`: a user who creates buckets with the S3 API. Its key is in a Secret in
+ * An entry of `asks.buckets`: a user who creates buckets with the S3 API. Its key is in a Secret in
  * `namespace` of this file, and is named like the user's own namespace.
  */
 export interface BucketRequest {

@@ -1,11 +1,10 @@
 import { charts } from "../../catalog";
 import type { PlannedObject } from "../../config/features/plan";
 import { flux } from "./chart";
+import { tenantAccount } from "./requests";
 
 /** The name of the role, the admission policy and its binding. */
 export const guardName = "hybrid-gitops";
-/** The only ServiceAccount, in any namespace, that Flux may impersonate. The policy knows Flux by its user. */
-export const tenantAccount = "flux";
 
 /** The controllers that apply the repository. These are their ServiceAccounts and their field managers. */
 const appliers = ["kustomize-controller", "helm-controller"];

@@ -13,7 +13,7 @@ export const gitops: Feature<Gitops> = {
   schema: gitopsSchema,
   example: "url: https://git.example.org/me/cluster.git\nbranch: main\npath: cluster\n",
   charts: [flux],
-  precedesRequesters: true,
+  role: "provider",
   secrets: [
     {
       key: "gitopsToken",

@@ -89,7 +89,7 @@ export function planHarbor(
         size: { requestMiB: 2 * requestMiB, limitMiB: 2 * limitMiB },
       },
     ],
-    requests: {
+    asks: {
       postgres: [databaseAt(site)],
       login: [loginRequest],
       ...(enabled?.some(({ key }) => key === "tenants") && { tenants: [forTenants] }),

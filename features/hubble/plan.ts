@@ -77,7 +77,7 @@ export const planHubble: Feature<Hubble>["plan"] = ({ hostname }, core, _, enabl
     objects: [...relay(bulkSite), ...page(bulkSite)],
     pods,
     ...(proxy && {
-      requests: { login: [proxy], ...monitored({ hostnames: [proxy.hostname] }, enabled) },
+      asks: { login: [proxy], ...monitored({ hostnames: [proxy.hostname] }, enabled) },
       outputs: { url: `https://${proxy.hostname}` },
     }),
     summary: [

@@ -1,17 +1,11 @@
-import type { FeatureRequest } from "../../config/features/feature";
+import { contentsOf, type Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
 import { valueAt } from "../../config/values";
 import { coreRequests } from "./coreClients";
 import { kubectlClient } from "./kubernetes";
 import { isAuthentik } from "./provider";
-import {
-  type KubectlRequest,
-  type Login,
-  loginFor,
-  type LoginRequest,
-  namespace,
-} from "./requests";
+import { type Login, loginFor, type LoginRequest, namespace } from "./requests";
 import { type AppLogin, appLoginSchema, type LoginSettings } from "./schema";
 
 /** The key `login` of an application. */
@@ -115,9 +109,9 @@ export function requestedClient(
 export function requestsOf(
   own: LoginSettings,
   core: CoreSettings,
-  received: readonly FeatureRequest[],
+  received: Received<"login">,
 ): readonly LoginRequest[] {
-  const requests = received.map(({ content }) => content as LoginRequest | KubectlRequest);
+  const requests = contentsOf(received);
   const more = requests.flatMap((one) => (one.mode === "kubectl" ? one.groups : []));
   return [
     ...coreRequests(own, core).map((one) =>
@@ -131,7 +125,7 @@ export function requestsOf(
 export const clientsOf = (
   own: LoginSettings,
   core: CoreSettings,
-  received: readonly FeatureRequest[],
+  received: Received<"login">,
 ): readonly Client[] => [
   ...requestsOf(own, core, received).map((request) => requestedClient(request, own, core)),
   ...appLoginsOf(core).map((one) => appClient(one, own, core)),

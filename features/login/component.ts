@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent, SharedSecret } from "../../components/features/context";
+import type { Requests } from "../../config/features/plan";
 import { accessBlueprint } from "./authentik/blueprint";
 import { secretNames, tokenVariable } from "./authentik/plan";
 import { type Client, clientsOf, storedSecretOf } from "./clients";
@@ -31,7 +32,7 @@ function authentikSecrets(
 }
 
 /** Gives each client its secret: the stored one, or else a generated one. */
-const component: FeatureComponent<LoginSettings> = (context) => {
+const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) => {
   const { name, own, settings, requests, secrets, opts } = context;
   const generated: Generator = (noun, length) =>
     pulumi.secret(

@@ -21,8 +21,8 @@ export const login: Feature<LoginSettings> = {
   example:
     "hostname: login.example.org\npeople:\n  - { username: alice, email: alice@example.org, groups: [admins] }\n",
   charts: [authentik],
-  implies: (written) => (valueAt(written, "provider") === undefined ? [postgres] : []),
-  precedesRequesters: true,
+  needs: [{ feature: postgres, when: (written) => valueAt(written, "provider") === undefined }],
+  role: "provider",
   appKeys: { login: appLoginSchema },
   changes: {
     "login.hostname": newIdentities,

@@ -1,5 +1,6 @@
-import type { EnabledSection, FeatureRequest } from "../../config/features/feature";
+import type { EnabledSection } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
+import type { Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
 import { monitored } from "../monitoring/requests";
 import { planAuthentik } from "./authentik/plan";
@@ -14,7 +15,7 @@ import { summaryOf } from "./summary";
 export function planLogin(
   own: LoginSettings,
   core: CoreSettings,
-  received: readonly FeatureRequest[],
+  received: Received<"login">,
   enabled?: readonly EnabledSection[],
 ): Plan {
   const clients = clientsOf(own, core, received);
@@ -34,8 +35,8 @@ export function planLogin(
     coreLogins: coreLoginsOf(clients),
     routes: parts.flatMap(({ routes = [] }) => routes),
     pods: parts.flatMap(({ pods = [] }) => pods),
-    requests: {
-      ...authentik.requests,
+    asks: {
+      ...authentik.asks,
       ...monitored({ hostnames: own.hostname === undefined ? [] : [own.hostname] }, enabled),
     },
     storedSecrets: clients

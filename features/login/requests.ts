@@ -5,7 +5,13 @@ import type { CoreSettings } from "../../config/schema";
 import { discoveryOf, type Endpoints, endpointsOf, issuerOf } from "./provider";
 import type { LoginSettings } from "./schema";
 
-/* What other features need to use the login. Their requests stand in `plan.requests.login`. */
+/* What other features need to use the login. */
+
+declare module "../../config/features/plan" {
+  interface Requests {
+    readonly login: LoginRequest | KubectlRequest;
+  }
+}
 
 interface Request {
   /** The client id. Those of applications begin with `app-`. */

@@ -1,10 +1,11 @@
-import type { Feature } from "../../config/features/feature";
-import type { PlannedFixedSetting } from "../../config/features/plan";
+import type { EnabledSection } from "../../config/features/feature";
+import type { Plan, PlannedFixedSetting } from "../../config/features/plan";
+import { contentsOf, type Received } from "../../config/features/requests";
 import { placementOf } from "../../config/planning/placement";
-import type { Site } from "../../config/schema";
+import type { CoreSettings, Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { type LoginRequest, loginOf } from "../login/requests";
-import { collectionPlan, requestsOf } from "./collection/collection";
+import { collectionPlan } from "./collection/collection";
 import { collector } from "./collection/collectors";
 import { appName } from "./collection/targets";
 import { grafana, grafanaName, grafanaPort } from "./grafana";
@@ -42,12 +43,17 @@ function summaryOf({ alerts }: Monitoring, hasWatcher: boolean): readonly string
   ];
 }
 
-export const planMonitoring: Feature<Monitoring>["plan"] = (own, core, received, enabled) => {
+export const planMonitoring = (
+  own: Monitoring,
+  core: CoreSettings,
+  received: Received<"monitoring">,
+  enabled?: readonly EnabledSection[],
+): Plan => {
   const placement = placementOf(core);
   const { hostname, site = placement.bulkSite } = own;
   const scraper = { namespace, name: prometheusName, site, nodePort };
   const hostnames = hostname === undefined ? [] : [hostname];
-  const requests = [{ targets: ownTargets, hostnames }, ...requestsOf(received)];
+  const requests = [{ targets: ownTargets, hostnames }, ...contentsOf(received)];
   const login = hostname === undefined ? undefined : loginOf(enabled, grafanaName, core);
   const watchesFrom = watcherSite(core, site);
   const workloads = [
@@ -79,7 +85,7 @@ export const planMonitoring: Feature<Monitoring>["plan"] = (own, core, received,
       },
     ],
     routes: hostnames.map((name) => ({ hostname: name, ...route })),
-    ...(client && { requests: { login: [client] } }),
+    ...(client && { asks: { login: [client] } }),
     ...(own.alerts.email !== undefined && {
       mailSenders: [site, watchesFrom ?? site].map((one) => ({ name: "Alertmanager", site: one })),
     }),

@@ -1,7 +1,14 @@
 import type { EnabledSection } from "../../config/features/feature";
 import type { Dashboard } from "./dashboards/dashboard";
 
-/* What other features bring to the monitoring. Their plans have `requests: monitored({ … }, enabled)`. */
+/* What other features bring to the monitoring. Their plans have `asks: monitored({ … }, enabled)`. */
+
+declare module "../../config/features/plan" {
+  interface Requests {
+    readonly monitoring: MonitoringRequest;
+    readonly telemetry: MonitoringRequest;
+  }
+}
 
 /** The metrics of a job that are stored. Each series costs memory. */
 export interface Collected {
@@ -82,7 +89,7 @@ export interface MonitoringRequest {
 export const monitored = (
   request: MonitoringRequest,
   enabled: readonly EnabledSection[] | undefined,
-): Record<string, readonly MonitoringRequest[]> =>
+): Partial<Record<"monitoring" | "telemetry", readonly MonitoringRequest[]>> =>
   Object.fromEntries(
     (enabled ?? [])
       .filter(({ key }) => key === "monitoring" || key === "telemetry")

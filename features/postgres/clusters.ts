@@ -1,4 +1,5 @@
 import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
+import { receivedBy } from "../../config/features/requests";
 import type { JsonObject } from "../../config/json";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings, Settings } from "../../config/schema";
@@ -13,7 +14,6 @@ import {
   namespace,
   podLabels,
   port,
-  requestsOf,
   sharedCluster,
 } from "./databases";
 import { reserveAnnotation } from "./reserve";
@@ -80,7 +80,7 @@ const dedicated = (database: Database): Cluster => ({
 export function clustersOf(
   own: Postgres,
   core: Settings,
-  requests = requestsOf(core),
+  requests = receivedBy("postgres", core),
 ): readonly Cluster[] {
   const databases = databasesOf(core, requests);
   const inShared = databases.filter(({ site }) => site === undefined);

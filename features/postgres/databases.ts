@@ -1,3 +1,4 @@
+import { receivedBy } from "../../config/features/requests";
 import type { CoreSettings, Settings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
 import { valueAt } from "../../config/values";
@@ -46,17 +47,14 @@ export const appDatabases = ({
     return databaseOf(app, `apps[${index}].database`, data === "postgres" ? {} : data);
   });
 
-export const requestsOf = ({ features }: Pick<Settings, "features">) =>
-  features?.find(({ key }) => key === "postgres")?.received ?? [];
-
 /** The databases of the features that ask for one, and those of the applications. */
 export const databasesOf = (
   settings: Pick<Settings, "apps" | "features">,
-  requests = requestsOf(settings),
+  requests = receivedBy("postgres", settings),
 ): readonly Database[] => [
   ...requests.flatMap(({ from, content }) => {
     if (content === operatorRequest) return [];
-    const { namespace: app, ...options } = content as DatabaseRequest;
+    const { namespace: app, ...options } = content;
     return databaseOf(app, from, options);
   }),
   ...appDatabases(settings),

@@ -14,8 +14,7 @@ export const postgres: Feature<Postgres> = {
   schema: postgresSchema,
   example: "backup:\n  bucket: hybrid-backups\n  endpoint: https://s3.example.net\n",
   charts: [cloudNativePg, barmanCloud],
-  isImplied: true,
-  precedesRequesters: true,
+  role: "implied provider",
   appKeys: { database: databaseSchema },
   changes: {
     "postgres.memoryMiB": restarts,

@@ -2,13 +2,13 @@ import type { InstalledChart } from "../../catalog/chart";
 import type { EnabledSection } from "../../config/features/feature";
 import type {
   AppExtension,
-  FeatureRequest,
   Plan,
   PlannedFixedSetting,
   PlannedObject,
   PlannedPods,
   PlannedRelease,
 } from "../../config/features/plan";
+import type { Received } from "../../config/features/requests";
 import type { App } from "../../config/planning/apps";
 import { placementOf, withReplicas } from "../../config/planning/placement";
 import { topologyOf } from "../../config/planning/topology";
@@ -176,7 +176,7 @@ const unwatchedWal = `If the bucket refuses uploads, WAL fills the disk by 4.5 G
 export function planPostgres(
   own: Postgres,
   core: CoreSettings,
-  requests: readonly FeatureRequest[],
+  requests: Received<"postgres">,
   enabled?: readonly EnabledSection[],
 ): Plan {
   const clusters = clustersOf(own, core, requests);
@@ -202,7 +202,7 @@ export function planPostgres(
       ]),
     ],
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
-    requests: monitored(monitoringOf(own, core, clusters), enabled),
+    asks: monitored(monitoringOf(own, core, clusters), enabled),
     pods: clusters.map((cluster) => podsOf(cluster, own)),
     fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
     summary: [

@@ -77,7 +77,7 @@ const options = z.strictObject({
 export type DatabaseOptions = z.infer<typeof options>;
 
 /**
- * An entry of `requests.postgres` in the plan of a feature, which also lists `postgres` in `needs`. The database
+ * An entry of `asks.postgres` in the plan of a feature, which also lists `postgres` in `needs`. The database
  * exists before the feature's releases, and so does the Secret `databaseSecret` in `namespace`.
  */
 export interface DatabaseRequest extends DatabaseOptions {
@@ -89,7 +89,7 @@ export interface DatabaseRequest extends DatabaseOptions {
   readonly hasPriority?: true;
 }
 
-/** An entry of `requests.postgres` of a feature that creates its own `Cluster` objects. */
+/** An entry of `asks.postgres` of a feature that creates its own `Cluster` objects. */
 export const operatorRequest = "operator";
 
 /** The key `database` of an application. */

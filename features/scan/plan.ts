@@ -57,7 +57,7 @@ export const planScan: Feature<Scan>["plan"] = (own, core, _, enabled) => ({
   namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
   prerequisites: [policy(core)],
   objects: [{ apiVersion: "batch/v1", kind: "CronJob", metadata, spec: cronJobSpec(own, core) }],
-  requests: monitored({ alerts: [scanFailed] }, enabled),
+  asks: monitored({ alerts: [scanFailed] }, enabled),
   summary: [
     `scans the routes of the Gateway at '${own.schedule}', with ${requestsPerSecond} requests a second`,
     ...(enabled?.some(({ key }) => key === "monitoring")

@@ -15,17 +15,20 @@ const keepsData = {
   note: "`false` deletes the objects and their Secrets. The data stays.",
 };
 
+const offers = (kind: keyof SelfService) => (written: unknown) =>
+  valueAt(cleanForm(selfServiceSchema, written), kind) !== false;
+
 /** Crossplane, with the kinds that tenants write. */
 export const selfService: Feature<SelfService> = {
   title: "Self-service",
   schema: selfServiceSchema,
   example: "bucketGiB: 2\n",
   charts: [crossplane],
-  needs: [tenants],
-  implies: (written) =>
-    Object.entries({ database: postgres, bucket: buckets }).flatMap(([key, feature]) =>
-      valueAt(cleanForm(selfServiceSchema, written), key) === false ? [] : [feature],
-    ),
+  needs: [
+    tenants,
+    { feature: postgres, when: offers("database") },
+    { feature: buckets, when: offers("bucket") },
+  ],
   secrets: [
     {
       key: keycloakSecretKey,

@@ -101,7 +101,7 @@ export function planSelfService(
       ...kinds.flatMap(kindObjects),
     ],
     pods: [templating, ...(keycloak ? [keycloakProvider] : [])].map(podsOf),
-    requests: {
+    asks: {
       tenants: kinds.map(tenantRequest),
       postgres: own.database ? [operatorRequest] : [],
       buckets: own.bucket ? tenantsOf(enabled, core).map((one) => bucketRequest(one, own)) : [],

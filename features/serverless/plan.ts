@@ -88,7 +88,7 @@ export function planServerless(
       ...(hasEvents ? eventingObjects(apps, site) : []),
     ],
     pods,
-    requests: { tenants: [tenantRequest] },
+    asks: { tenants: [tenantRequest] },
     summary: [memoryLine(sleeping, pods)],
     kept: "The Knative Services of tenants stay, and get no requests.",
   };

@@ -1,10 +1,10 @@
 import { privateRoots } from "../../config/certificates/roots";
-import type { Feature } from "../../config/features/feature";
-import type { AppExtension } from "../../config/features/plan";
+import type { AppExtension, Plan } from "../../config/features/plan";
+import { contentsOf, type Received } from "../../config/features/requests";
 import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
-import { collectionPlan, requestsOf, scrapeConfigsOf } from "../monitoring/collection/collection";
+import { collectionPlan, scrapeConfigsOf } from "../monitoring/collection/collection";
 import {
   collector,
   collectorName,
@@ -16,10 +16,14 @@ import { appName } from "../monitoring/collection/targets";
 import { secretVariable } from "../monitoring/collection/workload";
 import { authorizationSecret, namespace, nodePort, type Telemetry } from "./schema";
 
-export const planTelemetry: Feature<Telemetry>["plan"] = (own, core, received) => {
+export const planTelemetry = (
+  own: Telemetry,
+  core: CoreSettings,
+  received: Received<"telemetry">,
+): Plan => {
   const { endpoint, authorization = false, site = placementOf(core).bulkSite } = own;
   const scraper = { namespace, name: collectorName, site, nodePort };
-  const requests = requestsOf(received);
+  const requests = contentsOf(received);
   const ofCluster = { target_label: "k8s_cluster_name", replacement: core.cluster.name };
   const roots = privateRoots(core.certificates);
   const sender = collector(scraper, {

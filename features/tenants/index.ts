@@ -15,7 +15,7 @@ export const tenants: Feature<Tenants> = {
   example: "- name: alice\n  memoryGiB: 1\n  hostnames: [alice.example.net]\n",
   charts: [],
   needs: [admission],
-  precedesRequesters: true,
+  role: "provider",
   changes: {
     tenants: { ...inPlace, note: "A removed tenant loses its access. Its namespace stays." },
     "tenants[].name": { ...inPlace, note: "Another name is another tenant." },

@@ -1,20 +1,15 @@
-import type { EnabledSection, FeatureRequest } from "../../config/features/feature";
+import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject } from "../../config/features/plan";
+import { contentsOf, type Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
-import { tenantAccount } from "../gitops/guard";
+import { tenantAccount } from "../gitops/requests";
 import { type KubectlRequest, oidcPrefix } from "../login/requests";
 import { agentName, agentOf, agentRole, agentSize, agentTokenOf } from "./agent";
 import { defaults } from "./defaults";
 import { guards } from "./guards";
 import { limitsOf, storageClasses } from "./namespace";
 import { repositoryOf } from "./repository";
-import {
-  completeTenants,
-  type Tenant,
-  tenantAnnotations,
-  tenantLabel,
-  type TenantRequest,
-} from "./requests";
+import { completeTenants, type Tenant, tenantAnnotations, tenantLabel } from "./requests";
 import { bindingOf, roleName, tenantRole } from "./role";
 import type { Tenants } from "./schema";
 
@@ -41,11 +36,11 @@ function summaryOf(tenants: readonly Tenant[], hasLogin: boolean): readonly stri
 export function planTenants(
   own: Tenants,
   core: CoreSettings,
-  received: readonly FeatureRequest[],
+  received: Received<"tenants">,
   enabled: readonly EnabledSection[] = [],
 ): Plan {
   const tenants = completeTenants(own, core);
-  const requests = received.map(({ content }) => content as TenantRequest);
+  const requests = contentsOf(received);
   const routesFrom = requests.flatMap((one) => one.routesFrom ?? []);
   const withAgent = tenants.filter(({ gitlab }) => gitlab !== undefined);
   const byNamespace = (values: (tenant: Tenant) => Record<string, string>) =>
@@ -93,7 +88,7 @@ export function planTenants(
       size: agentSize,
     })),
     // The request to GitOps only makes this feature follow it.
-    requests: { login: [kubectl], gitops: tenants.flatMap(({ name, git }) => (git ? [name] : [])) },
+    asks: { login: [kubectl], gitops: tenants.flatMap(({ name, git }) => (git ? [name] : [])) },
     kept: "The routes that tenants have left can then take your host names. To prevent that, delete their namespaces first, or keep hybrid:tenants: [].",
     keptParts: Object.fromEntries(
       tenants.map(({ name, namespace }) => [

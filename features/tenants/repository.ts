@@ -1,7 +1,7 @@
 import type { PlannedObject } from "../../config/features/plan";
 import { rootsFor } from "../../config/planning/hostnames";
 import type { CoreSettings } from "../../config/schema";
-import { tenantAccount } from "../gitops/guard";
+import { tenantAccount } from "../gitops/requests";
 import { isSsh, repositoryUrl } from "../gitops/repository";
 import { inNamespace, managedLabel, type Tenant } from "./requests";
 

@@ -5,7 +5,13 @@ import { tenantLabel } from "../../config/tenantLabel";
 import { type GitlabGroup, gitlabGroupOf } from "./gitlab";
 import type { Tenants, TenantSettings } from "./schema";
 
-/* What other features need to serve tenants. Their requests stand in `plan.requests.tenants`. */
+/* What other features need to serve tenants. */
+
+declare module "../../config/features/plan" {
+  interface Requests {
+    readonly tenants: TenantRequest;
+  }
+}
 
 export { tenantLabel };
 

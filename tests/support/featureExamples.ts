@@ -2,6 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import type { Feature, Features } from "../../config/features/feature";
+import { relationsOf } from "../../config/features/relations";
 import { allSecretKeys } from "../../config/secrets";
 import { secret } from "../../simulation/plugins/values";
 import { generatedNames, providerMocks } from "./generatedSecrets";
@@ -15,7 +16,7 @@ export type Sections = Readonly<Record<string, unknown>>;
 export function exampleSections(features: Features, feature: Feature): Sections {
   const withNeeds = (one: Feature): readonly Feature[] => [
     one,
-    ...(one.needs ?? []).flatMap(withNeeds),
+    ...relationsOf(one).needs.flatMap(withNeeds),
   ];
   const enabled = Object.entries(features).filter(([, one]) => withNeeds(feature).includes(one));
   return Object.fromEntries(enabled.map(([key, { example }]) => [key, parse(example) ?? {}]));

@@ -21,7 +21,7 @@ export function loginsOf(settings: Settings): readonly Login[] {
   const section = features.find(({ key }) => key === "login");
   if (section === undefined) return [];
   const received = features.flatMap(({ key, plan }) =>
-    (plan.requests?.["login"] ?? []).map((content) => ({ from: key, content })),
+    (plan.asks?.login ?? []).map((content) => ({ from: key, content })),
   );
   return clientsOf(section.own as LoginSettings, settings, received).map(({ login }) => login);
 }

@@ -210,7 +210,7 @@ export function planAuthentik(
     keys: { [smtpSecret.key]: smtpPasswordKey },
   };
   return {
-    requests: { postgres: [database] },
+    asks: { postgres: [database] },
     secrets: core.smtp?.username === undefined ? [] : [password],
     prerequisites: [
       ingressPolicy(authentik.name, { "app.kubernetes.io/name": authentik.name }, port, [

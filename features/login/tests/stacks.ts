@@ -37,7 +37,7 @@ const board: Feature = {
   charts: [],
   plan: (_own, _core, _requests, enabled) => ({
     namespaces: ["board"],
-    requests: { login: wanted },
+    asks: { login: wanted },
     summary: [loginOf(enabled, "board")?.issuer ?? "no login"],
   }),
 };

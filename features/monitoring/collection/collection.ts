@@ -1,7 +1,7 @@
 import ipaddr from "ipaddr.js";
 import { completeAppsOf } from "../../../config/checks/appEntries";
 import { homeNodesOf } from "../../../config/checks/check";
-import type { FeatureRequest, Privileges } from "../../../config/features/feature";
+import type { Privileges } from "../../../config/features/feature";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { editFix, settingFix } from "../../../config/fix";
 import { eachPort, publishedPortsOf } from "../../../config/planning/appPorts";
@@ -27,9 +27,6 @@ import {
 import { objectsOf, podsOf, type Workload } from "./workload";
 
 /* What `hybrid:monitoring` and `hybrid:telemetry` share. Each has its own pods, so they do not depend on each other. */
-
-export const requestsOf = (requests: readonly FeatureRequest[]): readonly MonitoringRequest[] =>
-  requests.map(({ content }) => content as MonitoringRequest);
 
 const targetsOf = (
   { namespace }: Scraper,

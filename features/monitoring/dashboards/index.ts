@@ -1,6 +1,5 @@
 import type { Settings } from "../../../config/schema";
 import { hasGalera, hasGpu } from "../collection/targets";
-import type { MonitoringRequest } from "../requests";
 import { applicationsDashboard } from "./applications";
 import { buildDashboard } from "./build";
 import { clusterDashboard } from "./cluster";
@@ -21,12 +20,7 @@ export function dashboardsOf(settings: Settings): readonly Dashboard[] {
     ...(hasGalera(settings) ? [dnsDashboard(settings)] : []),
     ...(hasGpu(settings) ? [modelsDashboard] : []),
     ...features
-      .flatMap(
-        ({ plan }) =>
-          (plan.requests?.["monitoring"] ??
-            plan.requests?.["telemetry"] ??
-            []) as readonly MonitoringRequest[],
-      )
+      .flatMap(({ plan }) => plan.asks?.monitoring ?? plan.asks?.telemetry ?? [])
       .flatMap(({ dashboards = [] }) => dashboards),
   ];
 }

@@ -12,7 +12,7 @@ import { recordStack } from "../../../tests/support/featureExamples";
 import { alertmanagerConfiguration } from "../alertmanager";
 import { collectedMetrics } from "../collection/targets";
 import { ownTargets } from "../prometheus";
-import { alertNames, backupTooOld, type MonitoringRequest } from "../requests";
+import { alertNames, backupTooOld } from "../requests";
 import { monitoringSchema } from "../schema";
 import { completeStack, fileIn, objectIn, planIn, problemsWith, settingsWith } from "./stack";
 
@@ -50,7 +50,7 @@ describe("the alerts", () => {
 
   it("name only metrics that are collected", () => {
     const requested = (complete.features ?? [])
-      .flatMap(({ plan }) => (plan.requests?.["monitoring"] ?? []) as MonitoringRequest[])
+      .flatMap(({ plan }) => plan.asks?.monitoring ?? [])
       .flatMap(({ targets = [] }) => targets);
     const collected = [...ownTargets, ...requested].flatMap(({ metrics }) => metrics);
     const named = rules.flatMap((rule) => {

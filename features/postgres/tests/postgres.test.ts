@@ -112,7 +112,7 @@ describe("a feature that asks for a database", () => {
     plan: () => ({
       namespaces: ["forum"],
       prerequisites: [{ ...account, metadata: { name: "forum", namespace: "forum" } }],
-      requests: { postgres: [request] },
+      asks: { postgres: [request] },
     }),
   };
 

@@ -2,6 +2,7 @@ import { gatewaySpec } from "../../../components/platform/gateway";
 import { featureType, switchedOffNotes } from "../../../config/features/deployedFeatures";
 import type { Plan } from "../../../config/features/plan";
 import { isKept, objectsOf } from "../../../config/features/planObjects";
+import { receivedBy } from "../../../config/features/requests";
 import { listenerHostnames } from "../../../config/planning/apps";
 import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
 import type { Settings } from "../../../config/schema";
@@ -263,8 +264,8 @@ describe("the plan", () => {
     const settings = settingsOf(
       stack([alice, { ...bob, group: "peers" }], { login: { hostname: "login.example.org" } }),
     );
-    const { own, received = [] } = settings.features?.find(({ key }) => key === "login") ?? {};
-    const clients = clientsOf(own as LoginSettings, settings, received);
+    const { own } = settings.features?.find(({ key }) => key === "login") ?? {};
+    const clients = clientsOf(own as LoginSettings, settings, receivedBy("login", settings));
     const admitting = clients.filter(
       ({ groups }) => groups.includes("alice") && groups.includes("peers"),
     );

@@ -8,7 +8,6 @@ import { exampleInput } from "../../../../tests/support/examples";
 import { collectedMetrics } from "../../collection/targets";
 import { dashboardFiles } from "../../dashboards";
 import { exportDashboards } from "../../dashboards/export";
-import type { MonitoringRequest } from "../../requests";
 import { completeStack, settingsWith } from "../stack";
 
 const settings = settingsWith(completeStack);
@@ -56,7 +55,7 @@ const metricsIn = (expr: string): readonly string[] =>
 
 it("names only metrics that are collected", () => {
   const ofFeatures = (settings.features ?? [])
-    .flatMap(({ plan }) => (plan.requests?.["monitoring"] ?? []) as readonly MonitoringRequest[])
+    .flatMap(({ plan }) => plan.asks?.monitoring ?? [])
     .flatMap(({ targets = [] }) => targets.flatMap(({ metrics }) => metrics));
   const collected = ["ALERTS", ...collectedMetrics(settings), ...ofFeatures];
   expect(queries.filter(({ expr }) => metricsIn(expr).length === 0)).toEqual([]);

@@ -23,7 +23,7 @@ const priority: Feature = {
   needs: [postgres],
   plan: () => ({
     namespaces: [priorityDatabase.namespace],
-    requests: { postgres: [priorityDatabase] },
+    asks: { postgres: [priorityDatabase] },
   }),
 };
 
