@@ -10,12 +10,6 @@ export interface Destination {
   readonly port?: AppPort;
 }
 
-/** The host and port of a URL with TLS. */
-export function hostWithPortOf(url: string): string {
-  const { hostname, port } = new URL(url);
-  return `${hostname}:${port || 443}`;
-}
-
 /** Without `internet` and `none`. */
 export const destinationsOf = (entries: readonly string[]): readonly Destination[] =>
   [...new Set(entries)]

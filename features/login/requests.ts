@@ -1,5 +1,4 @@
 import { canonicalRoots } from "../../config/certificates/roots";
-import { hostWithPortOf } from "../../config/planning/destinations";
 import type { EnabledSection } from "../../config/features/feature";
 import type { CoreSettings } from "../../config/schema";
 import { discoveryOf, type Endpoints, endpointsOf, issuerOf } from "./provider";
@@ -98,6 +97,12 @@ export interface Login extends Endpoints {
   readonly isOwn: boolean;
   /** The roots of the provider's certificate in PEM, unless they are public. */
   readonly roots: string | undefined;
+}
+
+/** The host and port of a URL with TLS. */
+function hostWithPortOf(url: string): string {
+  const { hostname, port } = new URL(url);
+  return `${hostname}:${port || 443}`;
 }
 
 type Certificates = Partial<Pick<CoreSettings, "certificates">>;

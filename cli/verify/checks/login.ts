@@ -1,4 +1,5 @@
 import { rootCertificates } from "node:tls";
+import { receivedBy } from "../../../config/features/requests";
 import { type Json, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { clientsOf } from "../../../features/login/clients";
@@ -20,9 +21,7 @@ export function loginsOf(settings: Settings): readonly Login[] {
   const { features = [] } = settings;
   const section = features.find(({ key }) => key === "login");
   if (section === undefined) return [];
-  const received = features.flatMap(({ key, plan }) =>
-    (plan.asks?.login ?? []).map((content) => ({ from: key, content })),
-  );
+  const received = receivedBy("login", settings);
   return clientsOf(section.own as LoginSettings, settings, received).map(({ login }) => login);
 }
 
