@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import type { ResolvedApp } from "../config/apps/app";
+import { resolvedAppsOf } from "../config/apps/resolved";
 import type { WrittenApp } from "../config/appSchema";
 import { declaredPrivileges, namespaceSecurity } from "../config/planning/appPrivileges";
-import { completeAppIn } from "../config/planning/apps";
 import { isHomeOnly } from "../config/planning/homeAccess";
-import { withClusterServices } from "../config/planning/readyMade";
-import { withReadyMade } from "../config/planning/readyMadeSettings";
 import { entryOf, isOn } from "../config/planning/readyMadeSettings";
 import type { Settings } from "../config/schema";
 import { valueAt } from "../config/values";
@@ -15,13 +14,13 @@ import { scalesToZero } from "../config/planning/scaleToZero";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
-import { declareApp, openCalledApps } from "./apps/fromTypeScript";
+import { declareInCode, openCalledApps } from "./apps/fromTypeScript";
 import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
 import { admitCallers, knativeAddresses, knativeService } from "./apps/knativeService";
 import { labelsOf } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
-import { allowedRequests, calledNames } from "../config/appCalls";
+import { allowedRequests } from "../config/appCalls";
 import { policySpec } from "./apps/network";
 import { gpuRuntime } from "./apps/nodes";
 import { cronJobSpec, deploymentSpec } from "./apps/pod";
@@ -51,6 +50,8 @@ export interface AppArgs {
   readonly backupSecrets?: BackupSecrets | undefined;
   /** What the features have generated for the applications of the stack file. */
   readonly featureSecrets?: readonly SharedSecret[];
+  /** The resources that it waits for, besides `dependsOn` of the options. */
+  readonly dependenciesOf?: (app: Omit<ResolvedApp, "path">) => pulumi.Resource[];
 }
 
 /**
@@ -64,9 +65,10 @@ export class App extends pulumi.ComponentResource {
   public constructor(name: string, args: AppArgs, opts?: pulumi.ComponentResourceOptions) {
     const { settings } = args;
     const { sharedStorage } = settings;
-    const listed = settings.apps.find((one) => isDeepStrictEqual(one, args.app));
-    const entry = listed ?? declareApp(args.app, settings);
-    const complete = completeAppIn(settings, withClusterServices(entry, settings));
+    const ofStackFile = resolvedAppsOf(settings);
+    const listed = ofStackFile.find((one) => isDeepStrictEqual(one.entry, args.app));
+    const resolved = listed ?? declareInCode(args.app, settings);
+    const { entry, app: complete } = resolved;
     const app = {
       ...complete,
       ...homePartOf(complete, settings),
@@ -88,7 +90,13 @@ export class App extends pulumi.ComponentResource {
       ...(entryOf(entry)?.wasReleasedWithoutDatabase &&
         isOn(valueAt(entry, "database")) && { database: true }),
     };
-    super("hybrid:app:App", name, inputs, opts);
+    const dependsOn = args.dependenciesOf?.(resolved);
+    super(
+      "hybrid:app:App",
+      name,
+      inputs,
+      dependsOn ? pulumi.mergeOptions(opts, { dependsOn }) : opts,
+    );
     const child = { parent: this };
     const hasVolumes = Object.keys(app.volumes).length > 0;
 
@@ -117,10 +125,9 @@ export class App extends pulumi.ComponentResource {
     const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
     const callers: string[] = [];
     const limits = new Map<string, readonly string[]>();
-    for (const other of settings.apps) {
-      const { calls = [] } = withReadyMade(other, settings);
-      const requests = allowedRequests(calls, app.name);
-      if (calledNames(calls).includes(app.name)) callers.push(other.name);
+    for (const { app: other } of ofStackFile) {
+      const requests = allowedRequests(other.limitedCalls ?? [], app.name);
+      if (other.calls.includes(app.name)) callers.push(other.name);
       if (requests !== undefined) limits.set(other.name, requests);
     }
     // Later code can add routes. The policy is created after it, so that transformations get plain rules.

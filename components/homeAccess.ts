@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import { appsIn } from "../config/apps/resolved";
 import type { PlannedObject } from "../config/features/plan";
 import { pathRoutesOf } from "../config/planning/appPorts";
-import { completeAppIn, frontPort } from "../config/planning/apps";
+import { frontPort } from "../config/planning/apps";
 import { homeAccessOf, homeNamespace, isHomeOnly } from "../config/planning/homeAccess";
 import { placementOf } from "../config/planning/placement";
 import type { Settings } from "../config/schema";
-import { allDeclared, declarationsOf } from "./apps/declarations";
+import { allDeclared, declarationsOf, withAppsInCode } from "./apps/declarations";
 import { PlannedResource } from "./features/plannedResource";
 import { proxyObjects } from "./home/proxy";
 import { resolverObjects } from "./home/resolver";
@@ -20,7 +21,7 @@ type HomeObjects = Readonly<Record<"resolver" | "proxy", readonly PlannedObject[
 
 /** The objects that the applications with `access: home` share. None without such an application. */
 export function homeObjects(settings: Settings): HomeObjects {
-  const apps = settings.apps.filter(isHomeOnly).map((app) => completeAppIn(settings, app));
+  const apps = appsIn(settings).filter(isHomeOnly);
   const home = apps.length === 0 ? undefined : homeAccessOf(settings);
   if (home === undefined) return { resolver: [], proxy: [] };
   const routes = apps
@@ -69,8 +70,8 @@ export function homeAccess(
   settings: Settings,
   opts: pulumi.ComponentResourceOptions,
 ): void {
-  declarationsOf(settings).homeResolver = allDeclared(settings).then(async ({ apps, accepted }) => {
-    const objects = homeObjects({ ...settings, apps: [...settings.apps, ...apps] });
+  declarationsOf(settings).homeResolver = allDeclared(settings).then(async ({ accepted }) => {
+    const objects = homeObjects(withAppsInCode(settings));
     if (objects.resolver.length + objects.proxy.length === 0) return [];
     await accepted;
     return new HomeAccess(name, objects, opts).resolver;

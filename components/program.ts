@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { needsFeature } from "../config/features/appNeeds";
+import { featuresUsedBy } from "../config/apps/needs";
 import type { Features } from "../config/features/feature";
 import { gatewayApiChart } from "../config/gatewayApiChart";
 import { loadConfig } from "../config/load";
@@ -9,7 +9,7 @@ import { projectDirectory } from "../config/root";
 import { smtpPasswordKey } from "../config/smtp";
 import { fullKey } from "../config/stackKeys";
 import { generatorContract } from "../config/planning/talosLibrary";
-import { App } from "./app";
+import { App, type AppArgs } from "./app";
 import { guardApps, reportVolumeProblems } from "./apps/guard";
 import { registryCredentials } from "./apps/registry";
 import { type CustomContext, runCustom } from "./custom";
@@ -130,34 +130,34 @@ export function createProgram(features: Features): StackOutputs {
     featureSecrets,
     backupSecrets: secrets.backup && { ...secrets.backup, password: auth.appBackupPassword },
   };
-  const appOptions = {
+  const after = (used: readonly pulumi.Resource[]): CustomContext["inCluster"] => ({
     ...inCluster,
-    dependsOn: [...platform, ...vault.ready, ...enabled.components],
+    dependsOn: [...platform, ...vault.ready, ...used],
+  });
+  const dependenciesOf: AppArgs["dependenciesOf"] = (resolved) => {
+    const used = featuresUsedBy(resolved, settings);
+    return enabled.components.filter(
+      ({ sharedSecrets }, index) =>
+        used[index] === true ||
+        sharedSecrets.some(({ namespace }) => namespace === resolved.app.name),
+    );
   };
-  homeAccess(`${cluster.name}-home`, settings, appOptions);
+  const beforeAll = enabled.components.filter(
+    (_, index) => settings.features?.[index]?.plan.precedesApps,
+  );
+  homeAccess(`${cluster.name}-home`, settings, after(beforeAll));
   const createApp: CustomContext["createApp"] = (app, opts) =>
     new App(
       `${cluster.name}-app-${app.name ?? app.use ?? ""}`,
-      { ...appArgs, app },
-      pulumi.mergeOptions(appOptions, opts),
+      { ...appArgs, app, dependenciesOf },
+      pulumi.mergeOptions(after([]), opts),
     );
-  const apps = settings.apps.map((app) => {
-    const needed = (settings.features ?? []).map((feature) => needsFeature(app, feature));
-    const used = enabled.components.filter(
-      ({ sharedSecrets }, index) =>
-        needed[index] === true || sharedSecrets.some(({ namespace }) => namespace === app.name),
-    );
-    const opts = { ...inCluster, dependsOn: [...platform, ...vault.ready, ...used] };
-    return [
-      app.name,
-      new App(`${cluster.name}-app-${app.name}`, { ...appArgs, app }, opts),
-    ] as const;
-  });
+  const apps = settings.apps.map((app) => [app.name, createApp(app)] as const);
 
   const custom = runCustom(projectDirectory(), {
     settings,
     cluster: hybrid,
-    inCluster: appOptions,
+    inCluster: after(enabled.components),
     providers,
     createApp,
   });

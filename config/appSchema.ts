@@ -450,15 +450,11 @@ type Written<Value, Key = never> =
 export type AppInput = z.input<typeof entry>;
 /** An application as its owner writes it in TypeScript. */
 export type WrittenApp = Written<AppInput> & {
-  /** Only in the stack file. */
+  /** In TypeScript, the key of a feature can only be `false`. */
   readonly database?: unknown;
-  /** Only in the stack file. */
   readonly login?: unknown;
-  /** Only in the stack file. */
   readonly scaleToZero?: unknown;
-  /** Only in the stack file. */
   readonly subscribe?: unknown;
-  /** Only in the stack file. */
   readonly sendsEvents?: unknown;
 };
 export type AppSettings = z.infer<typeof appSchema>;

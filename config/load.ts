@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
 import { withAbsentKey } from "./absentKeys";
-import { appsOf } from "./checks/apps";
+import { storedSecretKeys } from "./apps/storedSecrets";
 import { appStorageBudget } from "./checks/appStorageBudget";
 import type { PartialSettings } from "./checks/check";
 import { dnsTokenProblems } from "./checks/dnsProvider";
@@ -17,7 +17,6 @@ import { withFilesBeside } from "./filesBeside";
 import { secretFix } from "./fix";
 import { messageOf } from "./messageOf";
 import { placeholdersOfRun } from "./placeholdersOfRun";
-import { appSecretKeys } from "./planning/apps";
 import type { Problem } from "./problem";
 import type { Settings } from "./schema";
 import { unknownOwnKey } from "./schemaProblems";
@@ -149,10 +148,7 @@ export function loadConfig(
   const isSet = (key: string): boolean => Boolean(config.get(key)?.trim());
   const required = requiredSecrets(settings ?? valid);
   const appsConfig = new pulumi.Config("apps");
-  const appKeys = appSecretKeys(
-    appsOf(valid).map(({ app }) => app),
-    settings?.features,
-  );
+  const appKeys = storedSecretKeys(settings ?? valid);
   const found = [
     ...warnings,
     ...ofState,

@@ -1,4 +1,9 @@
 import { withAbsentHome } from "./absentKeys";
+import { withFeatureKeys } from "./apps/featureKeys";
+import { rememberFeatures } from "./apps/inCode";
+import { extendBy, inOrderOfFeatures, resolveApps } from "./apps/resolve";
+import { resolvedAppsOf, withResolvedApps } from "./apps/resolved";
+import { withValidApps } from "./apps/validEntries";
 import { checks } from "./checks";
 import { modelProviderProblems } from "./checks/inference";
 import type { PartialSettings } from "./checks/check";
@@ -10,10 +15,10 @@ import {
   missingNeeds,
   ownProblems,
   withRequestedSections,
+  withSections,
 } from "./features/enabled";
 import type { Features } from "./features/feature";
 import { plansOf } from "./features/plans";
-import { withReadyMadeKeys } from "./features/readyMadeKeys";
 import { stackSchemaOf } from "./features/stackSchema";
 import { hasSite } from "./planning/topology";
 import type { Problem } from "./problem";
@@ -51,13 +56,30 @@ function evaluate(
   written: Sections,
   features: Features | undefined,
 ): { readonly found: readonly Problem[]; readonly settings: Settings | undefined } {
-  const input = withReadyMadeKeys(written, features);
+  const input = withFeatureKeys(written, features);
   const { core: schema } = stackSchemaOf(features);
   const ofCore = coreSections(input);
   const parsed = schema.safeParse(cleanForm(schema, ofCore)).data;
-  const core = parsed && withShapeDefaults(parsed, ofCore);
-  const parts = core ?? validParts(schema, ofCore);
   const enabled = enabledFeatures(input, features);
+  // Extensions and plans may rely on what the checks guarantee.
+  const failures: unknown[] = [];
+  const attempt = <Result>(run: () => readonly Result[]): readonly Result[] => {
+    try {
+      return run();
+    } catch (error) {
+      failures.push(error);
+      return [];
+    }
+  };
+  const resolved = (valid: CoreSettings): CoreSettings => {
+    const extend = extendBy(withSections(enabled), withAbsentHome(valid));
+    return withResolvedApps(
+      valid,
+      resolveApps(valid, (app) => attempt(() => extend(app))),
+    );
+  };
+  const core = parsed && resolved(withShapeDefaults(parsed, ofCore));
+  const parts = core ?? withValidApps(validParts(schema, ofCore), features);
   const ofTypes = unknownServerTypes(parts, input);
   const ofSchema = schemaProblems(withRequestedSections(input, features), features);
   const missing = missingNeeds(enabled, features);
@@ -75,16 +97,17 @@ function evaluate(
     ...checked.flatMap(({ problems }) => problems),
   ];
   if (core === undefined) return { found: problemsOf(parts), settings: undefined };
-  let settings: Settings = core;
-  try {
-    const accepted = checked.filter(({ problems }) => !problems.some(isError));
-    const plans = plansOf(accepted, withAbsentHome(core), features);
-    if (plans.length > 0) settings = { ...core, features: plans };
-  } catch (error) {
-    // A plan may rely on what the checks of the core guarantee.
-    if (!problemsOf(core).some(isError)) throw error;
-  }
-  return { found: problemsOf(settings), settings: withAbsentHome(settings) };
+  const accepted = checked.filter(({ problems }) => !problems.some(isError));
+  const plans = attempt(() => plansOf(accepted, withAbsentHome(core), features));
+  const planned: Settings = plans.length > 0 ? { ...core, features: plans } : core;
+  const settings = withResolvedApps(
+    planned,
+    resolvedAppsOf(core).map((app) => inOrderOfFeatures(app, planned)),
+  );
+  const found = problemsOf(settings);
+  if (failures.length > 0 && !found.some(isError)) throw failures[0];
+  if (features !== undefined) rememberFeatures(settings, features);
+  return { found, settings: withAbsentHome(settings) };
 }
 
 /**

@@ -1,7 +1,8 @@
 import { type Connection, isNotFound } from "../../components/kubernetes/connection";
+import type { ResolvedApp } from "../../config/apps/app";
+import { resolvedAppsOf } from "../../config/apps/resolved";
 import type { PlannedAccount } from "../../config/features/plan";
 import { type Json, objectsAt, textAt } from "../../config/json";
-import { completeAppIn } from "../../config/planning/apps";
 import { entryOf, factsOf } from "../../config/planning/readyMadeSettings";
 import { formatValue } from "../../config/problem";
 import { knativeServiceName, scalesToZero } from "../../config/planning/scaleToZero";
@@ -64,16 +65,12 @@ async function deployedValue(
   return secretValue(cluster, { namespace: app, name: reference("name"), key: reference("key") });
 }
 
-type AppEntry = Settings["apps"][number];
-
 /** An entry of `hybrid:apps`, or else the account of a feature. */
-function targetNamed(
-  { apps, features: enabled = [] }: Settings,
-  name: string,
-): AppEntry | PlannedAccount {
+function targetNamed(settings: Settings, name: string): ResolvedApp | PlannedAccount {
+  const { apps, features: enabled = [] } = settings;
   const ofFeatures = enabled.filter(({ plan }) => plan.firstLogin !== undefined);
   const target =
-    apps.find((app) => app.name === name) ??
+    resolvedAppsOf(settings).find(({ app }) => app.name === name) ??
     ofFeatures.find(({ key }) => key === name)?.plan.firstLogin;
   if (target !== undefined) return target;
   const names = [...apps.map((app) => app.name), ...ofFeatures.map(({ key }) => key)].join(", ");
@@ -83,14 +80,14 @@ function targetNamed(
 
 async function firstLoginOfApp(
   settings: Settings,
-  entry: AppEntry,
+  { entry, app }: ResolvedApp,
   cluster: Cluster,
 ): Promise<FirstLogin> {
-  const { name } = entry;
   const {
+    name,
     hostnames: [hostname],
     port,
-  } = completeAppIn(settings, entry);
+  } = app;
   const { user, secret, path = "/", note, isReplacedByLogin } = entryOf(entry)?.firstLogin ?? {};
   const isByLogin = isReplacedByLogin === true && factsOf(entry, settings).login;
   const password =

@@ -1,10 +1,10 @@
+import { appsIn } from "../../config/apps/resolved";
 import type { Bill } from "../../config/cost/bill";
 import type { Billable } from "../../config/cost/billable";
 import { ownersBill } from "../../config/cost/ownersBill";
 import { volumeGb } from "../../config/cost/quantity";
 import { hetznerStorageClasses } from "../../config/cost/volumeLedger";
 import { type Json, textAt } from "../../config/json";
-import { completeAppIn } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
 import { valueAt } from "../../config/values";
 import { claimsOf } from "./claims";
@@ -16,8 +16,7 @@ const volume = (name: string, sizeGb = 0): Billable => ({
 });
 
 function plannedVolumes(settings: Settings): readonly Billable[] {
-  const ofApps = settings.apps
-    .map((app) => completeAppIn(settings, app))
+  const ofApps = appsIn(settings)
     .filter(({ site }) => site === "vps")
     .flatMap(({ name, volumes }) =>
       Object.values(volumes).map((sizeGiB) => volume(name, volumeGb(`${sizeGiB}Gi`))),

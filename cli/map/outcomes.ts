@@ -2,7 +2,7 @@ import type { App } from "../../config/planning/apps";
 import type { Failure, FailureImpact } from "../../config/planning/failureImpact";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { valueAt } from "../../config/values";
-import { appDatabases, sharedCluster } from "../../features/postgres/databases";
+import { appDatabase, sharedCluster } from "../../features/postgres/databases";
 import {
   type ClusterMap,
   databaseTitle,
@@ -32,7 +32,7 @@ const down = (reason: string): Outcome => ({ state: "down", reason });
 /** Whether an application cannot work fully without a workload. */
 const dependsOn = (app: App, other: MapWorkload): boolean =>
   app.calls.some((called) => called === other.app) ||
-  appDatabases({ apps: [app] }).some(({ cluster }) => other.name === databaseTitle(cluster)) ||
+  [appDatabase(app) ?? []].flat().some(({ cluster }) => other.name === databaseTitle(cluster)) ||
   (Boolean(valueAt(app, "login")) && other.section === "login" && other.name.endsWith("-server"));
 
 /** What a failure does to each workload of the map, in their order. */

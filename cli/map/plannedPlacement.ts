@@ -1,4 +1,5 @@
-import { type App, completeAppIn, sidecarsOf } from "../../config/planning/apps";
+import { appsIn } from "../../config/apps/resolved";
+import { type App, sidecarsOf } from "../../config/planning/apps";
 import { homeAccessPods } from "../../config/planning/homeAccess";
 import { type InstalledPods, installedPods } from "../../config/planning/memory";
 import { isUntainted, topologyOf } from "../../config/planning/topology";
@@ -26,9 +27,7 @@ interface Demand extends Omit<MapWorkload, "pods"> {
 
 /** The applications that run permanently. */
 export const runningApps = (settings: Settings): readonly App[] =>
-  settings.apps
-    .map((app) => completeAppIn(settings, app))
-    .filter(({ schedule }) => schedule === undefined);
+  appsIn(settings).filter(({ schedule }) => schedule === undefined);
 
 const workersAt = ({ nodes }: Settings, site: Site | undefined): readonly NodeSettings[] =>
   nodes.filter((node) => isUntainted(node) && (site === undefined || node.site === site));

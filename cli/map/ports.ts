@@ -1,7 +1,7 @@
 import { firewallRules } from "../../components/firewallRules";
 import { publishedPorts } from "../../components/publishedPorts";
+import { appsIn } from "../../config/apps/resolved";
 import { portText, publishedPortsOf } from "../../config/planning/appPorts";
-import { completeAppIn } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { topologyOf } from "../../config/planning/topology";
 import type { Settings, Site } from "../../config/schema";
@@ -35,8 +35,7 @@ function homePorts(settings: Settings): readonly OpenPort[] {
   const hasApi = settings.nodes.some(
     ({ site, role }) => site === "home" && role === "controlplane",
   );
-  const ofApps = settings.apps
-    .map((app) => completeAppIn(settings, app))
+  const ofApps = appsIn(settings)
     .filter((app) => isEntry || isHomeOnly(app))
     .flatMap((app) =>
       publishedPortsOf(app).map((port) => [portText(port), `Application ${app.name}`] as const),

@@ -1,5 +1,6 @@
+import { appsIn } from "../../config/apps/resolved";
 import { totalEuros } from "../../config/cost/bill";
-import { completeAppIn, featureHostnames } from "../../config/planning/apps";
+import { featureHostnames } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { hetznerPrices } from "../../config/prices/hetzner";
 import type { Settings } from "../../config/schema";
@@ -76,11 +77,9 @@ function portTable(settings: Settings): Content {
 function hostnameTable(settings: Settings): Content {
   const { hostname: models } = settings.inference;
   const rows = [
-    ...settings.apps
-      .map((app) => completeAppIn(settings, app))
-      .flatMap((app) =>
-        app.hostnames.map((name) => [name, app.name, isHomeOnly(app) ? "LAN ingress" : "Ingress"]),
-      ),
+    ...appsIn(settings).flatMap((app) =>
+      app.hostnames.map((name) => [name, app.name, isHomeOnly(app) ? "LAN ingress" : "Ingress"]),
+    ),
     ...featureHostnames(settings).map(({ hostname, key }) => [hostname, key, "Ingress"]),
     ...(models === undefined ? [] : [[models, "model server", "Ingress"]]),
   ];

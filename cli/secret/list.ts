@@ -1,9 +1,8 @@
-import { appsOf } from "../../config/checks/apps";
+import { storedSecretKeys } from "../../config/apps/storedSecrets";
 import { enabledFeatures, neededSecrets } from "../../config/features/enabled";
 import { stackSchemaOf } from "../../config/features/stackSchema";
 import { withFilesBeside } from "../../config/filesBeside";
 import { type Fix, remedyText, secretFix } from "../../config/fix";
-import { appSecretKeys } from "../../config/planning/apps";
 import { neededCoreSecrets, setSecretFix } from "../../config/secrets";
 import { fullKey, shortKey } from "../../config/stackKeys";
 import { coreSections, validate } from "../../config/validate";
@@ -30,10 +29,7 @@ function neededKeys(directory: string, { file }: StackSecrets): ReadonlyMap<stri
     ...neededCoreSecrets(settings ?? valid),
     ...neededSecrets(enabledFeatures(sections, features)),
   ];
-  const appKeys = appSecretKeys(
-    appsOf(valid).map(({ app }) => app),
-    settings?.features,
-  ).map((key) => `apps:${key}`);
+  const appKeys = storedSecretKeys(settings ?? valid).map((key) => `apps:${key}`);
   return new Map([
     ...specs.map((spec) => [fullKey(spec.key), setSecretFix(spec)] as const),
     ...appKeys.map((key) => [key, secretFix(key)] as const),

@@ -1,4 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { AppInCode } from "../../config/apps/inCode";
+import { resolvedAppsOf, withResolvedApps } from "../../config/apps/resolved";
 import type { AppSettings } from "../../config/appSchema";
 import type { Settings } from "../../config/schema";
 
@@ -25,6 +27,8 @@ export interface Route {
 export interface Declarations {
   /** Applications that are not in the stack file. */
   readonly apps: AppSettings[];
+  /** The same, resolved. */
+  readonly resolved: AppInCode[];
   /** Namespaces of all applications, by name. */
   readonly namespaces: Map<string, pulumi.Resource>;
   /** The secrets that other applications can ask for, by application and variable. */
@@ -50,6 +54,7 @@ const byGateway = new WeakMap<Settings["gateway"], Declarations>();
 export function declarationsOf({ gateway }: Pick<Settings, "gateway">): Declarations {
   const declarations = byGateway.get(gateway) ?? {
     apps: [],
+    resolved: [],
     namespaces: new Map(),
     secrets: new Map(),
     hostnames: [],
@@ -58,6 +63,18 @@ export function declarationsOf({ gateway }: Pick<Settings, "gateway">): Declarat
   };
   byGateway.set(gateway, declarations);
   return declarations;
+}
+
+/** The settings with the applications of the stack file, and then those that the code has created so far. */
+export function withAppsInCode<Given extends Pick<Settings, "apps" | "gateway">>(
+  settings: Given,
+): Given {
+  const { apps, resolved } = declarationsOf(settings);
+  const all = [...resolvedAppsOf(settings), ...resolved].map((one, index) => ({
+    ...one,
+    path: `apps[${index}]`,
+  }));
+  return withResolvedApps({ ...settings, apps: [...settings.apps, ...apps] }, all);
 }
 
 /** Resolves when the program has created all applications and routes. */

@@ -24,6 +24,12 @@ export const textsInState = (resources: JsonObject, name: string): readonly Cont
     .flatMap(({ object }) => [object, objectAt(object, "spec", "jobTemplate")])
     .flatMap((owner) => textsOfPod(objectAt(owner, "spec", "template", "spec")));
 
+/** The names of the deployed Secrets of an application. */
+export const secretsInState = (resources: JsonObject, name: string): readonly string[] =>
+  childrenOfApps(resources, "kubernetes:core/v1:Secret")
+    .filter(({ object }) => textAt(object, "metadata", "namespace") === name)
+    .map(({ object }) => textAt(object, "metadata", "name"));
+
 /** @param resources type and outputs of each resource of a state, by URN */
 export function appsInState(resources: JsonObject): readonly DeployedApp[] {
   const children = (type: string) => childrenOfApps(resources, type);

@@ -1,20 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  type AppInput,
-  type AppSettings,
-  appSchema,
-  cleanApp,
-  type WrittenApp,
-} from "../../config/appSchema";
+import { appKeysOf } from "../../config/apps/featureKeys";
+import { type AppInCode, featureListOf, resolveInCode } from "../../config/apps/inCode";
+import { missingKeys } from "../../config/apps/resolve";
+import { appsIn } from "../../config/apps/resolved";
+import type { AppInput, AppSettings, WrittenApp } from "../../config/appSchema";
 import { apps as checkApps } from "../../config/checks/apps";
-import { withSharedKeys } from "../../config/features/readyMadeKeys";
-import { type App, completeAppIn } from "../../config/planning/apps";
+import { cleanArguments } from "../../config/cleanForm";
+import { stackSchemaOf } from "../../config/features/stackSchema";
+import type { App } from "../../config/planning/apps";
+import { isOn } from "../../config/planning/readyMadeSettings";
 import { scalesToZero, servingNamespace } from "../../config/planning/scaleToZero";
 import type { Problem } from "../../config/problem";
 import type { Settings } from "../../config/schema";
 import { schemaProblems } from "../../config/schemaProblems";
+import { valueAt } from "../../config/values";
 import { operatorObject } from "../platform/operatorObject";
-import { allDeclared, declarationsOf } from "./declarations";
+import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { allowedRequests } from "../../config/appCalls";
 import { kourierPolicySpec } from "./knativeService";
 import { callerRule, limitedCallerRules } from "./network";
@@ -43,20 +44,21 @@ function invalidApp(
  *
  * @throws RunError if no objects can be rendered from it
  */
-export function declareApp(written: WrittenApp, settings: ClusterSettings): AppSettings {
-  const input = withSharedKeys(cleanApp(written), settings);
-  const ofFeatures = (["database", "login", "scaleToZero", "subscribe", "sendsEvents"] as const)
-    .filter((key) => written[key] !== undefined)
+export function declareInCode(written: WrittenApp, settings: ClusterSettings): AppInCode {
+  const features = featureListOf(settings);
+  const schema = stackSchemaOf(features).core.shape.apps.unwrap().element;
+  const input = cleanArguments(schema, written) as AppInput;
+  const ofFeatures = Object.keys(appKeysOf(features))
+    .filter((key) => isOn(valueAt(input, key)))
     .map((key) => ({
       path: `apps[0].${key}`,
       message: "works only in the stack file; move the application to hybrid:apps",
     }));
   if (ofFeatures.length > 0) throw invalidApp(input, ofFeatures);
-  const { data: app } = appSchema.safeParse(input);
-  if (app === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }));
-  if (app.use === undefined && (app.image === undefined || app.site === undefined)) {
+  const { data: app } = schema.safeParse(input);
+  if (app === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }, features));
+  if (missingKeys(app).length > 0)
     throw invalidApp(input, checkApps({ apps: [{ ...app, calls: [] }] }));
-  }
   const unread = (["files", "templates"] as const).flatMap((key) =>
     Object.entries<unknown>(app[key] ?? {})
       .filter(([, content]) => typeof content !== "string")
@@ -67,9 +69,15 @@ export function declareApp(written: WrittenApp, settings: ClusterSettings): AppS
   );
   if (unread.length > 0) throw invalidApp(input, unread);
   if (app.use === "registry") throw registryOutsideStackFile();
-  declarationsOf(settings).apps.push(app);
-  return app;
+  const resolved = resolveInCode(app, settings);
+  declarationsOf(settings).apps.push(resolved.entry);
+  declarationsOf(settings).resolved.push(resolved);
+  return resolved;
 }
+
+/** As `declareInCode`, only the entry. */
+export const declareApp = (written: WrittenApp, settings: ClusterSettings): AppSettings =>
+  declareInCode(written, settings).entry;
 
 /** Allows connections to the applications in `calls`. Their own policies cover only the stack file. */
 export function openCalledApps(
@@ -81,10 +89,9 @@ export function openCalledApps(
   const declared = allDeclared(settings);
   for (const called of new Set(caller.calls)) {
     const requests = allowedRequests(caller.limitedCalls ?? [], called);
-    const ingress = declared.then(({ apps }) =>
-      [...settings.apps, ...apps]
+    const ingress = declared.then(() =>
+      appsIn(withAppsInCode(settings))
         .filter((app) => app.name === called)
-        .map((app) => completeAppIn(settings, app))
         .flatMap<object>((app) =>
           requests
             ? limitedCallerRules(app, caller.name, requests)

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AppSettings } from "../../config/appSchema";
 import { checks } from "../../config/checks";
-import { appsOf, completeAppsOf, duplicates } from "../../config/checks/appEntries";
+import { completeAppsOf, duplicates } from "../../config/checks/appEntries";
 import { appStorageBudget } from "../../config/checks/appStorageBudget";
 import type { PartialSettings } from "../../config/checks/check";
 import { ConfigError } from "../../config/configError";
@@ -16,9 +16,10 @@ import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
 import { publishedPorts } from "../publishedPorts";
-import { allDeclared, declarationsOf } from "./declarations";
+import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { deployedApps, textsInState } from "./deployedApps";
 import { dollarWarnings } from "./expansion";
+import { lackProblems } from "./lacks";
 
 /** Only the stack file opens the firewall, because the policy pack compares the two. */
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {
@@ -84,11 +85,11 @@ function withCodeNames(
 }
 
 async function checkApps(settings: Settings): Promise<void> {
-  const [{ apps: inCode, hostnames }, deployed] = await Promise.all([
+  const [{ apps: inCode, resolved, hostnames }, deployed] = await Promise.all([
     allDeclared(settings),
     deployedApps(),
   ]);
-  const all = { ...settings, apps: [...settings.apps, ...inCode] };
+  const all = withAppsInCode(settings);
   const entries = completeAppsOf(all);
   const problems = [
     ...(inCode.length > 0
@@ -101,7 +102,13 @@ async function checkApps(settings: Settings): Promise<void> {
   const apps = entries.map(({ app }) => app);
   problems.push(...repeatedHostnames(settings, [...hostnames, ...homeHostnames(all.apps)], apps));
   const resources = await deployedResources();
+  // The fix of another problem can contradict these.
+  const lacks = problems.length > 0 ? [] : resolved.flatMap((one) => lackProblems(one, resources));
+  problems.push(...lacks.filter(({ isWarning }) => !isWarning));
   const warnings = [
+    ...lacks
+      .filter(({ isWarning }) => isWarning)
+      .map(({ label, message, fix }) => `${label}: ${message}. Fix: ${fix}`),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),
     ...apps.flatMap((app) => dollarWarnings(app, textsInState(resources, app.name))),
@@ -126,11 +133,8 @@ export function guardApps(settings: Settings, ownCode?: unknown): void {
 /** Adds the problems that only the state shows to the output for a rejected stack file. */
 export async function reportVolumeProblems(settings: PartialSettings): Promise<void> {
   // The defaults of a ready-made application depend on the features, which a rejected file does not plan.
-  const readyMade = appsOf(settings).flatMap(({ path, app }) =>
-    app.use === undefined ? [] : [path],
-  );
   const entries = completeAppsOf(settings).filter(
-    ({ path, app }) => !readyMade.includes(path) && Object.keys(app.volumes).length > 0,
+    ({ entry, app }) => entry.use === undefined && Object.keys(app.volumes).length > 0,
   );
   if (entries.length === 0) return;
   const problems = volumeProblems(await deployedApps(), entries);

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { appsIn } from "../../config/apps/resolved";
 import type { App } from "../../config/planning/apps";
 import {
   type HomeAccess,
@@ -6,7 +7,6 @@ import {
   isHomeOnly,
   neededAtHome,
 } from "../../config/planning/homeAccess";
-import { withReadyMade } from "../../config/planning/readyMadeSettings";
 import type { Settings } from "../../config/schema";
 import { declarationsOf } from "./declarations";
 
@@ -26,9 +26,7 @@ export function homeOf({ name, home }: Pick<App, "name" | "home">): HomeAccess {
  * @throws RunError if the cluster or the program cannot serve it
  */
 export function homePartOf(app: App, settings: ClusterSettings): Pick<App, "home"> {
-  const isNeeded =
-    app.site === "home" &&
-    neededAtHome(settings.apps.map((one) => withReadyMade(one, settings))).has(app.name);
+  const isNeeded = app.site === "home" && neededAtHome(appsIn(settings)).has(app.name);
   if (!isHomeOnly(app) && !isNeeded) return {};
   const found = homeAccessOf(settings);
   const home = homeOf({ name: app.name, ...(found && { home: found }) });

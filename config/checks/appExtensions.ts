@@ -1,16 +1,12 @@
+import type { ResolvedApp } from "../apps/app";
 import { editFix } from "../fix";
-import { extensionsOf } from "../planning/appExtensions";
 import { portsOf } from "../planning/appPorts";
-import type { App } from "../planning/apps";
 import type { Problem } from "../problem";
-import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
-import type { Check, PartialSettings } from "./check";
+import { appProblem, completeAppsOf, duplicates } from "./appEntries";
+import type { Check } from "./check";
 
-function proxyProblems(
-  settings: PartialSettings,
-  { path, app }: AppEntry<App>,
-): readonly Problem[] {
-  const [first, second] = extensionsOf(settings, app.name).flatMap(({ key, extension }) =>
+function proxyProblems({ path, app, extensions }: ResolvedApp): readonly Problem[] {
+  const [first, second] = extensions.flatMap(({ key, extension }) =>
     extension.proxy === undefined ? [] : [{ key, port: extension.proxy.port }],
   );
   if (first === undefined) return [];
@@ -38,12 +34,9 @@ function proxyProblems(
   ];
 }
 
-function repeatedVariables(
-  settings: PartialSettings,
-  { path, app }: AppEntry<App>,
-): readonly Problem[] {
+function repeatedVariables({ path, app, extensions }: ResolvedApp): readonly Problem[] {
   const own = Object.keys({ ...app.env, ...app.secrets });
-  const variables = extensionsOf(settings, app.name).flatMap(({ key, extension }) =>
+  const variables = extensions.flatMap(({ key, extension }) =>
     Object.keys({ ...extension.env, ...extension.secrets })
       .filter((name) => !own.includes(name))
       .map((name) => ({ key, name })),
@@ -56,9 +49,7 @@ function repeatedVariables(
 
 /** Checks what features add to applications against each other, and against the application. */
 export const appExtensions: Check = (settings) =>
-  settings.features === undefined
-    ? []
-    : completeAppsOf(settings).flatMap((entry) => [
-        ...proxyProblems(settings, entry),
-        ...repeatedVariables(settings, entry),
-      ]);
+  completeAppsOf(settings).flatMap((entry) => [
+    ...proxyProblems(entry),
+    ...repeatedVariables(entry),
+  ]);

@@ -1,24 +1,20 @@
 import { registry } from "../../catalog/registry";
 import { editFix } from "../fix";
-import { completeAppIn } from "../planning/apps";
 import { type Problem, formatValue } from "../problem";
-import { clusterOf } from "./appEntries";
-import { appsOf } from "./apps";
+import { completeAppsOf } from "./appEntries";
 import type { Check } from "./check";
 
 /** Checks the ready-made registry, shared directories and volumes without backups. */
 export const appServices: Check = (settings) => {
   const problems: Problem[] = [];
-  const entries = appsOf(settings);
-  const cluster = { ...clusterOf(settings), features: [] };
-  const firstRegistry = entries.find(({ app }) => app.use === "registry");
-  for (const { path, app } of entries) {
-    if (app.use === undefined && (app.image === undefined || app.site === undefined)) continue;
+  const entries = completeAppsOf(settings);
+  const firstRegistry = entries.find(({ entry }) => entry.use === "registry");
+  for (const { path, entry: app, app: resolved } of entries) {
     const refuse = (key: string, message: string, fix: string): void => {
       problems.push({ path: `${path}.${key}`, message, ...editFix(fix) });
     };
     const at = `at hybrid:${path}`;
-    const { site, port, volumes, shared = {} } = completeAppIn(cluster, app);
+    const { site, port, volumes, shared = {} } = resolved;
     if (app.use === "registry" && path !== firstRegistry?.path) {
       const message = "expected one registry, got a second one; both need the same node ports";
       refuse("use", message, `remove the entry ${at}`);

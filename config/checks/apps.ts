@@ -1,4 +1,5 @@
 import { allowedRequests } from "../appCalls";
+import { missingKeys } from "../apps/resolve";
 import { editFix } from "../fix";
 import { podMemory } from "../planning/appContainers";
 import { publicPortsOf } from "../planning/appPorts";
@@ -32,16 +33,10 @@ const missingKey = (path: string, key: string, expected: string, edit: string): 
   cause: "missing",
 });
 
-/** Keys that are missing. */
-function unusableKeys({ path, app }: AppEntry): readonly Problem[] {
-  const problems: Problem[] = [];
-  for (const key of ["image", "site"] as const) {
-    if (app.use === undefined && app[key] === undefined) {
-      problems.push(missingKey(path, key, "it in an application without 'use'", `add '${key}'`));
-    }
-  }
-  return problems;
-}
+const unusableKeys = ({ path, app }: AppEntry): readonly Problem[] =>
+  missingKeys(app).map((key) =>
+    missingKey(path, key, "it in an application without 'use'", `add '${key}'`),
+  );
 
 /** Values that contradict each other within one application. */
 function contradictions(

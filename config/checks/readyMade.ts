@@ -43,7 +43,11 @@ function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonl
   const isProtected = isHomeOnly(app) || loginModeOf(valueAt(app, "login")) === "proxy";
   if (openToStrangers !== undefined && facts.hostname !== undefined && !isProtected) {
     const isLoginOff = valueAt(app, "login") === false;
-    const withLogin = isLoginOff ? "remove 'login: false'" : "add hybrid:login (docs/login.md)";
+    const withLogin = isLoginOff
+      ? "remove 'login: false'"
+      : settings.features?.some(({ key }) => key === "login") && valueAt(app, "login") === undefined
+        ? "move the application to hybrid:apps"
+        : "add hybrid:login (docs/login.md)";
     const other = loginModeOf(entry.login) === "proxy" ? withLogin : "remove 'hostname'";
     problems.push({
       path: `${path}.hostname`,

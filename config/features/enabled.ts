@@ -1,4 +1,6 @@
 import { parse } from "yaml";
+import { withFeatureKeys } from "../apps/featureKeys";
+import { cleanForm } from "../cleanForm";
 import { changesFix, editFix } from "../fix";
 import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
@@ -6,7 +8,6 @@ import type { SecretSpec } from "../secrets";
 import { type ValidParts, validParts } from "../validParts";
 import { valueAt } from "../values";
 import type { Feature, Features } from "./feature";
-import { withReadyMadeKeys } from "./readyMadeKeys";
 import { relationsOf } from "./relations";
 
 type Sections = Readonly<Record<string, unknown>>;
@@ -61,7 +62,7 @@ export function enabledFeatures(
   input: Sections,
   features: Features = {},
 ): readonly EnabledFeature[] {
-  const sections = withRequestedSections(withReadyMadeKeys(input, features), features);
+  const sections = withRequestedSections(withFeatureKeys(input, features), features);
   const ordered = Object.entries(features).flatMap(([key, one]) => [
     ...needsOf(one, sections[key]),
     one,
@@ -78,6 +79,16 @@ export function enabledFeatures(
     })
     .filter(({ written }) => written !== undefined);
 }
+
+/** The features whose section matches its schema, each with the parsed section. */
+export const withSections = (
+  enabled: readonly EnabledFeature[],
+): readonly (EnabledFeature & { readonly own: unknown })[] =>
+  enabled.flatMap((one) => {
+    const { schema } = one.feature;
+    const { success, data: own } = schema.safeParse(cleanForm(schema, one.written));
+    return success ? [{ ...one, own }] : [];
+  });
 
 /** The valid parts of a section; undefined if it is not even a map. */
 const validOwn = ({ feature, written }: EnabledFeature): unknown =>

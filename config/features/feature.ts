@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import type { InstalledChart } from "../../catalog";
+import type { EntryFacts, ReadyMade } from "../../catalog/apps/entry";
 import type { ChangeRule } from "../changeRules";
 import type { App } from "../planning/apps";
 import type { Problem } from "../problem";
@@ -55,8 +56,8 @@ interface FormerFeature {
   readonly readsPlans?: true;
 }
 
-/** One optional capability. `Own` is its section of the stack file. */
-export interface Feature<Own = unknown> extends FormerFeature {
+/** One optional capability. `Own` is its section of the stack file, and `AppKeys` the values of its `appKeys`. */
+export interface Feature<Own = unknown, AppKeys = unknown> extends FormerFeature {
   readonly title: string;
   /** Schema of `hybrid:<key>`. Without the section, the feature is off. */
   readonly schema: z.ZodType<Own>;
@@ -76,7 +77,9 @@ export interface Feature<Own = unknown> extends FormerFeature {
   readonly role?: "provider" | "implied provider" | "guard";
   readonly secrets?: readonly FeatureSecret<Own>[];
   /** Optional keys of each entry of `hybrid:apps`. An application that sets one enables the feature. */
-  readonly appKeys?: z.ZodRawShape;
+  readonly appKeys?: z.ZodRawShape & { readonly [K in keyof AppKeys]-?: z.ZodType<AppKeys[K]> };
+  /** The values of `appKeys` for a ready-made application. Those of its owner, in `facts.own`, can be invalid. */
+  readyMadeKeys?(entry: ReadyMade, facts: EntryFacts, hasSection: boolean): object;
   /** It reads the key `metrics` of the applications, so the ready-made ones get theirs. */
   readonly scrapesApps?: true;
   /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */
@@ -101,8 +104,8 @@ export interface Feature<Own = unknown> extends FormerFeature {
     requests: readonly FeatureRequest[],
     enabled?: readonly EnabledSection[],
   ): Plan;
-  /** Called for each application of the stack file, which has the values of `appKeys`. Undefined adds nothing. */
-  extendApp?(app: App, own: Own, core: CoreSettings): AppExtension | undefined;
+  /** Called once for each application, before the checks and the plans. Undefined adds nothing. */
+  extendApp?(app: App & AppKeys, own: Own, core: CoreSettings): AppExtension | undefined;
 }
 
 /** Features by the key of their section, which is also the name of their folder. */

@@ -1,22 +1,19 @@
 import { isDeepStrictEqual } from "node:util";
-import { cleanForm } from "../cleanForm";
-import { completeAppIn } from "../planning/apps";
+import type { ResolvedApp } from "../apps/app";
+import { extendBy, resolveApps } from "../apps/resolve";
+import { knownAppsOf } from "../apps/resolved";
 import type { CoreSettings } from "../schema";
-import type { EnabledFeature } from "./enabled";
+import { type EnabledFeature, withSections } from "./enabled";
 import type { EnabledSection, Feature, Features } from "./feature";
 import type { FeatureRequest, Plan, PlannedFeature } from "./plan";
 import { relationsOf, withFormerRequests } from "./relations";
 
-/** What a feature adds to the applications of the stack file. The checks report incomplete ones. */
-const appExtensionsOf = (feature: Feature, own: unknown, core: CoreSettings) =>
-  core.apps
-    .filter(
-      ({ use, image, site }) => use !== undefined || (image !== undefined && site !== undefined),
-    )
-    .flatMap((app) => {
-      const extension = feature.extendApp?.(completeAppIn(core, app), own, core);
-      return extension === undefined ? [] : [{ app: app.name, extension }];
-    });
+const appExtensionsOf = (key: string, apps: readonly ResolvedApp[]) =>
+  apps.flatMap(({ app, extensions }) =>
+    extensions.flatMap((one) =>
+      one.key === key ? { app: app.name, extension: one.extension } : [],
+    ),
+  );
 
 /** Each feature after those that it follows. @throws Error for a circle */
 function inOrder(planned: readonly PlannedFeature[]): readonly PlannedFeature[] {
@@ -61,11 +58,8 @@ export function plansOf(
   core: CoreSettings,
   features: Features = {},
 ): readonly PlannedFeature[] {
-  const sections = enabled.flatMap((one) => {
-    const { feature, written } = one;
-    const { success, data: own } = feature.schema.safeParse(cleanForm(feature.schema, written));
-    return success ? [{ ...one, own }] : [];
-  });
+  const sections = withSections(enabled);
+  const apps = knownAppsOf(core) ?? resolveApps(core, extendBy(sections, core));
   const planOf = (
     { feature, own }: { readonly feature: Feature; readonly own: unknown },
     received: readonly FeatureRequest[] = [],
@@ -93,7 +87,7 @@ export function plansOf(
     requests = requestsOf(drafts, features);
   }
   const planned = drafts.map(({ key, feature, needs, own, plan, received }) => {
-    const appExtensions = appExtensionsOf(feature, own, core);
+    const appExtensions = appExtensionsOf(key, apps);
     const providers = drafts
       .filter((one) => relationsOf(one.feature).precedesRequesters && one.key !== key)
       .map((one) => one.key)

@@ -1,7 +1,8 @@
+import { appsIn } from "../../config/apps/resolved";
 import { contentsOf, type Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
-import { valueAt } from "../../config/values";
 import type { BucketRequest } from "./requests";
+import type { BucketKey } from "./schema";
 
 /* Who can use which buckets, in the formats of SeaweedFS. */
 
@@ -14,10 +15,10 @@ export interface User extends Pick<BucketRequest, "namespace" | "gitlab"> {
 /** It has no dot, so no prefix of a request matches it. */
 export const bucketOf = (app: string): string => `app-${app}`;
 
-export const hasBucket = (app: unknown): boolean => valueAt(app, "bucket") === true;
-
-export const appUsers = ({ apps }: Pick<CoreSettings, "apps">): readonly User[] =>
-  apps.filter(hasBucket).map(({ name }) => ({ namespace: name, buckets: bucketOf(name) }));
+export const appUsers = (core: Pick<CoreSettings, "apps">): readonly User[] =>
+  appsIn<BucketKey>(core)
+    .filter(({ bucket }) => bucket === true)
+    .map(({ name }) => ({ namespace: name, buckets: bucketOf(name) }));
 
 export const usersOf = (
   core: Pick<CoreSettings, "apps">,

@@ -1,12 +1,12 @@
 import type { Feature } from "../../config/features/feature";
 import { checkSite } from "../../config/features/siteCheck";
 import { connectApp, planBuckets, refusals } from "./plan";
-import { appBucketSchema, type Buckets, bucketsSchema } from "./schema";
+import { appBucketSchema, type BucketKey, type Buckets, bucketsSchema } from "./schema";
 
 const restarts = { kind: "in place", note: "SeaweedFS restarts." } as const;
 
 /** SeaweedFS, with a bucket for each application that asks for one, and buckets for tenants. */
-export const buckets: Feature<Buckets> = {
+export const buckets: Feature<Buckets, BucketKey> = {
   title: "Buckets",
   schema: bucketsSchema,
   example: "hostname: buckets.example.org\n",

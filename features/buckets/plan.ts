@@ -4,9 +4,9 @@ import { podsOf, tcp } from "../../config/networkRules";
 import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
-import { appUsers, bucketOf, hasBucket, type User, usersOf } from "./access";
+import { appUsers, bucketOf, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
-import type { Buckets } from "./schema";
+import type { BucketKey, Buckets } from "./schema";
 import { keeperSize, serverObjects, serverSize } from "./server";
 
 /** The Secret with the key of an application, in its namespace. */
@@ -83,8 +83,8 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
 }
 
 /** The variables of the AWS SDKs, the name of the bucket, and the way to the server. */
-export function connectApp(app: App): AppExtension | undefined {
-  if (!hasBucket(app)) return undefined;
+export function connectApp(app: App & BucketKey): AppExtension | undefined {
+  if (app.bucket !== true) return undefined;
   return {
     env: { ...endpointVariables, S3_BUCKET: bucketOf(app.name) },
     secrets: Object.fromEntries(keyVariables.map((key) => [key, { name: appSecret, key }])),

@@ -34,3 +34,7 @@ export const appBucketSchema = z
   .boolean()
   .optional()
   .describe("`true` gives it an S3 bucket (docs/buckets.md).");
+
+export interface BucketKey {
+  readonly bucket?: z.infer<typeof appBucketSchema>;
+}

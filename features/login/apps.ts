@@ -1,10 +1,10 @@
 import type { AppExtension } from "../../config/features/plan";
 import type { App } from "../../config/planning/apps";
 import type { CoreSettings } from "../../config/schema";
-import { appClient, appLoginsOf, type Client } from "./clients";
+import { appClient, type Client, wantedLogin } from "./clients";
 import { appBindings } from "./kubernetes";
 import { proxyOf } from "./proxy";
-import type { LoginSettings } from "./schema";
+import type { LoginKey, LoginSettings } from "./schema";
 
 export const rootsVariable = "OIDC_CA_PEM";
 
@@ -31,11 +31,11 @@ function variablesOf({ login, groups, redirectUris }: Client): Readonly<Record<s
 
 /** The variables of its client, or a proxy in its pod. */
 function loginExtension(
-  app: App,
+  app: App & LoginKey,
   own: LoginSettings,
   core: CoreSettings,
 ): AppExtension | undefined {
-  const wanted = appLoginsOf(core).find((one) => one.app === app.name);
+  const wanted = wantedLogin(app);
   if (wanted === undefined) return undefined;
   const client = appClient(wanted, own, core);
   const { destinations: hosts, secret } = client.login;
@@ -52,7 +52,7 @@ function loginExtension(
 
 /** Its login, and the roles of groups in its namespace. */
 export function extendApp(
-  app: App,
+  app: App & LoginKey,
   own: LoginSettings,
   core: CoreSettings,
 ): AppExtension | undefined {

@@ -1,21 +1,21 @@
+import type { App, ResolvedApp } from "../../config/apps/app";
+import { resolvedAppsOf } from "../../config/apps/resolved";
 import { contentsOf, type Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
-import { valueAt } from "../../config/values";
 import { coreRequests } from "./coreClients";
 import { kubectlClient } from "./kubernetes";
 import { isAuthentik } from "./provider";
 import { type Login, loginFor, type LoginRequest, namespace } from "./requests";
-import { type AppLogin, appLoginSchema, type LoginSettings } from "./schema";
+import type { AppLogin, LoginKey, LoginSettings } from "./schema";
 
 /** The key `login` of an application. */
-export interface LoginOfApp extends AppLogin {
+export interface WantedLogin extends AppLogin {
   readonly app: string;
-  readonly entry: ValidParts<CoreSettings["apps"][number]>;
-  /** Of the entry in the stack file. */
-  readonly path: string;
   readonly hostnames: readonly string[];
 }
+
+export type LoginOfApp = WantedLogin & Pick<ResolvedApp, "entry" | "path">;
 
 /** A client at the provider. */
 export interface Client {
@@ -34,21 +34,20 @@ export interface Client {
 
 export const callbackPath = "/oauth2/callback";
 
+export function wantedLogin({
+  name,
+  hostnames,
+  login = false,
+}: App & LoginKey): WantedLogin | undefined {
+  if (login === false) return undefined;
+  return { ...(typeof login === "string" ? { mode: login } : login), app: name, hostnames };
+}
+
 /** The applications with a valid name and a valid key `login`. */
-export const appLoginsOf = ({
-  apps = [],
-}: ValidParts<Pick<CoreSettings, "apps">>): readonly LoginOfApp[] =>
-  apps.flatMap((entry, index) => {
-    const app = entry?.name ?? entry?.use;
-    const { data } = appLoginSchema.safeParse(valueAt(entry, "login"));
-    if (entry === undefined || app === undefined || data === undefined || data === false) return [];
-    return {
-      ...(typeof data === "string" ? { mode: data } : data),
-      app,
-      entry,
-      path: `apps[${index}]`,
-      hostnames: [entry.hostname ?? []].flat().filter((name) => name !== undefined),
-    };
+export const appLoginsOf = (core: ValidParts<Pick<CoreSettings, "apps">>): readonly LoginOfApp[] =>
+  resolvedAppsOf<LoginKey>(core).flatMap(({ app, entry, path }) => {
+    const wanted = wantedLogin(app);
+    return wanted === undefined ? [] : { ...wanted, entry, path };
   });
 
 type Wanted = Omit<Client, "login" | "groups"> & Pick<AppLogin, "scopes">;
@@ -69,7 +68,7 @@ function clientOf(
 }
 
 export function appClient(
-  { app, mode, hostnames, groups, scopes, redirects = ["/*"] }: LoginOfApp,
+  { app, mode, hostnames, groups, scopes, redirects = ["/*"] }: WantedLogin,
   own: LoginSettings,
   core: CoreSettings,
 ): Client {

@@ -1,11 +1,13 @@
+import { overridden } from "../../config/apps/featureKeys";
 import type { Feature } from "../../config/features/feature";
+import { loginModeOf } from "../../config/planning/readyMadeSettings";
 import { valueAt } from "../../config/values";
 import { postgres } from "../postgres";
 import { extendApp } from "./apps";
 import { authentik } from "./authentik/chart";
 import { checkLogin } from "./check";
 import { planLogin } from "./plan";
-import { appLoginSchema, loginSchema, type LoginSettings } from "./schema";
+import { appLoginSchema, type LoginKey, loginSchema, type LoginSettings } from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 const nodeByNode = { kind: "node by node", note: "Restarts each API server." } as const;
@@ -15,7 +17,7 @@ const newIdentities = {
 };
 
 /** One login: Authentik, or another OIDC provider. */
-export const login: Feature<LoginSettings> = {
+export const login: Feature<LoginSettings, LoginKey> = {
   title: "Login",
   schema: loginSchema,
   example:
@@ -24,6 +26,15 @@ export const login: Feature<LoginSettings> = {
   needs: [{ feature: postgres, when: (written) => valueAt(written, "provider") === undefined }],
   role: "provider",
   appKeys: { login: appLoginSchema },
+  readyMadeKeys({ login: ofEntry }, { own: { login: own }, hostname }, hasSection) {
+    if (own === undefined) return hasSection && hostname !== undefined ? { login: ofEntry } : {};
+    const mode = loginModeOf(ofEntry);
+    // With another mode, nothing of the entry applies.
+    if (mode === undefined || (loginModeOf(own) ?? mode) !== mode) return {};
+    return {
+      login: own === mode ? ofEntry : overridden(ofEntry === mode ? { mode } : ofEntry, own),
+    };
+  },
   changes: {
     "login.hostname": newIdentities,
     "login.provider.issuer": newIdentities,

@@ -149,3 +149,7 @@ export const appLoginSchema = z
   .describe(
     "`oidc` gives it a client of the login. `proxy` puts the login in front of it (docs/login.md).",
   );
+
+export interface LoginKey {
+  readonly login?: z.infer<typeof appLoginSchema>;
+}

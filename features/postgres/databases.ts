@@ -1,11 +1,12 @@
+import type { App } from "../../config/apps/app";
+import { resolvedAppsOf } from "../../config/apps/resolved";
 import { receivedBy } from "../../config/features/requests";
 import type { CoreSettings, Settings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
-import { valueAt } from "../../config/values";
 import {
+  type DatabaseKey,
   type DatabaseOptions,
   type DatabaseRequest,
-  databaseSchema,
   operatorRequest,
 } from "./schema";
 
@@ -36,16 +37,18 @@ const databaseOf = (app: string, path: string, options: DatabaseOptions): Databa
   cluster: options.site === undefined ? sharedCluster : `${app}-db`,
 });
 
+/** @param path of the application in the stack file */
+export function appDatabase(
+  { name, database = false }: App & DatabaseKey,
+  path = "",
+): Database | undefined {
+  if (database === false) return undefined;
+  return databaseOf(name, `${path}.database`, database === "postgres" ? {} : database);
+}
+
 /** The databases of the applications with a valid name and a valid key `database`. */
-export const appDatabases = ({
-  apps = [],
-}: ValidParts<Pick<CoreSettings, "apps">>): readonly Database[] =>
-  apps.flatMap((entry, index) => {
-    const app = entry?.name ?? entry?.use;
-    const { data } = databaseSchema.safeParse(valueAt(entry, "database"));
-    if (app === undefined || data === undefined || data === false) return [];
-    return databaseOf(app, `apps[${index}].database`, data === "postgres" ? {} : data);
-  });
+export const appDatabases = (core: ValidParts<Pick<CoreSettings, "apps">>): readonly Database[] =>
+  resolvedAppsOf<DatabaseKey>(core).flatMap(({ app, path }) => appDatabase(app, path) ?? []);
 
 /** The databases of the features that ask for one, and those of the applications. */
 export const databasesOf = (

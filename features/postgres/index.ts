@@ -1,21 +1,27 @@
+import { overridden } from "../../config/apps/featureKeys";
 import type { Feature } from "../../config/features/feature";
 import { barmanCloud, cloudNativePg } from "./chart";
 import { checkPostgres } from "./check";
 import { connectApp, planPostgres, refusals } from "./plan";
-import { databaseSchema, type Postgres, postgresSchema } from "./schema";
+import { type DatabaseKey, databaseSchema, type Postgres, postgresSchema } from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 const restarts = { ...inPlace, note: "The instances restart." };
 const newArchive = { ...inPlace, note: "Afterwards, run `hybrid feature postgres backup`." };
 
 /** CloudNativePG, with a database for each application or feature that asks for one. */
-export const postgres: Feature<Postgres> = {
+export const postgres: Feature<Postgres, DatabaseKey> = {
   title: "PostgreSQL",
   schema: postgresSchema,
   example: "backup:\n  bucket: hybrid-backups\n  endpoint: https://s3.example.net\n",
   charts: [cloudNativePg, barmanCloud],
   role: "implied provider",
   appKeys: { database: databaseSchema },
+  readyMadeKeys(entry, facts) {
+    const own = facts.own["database"];
+    if (own === undefined && entry.hasOwnDatabase?.(facts)) return {};
+    return { database: own === "postgres" ? entry.database : overridden(entry.database, own) };
+  },
   changes: {
     "postgres.memoryMiB": restarts,
     "postgres.image": { ...restarts, refusal: refusals.image },

@@ -20,7 +20,7 @@ import { archiverSize, barmanCloud, cloudNativePg, operatorVersion } from "./cha
 import { type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
 import { roleConnections } from "./connections";
 import {
-  appDatabases,
+  appDatabase,
   cnpgApi,
   connectionOf,
   type Database,
@@ -32,7 +32,7 @@ import {
 import { databaseSecret } from "./requests";
 import { monitoringOf } from "./monitoring";
 import { fullDiskRunbook } from "./reserve";
-import type { Postgres } from "./schema";
+import type { DatabaseKey, Postgres } from "./schema";
 
 const localeOf = ({ locale = "C.UTF-8" }: Database): string => locale;
 
@@ -214,8 +214,8 @@ export function planPostgres(
 }
 
 /** The variables of libpq, a URL, and the way to the cluster. */
-export function connectApp(app: App, _: Postgres, core: CoreSettings): AppExtension | undefined {
-  const database = appDatabases(core).find((one) => one.app === app.name);
+export function connectApp(app: App & DatabaseKey): AppExtension | undefined {
+  const database = appDatabase(app);
   if (database === undefined) return undefined;
   const { host, port, username, podLabels } = connectionOf({ ...database, namespace: app.name });
   return {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { bucket } from "../../config/bucketSchema";
 import { imageReference } from "../../config/formats";
-import { spelt, texts } from "../../config/spellings";
+import { type Spelling, spelt, words } from "../../config/spellings";
 
 const memory = z.int().min(256).max(262_144);
 
@@ -92,20 +92,33 @@ export interface DatabaseRequest extends DatabaseOptions {
 /** An entry of `asks.postgres` of a feature that creates its own `Cluster` objects. */
 export const operatorRequest = "operator";
 
+const engineWords = words(
+  Object.fromEntries(
+    ["postgres", "postgresql", "true", "yes", "on"].map((word) => [word, "postgres"]),
+  ),
+);
+
+/** There is one engine, so `true` means it. */
+const engineNames: Spelling = {
+  read: (value) => (value === true ? "postgres" : engineWords.read(value)),
+  forms: { anyOf: [engineWords.forms, { const: true }] },
+};
+
 /** The key `database` of an application. */
 export const databaseSchema = z
   .union(
     [
-      spelt(
-        z.literal("postgres"),
-        texts(/^postgres(ql)?$/i, () => "postgres"),
-      ),
-      z.literal(false),
+      spelt(z.literal("postgres"), engineNames),
+      spelt(z.literal(false), words({ false: false, no: false, off: false })),
       options,
     ],
-    "'postgres', false, or a map such as {extensions: [pgvector]}",
+    "'postgres', true, false, or a map such as {extensions: [pgvector]}",
   )
   .optional()
   .describe(
-    "`postgres`, or a map, gives it a PostgreSQL database (docs/postgres.md). `false` removes that of a ready-made application.",
+    "`postgres`, `true` or a map gives it a PostgreSQL database (docs/postgres.md). `false` removes that of a ready-made application.",
   );
+
+export interface DatabaseKey {
+  readonly database?: z.infer<typeof databaseSchema>;
+}

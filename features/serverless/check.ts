@@ -1,7 +1,7 @@
+import type { ResolvedApp } from "../../config/apps/app";
 import {
   type AppEntry,
   appProblem,
-  appsOf,
   completeAppsOf,
   duplicates,
   keyIn,
@@ -108,9 +108,8 @@ function longAddresses({ app: { name } }: AppEntry<App>, core: Core): readonly P
 const proxyLoginOf = (path: string, core: Core) =>
   appLoginsOf(core).find((one) => one.path === path && one.mode === "proxy");
 
-function sleepProblems(entry: AppEntry<App>, core: Core): readonly Problem[] {
-  const { path, app } = entry;
-  const written = appsOf(core).find((one) => one.path === path)?.app ?? {};
+function sleepProblems(entry: ResolvedApp, core: Core): readonly Problem[] {
+  const { path, app, entry: written } = entry;
   const reason = entryOf(written)?.staysAwake?.(factsOf(written, core)) ?? obstacleOf(app);
   const key = `${path}.scaleToZero`;
   if (reason !== undefined) {

@@ -3,13 +3,13 @@ import { knativeOperator } from "./chart";
 import { checkServerless } from "./check";
 import { extendApp } from "./eventing";
 import { planServerless } from "./plan";
-import { appKeys, type Serverless, serverlessSchema } from "./schema";
+import { appKeys, type Serverless, type ServerlessKeys, serverlessSchema } from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 const losesEvents = { ...inPlace, note: "Events that are not delivered yet can be lost." };
 
 /** Knative Serving with Kourier behind the Gateway, and Knative Eventing. */
-export const serverless: Feature<Serverless> = {
+export const serverless: Feature<Serverless, ServerlessKeys> = {
   title: "Serverless",
   schema: serverlessSchema,
   example: "eventing: true\n",

@@ -1,8 +1,9 @@
 import { images } from "../../catalog/images";
+import { appsIn } from "../../config/apps/resolved";
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedPods } from "../../config/features/plan";
 import { containersOf, podMemory } from "../../config/planning/appContainers";
-import { type App, completeAppIn } from "../../config/planning/apps";
+import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
 import { registryOf } from "../../config/planning/readyMade";
 import { scalesToZero } from "../../config/planning/scaleToZero";
@@ -13,7 +14,7 @@ import { tenantsOf } from "../tenants/requests";
 import { knativeOperator } from "./chart";
 import { eventing, eventingObjects, eventingPolicies } from "./eventing";
 import { plannedPods } from "./installation";
-import { hasEventing, type Serverless, usesEvents } from "./schema";
+import { hasEventing, type Serverless, type ServerlessKeys, usesEvents } from "./schema";
 import { registryOfImage, serving, servingObject, servingPolicies } from "./serving";
 import { tenantPolicies, tenantRequest, tenantRoutes } from "./tenants";
 
@@ -57,11 +58,7 @@ export function planServerless(
   enabled?: readonly EnabledSection[],
 ): Plan {
   const { core: coreSite, bulkSite } = placementOf(core);
-  // The checks report an application without image or site.
-  const apps = core.apps
-    .filter(({ use, image, site }) => use !== undefined || (image && site))
-    .filter((app) => scalesToZero(app) || usesEvents(app))
-    .map((app) => completeAppIn(core, app));
+  const apps = appsIn<ServerlessKeys>(core).filter((app) => scalesToZero(app) || usesEvents(app));
   const sleeping = apps.filter(scalesToZero);
   const tenants = tenantsOf(enabled, core);
   const isNeededAtCore = [...apps, ...tenants].some(({ site }) => site === coreSite);
@@ -80,7 +77,6 @@ export function planServerless(
       ...tenantPolicies(tenants),
       ...(hasEvents ? eventingPolicies(apps) : []),
     ],
-    precedesApps: true,
     releases: [{ chart: knativeOperator, values: operatorValues(bulkSite) }],
     objects: [
       servingObject({ site, idleSeconds, registries, domains }),

@@ -1,7 +1,7 @@
 import { z } from "zod";
+import type { App } from "../../config/apps/app";
 import { cronSchedule } from "../../config/formats";
 import type { ValidParts } from "../../config/validParts";
-import { valueAt } from "../../config/values";
 
 export const serverlessSchema = z
   .strictObject({
@@ -67,22 +67,25 @@ export const appKeys = {
     .describe("`true` lets it post CloudEvents to the URL in `K_SINK`. Default: false."),
 };
 
+export type ServerlessKeys = z.infer<z.ZodObject<typeof appKeys>>;
+export type ServerlessApp = App & ServerlessKeys;
+
 export interface Subscription {
   readonly type?: string;
   readonly schedule?: string;
   readonly path: string;
 }
 
-/** The entries of `subscribe` with their defaults; none if the key is invalid. */
-export const subscriptionsOf = (app: unknown): readonly Subscription[] =>
-  (subscriptions.safeParse(valueAt(app, "subscribe")).data ?? []).map((one) =>
+/** The entries of `subscribe` with their defaults. */
+export const subscriptionsOf = ({ subscribe = [] }: ServerlessApp): readonly Subscription[] =>
+  subscribe.map((one) =>
     typeof one === "string" ? { type: one, path: "/" } : { ...one, path: one.path ?? "/" },
   );
 
-export const sendsEvents = (app: unknown): boolean => valueAt(app, "sendsEvents") === true;
+export const sendsEvents = (app: ServerlessApp): boolean => app.sendsEvents === true;
 
-export const usesEvents = (app: unknown): boolean =>
+export const usesEvents = (app: ServerlessApp): boolean =>
   sendsEvents(app) || subscriptionsOf(app).length > 0;
 
-export const hasEventing = (own: ValidParts<Serverless>, apps: readonly unknown[]): boolean =>
+export const hasEventing = (own: ValidParts<Serverless>, apps: readonly ServerlessApp[]): boolean =>
   own.eventing ?? apps.some(usesEvents);

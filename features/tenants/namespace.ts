@@ -1,6 +1,6 @@
+import { appsIn } from "../../config/apps/resolved";
 import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
 import { dns, ownNameRules, podsOf, publicAddresses, tcp } from "../../config/networkRules";
-import { completeAppIn } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
@@ -65,12 +65,7 @@ const limitRange = (tenant: Tenant): PlannedObject => ({
  * (cilium#47768). The ingress policies of these pods still deny direct connections.
  */
 export function backendRules(core: CoreSettings): readonly object[] {
-  const apps = core.apps
-    .filter(
-      ({ use, image, site }) => use !== undefined || (image !== undefined && site !== undefined),
-    )
-    .map((app) => completeAppIn(core, app))
-    .filter((app) => app.hostnames.length > 0 && !isHomeOnly(app));
+  const apps = appsIn(core).filter((app) => app.hostnames.length > 0 && !isHomeOnly(app));
   const ofTenants = {
     key: `k8s:io.cilium.k8s.namespace.labels.${tenantLabel}`,
     operator: "Exists",

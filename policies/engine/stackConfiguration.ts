@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
 import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
+import { withFeatureKeys } from "../../config/apps/featureKeys";
+import { appsIn } from "../../config/apps/resolved";
 import { cleanForm } from "../../config/cleanForm";
 import { enabledFeatures } from "../../config/features/enabled";
 import type { Features } from "../../config/features/feature";
-import { withReadyMadeKeys } from "../../config/features/readyMadeKeys";
 import { stackSchemaOf } from "../../config/features/stackSchema";
 import { portText, publicPortsOf } from "../../config/planning/appPorts";
 import { policySchema } from "../../config/policySettings";
@@ -28,7 +29,7 @@ const isPositiveInteger = (value: unknown): value is number =>
 function sectionsOf(config: Config, features?: Features): Section {
   const keys = Object.keys(stackSchemaOf(features).sections.shape);
   const sections = keys.map((key) => [key, parseSection(config[`hybrid:${key}`])] as const);
-  return withReadyMadeKeys(Object.fromEntries(sections), features);
+  return withFeatureKeys(Object.fromEntries(sections), features);
 }
 
 /**
@@ -49,7 +50,8 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
   const network = shape.network.safeParse(section("network")).data;
   // A cluster without a VPS needs no such section.
   if (network !== undefined && (config["hybrid:network"] ?? nodes) !== undefined) {
-    const apps = shape.apps.safeParse(section("apps")).data ?? [];
+    const entries = shape.apps.safeParse(section("apps")).data ?? [];
+    const apps = appsIn({ apps: entries });
     const published = [...network.publishedPorts, ...publicPortsOf(apps)].map(portText);
     const publicPorts = [...clusterPorts, ...published];
     const { adminCidrs, kubernetesCidrs } = network;

@@ -1,11 +1,10 @@
 import { Document, visit } from "yaml";
-import { appsOf } from "../../config/checks/apps";
+import { storedSecretKeys } from "../../config/apps/storedSecrets";
 import { dummySetting } from "../../config/encryptedSettings";
 import { enabledFeatures, neededSecrets } from "../../config/features/enabled";
 import type { Features } from "../../config/features/feature";
 import { stackSchemaOf } from "../../config/features/stackSchema";
 import { messageOf } from "../../config/messageOf";
-import { appSecretKeys } from "../../config/planning/apps";
 import { isEncrypted, neededCoreSecrets, type SecretSpec } from "../../config/secrets";
 import { StackFileError } from "../../config/stackFile";
 import { clearSecretKeys, fullKey } from "../../config/stackKeys";
@@ -78,18 +77,16 @@ export function dummyStackFile(text: string, encryptionSalt?: string, features?:
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const enabled = enabledFeatures(sections, features);
   // A plan can name a bucket, whose keys are secrets of the core.
-  const plans = enabled.length === 0 ? [] : validate(sections, features).settings?.features;
-  const ofApps = appSecretKeys(
-    appsOf(valid).map(({ app }) => app),
-    plans,
-  ).map((key) => `apps:${key}`);
+  const planned =
+    (enabled.length === 0 ? undefined : validate(sections, features).settings) ?? valid;
+  const ofApps = storedSecretKeys(planned).map((key) => `apps:${key}`);
   const settings = Object.entries(config as YamlMap);
   return stackFileYaml({
     ...(encryptionSalt !== undefined && { encryptionsalt: encryptionSalt }),
     config: {
       ...Object.fromEntries(ofApps.map((key) => [key, dummySetting])),
       ...Object.fromEntries(settings.map(([key, value]) => [key, withoutSecrets(value)])),
-      ...dummiesOf(neededCoreSecrets({ ...valid, features: plans })),
+      ...dummiesOf(neededCoreSecrets(planned)),
       ...dummiesOf(neededSecrets(enabled)),
     },
   });

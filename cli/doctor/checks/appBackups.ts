@@ -1,6 +1,6 @@
+import { appsIn } from "../../../config/apps/resolved";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { completeAppIn } from "../../../config/planning/apps";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { maximumAgeHours } from "../backupAge";
@@ -41,8 +41,7 @@ export async function checkAppBackup(
 export const appBackups: Check = {
   name: "app-backups",
   run: async ({ settings, outputs, now }) => {
-    const names = settings.apps
-      .map((app) => completeAppIn(settings, app))
+    const names = appsIn(settings)
       .filter((app) => backedUpPaths(app).length > 0)
       .map(({ name }) => name);
     if (names.length === 0) return [];

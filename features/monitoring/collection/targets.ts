@@ -1,5 +1,5 @@
 import { charts } from "../../../catalog";
-import { completeAppIn } from "../../../config/planning/apps";
+import { appsIn } from "../../../config/apps/resolved";
 import type { CoreSettings } from "../../../config/schema";
 import type { Collected, Target } from "../requests";
 
@@ -202,12 +202,10 @@ const inferenceTargets = (scraper: string): readonly Target[] => [
 ];
 
 const appTargets = (core: CoreSettings): readonly Target[] =>
-  core.apps.flatMap((app) => {
-    const { name, metrics, use, image, site } = app;
-    const isComplete = use !== undefined || (image !== undefined && site !== undefined);
-    if (metrics === undefined || metrics === false || !isComplete) return [];
-    const { path, port = completeAppIn(core, app).port } =
-      typeof metrics === "string" ? { path: metrics } : metrics;
+  appsIn(core).flatMap((app) => {
+    const { name, metrics } = app;
+    if (metrics === undefined || metrics === false) return [];
+    const { path, port = app.port } = typeof metrics === "string" ? { path: metrics } : metrics;
     if (port === undefined) return [];
     const pods = { namespace: name, labels: { [appName]: name }, port };
     return { job: `app/${name}`, ...pods, path, metrics: [], keepsAll: true, sampleLimit: 10_000 };

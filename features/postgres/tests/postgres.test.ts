@@ -58,7 +58,7 @@ describe("the key database", () => {
   });
 
   it.each([
-    ["mysql", "hybrid", "apps[0].database: expected 'postgres', false, or a map"],
+    ["mysql", "hybrid", "apps[0].database: expected 'postgres', true, false, or a map"],
     [{ extension: ["vector"] }, "hybrid", 'did you mean "extensions"'],
     [{ locale: "de_DE" }, "hybrid", "database.locale: expected 'C', or a locale such as"],
     [{ sizeGiB: 20 }, "hybrid", "database.sizeGiB: has no effect in the shared cluster"],

@@ -1,0 +1,34 @@
+import type { AppInCode } from "../../config/apps/inCode";
+import { textFix } from "../../config/fix";
+import type { JsonObject } from "../../config/json";
+import type { Problem } from "../../config/problem";
+import { appsInState, secretsInState } from "./deployedApps";
+
+/**
+ * Refuses an application in TypeScript that would get more in the stack file. One that already runs without it
+ * gets a warning. So does each in a stack without a cluster, such as an offline preview or a rebuild.
+ *
+ * @param resources of the state
+ */
+export function lackProblems(
+  { app: { name }, lacks }: AppInCode,
+  resources: JsonObject,
+): readonly Problem[] {
+  const hasCluster = Object.keys(resources).some((urn) =>
+    urn.includes("kubernetes:core/v1:Namespace::"),
+  );
+  const isNew = hasCluster && !appsInState(resources).some((app) => app.name === name);
+  return lacks.map(({ key, feature, secrets }) => {
+    const isLost = secretsInState(resources, name).some((secret) => secrets.includes(secret));
+    const effect = isLost ? "would lose its" : "gets no";
+    return {
+      path: "apps",
+      label: `App("${name}").${key}`,
+      message: `'${name}' ${effect} ${key} in TypeScript; hybrid:${feature} serves only the entries of hybrid:apps`,
+      ...textFix(
+        `move the application to hybrid:apps, or set '${key}: false' in your TypeScript code`,
+      ),
+      ...(!isNew && !isLost && { isWarning: true }),
+    };
+  });
+}

@@ -1,0 +1,70 @@
+import type { Call } from "../appCalls";
+import type { AppSettings } from "../appSchema";
+import type { AppExtension } from "../features/plan";
+import type { HomeAccess } from "../planning/homeAccess";
+import type { ClusterPlacement } from "../planning/placement";
+import type { Settings } from "../schema";
+import type { defaultClusterNetworks } from "../specialNetworks";
+
+export const defaults = {
+  env: {},
+  secrets: {},
+  files: {},
+  volumes: {},
+  podSecurity: "restricted",
+  replicas: 1,
+  memoryMiB: 256,
+  cpuCores: 0.05,
+  startSeconds: 300,
+  stopSeconds: 30,
+  egress: "internet",
+  calls: [],
+  containers: [],
+} as const satisfies Partial<AppSettings>;
+
+type Defaults = { readonly [K in keyof typeof defaults]: NonNullable<AppSettings[K]> };
+
+/** An application with all defaults. */
+export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image" | "site"> &
+  Omit<Defaults, "calls"> & {
+    /** The names of the applications that it calls. */
+    readonly calls: string[];
+    /** The entries of `calls` that allow only some requests. */
+    readonly limitedCalls?: readonly Call[];
+    /** Whether one of them scales to zero. */
+    readonly callsKourier?: boolean;
+    readonly image: string;
+    readonly site: "vps" | "home";
+    readonly hostnames: readonly string[];
+    readonly memoryLimitMiB: number;
+    readonly clusterNetworks: typeof defaultClusterNetworks;
+    /** Shell script of a ready-made application that runs before each start. */
+    readonly setupScript?: string;
+    /** The export that has the directories of `shared`. */
+    readonly sharedStorage?: Settings["sharedStorage"];
+    /** Default: that of a hybrid cluster. */
+    readonly placement?: ClusterPlacement;
+    /** `gateway.proxy.address`. */
+    readonly proxyAddress?: string | undefined;
+    /** Set if it has `access: home`, or runs at home for such an application. */
+    readonly home?: HomeAccess;
+    /** What features add. Its variables are not in `env` and `secrets`. */
+    readonly extension?: AppExtension;
+  };
+
+/** What one feature adds to an application. */
+export interface FeatureExtension {
+  /** The key of the feature. */
+  readonly key: string;
+  readonly extension: AppExtension;
+}
+
+/** The result of `resolveApp`. `Keys` are the values of a feature's `appKeys`. */
+export interface ResolvedApp<Keys = unknown> {
+  /** Its place in the stack file, such as `apps[0]`. */
+  readonly path: string;
+  /** As in `settings.apps`: the owner's keys, and those of a ready-made application that concern the cluster. */
+  readonly entry: AppSettings;
+  readonly app: App & Keys;
+  readonly extensions: readonly FeatureExtension[];
+}

@@ -1,0 +1,72 @@
+import type { AppSettings } from "../appSchema";
+import type { Features } from "../features/feature";
+import type { AppExtension } from "../features/plan";
+import { isOn } from "../planning/readyMadeSettings";
+import type { Settings } from "../schema";
+import { valueAt } from "../values";
+import type { ResolvedApp } from "./app";
+import { featureKeysOf } from "./featureKeys";
+import { type ClusterFacts, extendBy, resolveApp } from "./resolve";
+
+/* The features are planned and created before the owner's code runs, so they do not know its applications. */
+
+/** A key that has an effect in `hybrid:apps`, and none in TypeScript. */
+export interface Lack {
+  readonly key: string;
+  /** The key of the feature that it needs. */
+  readonly feature: string;
+  /** The Secrets that an application with this key has. */
+  readonly secrets: readonly string[];
+}
+
+export interface AppInCode extends Omit<ResolvedApp, "path"> {
+  readonly lacks: readonly Lack[];
+}
+
+type Cluster = ClusterFacts & Pick<Settings, "gateway">;
+
+/** By a section that each copy of the settings has. The settings themselves are plain data. */
+const lists = new WeakMap<Settings["gateway"], Features>();
+
+export function rememberFeatures({ gateway }: Cluster, features: Features): void {
+  lists.set(gateway, features);
+}
+
+/** The list with which these settings were validated. */
+export const featureListOf = ({ gateway }: Cluster): Features => lists.get(gateway) ?? {};
+
+const secretNames = ({ secrets, proxy }: AppExtension = {}): readonly string[] =>
+  Object.values({ ...secrets, ...proxy?.secrets }).map(({ name }) => name);
+
+/** Resolves an application that is not in the stack file. It has no key of a feature, or only with `false`. */
+export function resolveInCode(own: AppSettings, cluster: Cluster): AppInCode {
+  const core = cluster as Settings;
+  const features = featureListOf(cluster);
+  const enabled = (cluster.features ?? []).flatMap(({ key, own: section }) => {
+    const feature = features[key];
+    return feature === undefined ? [] : [{ key, feature, own: section }];
+  });
+  // No feature creates a Secret for it.
+  const resolved = resolveApp(own, cluster, (app) =>
+    extendBy(enabled, core)(app).filter(({ extension }) => secretNames(extension).length === 0),
+  );
+  const sections = Object.fromEntries(enabled.map((one) => [one.key, one.own]));
+  const inStackFile = {
+    ...resolved.app,
+    ...featureKeysOf(own, { ...cluster, ...sections }, features),
+  };
+  const lacks = Object.entries(features).flatMap(([name, feature]) => {
+    const scrapes = feature.scrapesApps === true && name in sections;
+    return [...Object.keys(feature.appKeys ?? {}), ...(scrapes ? ["metrics"] : [])]
+      .filter((key) => isOn(valueAt(inStackFile, key)))
+      .map((key): Lack => {
+        const section = sections[name] ?? feature.schema.parse({});
+        return {
+          key,
+          feature: name,
+          secrets: secretNames(feature.extendApp?.(inStackFile, section, core)),
+        };
+      });
+  });
+  return { ...resolved, lacks };
+}

@@ -1,0 +1,139 @@
+import { isDeepStrictEqual } from "node:util";
+import { calledNames } from "../appCalls";
+import type { AppSettings } from "../appSchema";
+import type { Feature } from "../features/feature";
+import { extensionsOf, mergedExtension } from "../planning/appExtensions";
+import { withClusterServices } from "../planning/readyMade";
+import { withReadyMade } from "../planning/readyMadeSettings";
+import { isUntainted, type TopologySettings } from "../planning/topology";
+import type { CoreSettings, Settings } from "../schema";
+import { smtpExtension, smtpOf } from "../smtp";
+import { defaultClusterNetworks } from "../specialNetworks";
+import { type App, defaults, type FeatureExtension, type ResolvedApp } from "./app";
+
+/** The sections that an application depends on. */
+export type ClusterFacts = Partial<
+  Pick<Settings, "apps" | "features" | "network" | "sharedStorage" | "smtp">
+> &
+  Pick<TopologySettings, "nodes">;
+
+/** Asks the features what they add to an application. */
+export type Extend = (app: App) => readonly FeatureExtension[];
+
+type Given<T> = { readonly [K in keyof T]?: Exclude<T[K], undefined> };
+
+const given = <T extends object>(settings: T): Given<T> =>
+  Object.fromEntries(
+    Object.entries(settings).filter(([, value]) => value !== undefined),
+  ) as Given<T>;
+
+/** The preferred site of a ready-made application, or the other one if only that runs workloads. */
+function defaultSite({ nodes = [] }: ClusterFacts, preferred: App["site"]): App["site"] {
+  const sites = nodes.flatMap((node) =>
+    node?.site !== undefined && isUntainted(node) ? [node.site] : [],
+  );
+  return sites.includes(preferred) ? preferred : (sites[0] ?? preferred);
+}
+
+const clusterKeys: ReadonlySet<string> = new Set([
+  "access",
+  "calls",
+  "capabilities",
+  "devices",
+  "gpu",
+  "podSecurity",
+  "ports",
+  "smtp",
+  "vpn",
+]);
+
+/** The owner's entry with the keys of its ready-made application that the firewall and the topology read. */
+export const withClusterKeys = <Own extends object>(own: Own, merged: object): Own => ({
+  ...own,
+  ...Object.fromEntries(
+    Object.entries(merged).filter(
+      ([key, value]) => clusterKeys.has(key) && !isDeepStrictEqual(value, []),
+    ),
+  ),
+});
+
+/** The keys without which an entry cannot be deployed. The checks refuse such an entry. */
+export const missingKeys = (entry: AppSettings): readonly ("image" | "site")[] =>
+  entry.use === undefined
+    ? (["image", "site"] as const).filter((key) => entry[key] === undefined)
+    : [];
+
+function extended(app: App, extensions: readonly FeatureExtension[], cluster: ClusterFacts): App {
+  const relay = app.smtp === true ? smtpOf(cluster) : undefined;
+  const added = [
+    ...extensions.map(({ extension }) => extension),
+    ...(relay === undefined ? [] : [smtpExtension(relay)]),
+  ];
+  const ownVariables = Object.keys({ ...app.env, ...app.secrets });
+  return added.length === 0 ? app : { ...app, extension: mergedExtension(added, ownVariables) };
+}
+
+/**
+ * Resolves an entry: the services of the cluster, its ready-made application, the defaults, and what features add.
+ * An entry with missing keys gets placeholders, so that its other problems are found.
+ *
+ * @param own has the keys of features: see `withFeatureKeys`
+ * @param extend default: the extensions in `cluster.features`
+ */
+export function resolveApp(
+  own: AppSettings,
+  cluster: ClusterFacts,
+  extend: Extend = ({ name }) => extensionsOf(cluster, name),
+): Omit<ResolvedApp, "path"> {
+  const { apps = [], sharedStorage, network = defaultClusterNetworks } = cluster;
+  const merged = withReadyMade(given(withClusterServices(own, { apps, sharedStorage })), cluster);
+  const { use, hostname = [], image = "", site: preferred = "home", ...keys } = merged;
+  const site = own.site ?? (keys.access === "home" ? "home" : undefined);
+  const complete = { ...defaults, ...keys };
+  const limitedCalls = (keys.calls ?? []).filter((call) => typeof call !== "string");
+  const app: App = {
+    ...complete,
+    name: own.name,
+    image,
+    site: site ?? defaultSite(cluster, preferred),
+    hostnames: [hostname].flat(),
+    calls: calledNames(complete.calls),
+    ...(limitedCalls.length > 0 && { limitedCalls }),
+    memoryLimitMiB: keys.memoryLimitMiB ?? 2 * complete.memoryMiB,
+    clusterNetworks: { podCidr: network.podCidr, serviceCidr: network.serviceCidr },
+  };
+  const extensions = extend(app);
+  return {
+    entry: use === undefined ? own : withClusterKeys({ ...own, ...(site && { site }) }, merged),
+    app: extended(app, extensions, cluster),
+    extensions,
+  };
+}
+
+/** Resolves all entries of `hybrid:apps`. */
+export const resolveApps = (cluster: ClusterFacts, extend?: Extend): readonly ResolvedApp[] =>
+  (cluster.apps ?? []).map((own, index) => ({
+    path: `apps[${index}]`,
+    ...resolveApp(own, cluster, extend),
+  }));
+
+/** @param sections of the enabled features */
+export const extendBy =
+  (
+    sections: readonly { key: string; feature: Feature; own: unknown }[],
+    core: CoreSettings,
+  ): Extend =>
+  (app) =>
+    sections.flatMap(({ key, feature, own }) => {
+      const extension = feature.extendApp?.(app, own, core);
+      return extension === undefined ? [] : [{ key, extension }];
+    });
+
+/** Sorts the extensions as `cluster.features`. Deployed pods have their variables in that order; another would restart them. */
+export function inOrderOfFeatures(resolved: ResolvedApp, cluster: ClusterFacts): ResolvedApp {
+  const keys = (cluster.features ?? []).map(({ key }) => key);
+  const extensions = resolved.extensions.toSorted(
+    (left, right) => keys.indexOf(left.key) - keys.indexOf(right.key),
+  );
+  return { ...resolved, extensions, app: extended(resolved.app, extensions, cluster) };
+}
