@@ -1,10 +1,10 @@
 import { appSchema } from "./appSchema";
 import { cleanForm } from "./cleanForm";
 import { editFix } from "./fix";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "./json";
+import { type JsonObject, textAt, valueAt } from "./json";
 import { entryOf, factsOf } from "./planning/readyMadeSettings";
 import type { Problem } from "./problem";
-import { runPulumiSync } from "./pulumiCommand";
+import { resourcesSync } from "./pulumi/cli";
 import { isRecord } from "./values";
 
 /*
@@ -20,11 +20,8 @@ export type ReadState = () => readonly JsonObject[] | undefined;
 /** The engine returns the state only asynchronously, so this asks the CLI. */
 export const stateReader =
   (stack: string, cwd?: string): ReadState =>
-  () => {
-    const { code, stdout } = runPulumiSync(["stack", "export"], { stack, ...(cwd && { cwd }) });
-    if (code !== 0) return undefined;
-    return objectsAt(JSON.parse(stdout) as Json, "deployment", "resources");
-  };
+  () =>
+    resourcesSync({ stack, cwd }) as ReturnType<ReadState>;
 
 function isDeployedWithoutDatabase(resources: readonly JsonObject[], name: string): boolean {
   const namespace = resources.find(

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { exportedResources } from "./pulumiCommand";
+import { resourcesSync } from "./pulumi/cli";
 import { resourceType } from "./resourceTypes";
 import { isRecord, valueAt } from "./values";
 
@@ -25,5 +25,5 @@ export function deployedVersions(resources: unknown): ClusterVersions | undefine
  */
 export function withDeployedVersions(cluster: unknown, stack: string): unknown {
   if (!isRecord(cluster) || versionKeys.every((key) => key in cluster)) return cluster;
-  return { ...deployedVersions(exportedResources(stack)), ...cluster };
+  return { ...deployedVersions(resourcesSync({ stack })), ...cluster };
 }

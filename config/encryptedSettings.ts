@@ -1,13 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { isMap } from "yaml";
 import { z } from "zod";
 import type { Features } from "./features/feature";
 import { stackSchemaOf } from "./features/stackSchema";
 import { editFix } from "./fix";
 import type { Problem } from "./problem";
-import { runPulumiSync } from "./pulumiCommand";
+import { type DecryptedConfig, decryptedConfigSync } from "./pulumi/cli";
+import { PulumiError } from "./pulumi/error";
 import { isEncrypted } from "./secrets";
 import { fullKey } from "./stackKeys";
 import { leafPaths, type ParsedStackFile, parseSection, parseStackFile } from "./stackText";
@@ -45,23 +43,15 @@ export const isPassedOn = (path: Path): boolean =>
 /** Stands for an encrypted value in rendered files and offline runs. */
 export const dummySetting = "dummy";
 
-const engineConfig = z.record(z.string(), z.object({ value: z.string().optional() }));
-
 /** The decrypted configuration; empty, after a warning, if the engine cannot decrypt it. */
-function decrypt(root: string, stack: string, text: string): z.infer<typeof engineConfig> {
-  // The engine may add a salt to the file that it reads.
-  const directory = mkdtempSync(join(tmpdir(), "hybrid-settings-"));
+function decrypt(root: string, stack: string, text: string): DecryptedConfig {
   try {
-    const copy = join(directory, `Pulumi.${stack}.yaml`);
-    writeFileSync(copy, text);
-    const args = ["config", "--json", "--show-secrets", "--config-file", copy];
-    const { code, stdout, stderr } = runPulumiSync(args, { stack, cwd: root });
-    if (code === 0) return engineConfig.parse(JSON.parse(stdout));
-    const reason = stderr.trim();
+    return decryptedConfigSync(text, { stack, cwd: root });
+  } catch (error) {
+    if (!(error instanceof PulumiError)) throw error;
+    const { reason } = error;
     console.warn(`warning: the settings of Pulumi.${stack}.yaml were not decrypted: ${reason}`);
     return {};
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
   }
 }
 

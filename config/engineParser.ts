@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { runPulumiSync } from "./pulumiCommand";
+import { runPulumiSync } from "./pulumi/process";
 import { projectDirectory } from "./root";
 import { StackFileError } from "./stackFile";
 

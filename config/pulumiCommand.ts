@@ -1,74 +1,16 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
-import { type Json, type JsonObject, objectsAt } from "./json";
-import {
-  run,
-  type RunOptions,
-  type RunResult,
-  runSync,
-  type SyncOptions,
-  type SyncResult,
-} from "./processes";
+/* Released names. New code uses config/pulumi. */
+import type { JsonObject } from "./json";
+import { resourcesSync } from "./pulumi/cli";
 
-interface OnStack {
-  /** Omit it for a command without the option `--stack`. */
-  readonly stack?: string | undefined;
-}
-
-/** The arguments of a Pulumi command that never prompts. The command stays first, and its own options last. */
-export function pulumiArguments(args: readonly string[], stack?: string): readonly string[] {
-  const firstOption = args.findIndex((arg) => arg.startsWith("-"));
-  const options = ["--non-interactive", ...(stack === undefined ? [] : ["--stack", stack])];
-  return args.toSpliced(firstOption < 0 ? args.length : firstOption, 0, ...options);
-}
-
-/** The check for a new release needs the network, and adds a warning to the output. */
-export const pulumiEnvironment = (env = process.env): NodeJS.ProcessEnv => ({
-  ...env,
-  PULUMI_SKIP_UPDATE_CHECK: "true",
-});
-
-/**
- * Gives a program a temporary directory that ends with it. The Kubernetes plugin writes the administrator's kubeconfig
- * there, and never deletes it.
- */
-export async function withPrivateTmpdir<T>(
-  env: NodeJS.ProcessEnv,
-  work: (env: NodeJS.ProcessEnv) => Promise<T>,
-): Promise<T> {
-  const { TMPDIR: parent = "" } = env;
-  const TMPDIR = mkdtempSync(path.resolve(existsSync(parent) ? parent : tmpdir(), "hybrid-run-"));
-  const remove = (): void => {
-    rmSync(TMPDIR, { recursive: true, force: true, maxRetries: 3 });
-  };
-  process.on("exit", remove);
-  try {
-    return await work({ ...env, TMPDIR });
-  } finally {
-    process.off("exit", remove);
-    remove();
-  }
-}
-
-/** Runs a Pulumi command, such as `["stack", "export"]`, whatever its exit code. */
-export const runPulumi = (
-  args: readonly string[],
-  { stack, env, ...options }: OnStack & RunOptions = {},
-): Promise<RunResult> =>
-  withPrivateTmpdir(pulumiEnvironment(env), (own) =>
-    run("pulumi", pulumiArguments(args, stack), { ...options, env: own }),
-  );
-
-/** The same for code that cannot wait. */
-export const runPulumiSync = (
-  args: readonly string[],
-  { stack, env, cwd }: OnStack & SyncOptions = {},
-): SyncResult =>
-  runSync("pulumi", pulumiArguments(args, stack), { cwd, env: pulumiEnvironment(env) });
+export {
+  pulumiArguments,
+  pulumiEnvironment,
+  runPulumi,
+  runPulumiSync,
+  withPrivateTmpdir,
+} from "./pulumi/process";
 
 /** The resources in the state of a stack, with encrypted secrets. Empty if Pulumi cannot export it. */
 export function exportedResources(stack: string): readonly JsonObject[] {
-  const { code, stdout } = runPulumiSync(["stack", "export"], { stack });
-  return code === 0 ? objectsAt(JSON.parse(stdout) as Json, "deployment", "resources") : [];
+  return (resourcesSync({ stack }) ?? []) as unknown as readonly JsonObject[];
 }

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type JsonObject, objectAt, textAt } from "./json";
-import { exportedResources } from "./pulumiCommand";
+import { type JsonObject, objectAt } from "./json";
+import { resourcesSync } from "./pulumi/cli";
 
 /** Undefined under mocks without an organization, which have no state. */
 function qualifiedStackName(): string | undefined {
@@ -36,6 +36,6 @@ export const deployedResources = (): Promise<JsonObject> => (state ??= readState
 export function protectedUrns(): ReadonlySet<string> {
   const stack = qualifiedStackName();
   if (stack === undefined || pulumi.runtime.getEngine() === undefined) return new Set();
-  const resources = exportedResources(stack);
-  return new Set(resources.filter((one) => one["protect"]).map((one) => textAt(one, "urn")));
+  const resources = resourcesSync({ stack }) ?? [];
+  return new Set(resources.filter(({ protect }) => protect).map(({ urn }) => urn));
 }

@@ -3,7 +3,9 @@ import path from "node:path";
 import { parse } from "yaml";
 import type { Progress } from "../cli/shared/progress";
 import { runEngine } from "../cli/shared/runEngine";
-import { runPulumi } from "../config/pulumiCommand";
+import { PulumiCli, type PulumiResult } from "../config/pulumi/cli";
+import type { PulumiError } from "../config/pulumi/error";
+import { type PulumiOptions, runPulumi } from "../config/pulumi/process";
 import { projectDirectory } from "../config/root";
 import type { Settings } from "../config/schema";
 import { readStackFile } from "../config/stackFile";
@@ -69,9 +71,7 @@ interface Deployment extends Finished {
   readonly outputs?: Outputs | undefined;
 }
 
-interface Command {
-  readonly stack?: string;
-  readonly cwd?: string;
+interface Command extends PulumiOptions {
   readonly variables?: NodeJS.ProcessEnv;
 }
 
@@ -227,12 +227,17 @@ export class Lab {
   }
 
   /** Runs a command of Pulumi on the stack of the lab, such as `["up", "--yes"]`. */
-  public pulumi(
-    [command = "", ...options]: readonly string[],
+  public async pulumi(
+    args: readonly string[],
     variables: NodeJS.ProcessEnv = {},
   ): Promise<Finished> {
-    const config = isDeployment(command) ? ["--config-file", this.#configFile] : [];
-    return this.#run([command, ...config, ...options], { stack, variables });
+    const { code, output } = await this.#run(args, { stack, variables });
+    return { code, output };
+  }
+
+  /** Pulumi for the stack of the lab, as the commands of `hybrid` use it. */
+  public get cli(): PulumiCli {
+    return new PulumiCli({ stack, start: (args, options) => this.#run(args, options) });
   }
 
   /** Previews and deploys as a user does. Rules that compare resources can only reject a preview. */
@@ -275,10 +280,10 @@ export class Lab {
   }
 
   /** The outputs of the stack, with secrets as plaintext. */
-  public async outputs(): Promise<Outputs> {
-    const { code, output } = await this.pulumi(["stack", "output", "--json", "--show-secrets"]);
-    if (code !== 0) throw new LabError(`the stack has no outputs: ${output.trim()}`);
-    return JSON.parse(output) as Outputs;
+  public outputs(): Promise<Outputs> {
+    const explain = ({ reason }: PulumiError): Error =>
+      new LabError(`the stack has no outputs: ${reason}`);
+    return this.cli.with({ explain }).outputs();
   }
 
   /**
@@ -301,18 +306,18 @@ export class Lab {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  async #run(
+  #run(
     args: readonly string[],
     { cwd = this.#options.root, variables, ...options }: Command,
-  ): Promise<Finished> {
+  ): Promise<PulumiResult> {
     const { logFile } = this;
     const place = { ...options, cwd, env: { ...this.#env, ...variables } };
+    if (isDeployment(args[0])) {
+      const withConfig = args.toSpliced(1, 0, "--config-file", this.#configFile);
+      return runEngine(withConfig, { ...place, logFile, progress: this.#options.progress });
+    }
     // Other commands print the state and its secrets.
-    if (!isDeployment(args[0]))
-      appendFileSync(logFile, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
-    const { code, output } = await (isDeployment(args[0])
-      ? runEngine(args, { ...place, logFile, progress: this.#options.progress })
-      : runPulumi(args, { ...place, interrupts: "nobody" }));
-    return { code, output };
+    appendFileSync(logFile, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
+    return runPulumi(args, { ...place, interrupts: "nobody" });
   }
 }

@@ -2,14 +2,15 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../config/filesBeside";
 import { messageOf } from "../../config/messageOf";
+import type { StackInfo } from "../../config/pulumi/cli";
+import { PulumiError } from "../../config/pulumi/error";
+import { isEmpty, parseState, pendingOperations } from "../../config/pulumi/state";
 import { readStackFileAt } from "../../config/stackFile";
 import { decodeText } from "../../config/stackText";
 import type { Archive } from "./archive";
 import { BackupError } from "./backupError";
 import { consistentState } from "./consistentState";
 import { projectFile, projectName, stackFileOf } from "./projectFiles";
-import type { StackInfo } from "./pulumiCli";
-import { isEmpty, pendingOperations, readState } from "./state";
 import { type BackupContext, removeExpired, uploadVerified } from "./upload";
 
 /** The files that the stack file names. A fault of one must not prevent the backup of the state. */
@@ -49,7 +50,7 @@ async function backUpStack(stack: StackInfo, context: BackupContext): Promise<bo
   const project = projectName(directory);
   log(`${stack.name}: exporting …`);
   const text = await consistentState(pulumi, project, stack);
-  const state = readState(text);
+  const state = parseState(text);
   if (isEmpty(state)) {
     log(`${stack.name}: skipped, because the stack has no resources`);
     return false;
@@ -99,7 +100,7 @@ export async function backUp(context: BackupContext, name?: string): Promise<voi
       if (await backUpStack(stack, context)) count++;
     } catch (error) {
       // The other stacks still get their backup.
-      if (!(error instanceof BackupError)) throw error;
+      if (!(error instanceof BackupError || error instanceof PulumiError)) throw error;
       errors.push(error.message);
     }
   }

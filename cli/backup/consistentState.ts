@@ -1,6 +1,6 @@
+import type { PulumiCli, StackInfo } from "../../config/pulumi/cli";
 import { BackupError } from "./backupError";
 import { formatLock, listLocks } from "./locks";
-import type { PulumiCli, StackInfo } from "./pulumiCli";
 
 const attempts = 3;
 
@@ -16,8 +16,9 @@ export async function consistentState(
   { name, updateInProgress = false }: StackInfo,
 ): Promise<string> {
   const backendUrl = await pulumi.backendUrl();
+  const ofStack = pulumi.with({ stack: name });
   for (let attempt = 1; attempt <= attempts; attempt++) {
-    const before = await pulumi.exportState(name);
+    const before = await ofStack.stateText();
     const locks = await listLocks(backendUrl, project, name);
     if (locks.length > 0 || updateInProgress) {
       const holders = locks.map((lock) => `  ${formatLock(lock)}`);
@@ -30,7 +31,7 @@ export async function consistentState(
         ].join("\n"),
       );
     }
-    if (before === (await pulumi.exportState(name))) return before;
+    if (before === (await ofStack.stateText())) return before;
   }
   throw new BackupError(
     `the stack '${name}' changed during each of ${attempts} attempts to export it. Fix: run the command again later`,

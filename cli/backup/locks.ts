@@ -1,9 +1,9 @@
+import type { PulumiCli } from "../../config/pulumi/cli";
 import { backendDirectory } from "../recover/backendFiles";
 import { isDeadLocalProcess, removeCorruptAttributes } from "../recover/lock";
 import { shellWord } from "../shared/shell";
 import type { Archive } from "./archive";
 import { BackupError } from "./backupError";
-import type { PulumiCli } from "./pulumiCli";
 import { rclone, rcloneCodes } from "./rclone";
 
 /** A lock file of the engine. */

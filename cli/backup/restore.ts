@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { isEmpty, parseState } from "../../config/pulumi/state";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import { BackupError } from "./backupError";
 import { removeStaleLocks } from "./locks";
@@ -8,7 +9,7 @@ import { stackFileOf } from "./projectFiles";
 import type { RestoreContext, RestoreRequest } from "./restoreRequest";
 import { readBackup, requireRestorable, selectBackup } from "./selectBackup";
 import { restoreFilesBeside, restoreStackFile, secretsProviderOf } from "./stackFile";
-import { comparableState, isEmpty, readState } from "./state";
+import { comparableState } from "./state";
 
 /** Creates the stack with the encryption settings of its stack file. */
 export async function createStack(
@@ -35,20 +36,20 @@ export async function createStack(
  * @throws BackupError
  */
 export async function restore(request: RestoreRequest, context: RestoreContext): Promise<void> {
-  const { pulumi, log, remote } = context;
+  const { log, remote } = context;
   const { stack } = request;
+  const pulumi = context.pulumi.with({ stack });
   log(`searching for backups on ${remote.root} …`);
   const backup = await selectBackup(request, context);
   log(`downloading ${backup.path} …`);
   const archive = await readBackup(backup, request, context);
   requireRestorable(archive, request, await pulumi.version());
-  const archivedState = readState(archive.state);
+  const archivedState = parseState(archive.state);
   const expected = comparableState(archivedState);
-  const exportState = async () => readState(await pulumi.exportState(stack));
 
   await removeStaleLocks(pulumi, archive, log);
   const exists = (await pulumi.stacks()).some(({ name }) => name === stack);
-  const current = exists ? await exportState() : undefined;
+  const current = exists ? await pulumi.state() : undefined;
   const isRestored = current !== undefined && isDeepStrictEqual(comparableState(current), expected);
   if (current !== undefined && !isEmpty(current) && !isRestored && !request.replaces) {
     throw new BackupError(
@@ -61,8 +62,8 @@ export async function restore(request: RestoreRequest, context: RestoreContext):
   restoreFilesBeside(archive, context);
   if (!exists) await createStack(stack, context);
   log(`importing ${archivedState.deployment.resources.length} resources …`);
-  await pulumi.output(["stack", "import", "--stack", stack], archive.state);
-  if (!isDeepStrictEqual(comparableState(await exportState()), expected)) {
+  await pulumi.importState(archive.state);
+  if (!isDeepStrictEqual(comparableState(await pulumi.state()), expected)) {
     throw new BackupError(
       `the state of '${stack}' differs from the backup after the import. Fix: compare them, see ` +
         `"Without this program" in docs/runbooks/lost-state.md, and: pulumi stack export --stack ${stack}`,

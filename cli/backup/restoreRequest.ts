@@ -1,4 +1,4 @@
-import type { PulumiCli } from "./pulumiCli";
+import type { PulumiCli } from "../../config/pulumi/cli";
 import type { BackupStore } from "./remote";
 
 export interface RestoreRequest {

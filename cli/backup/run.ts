@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { messageOf } from "../../config/messageOf";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { runPulumi } from "../../config/pulumi/process";
 import { decodeText } from "../../config/stackText";
 import type { Invocation } from "../commandLine/definition";
 import { exitCodes } from "../commandLine/exitCodes";
@@ -7,7 +9,6 @@ import { identityFile } from "../shared/passphrase";
 import { backUp } from "./backUp";
 import { BackupError } from "./backupError";
 import { readIdentities } from "./encryption";
-import { pulumiCli } from "./pulumiCli";
 import { Remote } from "./remote";
 import { restore } from "./restore";
 import { parseTime } from "./restoreTime";
@@ -31,7 +32,7 @@ const log = (line: string): void => void process.stdout.write(`${line}\n`);
 export async function runBackup({ directory, stack, options }: Request<object>): Promise<number> {
   const settings = await loadSettings(directory, options, "backup");
   await backUp(
-    { pulumi: pulumiCli, remote: new Remote(settings.remote), settings, directory, log },
+    { pulumi: new PulumiCli(), remote: new Remote(settings.remote), settings, directory, log },
     stack === "" ? undefined : stack,
   );
   return exitCodes.success;
@@ -96,7 +97,7 @@ export async function runRestore(request: Request<RestoreOptions>): Promise<numb
       replaces: options.replace ?? false,
       forgetsPending: options.forgetPending ?? false,
     },
-    { pulumi: pulumiCli, remote: new Remote(settings.remote), directory, log },
+    { pulumi: new PulumiCli(), remote: new Remote(settings.remote), directory, log },
   );
   return previewRestored(stack);
 }
@@ -104,8 +105,8 @@ export async function runRestore(request: Request<RestoreOptions>): Promise<numb
 /** Runs a preview. It shows what changed in the program or the cluster after the backup. */
 async function previewRestored(stack: string): Promise<number> {
   log("running a preview …");
-  const args = ["preview", "--stack", stack, "--expect-no-changes", "--diff"];
-  const { code, stdout, stderr } = await pulumiCli.run(args);
+  const args = ["preview", "--expect-no-changes", "--diff", "--color=never"];
+  const { code, stdout, stderr } = await runPulumi(args, { stack });
   if (code === 0) {
     log("the preview has no changes");
     return exitCodes.success;

@@ -1,3 +1,4 @@
+import { parseState, pendingOperations } from "../../config/pulumi/state";
 import { isOlder } from "../../config/versions";
 import { shellWord } from "../shared/shell";
 import { type Archive, readArchive } from "./archive";
@@ -7,7 +8,6 @@ import { decrypt, WrongIdentityError } from "./encryption";
 import { projectName } from "./projectFiles";
 import type { BackupStore, StoredBackup } from "./remote";
 import type { RestoreContext, RestoreRequest } from "./restoreRequest";
-import { pendingOperations, readState } from "./state";
 
 const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOString()}  ${path}`;
 
@@ -98,7 +98,7 @@ export function requireRestorable(
         `  curl -fsSL --proto '=https' https://get.pulumi.com | sh -s -- --version ${pulumiVersion}`,
     );
   }
-  const pending = pendingOperations(readState(archive.state));
+  const pending = pendingOperations(parseState(archive.state));
   if (pending.length === 0 || forgetsPending) return;
   throw new BackupError(
     [

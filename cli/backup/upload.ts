@@ -1,9 +1,9 @@
+import type { PulumiCli } from "../../config/pulumi/cli";
 import { type Archive, readArchive, writeArchive } from "./archive";
 import { BackupError } from "./backupError";
 import { checksumOf } from "./checksum";
 import { decrypt, encrypt } from "./encryption";
 import { objectPath, unverifiedPath } from "./objectName";
-import type { PulumiCli } from "./pulumiCli";
 import type { BackupStore } from "./remote";
 import { expiredBackups } from "./retention";
 import type { Settings } from "./settings";

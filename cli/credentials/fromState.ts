@@ -1,47 +1,10 @@
 import { z } from "zod";
 import { type AdministratorFiles, administratorFiles } from "../../components/administratorFiles";
 import type { ClientAuthorities } from "../../components/certificates/credentials";
+import { type ExportedState, unwrapSecrets } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import type { NodeSettings, Settings } from "../../config/schema";
-import { UnavailableError } from "../doctor/checkContext";
-import { pulumiJson } from "../doctor/pulumi";
-import { runProgram } from "../doctor/runProgram";
-import { signatureKey } from "../shared/engineValues";
 
-/** The state of a stack with its secrets. */
-export async function exportState(stack: string): Promise<unknown> {
-  try {
-    const args = ["stack", "export", "--stack", stack, "--show-secrets"];
-    return await pulumiJson({ run: runProgram, stack }, ...args);
-  } catch (error) {
-    if (!(error instanceof UnavailableError)) throw error;
-    throw new Error(`${error.message}. Fix: ${error.fix}`, { cause: error });
-  }
-}
-
-/** Replaces the secret objects of a state that was exported with `--show-secrets` by their values. */
-export function unwrapSecrets(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(unwrapSecrets);
-  if (typeof value !== "object" || value === null) return value;
-  if (signatureKey in value && "plaintext" in value) {
-    return unwrapSecrets(JSON.parse(String(value.plaintext)));
-  }
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, unwrapSecrets(part)]));
-}
-
-const stateSchema = z.object({
-  deployment: z.object({
-    resources: z
-      .array(
-        z.object({
-          type: z.string(),
-          urn: z.string().default(""),
-          outputs: z.unknown().optional(),
-        }),
-      )
-      .default([]),
-  }),
-});
 const authoritySchema = z.object({ cert: z.string(), key: z.string() });
 const machineSecretsSchema = z.object({
   machineSecrets: z.object({ certs: z.object({ k8s: authoritySchema, os: authoritySchema }) }),
@@ -63,12 +26,12 @@ const notDeployed = (stack: string, missing: string): Error =>
 export function clusterFromState(
   stack: string,
   nodes: readonly NodeSettings[],
-  state: unknown,
+  state: ExportedState,
 ): {
   readonly nodes: readonly (NodeSettings & { readonly address: string })[];
   readonly authorities: ClientAuthorities;
 } {
-  const { resources } = stateSchema.parse(state).deployment;
+  const { resources } = state.deployment;
   const outputsOf = (type: string): readonly unknown[] =>
     resources
       .filter((resource) => resource.type === type)
@@ -109,7 +72,7 @@ export function clusterFromState(
 export function filesFromState(
   stack: string,
   { cluster, nodes }: Pick<Settings, "cluster" | "nodes">,
-  state: unknown,
+  state: ExportedState,
   now: Date,
 ): Promise<AdministratorFiles> {
   const deployed = clusterFromState(stack, nodes, state);

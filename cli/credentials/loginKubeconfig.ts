@@ -1,5 +1,6 @@
 import { apiEndpointNodes } from "../../components/administratorFiles";
 import { kubeconfigOf } from "../../components/kubeconfig";
+import type { ExportedState } from "../../config/pulumi/state";
 import type { Settings } from "../../config/schema";
 import { kubeconfigUser } from "../../features/login/kubernetes";
 import type { LoginSettings } from "../../features/login/schema";
@@ -11,7 +12,7 @@ export const loginFile = "kubeconfig-login";
 export function loginKubeconfig(
   stack: string,
   settings: Settings,
-  state: unknown,
+  state: ExportedState,
 ): string | undefined {
   const section = settings.features?.find(({ key }) => key === "login");
   const user = section && kubeconfigUser(section.own as LoginSettings, settings);

@@ -1,11 +1,13 @@
 import { chmodSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { administratorValidity } from "../../components/certificates/validity";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { withFix } from "../../config/pulumi/error";
 import type { Settings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import type { Invocation } from "../commandLine/definition";
-import { exportState, filesFromState } from "./fromState";
+import { filesFromState } from "./fromState";
 import { loginFile, loginKubeconfig } from "./loginKubeconfig";
 
 function writePrivateFile(file: string, text: string): void {
@@ -25,7 +27,7 @@ export async function writeCredentials(
   settings: Settings = loadSettings(directory, stack, features),
 ): Promise<string> {
   const now = new Date();
-  const state = await exportState(stack);
+  const state = await new PulumiCli({ stack, explain: withFix }).decryptedState();
   const files = await filesFromState(stack, settings, state, now);
   writePrivateFile(path.join(directory, "kubeconfig"), files.kubeconfig);
   writePrivateFile(path.join(directory, "talosconfig"), files.talosconfig);

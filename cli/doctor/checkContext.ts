@@ -1,3 +1,4 @@
+import type { PulumiCli } from "../../config/pulumi/cli";
 import type { Settings } from "../../config/schema";
 
 /** Data that a check needs is not available. The check then reports "unknown" with the fix. */
@@ -30,6 +31,8 @@ export interface CheckContext {
   /** Stack outputs; empty before the first deployment. @throws UnavailableError */
   readonly outputs: () => Promise<Readonly<Record<string, unknown>>>;
   readonly run: RunProgram;
+  /** Its methods throw UnavailableError. */
+  readonly pulumi: PulumiCli;
   /** Base URLs of the vendor APIs. */
   readonly endpoints: { readonly hetzner: string };
 }

@@ -1,16 +1,10 @@
-import { z } from "zod";
 import type { Settings } from "../../config/schema";
+import { readStackFile } from "../../config/stackFile";
 import { projectName } from "../backup/projectFiles";
 import type { CheckContext } from "./checkContext";
-import { pulumiJson } from "./pulumi";
-import { runProgram } from "./runProgram";
-import { withStackFileCopy } from "./stackFileCopy";
+import { pulumiOfChecks, runProgram } from "./runProgram";
 import { hetznerEndpoint } from "./vendors/hetzner";
 
-const configSchema = z.record(
-  z.string(),
-  z.object({ value: z.string().optional(), secret: z.boolean().default(false) }),
-);
 const namespace = "hybrid:";
 
 /** Calls a function at most once and shares its result. */
@@ -21,29 +15,23 @@ function once<T>(load: () => Promise<T>): () => Promise<T> {
 
 /** The context for a stack of a directory. Secrets and outputs are loaded when a check needs them. */
 export function createContext(directory: string, stack: string, settings: Settings): CheckContext {
-  const engine = { stack, run: runProgram };
-  const options = ["--stack", stack, "--json", "--show-secrets"];
+  const pulumi = pulumiOfChecks(stack);
   return {
-    ...engine,
+    stack,
+    pulumi,
+    run: runProgram,
     directory,
     project: projectName(directory),
     now: new Date(),
     settings,
     secrets: once(async () => {
-      const config = configSchema.parse(
-        await withStackFileCopy(directory, stack, (file) =>
-          pulumiJson(engine, "config", ...options, "--config-file", file),
-        ),
-      );
+      const config = await pulumi.decryptedConfig(readStackFile(directory, stack));
       const secrets = Object.entries(config).filter(([, { secret }]) => secret);
       return Object.fromEntries(
         secrets.map(([key, { value }]) => [key.replace(namespace, ""), value ?? ""]),
       );
     }),
-    outputs: once(async () => {
-      const outputs = await pulumiJson(engine, "stack", "output", ...options);
-      return z.record(z.string(), z.unknown()).parse(outputs);
-    }),
+    outputs: once(() => pulumi.outputs()),
     endpoints: { hetzner: hetznerEndpoint() },
   };
 }

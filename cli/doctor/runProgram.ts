@@ -1,16 +1,27 @@
 import { MissingProgramError, run } from "../../config/processes";
-import { pulumiEnvironment } from "../../config/pulumiCommand";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { pulumiEnvironment, runPulumi } from "../../config/pulumi/process";
 import { rcloneEnvironment } from "../backup/rclone";
 import { type RunProgram, UnavailableError } from "./checkContext";
 
-/** Runs a program of this machine. */
-export const runProgram: RunProgram = async (command, args, environment = {}) => {
-  const env = { ...pulumiEnvironment(rcloneEnvironment()), ...environment };
-  try {
-    return await run(command, args, { env });
-  } catch (error) {
+const notInstalled =
+  (command: string) =>
+  (error: unknown): never => {
     if (!(error instanceof MissingProgramError)) throw error;
     const fix = `install ${command}; the check 'versions' prints the command`;
     throw new UnavailableError(`${command} is not installed`, fix);
-  }
+  };
+
+/** Runs a program of this machine. */
+export const runProgram: RunProgram = (command, args, environment = {}) => {
+  const env = { ...pulumiEnvironment(rcloneEnvironment()), ...environment };
+  return run(command, args, { env }).catch(notInstalled(command));
 };
+
+/** A failure of Pulumi makes the result of a check unknown. */
+export const pulumiOfChecks = (stack: string): PulumiCli =>
+  new PulumiCli({
+    stack,
+    start: (args, options) => runPulumi(args, options).catch(notInstalled("pulumi")),
+    explain: ({ summary, fix }) => new UnavailableError(summary, fix),
+  });

@@ -2,7 +2,8 @@ import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
 import { formatValue } from "../../config/problem";
-import { runPulumi } from "../../config/pulumiCommand";
+import { PulumiCli } from "../../config/pulumi/cli";
+import type { PulumiError } from "../../config/pulumi/error";
 import { pulumiHome, userDirectory } from "../../config/pulumiHome";
 import { parseYaml } from "../../config/yamlText";
 import { UsageError } from "../commandLine/exitCodes";
@@ -115,34 +116,26 @@ export class Stacks {
     const { url } = this.backend;
     if (url.startsWith("file:///"))
       mkdirSync(shown(url).slice("file://".length), { recursive: true });
-    const listed = await this.#pulumi(["stack", "ls", "--json"], { PULUMI_BACKEND_URL: url });
-    const stacks = z.array(z.object({ name: z.string() })).parse(JSON.parse(listed));
-    return stacks.map(({ name }) => path.posix.basename(name));
+    const stacks = await this.#pulumi({ PULUMI_BACKEND_URL: url }).stacks();
+    return stacks.map(({ name }) => name);
   }
 
   /** Creates the stack unless it exists, and selects it. Pulumi takes the salt of the stack file. */
   public async create(stack: string, passphrase: string): Promise<void> {
-    if (!this.backend.isCurrent) await this.#pulumi(["login", this.backend.url]);
-    await this.#pulumi(["stack", "select", stack, "--create", "--secrets-provider", "passphrase"], {
-      PULUMI_CONFIG_PASSPHRASE: passphrase,
-    });
+    if (!this.backend.isCurrent) await this.#pulumi().runOrFail(["login", this.backend.url]);
+    const args = ["stack", "select", stack, "--create", "--secrets-provider", "passphrase"];
+    await this.#pulumi({ PULUMI_CONFIG_PASSPHRASE: passphrase }).runOrFail(args);
   }
 
-  async #pulumi(args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<string> {
+  #pulumi(variables: NodeJS.ProcessEnv = {}): PulumiCli {
     const { backend, directory: cwd, env, signal } = this;
-    const { code, stdout, stderr } = await runPulumi(args, {
-      cwd,
-      env: { ...env, ...variables },
-      signal,
-    });
-    signal.throwIfAborted();
-    if (code === 0) return stdout;
-    const cause = stderr
-      .trim()
-      .replace(/^error: /, "")
-      .replaceAll(backend.url, shown(backend.url));
-    throw new Error(
-      `${shown(backend.url)}: ${cause}\nFix: make 'pulumi login ${shellWord(shown(backend.url))}' work, or run 'hybrid init --backend local'`,
-    );
+    const url = shown(backend.url);
+    const explain = ({ reason }: PulumiError): Error => {
+      const cause = reason.replace(/^error: /, "").replaceAll(backend.url, url);
+      return new Error(
+        `${url}: ${cause}\nFix: make 'pulumi login ${shellWord(url)}' work, or run 'hybrid init --backend local'`,
+      );
+    };
+    return new PulumiCli({ cwd, env: { ...env, ...variables }, signal, explain });
   }
 }

@@ -1,8 +1,8 @@
 import path from "node:path";
-import { run } from "../../config/processes";
-import { pulumiArguments, pulumiEnvironment, withPrivateTmpdir } from "../../config/pulumiCommand";
+import { run, type RunOptions, type RunResult } from "../../config/processes";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { runPulumi, withPrivateTmpdir } from "../../config/pulumi/process";
 import { projectDirectory } from "../../config/root";
-import { type EngineResult, jsonOf } from "../recover/engine";
 import { unlock } from "../recover/lock";
 import { changesOf, findingsOf } from "../shared/engineOutput";
 import { Progress } from "../shared/progress";
@@ -19,34 +19,34 @@ export interface ProgramOptions {
 
 const progressSeconds = 20;
 
-async function execute(
+/** Shows the progress of a program, and passes Ctrl-C to it. @param label such as `pulumi up` */
+async function watched(
   { signal, log }: Stack,
-  program: string,
-  args: readonly string[],
-  { variables, isShown = false, isUninterrupted = false }: ProgramOptions = {},
-): Promise<EngineResult> {
+  label: string,
+  { variables, isShown = false, isUninterrupted = false }: ProgramOptions,
+  start: (options: RunOptions & { readonly env: NodeJS.ProcessEnv }) => Promise<RunResult>,
+): Promise<RunResult> {
   signal.throwIfAborted();
   let seconds = 0;
   const progress = setInterval(() => {
     seconds += progressSeconds;
-    if (!isShown) log(`  ${program} ${args[0] ?? ""} is running, ${seconds} s`);
+    if (!isShown) log(`  ${label} is running, ${seconds} s`);
   }, progressSeconds * 1_000);
   try {
-    const { code, output } = await withPrivateTmpdir(
-      { ...pulumiEnvironment(), ...variables },
-      (env) =>
-        run(program, args, {
-          env,
-          interrupts: isUninterrupted ? "nobody" : "program",
-          onOutput: (text) => isShown && process.stdout.write(text),
-        }),
-    );
+    const result = await start({
+      env: { ...process.env, ...variables },
+      interrupts: isUninterrupted ? "nobody" : "program",
+      onOutput: (text) => isShown && process.stdout.write(text),
+    });
     signal.throwIfAborted();
-    return { code, output };
+    return result;
   } finally {
     clearInterval(progress);
   }
 }
+
+const failure = (label: string, output: string, { isShown }: ProgramOptions): Error =>
+  new Error(`'${label}' failed: ${isShown ? "see its output above" : output.trim()}`);
 
 /** @throws Error if the program fails; with its output, unless that was shown */
 export async function outputOf(
@@ -55,10 +55,12 @@ export async function outputOf(
   args: readonly string[],
   options: ProgramOptions,
 ): Promise<string> {
-  const { code, output } = await execute(stack, program, args, options);
+  const label = `${program} ${args[0] ?? ""}`;
+  const { code, output } = await watched(stack, label, options, (watch) =>
+    withPrivateTmpdir(watch.env, (env) => run(program, args, { ...watch, env })),
+  );
   if (code === 0) return output;
-  const reason = options.isShown === true ? "see its output above" : output.trim();
-  throw new Error(`'${program} ${args[0] ?? ""}' failed: ${reason}`);
+  throw failure(label, output, options);
 }
 
 /** Runs `talosctl` for one node, without a connection to any other. */
@@ -82,19 +84,16 @@ export async function kubectl(stack: Stack, args: readonly string[]): Promise<st
   });
 }
 
-/** Runs a Pulumi command for the stack, such as `["up", "--yes", ...policyPack]`. */
-export const pulumi = (
-  stack: Stack,
-  args: readonly string[],
-  options: ProgramOptions = {},
-): Promise<string> => outputOf(stack, "pulumi", pulumiArguments(args, stack.name), options);
-
-/** The same for a command whose failure the caller explains. */
-export const tryPulumi = (
-  stack: Stack,
-  args: readonly string[],
-  options: ProgramOptions = {},
-): Promise<EngineResult> => execute(stack, "pulumi", pulumiArguments(args, stack.name), options);
+/** Pulumi for the stack, with the progress and the errors of the other programs. */
+export const pulumiOf = (stack: Stack, options: ProgramOptions = {}): PulumiCli =>
+  new PulumiCli({
+    stack: stack.name,
+    start: (args, own) =>
+      watched(stack, `pulumi ${args[0] ?? ""}`, options, (watch) =>
+        runPulumi(args, { ...own, ...watch }),
+      ),
+    explain: ({ args, reason }) => failure(`pulumi ${args[0] ?? ""}`, reason, options),
+  });
 
 /**
  * Runs `pulumi up` with a status line and its log in a file, then prints its warnings and changes.
@@ -125,9 +124,7 @@ export async function deploy(
 
 /** Removes the lock that a killed Pulumi run of this machine has left. */
 export async function unlockStack(stack: Stack): Promise<void> {
-  const { url } = jsonOf(await outputOf(stack, "pulumi", ["whoami", "--json"], {})) as {
-    readonly url: string;
-  };
-  const { done } = await unlock((args) => tryPulumi(stack, args), url);
+  const pulumi = pulumiOf(stack);
+  const { done } = await unlock(pulumi, await pulumi.backendUrl());
   for (const line of done) stack.log(line);
 }

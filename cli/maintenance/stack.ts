@@ -11,11 +11,13 @@ import type { StatusClients } from "../../components/gate/clusterStatus";
 import { listEtcdMembers } from "../../components/gate/etcdMembers";
 import { kubeconfig } from "../../components/kubeconfig";
 import { talosconfig } from "../../components/talosconfig";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { withFix } from "../../config/pulumi/error";
+import type { StateResource } from "../../config/pulumi/state";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { loadSettings } from "../../config/stackSettings";
 import { features } from "../../features";
-import { clusterFromState, exportState } from "../credentials/fromState";
-import type { ExportedState, StateResource } from "../recover/lock";
+import { clusterFromState } from "../credentials/fromState";
 import { KubernetesApi } from "./kubernetesApi";
 
 /** A node of the stack file with its address in the state. */
@@ -62,7 +64,7 @@ export async function withStack<T>(
   work: (stack: Stack) => Promise<T>,
 ): Promise<T> {
   const settings = loadSettings(".", request.name, features);
-  const state = await exportState(request.name);
+  const state = await new PulumiCli({ stack: request.name, explain: withFix }).decryptedState();
   const { nodes, authorities } = clusterFromState(request.name, settings.nodes, state);
   const controlPlanes = nodes.filter(({ role }) => role === "controlplane");
   const endpoints = controlPlanes.map(({ address }) => address);
@@ -89,13 +91,12 @@ export async function withStack<T>(
         talosconfig({ clusterName, endpoints, nodes: [] }, talos),
       ),
     };
-    const { resources = [] } = (state as ExportedState).deployment;
     return await work({
       ...request,
       settings,
       nodes,
       controlPlanes,
-      resources,
+      resources: state.deployment.resources,
       api,
       clients,
       credentialFiles,

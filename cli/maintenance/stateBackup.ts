@@ -1,6 +1,6 @@
 import { messageOf } from "../../config/messageOf";
+import { PulumiCli } from "../../config/pulumi/cli";
 import { backUp } from "../backup/backUp";
-import { pulumiCli } from "../backup/pulumiCli";
 import { Remote } from "../backup/remote";
 import { hasSettings, loadSettings } from "../backup/settings";
 import { installTools } from "../tools/ensureTools";
@@ -23,7 +23,7 @@ export async function backUpState(
     await installTools(["rclone"], signal);
     timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
     const remote = new Remote(settings.remote, AbortSignal.any([signal, timeout]));
-    await backUp({ pulumi: pulumiCli, remote, settings, directory, log: indented }, name);
+    await backUp({ pulumi: new PulumiCli(), remote, settings, directory, log: indented }, name);
   } catch (error) {
     const cause = timeout?.aborted ? `it took more than ${timeoutSeconds} s` : messageOf(error);
     log(`warning: the state is not backed up: ${signal.aborted ? "interrupted" : cause}`);

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { stackSchemaOf } from "../../config/features/stackSchema";
+import { signatureKey } from "../../config/pulumi/state";
 import { features } from "../../features";
 import { dummySetting } from "../../simulation/engine/dummyStack";
-import { maskedSecret, signatureKey } from "../shared/engineValues";
+import { maskedSecret } from "../shared/engineValues";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, previewCommand } from "./planError";
 

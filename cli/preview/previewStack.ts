@@ -6,7 +6,7 @@ import { notesWithoutState, stateReader } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { checkWithEngine } from "../../config/engineParser";
 import { type Json, objectAt } from "../../config/json";
-import { runPulumi } from "../../config/pulumiCommand";
+import { runPulumi } from "../../config/pulumi/process";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import type { Settings } from "../../config/schema";
 import { StackFileError, readStackFile } from "../../config/stackFile";

@@ -1,5 +1,5 @@
+import type { ExportedState } from "../../config/pulumi/state";
 import { type Candidate, isPlaceholder, type PreviewStep } from "./candidates";
-import type { ExportedState } from "./lock";
 import { clientConfiguration, talosProvider } from "./machineSecrets";
 import { withResource } from "./stateEdits";
 
@@ -15,7 +15,7 @@ export function withBootstrap(
   bootstrap: Candidate,
   id: string,
 ): ExportedState {
-  const { resources = [] } = state.deployment;
+  const { resources } = state.deployment;
   // The preview masks the credentials.
   const inputs = { ...bootstrap.inputs, clientConfiguration: clientConfiguration(resources) };
   const outputs = { id, endpoint: bootstrap.inputs["node"], ...inputs, ...meta };

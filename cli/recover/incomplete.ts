@@ -1,16 +1,16 @@
+import type { PulumiCli } from "../../config/pulumi/cli";
+import type { ExportedState, StateResource } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { causeOf } from "../shared/engineOutput";
 import { isFailedCreation } from "../shared/failedCreation";
-import { type RunEngine, runOrFail } from "./engine";
-import { type ExportedState, exportedState, type StateResource } from "./lock";
-import { importState, refresh, withChanges } from "./stateEdits";
+import { refresh, withChanges } from "./stateEdits";
 
 /**
  * Resources at Hetzner and Proxmox whose creation or update has failed halfway. Their outputs can state what was
  * requested, not what exists. Kubernetes objects keep their errors: they make the next run wait for them again.
  */
 export const incompleteResources = ({ deployment }: ExportedState): readonly StateResource[] =>
-  (deployment.resources ?? []).filter(
+  deployment.resources.filter(
     ({ type, initErrors = [] }) => initErrors.length > 0 && /^(hcloud|proxmoxve):/.test(type),
   );
 
@@ -28,18 +28,18 @@ function needsReplacement({ type, outputs = {} }: StateResource): boolean {
  * @returns the problem, if a vendor does not answer
  */
 export async function readIncomplete(
-  run: RunEngine,
+  pulumi: PulumiCli,
   incomplete: readonly StateResource[],
   log: (line: string) => void,
 ): Promise<string | undefined> {
   if (incomplete.length === 0) return undefined;
-  const { code, output } = await refresh(run, incomplete);
-  const state = await exportedState(run);
+  const { code, output } = await refresh(pulumi, incomplete);
+  const state = await pulumi.state();
   const replaced = new Map<string, Partial<StateResource>>();
   const unread: string[] = [];
   for (const { urn, initErrors = [] } of incomplete) {
     const name = urn.split("::").at(-1) ?? urn;
-    const found = state.deployment.resources?.find((one) => one.urn === urn);
+    const found = state.deployment.resources.find((one) => one.urn === urn);
     if (found === undefined) log(`${name}: no longer exists; the next deployment creates it`);
     else if ((found.initErrors ?? []).length > 0) unread.push(name);
     else if (isFailedCreation(urn, initErrors) && needsReplacement(found)) {
@@ -49,8 +49,8 @@ export async function readIncomplete(
     } else log(`${name}: its last change has failed halfway; the next deployment completes it`);
   }
   if (replaced.size > 0) {
-    await importState(run, withChanges(state, replaced));
-    await runOrFail(run, ["state", "taint", ...replaced.keys(), "--yes"]);
+    await pulumi.importState(withChanges(state, replaced));
+    await pulumi.runOrFail(["state", "taint", ...replaced.keys(), "--yes"]);
   }
   if (code === 0 || unread.length === 0) return undefined;
   return (

@@ -1,34 +1,8 @@
 import { readFileSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
+import type { PulumiCli } from "../../config/pulumi/cli";
 import { backendFiles } from "./backendFiles";
-import { jsonOf, RecoveryError, type RunEngine } from "./engine";
-
-/** A resource in the state. */
-export interface StateResource {
-  readonly urn: string;
-  readonly type: string;
-  readonly id?: string;
-  readonly custom?: boolean;
-  readonly parent?: string;
-  /** URN and ID. */
-  readonly provider?: string;
-  readonly protect?: boolean;
-  /** Errors of a creation or update that has failed halfway. The next deployment updates such a resource. */
-  readonly initErrors?: readonly string[];
-  readonly inputs?: Readonly<Record<string, unknown>>;
-  readonly outputs?: Readonly<Record<string, unknown>>;
-}
-
-/** The output of `pulumi stack export`. Secrets are encrypted. */
-export interface ExportedState {
-  readonly deployment: {
-    readonly resources?: readonly StateResource[];
-    readonly pending_operations?: readonly {
-      readonly type: string;
-      readonly resource: { readonly urn: string };
-    }[];
-  };
-}
+import { RecoveryError } from "./engine";
 
 const isJson = (file: string): boolean => {
   try {
@@ -86,7 +60,7 @@ const holdersIn = (output: string): readonly LockHolder[] =>
  * @throws RecoveryError if the holder may still be running
  */
 async function removeLock(
-  run: RunEngine,
+  pulumi: PulumiCli,
   message: string,
   isDead: (holder: LockHolder) => boolean,
 ): Promise<void> {
@@ -97,14 +71,8 @@ async function removeLock(
         `run 'pulumi cancel', then this command again. The engine's message:\n${message.trim()}`,
     );
   }
-  const { code, output } = await run(["cancel", "--yes"]);
+  const { code, output } = await pulumi.run(["cancel", "--yes"]);
   if (code !== 0) throw new RecoveryError(output.trim());
-}
-
-export async function exportedState(run: RunEngine): Promise<ExportedState> {
-  const { code, output } = await run(["stack", "export"]);
-  if (code !== 0) throw new RecoveryError(`the state cannot be exported: ${output.trim()}`);
-  return jsonOf(output) as ExportedState;
 }
 
 export interface Unlocked {
@@ -122,16 +90,16 @@ export interface Unlocked {
  * @param isDead whether the holder of a lock no longer exists
  */
 export async function unlock(
-  run: RunEngine,
+  pulumi: PulumiCli,
   backendUrl: string,
   isDead: (holder: LockHolder) => boolean = isDeadLocalProcess,
 ): Promise<Unlocked> {
   const done = removeCorruptAttributes(backendUrl).map(
     (file) => `removed the corrupt file ${file}`,
   );
-  const { deployment } = await exportedState(run);
+  const { deployment } = await pulumi.state();
   const creations = (deployment.pending_operations ?? []).filter(({ type }) => type === "creating");
-  const root = deployment.resources?.find(({ type }) => type === "pulumi:pulumi:Stack");
+  const root = deployment.resources.find(({ type }) => type === "pulumi:pulumi:Stack");
   // The refresh is limited to the stack resource, because other resources may not respond. An empty state has
   // no stack resource. The refresh then only detects a lock.
   const refresh = [
@@ -141,11 +109,11 @@ export async function unlock(
     "--clear-pending-creates",
     ...(root === undefined ? [] : ["--target", root.urn]),
   ];
-  let refreshed = await run(refresh);
+  let refreshed = await pulumi.run(refresh);
   if (refreshed.code !== 0 && /currently locked|in progress/.test(refreshed.output)) {
-    await removeLock(run, refreshed.output, isDead);
+    await removeLock(pulumi, refreshed.output, isDead);
     done.push("removed the lock of a killed run");
-    refreshed = await run(refresh);
+    refreshed = await pulumi.run(refresh);
   }
   if (refreshed.code !== 0) throw new RecoveryError(refreshed.output.trim());
   return { done, unfinished: creations.map(({ resource }) => resource.urn) };

@@ -1,4 +1,4 @@
-import type { StateResource } from "./lock";
+import type { StateResource } from "../../config/pulumi/state";
 
 const secretsType = "talos:machine/secrets:Secrets";
 
@@ -15,7 +15,7 @@ export const clientConfiguration = (resources: readonly StateResource[]): unknow
   secretsOutputs(resources)?.["clientConfiguration"];
 
 /** The certificate of the Kubernetes authority in PEM; undefined if the state has no machine secrets. */
-export function kubernetesAuthority(resources: readonly StateResource[] = []): string | undefined {
+export function kubernetesAuthority(resources: readonly StateResource[]): string | undefined {
   const path = ["machineSecrets", "certs", "k8s", "cert"];
   const base64 = path.reduce<unknown>(field, secretsOutputs(resources));
   return typeof base64 === "string" ? Buffer.from(base64, "base64").toString() : undefined;

@@ -1,6 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import type { PulumiCli } from "../../config/pulumi/cli";
+import type { ExportedState } from "../../config/pulumi/state";
 import { isBootstrap, withBootstrap } from "./bootstrap";
 import {
   type Candidate,
@@ -10,14 +12,13 @@ import {
   missingProviders,
   type PreviewStep,
 } from "./candidates";
-import { jsonOf, RecoveryError, type RunEngine, runOrFail } from "./engine";
+import { jsonOf, RecoveryError } from "./engine";
 import { findId } from "./findId";
 import { incompleteResources, readIncomplete } from "./incomplete";
-import { type ExportedState, exportedState } from "./lock";
 import { kubernetesAuthority } from "./machineSecrets";
 import { withProgramInputs } from "./programInputs";
 import { completeServers } from "./servers";
-import { importState, refresh } from "./stateEdits";
+import { refresh } from "./stateEdits";
 import type { FindNumber } from "./vendors";
 import { incompleteVms, isVm, type ReadVms, readVms, withVms } from "./vms";
 
@@ -68,7 +69,7 @@ class OrphanImport {
   public serverProblems: readonly string[] = [];
 
   public constructor(
-    private readonly run: RunEngine,
+    private readonly pulumi: PulumiCli,
     private readonly findNumber: FindNumber,
     private readonly unfinished: readonly string[],
     private readonly log: (line: string) => void,
@@ -79,7 +80,13 @@ class OrphanImport {
     this.log("comparing the program with the state …");
     const { steps, file } = await this.#previewWithProviders();
     const urns = this.adopted.map(({ urn }) => urn);
-    this.serverProblems = await completeServers(this.run, this.findNumber, steps, urns, this.log);
+    this.serverProblems = await completeServers(
+      this.pulumi,
+      this.findNumber,
+      steps,
+      urns,
+      this.log,
+    );
     const found = candidates(steps);
     const ids = await this.#findIds(found);
     const bootstraps = [...ids].filter(([candidate]) => isBootstrap(candidate));
@@ -91,10 +98,7 @@ class OrphanImport {
       await this.#import(importFileFor(file, ids));
     }
     for (const [bootstrap, id] of bootstraps) {
-      await importState(
-        this.run,
-        withBootstrap(await exportedState(this.run), steps, bootstrap, id),
-      );
+      await this.pulumi.importState(withBootstrap(await this.pulumi.state(), steps, bootstrap, id));
       ids.set(bootstrap, id);
     }
     for (const vm of await this.#readVms(steps, found.filter(isVm))) {
@@ -111,7 +115,7 @@ class OrphanImport {
         );
       }
       const isReplaced = hasLostSecret || incomplete.includes(urn);
-      if (isReplaced) await runOrFail(this.run, ["state", "taint", urn, "--yes"]);
+      if (isReplaced) await this.pulumi.runOrFail(["state", "taint", urn, "--yes"]);
       this.adopted.push({ urn, id, isReplaced });
     }
     return true;
@@ -128,7 +132,7 @@ class OrphanImport {
     if (missing.length === 0) return preview;
     const targets = missing.flatMap((urn) => ["--target", urn]);
     // The command can fail because of other resources. Only the providers matter.
-    const { output } = await this.run(["up", "--yes", "--skip-preview", ...targets]);
+    const { output } = await this.pulumi.run(["up", "--yes", "--skip-preview", ...targets]);
     const updated = await this.#preview();
     if (missingProviders(updated.steps).length === 0) return updated;
     throw new RecoveryError(`the providers cannot be created:\n${output.trim()}`);
@@ -136,7 +140,7 @@ class OrphanImport {
 
   async #preview(): Promise<ProgramPreview> {
     const importFile = path.join(this.#directory, "creations.json");
-    const output = await runOrFail(this.run, ["preview", "--json", "--import-file", importFile]);
+    const output = await this.pulumi.runOrFail(["preview", "--json", "--import-file", importFile]);
     const { steps = [] } = jsonOf(output) as { readonly steps?: readonly PreviewStep[] };
     return { steps, file: JSON.parse(readFileSync(importFile, "utf8")) as ImportFile };
   }
@@ -148,14 +152,14 @@ class OrphanImport {
   ): Promise<readonly Candidate[]> {
     if (vms.length === 0) return [];
     this.log(`reading VMs from Proxmox: ${vms.map(({ name }) => name).join(", ")} …`);
-    const before = await exportedState(this.run);
-    await importState(this.run, withVms(before, steps, vms));
-    const { code, output } = await refresh(this.run, vms);
+    const before = await this.pulumi.state();
+    await this.pulumi.importState(withVms(before, steps, vms));
+    const { code, output } = await refresh(this.pulumi, vms);
     if (code !== 0) {
-      await importState(this.run, before);
+      await this.pulumi.importState(before);
       throw new RecoveryError(`the VMs cannot be read:\n${output.trim()}`);
     }
-    const state = await exportedState(this.run);
+    const state = await this.pulumi.state();
     const { own, foreign } = readVms(state, vms);
     if (foreign.length > 0) await this.#removeForeignVms(state, foreign);
     return own;
@@ -163,9 +167,9 @@ class OrphanImport {
 
   /** Removes VMs of other owners from the state. Otherwise a deployment would change or delete them. */
   async #removeForeignVms(state: ExportedState, foreign: ReadVms["foreign"]): Promise<void> {
-    const { resources = [] } = state.deployment;
+    const { resources } = state.deployment;
     const others = resources.filter(({ urn }) => !foreign.some(({ vm }) => vm.urn === urn));
-    await importState(this.run, {
+    await this.pulumi.importState({
       ...state,
       deployment: { ...state.deployment, resources: others },
     });
@@ -180,7 +184,7 @@ class OrphanImport {
   /** The IDs of the candidates that may exist. A preview of their import shows whether they do. */
   async #findIds(found: readonly Candidate[]): Promise<Map<Candidate, string>> {
     const ids = new Map<Candidate, string>();
-    const { deployment } = await exportedState(this.run);
+    const { deployment } = await this.pulumi.state();
     const authorityPem = kubernetesAuthority(deployment.resources);
     for (const candidate of found.filter((one) => !isVm(one))) {
       const id = await findId(candidate, this.findNumber, authorityPem);
@@ -193,7 +197,7 @@ class OrphanImport {
   async #dropRejected(file: ImportFile, ids: Map<Candidate, string>): Promise<boolean> {
     const importFile = this.#write(importFileFor(file, ids));
     const args = ["import", "--preview-only", "--json", ...importOptions, "--file", importFile];
-    const { code, output } = await this.run(args);
+    const { code, output } = await this.pulumi.run(args);
     const { diagnostics = [] } = jsonOf(output) as ImportPreview;
     const errors = diagnostics.filter(({ severity }) => severity === "error");
     const rejected = [...ids.keys()].flatMap((candidate) => {
@@ -210,13 +214,13 @@ class OrphanImport {
 
   async #import(file: ImportFile): Promise<void> {
     const args = ["import", "--yes", "--skip-preview", ...importOptions];
-    await runOrFail(this.run, [...args, "--file", this.#write(file)]);
+    await this.pulumi.runOrFail([...args, "--file", this.#write(file)]);
   }
 
   /** `ignoreChanges` keeps the old inputs, so they must be those of the program. Providers compare the outputs. */
   async #setProgramInputs(imported: readonly Candidate[]): Promise<ExportedState> {
-    const state = withProgramInputs(await exportedState(this.run), imported);
-    await importState(this.run, state);
+    const state = withProgramInputs(await this.pulumi.state(), imported);
+    await this.pulumi.importState(state);
     return state;
   }
 
@@ -237,13 +241,13 @@ const maximumPasses = 3;
  * @throws RecoveryError if the preview of the program or an import fails
  */
 export async function adoptOrphans(
-  run: RunEngine,
+  pulumi: PulumiCli,
   findNumber: FindNumber,
   { unfinished = [], log = () => undefined }: AdoptionOptions = {},
 ): Promise<Adoption> {
-  const orphans = new OrphanImport(run, findNumber, unfinished, log);
+  const orphans = new OrphanImport(pulumi, findNumber, unfinished, log);
   try {
-    const problem = await readIncomplete(run, incompleteResources(await exportedState(run)), log);
+    const problem = await readIncomplete(pulumi, incompleteResources(await pulumi.state()), log);
     if (problem !== undefined) orphans.problems.add(problem);
     for (let pass = 1; pass <= maximumPasses && (await orphans.pass()); pass += 1);
     return { adopted: orphans.adopted, problems: [...orphans.problems, ...orphans.serverProblems] };

@@ -1,12 +1,12 @@
+import type { ExportedState } from "../../config/pulumi/state";
 import type { Candidate } from "./candidates";
-import type { ExportedState } from "./lock";
 
 /** Replaces the inputs of imported resources in a state by those of the program. */
 export function withProgramInputs(
   state: ExportedState,
   imported: readonly Candidate[],
 ): ExportedState {
-  const { resources = [] } = state.deployment;
+  const { resources } = state.deployment;
   const updated = resources.map((resource) => {
     const candidate = imported.find(({ urn }) => urn === resource.urn);
     if (candidate === undefined) return resource;

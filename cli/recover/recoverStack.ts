@@ -1,15 +1,14 @@
-import { type RunResult } from "../../config/processes";
-import { runPulumi } from "../../config/pulumiCommand";
+import { PulumiCli } from "../../config/pulumi/cli";
 import { projectDirectory } from "../../config/root";
 import { secretCommands } from "../../config/secrets";
-import { jsonOf, RecoveryError, type RunEngine } from "./engine";
+import { RecoveryError } from "./engine";
 import { type Unlocked, unlock } from "./lock";
 import { adoptOrphans } from "./orphans";
 import { type FindNumber, hetznerApi } from "./vendors";
 
 /** The stack to recover, in production or in the lab. */
 interface RecoverableStack {
-  readonly engine: RunEngine;
+  readonly pulumi: PulumiCli;
   /** Removes the lock of a killed run. */
   readonly unlock: () => Promise<Unlocked>;
   readonly findNumber: FindNumber;
@@ -17,13 +16,10 @@ interface RecoverableStack {
   readonly nextCommand: string;
 }
 
-const pulumi = (args: readonly string[], stack?: string): Promise<RunResult> =>
-  runPulumi(args, { stack, cwd: projectDirectory(), interrupts: "program" });
-
 /** A stack without a VPS has no token, and needs one only for the owner's resources at Hetzner. */
-async function hetznerOf(stack: string): Promise<FindNumber> {
+async function hetznerOf(pulumi: PulumiCli, stack: string): Promise<FindNumber> {
   const key = "hybrid:hcloudToken";
-  const token = await pulumi(["config", "get", key], stack);
+  const token = await pulumi.run(["config", "get", key]);
   if (token.code === 0) return hetznerApi(token.stdout.trim(), process.env["HCLOUD_ENDPOINT"]);
   if (!/configuration key .* not found/.test(token.output))
     throw new RecoveryError(token.output.trim());
@@ -33,12 +29,12 @@ async function hetznerOf(stack: string): Promise<FindNumber> {
 
 /** A stack of the backend to which the CLI is logged in. */
 async function loggedInStack(stack: string): Promise<RecoverableStack> {
-  const engine: RunEngine = (args) => pulumi(args, stack);
-  const { url } = jsonOf((await pulumi(["whoami", "--json"])).output) as { readonly url: string };
+  const pulumi = new PulumiCli({ stack, cwd: projectDirectory(), interrupts: "program" });
+  const url = await pulumi.backendUrl();
   return {
-    engine,
-    unlock: () => unlock(engine, url),
-    findNumber: await hetznerOf(stack),
+    pulumi,
+    unlock: () => unlock(pulumi, url),
+    findNumber: await hetznerOf(pulumi, stack),
     nextCommand: `hybrid up --stack ${stack}`,
   };
 }
@@ -50,7 +46,7 @@ async function loggedInStack(stack: string): Promise<RecoverableStack> {
  * @throws RecoveryError
  */
 export async function recover(
-  { engine, unlock: removeLock, findNumber, nextCommand }: RecoverableStack,
+  { pulumi, unlock: removeLock, findNumber, nextCommand }: RecoverableStack,
   log: (line: string) => void,
 ): Promise<number> {
   log("checking the state and its lock …");
@@ -58,7 +54,7 @@ export async function recover(
   done.forEach(log);
   for (const urn of unfinished) log(`the killed run was creating ${urn}`);
   log("searching for resources that are missing in the state …");
-  const { adopted, problems } = await adoptOrphans(engine, findNumber, { unfinished, log });
+  const { adopted, problems } = await adoptOrphans(pulumi, findNumber, { unfinished, log });
   for (const { urn, id, isReplaced } of adopted) {
     log(`imported ${urn} (${id})${isReplaced ? "; the next deployment replaces it" : ""}`);
   }

@@ -1,9 +1,10 @@
 import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../config/json";
+import type { PulumiCli } from "../../config/pulumi/cli";
+import type { StateResource } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { isPlaceholder, type PreviewStep } from "./candidates";
-import { RecoveryError, type RunEngine } from "./engine";
-import { exportedState, type StateResource } from "./lock";
-import { importState, refresh, withChanges, withoutPlaceholders } from "./stateEdits";
+import { RecoveryError } from "./engine";
+import { refresh, withChanges, withoutPlaceholders } from "./stateEdits";
 import type { FindNumber } from "./vendors";
 
 /*
@@ -70,7 +71,7 @@ async function addressProblem(
  * @returns the servers that stay incomplete, each with the reason
  */
 export async function completeServers(
-  run: RunEngine,
+  pulumi: PulumiCli,
   findNumber: FindNumber,
   steps: readonly PreviewStep[],
   imported: readonly string[],
@@ -83,19 +84,19 @@ export async function completeServers(
   });
   if (servers.length === 0) return [];
   // A failed update may have taken the address since the import.
-  const { code, output } = await refresh(run, servers);
+  const { code, output } = await refresh(pulumi, servers);
   if (code !== 0) throw new RecoveryError(`the servers cannot be read:\n${output.trim()}`);
-  const state = await exportedState(run);
+  const state = await pulumi.state();
   const changes = new Map<string, Partial<StateResource>>();
   const problems: string[] = [];
-  for (const server of state.deployment.resources ?? []) {
+  for (const server of state.deployment.resources) {
     const program = servers.find(({ urn }) => urn === server.urn)?.newState?.inputs;
     if (program === undefined) continue;
     const problem = await addressProblem(server, program, findNumber);
     if (problem === undefined) changes.set(server.urn, withUnreadInputs(server, program));
     else problems.push(problem);
   }
-  if (changes.size > 0) await importState(run, withChanges(state, changes));
+  if (changes.size > 0) await pulumi.importState(withChanges(state, changes));
   for (const urn of changes.keys()) log(`stored the address and the settings of ${urn}`);
   return problems;
 }

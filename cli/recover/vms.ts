@@ -1,5 +1,5 @@
+import type { ExportedState, StateResource } from "../../config/pulumi/state";
 import { type Candidate, type PreviewStep, vmType } from "./candidates";
-import type { ExportedState, StateResource } from "./lock";
 import { withoutPlaceholders, withResource } from "./stateEdits";
 
 /*
@@ -46,7 +46,7 @@ export interface ReadVms {
 
 /** Finds VMs in the state after a refresh, which removes those that do not exist. */
 export function readVms(
-  { deployment: { resources = [] } }: ExportedState,
+  { deployment: { resources } }: ExportedState,
   vms: readonly Candidate[],
 ): ReadVms {
   const found = vms.flatMap((vm) => {
@@ -81,7 +81,7 @@ function hasSmallDisk({ inputs, outputs }: StateResource): boolean {
  * @param unfinished URNs of the resources that the killed run was creating; empty in a second recovery
  */
 export const incompleteVms = (
-  { deployment: { resources = [] } }: ExportedState,
+  { deployment: { resources } }: ExportedState,
   adopted: readonly Candidate[],
   unfinished: readonly string[],
 ): readonly string[] =>

@@ -1,6 +1,6 @@
 import { type Json, textAt, valueAt } from "../../config/json";
+import { unwrapSecrets } from "../../config/pulumi/state";
 import type { VpsNodeSettings } from "../../config/schema";
-import { unwrapSecrets } from "../credentials/fromState";
 import { createContext } from "../doctor/createContext";
 import { jsonBody, sendRequest } from "../doctor/http";
 import { setSecretCommand } from "../doctor/secrets";

@@ -1,9 +1,9 @@
 import { imageKind } from "../../components/schematic";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { imageSuffix } from "../../config/planning/proxmoxHosts";
+import type { StateResource } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import type { DeployedNode, Stack } from "../maintenance/stack";
-import type { StateResource } from "../recover/lock";
 import { policyPack } from "../shared/runEngine";
 
 const typeOf = ({ site }: DeployedNode): string =>

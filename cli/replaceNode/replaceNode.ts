@@ -3,7 +3,7 @@ import { nearest } from "../../config/nearest";
 import { replaceVariable } from "../../config/replaceRun";
 import { confirm } from "../maintenance/confirm";
 import { otherChanges } from "../maintenance/otherChanges";
-import { deploy, type ProgramOptions, tryPulumi, unlockStack } from "../maintenance/programs";
+import { deploy, type ProgramOptions, pulumiOf, unlockStack } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { backUpState } from "../maintenance/stateBackup";
 import { requireTalosctl } from "../maintenance/talosctlVersion";
@@ -41,7 +41,7 @@ const refused = ({ name }: DeployedNode, reasons: readonly string[]): Error =>
 async function preview(stack: Stack, node: DeployedNode, replaces: boolean): Promise<void> {
   stack.log("previewing the replacement …");
   const args = ["preview", "--suppress-progress", ...pulumiOptions(stack, node, replaces)];
-  const { code, output } = await tryPulumi(stack, args, replacing(node));
+  const { code, output } = await pulumiOf(stack, replacing(node)).run(args);
   const pending = code === 0 ? [] : otherChanges(stack, output);
   if (pending.length > 0) throw refused(node, pending);
   stack.log(output);

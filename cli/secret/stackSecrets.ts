@@ -1,6 +1,6 @@
 import path from "node:path";
 import { ConfigError } from "../../config/configError";
-import { runPulumi } from "../../config/pulumiCommand";
+import { runPulumi } from "../../config/pulumi/process";
 import { isEncrypted } from "../../config/secrets";
 import { readStackFile } from "../../config/stackFile";
 import { type ParsedStackFile, parseStackFile } from "../../config/stackText";

@@ -1,7 +1,4 @@
-/* Constants of the Pulumi engine in states and previews. */
-
-/** Key that marks an object as a secret or another special value. */
-export const signatureKey = "4dabf18193072939515e22adb298388d";
+/* Constants of the Pulumi engine in previews. */
 
 /** Stands for a value that is unknown before the deployment. */
 export const unknownValue = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";

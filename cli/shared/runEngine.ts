@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import type { RunOptions, RunResult } from "../../config/processes";
-import { runPulumi } from "../../config/pulumiCommand";
+import { runPulumi } from "../../config/pulumi/process";
 import { causeOf, EngineSteps } from "./engineOutput";
 import type { Progress } from "./progress";
 

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { run } from "../../config/processes";
-import { pulumiEnvironment } from "../../config/pulumiCommand";
+import { pulumiEnvironment } from "../../config/pulumi/process";
 import { versionIn } from "../../config/versions";
 import type { Installation } from "./installation";
 import type { OwnProgram } from "./recipes";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { messageOf } from "../../config/messageOf";
+import { PulumiCli } from "../../config/pulumi/cli";
 import { backUp } from "../backup/backUp";
-import { pulumiCli } from "../backup/pulumiCli";
 import { Remote } from "../backup/remote";
 import { loadSettings } from "../backup/settings";
 import { stateBackup } from "../doctor/checks/stateBackup";
@@ -41,7 +41,7 @@ export async function backUpState(context: UpContext, hasChanged: boolean): Prom
     await progress.phase("backing up the state", async () => {
       if (!hasChanged && (await isCurrent(context))) return;
       await backUp(
-        { pulumi: pulumiCli, remote: new Remote(remote), settings, directory, log },
+        { pulumi: new PulumiCli(), remote: new Remote(remote), settings, directory, log },
         stack,
       );
     });

@@ -1,4 +1,3 @@
-import { objectsAt } from "../../config/json";
 import { lock } from "../doctor/checks/lock";
 import { createContext } from "../doctor/createContext";
 import { runChecks } from "../doctor/runChecks";
@@ -6,15 +5,14 @@ import { writeCredentials } from "../credentials/run";
 import { engineFailure, type EngineOptions, policyPack, runEngine } from "../shared/runEngine";
 import { backUpState } from "./backup";
 import type { UpContext } from "./context";
-import { exportedState, type Prepared } from "./prepare";
+import type { Prepared } from "./prepare";
 import { DeploymentWatch, providerConnection } from "./watch";
 
 /** Saves what a run that did not end has created. @returns the lines that say how to continue */
 async function saveIncompleteRun(context: UpContext, next: string): Promise<readonly string[]> {
   const { directory, stack, settings } = context;
-  const problems = (await runChecks(createContext(directory, stack, settings), [lock])).filter(
-    ({ outcome }) => outcome === "problem",
-  );
+  const doctor = createContext(directory, stack, settings);
+  const problems = (await runChecks(doctor, [lock])).filter(({ outcome }) => outcome === "problem");
   const recover = `hybrid recover --stack ${stack}`;
   // The state of a locked stack cannot be backed up.
   if (problems.some(({ subject }) => subject === "lock")) {
@@ -23,8 +21,8 @@ async function saveIncompleteRun(context: UpContext, next: string): Promise<read
     ];
   }
   const fix = `Fix: ${problems.length > 0 ? `${recover}, then ` : ""}${next}`;
-  const state = await exportedState(stack).catch(() => undefined);
-  if (state !== undefined && objectsAt(state, "deployment", "resources").length === 0) return [fix];
+  const state = await doctor.pulumi.state().catch(() => undefined);
+  if (state?.deployment.resources.length === 0) return [fix];
   const { remote, task = "" } = await backUpState(context, true);
   // They help to find the cause. A state without a control plane has none.
   await writeCredentials(directory, stack, settings).catch(() => undefined);

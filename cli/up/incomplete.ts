@@ -1,6 +1,5 @@
-import { type Json, objectAt } from "../../config/json";
-import { runPulumi } from "../../config/pulumiCommand";
-import type { RunEngine } from "../recover/engine";
+import { PulumiCli } from "../../config/pulumi/cli";
+import type { ExportedState } from "../../config/pulumi/state";
 import { incompleteResources, readIncomplete } from "../recover/incomplete";
 import type { UpContext } from "./context";
 
@@ -12,14 +11,13 @@ import type { UpContext } from "./context";
  */
 export async function refreshIncomplete(
   { directory, stack, progress }: UpContext,
-  state: Json,
+  state: ExportedState,
 ): Promise<boolean> {
-  const incomplete = incompleteResources({ deployment: objectAt(state, "deployment") });
+  const incomplete = incompleteResources(state);
   if (incomplete.length === 0) return false;
-  const run: RunEngine = (args) =>
-    runPulumi(args, { stack, cwd: directory, interrupts: "program" });
+  const pulumi = new PulumiCli({ stack, cwd: directory, interrupts: "program" });
   const problem = await progress.phase("reading what a failed run has left", () =>
-    readIncomplete(run, incomplete, (line) => {
+    readIncomplete(pulumi, incomplete, (line) => {
       progress.say(line);
     }),
   );

@@ -4,18 +4,17 @@ import { placeholderProblems } from "../../config/checks/placeholders";
 import { ConfigError } from "../../config/configError";
 import { stateReader } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
-import { type Json, objectsAt } from "../../config/json";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { type PulumiError, withFix } from "../../config/pulumi/error";
+import type { ExportedState } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import type { Settings } from "../../config/schema";
 import { readStackFile } from "../../config/stackFile";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
-import { UnavailableError } from "../doctor/checkContext";
 import { createContext } from "../doctor/createContext";
-import { pulumiJson } from "../doctor/pulumi";
 import type { CheckResult } from "../doctor/runChecks";
-import { runProgram } from "../doctor/runProgram";
 import { requireSecret } from "../doctor/secrets";
 import type { Plan } from "../planGuard/plan";
 import { validateMachineConfigs } from "../render/machineConfigs";
@@ -32,24 +31,16 @@ import { isFirstDeployment } from "./verification";
 
 /* The steps before a deployment. They change no node and nothing in the cluster. */
 
-/** The state, with encrypted secrets. */
-export async function exportedState(stack: string): Promise<Json> {
-  try {
-    return (await pulumiJson(
-      { run: runProgram, stack },
-      "stack",
-      "export",
-      "--stack",
-      stack,
-    )) as Json;
-  } catch (error) {
-    if (!(error instanceof UnavailableError)) throw error;
-    const fix = /no stack named|PULUMI_ACCESS_TOKEN/.test(error.message)
+const explain = (error: PulumiError): Error =>
+  withFix(
+    error,
+    /no stack named|PULUMI_ACCESS_TOKEN/.test(error.summary)
       ? "for a running cluster, 'pulumi login <URL of its state backend>'. For a new one, 'hybrid init' without --trial, or docs/production.md#deploy-with-pulumi"
-      : error.fix;
-    throw new Error(`${error.message}. Fix: ${fix}`, { cause: error });
-  }
-}
+      : error.fix,
+  );
+
+const exportedState = (stack: string): Promise<ExportedState> =>
+  new PulumiCli({ stack, explain }).state();
 
 /** The settings of a stack. The preview reports their warnings. @throws ConfigError */
 export function settingsOf(directory: string, stack: string): Settings {
@@ -61,11 +52,9 @@ export function settingsOf(directory: string, stack: string): Settings {
 }
 
 /** The program refuses them too, but only after the snapshot was created. */
-function refusePlaceholders({ settings, stack }: UpContext, state: Json): void {
+function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
   const isDeployed = (): boolean =>
-    objectsAt(state, "deployment", "resources").some(
-      ({ type }) => type === resourceType.machineSecrets,
-    );
+    state.deployment.resources.some(({ type }) => type === resourceType.machineSecrets);
   const problems = placeholderProblems(settings, isDeployed).filter(({ isWarning }) => !isWarning);
   if (problems.length > 0) throw new ConfigError(problems, stack);
 }
@@ -74,7 +63,7 @@ function refusePlaceholders({ settings, stack }: UpContext, state: Json): void {
 async function requireSameInputs(
   { directory, stack }: UpContext,
   inputs: Inputs,
-  state: Json,
+  state: ExportedState,
 ): Promise<void> {
   const isSameState = JSON.stringify(await exportedState(stack)) === JSON.stringify(state);
   const changed = [
@@ -118,7 +107,7 @@ export async function prepare(context: UpContext, skipped: readonly string[]): P
   mkdirSync(path.dirname(context.logFile), { recursive: true });
   const inputs = projectInputs(directory, stack);
   const doctor = createContext(directory, stack, settings);
-  let state: Json = null;
+  let state: ExportedState = { deployment: { resources: [] } };
   const findings = await progress.phase("checking", async () => {
     state = await exportedState(stack);
     refusePlaceholders(context, state);

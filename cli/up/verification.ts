@@ -1,18 +1,16 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { type Json, objectsAt, textAt } from "../../config/json";
+import type { ExportedState } from "../../config/pulumi/state";
 import { exitCodes } from "../commandLine/exitCodes";
 import type { confirm } from "../maintenance/confirm";
 import { defaultTimeoutSeconds } from "../verify/definition";
 import type { UpContext } from "./context";
 
 /** A deployment creates the Gateway late. One that failed even later has left a resource that was never ready. */
-export const isFirstDeployment = (directory: string, state: Json): boolean =>
+export const isFirstDeployment = (directory: string, state: ExportedState): boolean =>
   !existsSync(path.join(directory, "kubeconfig")) ||
-  !objectsAt(state, "deployment", "resources").some((one) =>
-    textAt(one, "type").endsWith(":Gateway"),
-  ) ||
-  objectsAt(state, "deployment", "resources").some(
+  !state.deployment.resources.some(({ type }) => type.endsWith(":Gateway")) ||
+  state.deployment.resources.some(
     ({ initErrors, created, modified }) => initErrors !== undefined && created === modified,
   );
 

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Connection } from "../../components/kubernetes/connection";
-import { type Json, objectsAt, textAt } from "../../config/json";
-import { runPulumi } from "../../config/pulumiCommand";
+import { type Json, textAt } from "../../config/json";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { unwrapSecrets } from "../../config/pulumi/state";
 import type { Plan, PlannedResource } from "../planGuard/plan";
 import { EngineSteps } from "../shared/engineOutput";
 import type { ClusterReader } from "./podReport";
@@ -22,14 +23,11 @@ export async function providerConnection(
   cluster: string,
   signal: AbortSignal,
 ): Promise<Reader> {
-  const { stdout } = await runPulumi(["stack", "export", "--show-secrets"], { stack, signal });
-  const provider = objectsAt(JSON.parse(stdout) as Json, "deployment", "resources").find((one) =>
-    textAt(one, "urn").endsWith(`$pulumi:providers:kubernetes::${cluster}`),
+  const { deployment } = await new PulumiCli({ stack, signal }).decryptedState();
+  const provider = deployment.resources.find(({ urn }) =>
+    urn.endsWith(`$pulumi:providers:kubernetes::${cluster}`),
   );
-  const secret = textAt(provider, "inputs", "kubeconfig", "plaintext");
-  return Connection.fromKubeconfig(
-    secret ? (JSON.parse(secret) as string) : textAt(provider, "inputs", "kubeconfig"),
-  );
+  return Connection.fromKubeconfig(textAt(unwrapSecrets(provider?.inputs) as Json, "kubeconfig"));
 }
 
 export interface WatchOptions {

@@ -1,6 +1,6 @@
 import { upgradeVariable } from "../../config/upgradeRun";
 import { awaitHealthy, configurationUrn, waitFor } from "../maintenance/health";
-import { pulumi } from "../maintenance/programs";
+import { pulumiOf } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
 import { shellWord } from "../shared/shell";
 import { runningVersions } from "./runningVersions";
@@ -16,7 +16,8 @@ export async function upgradeKubernetes(
 ): Promise<void> {
   await awaitHealthy(stack, node);
   const args = ["up", "--yes", "--skip-preview", "--target", configurationUrn(stack, node)];
-  await pulumi(stack, args, { variables: { [upgradeVariable]: JSON.stringify(held) } });
+  const variables = { [upgradeVariable]: JSON.stringify(held) };
+  await pulumiOf(stack, { variables }).runOrFail(args);
   await waitFor(stack, `the ${partNames[part]} of ${node}`, async () => {
     const running = (await runningVersions(stack)).find((one) => one.node.name === node);
     const versions = [...new Set(running?.versions[part])].join(" and ");

@@ -7,7 +7,7 @@ import { parseStackFile } from "../../config/stackText";
 import { valueAt } from "../../config/values";
 import { configurationUrn, healthProblems } from "../maintenance/health";
 import { otherChanges } from "../maintenance/otherChanges";
-import { pulumi, tryPulumi } from "../maintenance/programs";
+import { pulumiOf } from "../maintenance/programs";
 import type { Stack } from "../maintenance/stack";
 import { snapshotCommand } from "../render/renderedFiles";
 import { policyPack } from "../shared/runEngine";
@@ -58,19 +58,16 @@ export async function otherChangeRefusals(
   const nodes = new Set(steps.filter(({ part }) => part !== "talos").map(({ node }) => node));
   if (nodes.size === 0) return [];
   const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(stack, node)]);
-  const { output } = await tryPulumi(stack, ["preview", ...targets], {
-    variables: wholeStack.variables,
-  });
+  const { variables } = wholeStack;
+  const { output } = await pulumiOf(stack, { variables }).run(["preview", ...targets]);
   return otherChanges(stack, output);
 }
 
 /** Shows what the last step changes, including other edits of the stack file. */
 export async function showPreview(stack: Stack, steps: readonly Step[]): Promise<void> {
   try {
-    await pulumi(stack, ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack], {
-      ...wholeStack,
-      isShown: true,
-    });
+    const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
+    await pulumiOf(stack, { ...wholeStack, isShown: true }).runOrFail(args);
   } catch (error) {
     const talosVersion = steps.find(({ part }) => part === "talos")?.to;
     if (talosVersion === undefined || !hasSite(stack.settings, "vps")) throw error;

@@ -24,7 +24,7 @@ command(async () => {
     await endEngines(labDirectory, say);
     return recover(
       {
-        engine: (args) => lab.pulumi(args),
+        pulumi: lab.cli,
         unlock: () => unlockLab(lab),
         findNumber: simulatedHetzner(lab.world),
         nextCommand: "hybrid lab",

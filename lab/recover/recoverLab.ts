@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { backendFiles } from "../../cli/recover/backendFiles";
 import { incompleteResources, readIncomplete } from "../../cli/recover/incomplete";
-import { exportedState, type Unlocked, unlock } from "../../cli/recover/lock";
+import { type Unlocked, unlock } from "../../cli/recover/lock";
 import { adoptOrphans, type Adoption } from "../../cli/recover/orphans";
 import { endProcess, identityOf } from "../../cli/recover/processIdentity";
 import { simulatedHetzner } from "../../cli/recover/vendors";
@@ -14,7 +14,7 @@ const interruptionSeconds = 120;
 /** Removes the lock of a killed run, and its pending operations from the state. */
 export const unlockLab = (lab: Lab): Promise<Unlocked> =>
   unlock(
-    (args) => lab.pulumi(args),
+    lab.cli,
     lab.backendUrl,
     // Another process may have the pid of the lock by now.
     ({ pid }) => enginesOf(lab.directory).every((engine) => engine.pid !== pid),
@@ -23,8 +23,7 @@ export const unlockLab = (lab: Lab): Promise<Unlocked> =>
 /** Makes the lab usable again after a killed run. */
 export async function recoverLab(lab: Lab): Promise<Adoption> {
   const { unfinished } = await unlockLab(lab);
-  const engine = (args: readonly string[]) => lab.pulumi(args);
-  return adoptOrphans(engine, simulatedHetzner(lab.world), { unfinished });
+  return adoptOrphans(lab.cli, simulatedHetzner(lab.world), { unfinished });
 }
 
 /** Interrupts engines whose command was killed: they hold the lock of the stack. */
@@ -47,12 +46,7 @@ const wasKilled = ({ backendUrl }: Lab): boolean =>
 async function readFailed(lab: Lab, say: (line: string) => void): Promise<void> {
   const files = backendFiles(lab.backendUrl, "stacks");
   if (!files.some((file) => readFileSync(file, "utf8").includes('"initErrors"'))) return;
-  const engine = (args: readonly string[]) => lab.pulumi(args);
-  const problem = await readIncomplete(
-    engine,
-    incompleteResources(await exportedState(engine)),
-    say,
-  );
+  const problem = await readIncomplete(lab.cli, incompleteResources(await lab.cli.state()), say);
   if (problem !== undefined) say(problem);
 }
 

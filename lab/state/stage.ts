@@ -12,7 +12,7 @@ import {
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
-import { pulumiArguments } from "../../config/pulumiCommand";
+import { pulumiArguments } from "../../config/pulumi/process";
 import { root } from "../../config/root";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../simulation/plugins/install";

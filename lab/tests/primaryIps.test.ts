@@ -7,7 +7,7 @@ import path from "node:path";
 import { createContext } from "../../cli/doctor/createContext";
 import type { DeployedNode, Stack } from "../../cli/maintenance/stack";
 import { hetznerRefusals, prepareServerDeletion } from "../../cli/replaceNode/hetzner";
-import { signatureKey } from "../../cli/shared/engineValues";
+import { signatureKey } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { setUpVendors } from "../stackFile/vendors";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";

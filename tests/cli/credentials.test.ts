@@ -15,6 +15,7 @@ const secret = (value: unknown) => ({
   plaintext: JSON.stringify(value),
 });
 const nodeState = (hostname: string, address: string) => ({
+  urn: "node",
   type: "hybrid:cluster:TalosNode",
   outputs: { hostname, address },
 });
@@ -26,6 +27,7 @@ describe("hybrid credentials", () => {
     const os = { ...certs.os, key: secret(certs.os.key) };
     const resources = [
       {
+        urn: "secrets",
         type: "talos:machine/secrets:Secrets",
         // The expired client certificate is not used.
         outputs: {
@@ -62,6 +64,7 @@ describe("hybrid credentials", () => {
     ["no control plane with an address", [nodeState("talos-pve-worker-0", "10.2.2.1")]],
   ])("rejects a state with %s", async (missing, nodes) => {
     const secrets = {
+      urn: "secrets",
       type: "talos:machine/secrets:Secrets",
       outputs: { machineSecrets: await machineSecrets() },
     };

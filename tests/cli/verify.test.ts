@@ -161,14 +161,17 @@ describe("hybrid up", () => {
   });
 
   it("offers it until a deployment was complete", () => {
-    const resources = [{ type: "kubernetes:gateway.networking.k8s.io/v1:Gateway" }];
+    const resources = [{ urn: "a", type: "kubernetes:gateway.networking.k8s.io/v1:Gateway" }];
     expect(isFirstDeployment(directory, { deployment: { resources } })).toBe(true);
     writeFileSync(path.join(directory, "kubeconfig"), "");
-    expect(isFirstDeployment(directory, { deployment: {} })).toBe(true);
+    expect(isFirstDeployment(directory, { deployment: { resources: [] } })).toBe(true);
     expect(isFirstDeployment(directory, { deployment: { resources } })).toBe(false);
     const failedAt = (modified: string) => ({
       deployment: {
-        resources: [...resources, { initErrors: ["cancelled"], created: "1", modified }],
+        resources: [
+          ...resources,
+          { urn: "b", type: "b", initErrors: ["cancelled"], created: "1", modified },
+        ],
       },
     });
     expect(isFirstDeployment(directory, failedAt("1"))).toBe(true);

@@ -3,6 +3,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { run } from "../../config/processes";
+import { PulumiCli } from "../../config/pulumi/cli";
 import { dummySecrets, encryptionSaltOf } from "../../simulation/engine/dummyStack";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { Inventory, type Item } from "../../simulation/plugins/inventory";
@@ -130,6 +131,18 @@ export class EngineProject {
 
   get #programDirectory(): string {
     return path.join(this.#directory, "program");
+  }
+
+  /** Pulumi for a stack, as the commands of `hybrid` use it. */
+  public cli(stack: string, variables: NodeJS.ProcessEnv = {}): PulumiCli {
+    const env = { ...this.#env, ...variables };
+    return new PulumiCli({
+      stack,
+      cwd: this.#programDirectory,
+      env,
+      interrupts: "nobody",
+      timeoutSeconds,
+    });
   }
 
   /** Writes a complete stack file, including its salt and encrypted secrets. */

@@ -1,18 +1,8 @@
-import { z } from "zod";
+import { pendingOperations } from "../../../config/pulumi/state";
 import { BackupError } from "../../backup/backupError";
 import { backendFilesRemote, formatLock, listLocks } from "../../backup/locks";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 import type { CheckContext } from "../checkContext";
-import { pulumiJson } from "../pulumi";
-
-const whoamiSchema = z.object({ url: z.string() });
-const stateSchema = z.object({
-  deployment: z.object({
-    pending_operations: z
-      .array(z.object({ type: z.string(), resource: z.object({ urn: z.string() }) }))
-      .nullish(),
-  }),
-});
 
 async function checkLocks({ project, stack }: CheckContext, backendUrl: string): Promise<Finding> {
   if (backendFilesRemote(backendUrl) === undefined) {
@@ -32,15 +22,12 @@ async function checkLocks({ project, stack }: CheckContext, backendUrl: string):
   }
 }
 
-async function checkPendingOperations(context: CheckContext): Promise<Finding> {
-  const { stack } = context;
-  const state = stateSchema.parse(await pulumiJson(context, "stack", "export", "--stack", stack));
-  const operations = state.deployment.pending_operations ?? [];
+async function checkPendingOperations({ stack, pulumi }: CheckContext): Promise<Finding> {
+  const operations = pendingOperations(await pulumi.state());
   if (operations.length === 0) return ok("state", "no pending operations");
-  const list = operations.map(({ type, resource }) => `${type} ${resource.urn}`).join(", ");
   return problem(
     "state",
-    `a run was interrupted during ${list}`,
+    `a run was interrupted during ${operations.join(", ")}`,
     `hybrid recover --stack ${stack}`,
   );
 }
@@ -49,7 +36,7 @@ async function checkPendingOperations(context: CheckContext): Promise<Finding> {
 export const lock: Check = {
   name: "lock",
   run: async (context) => {
-    const { url } = whoamiSchema.parse(await pulumiJson(context, "whoami", "--json"));
+    const url = await context.pulumi.backendUrl();
     return [await checkLocks(context, url), await checkPendingOperations(context)];
   },
 };

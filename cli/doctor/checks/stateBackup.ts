@@ -1,17 +1,12 @@
-import { z } from "zod";
 import { BackupError } from "../../backup/backupError";
 import { Remote } from "../../backup/remote";
 import { loadSettings } from "../../backup/settings";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 import type { CheckContext } from "../checkContext";
-import { pulumiJson } from "../pulumi";
-
-const stacksSchema = z.array(z.object({ name: z.string(), lastUpdate: z.string().optional() }));
 
 /** Time of the last deployment; undefined before the first one. @throws UnavailableError */
 async function lastUpdate(context: CheckContext): Promise<Date | undefined> {
-  const stacks = stacksSchema.parse(await pulumiJson(context, "stack", "ls", "--json"));
-  const stack = stacks.find(({ name }) => name.split("/").at(-1) === context.stack);
+  const stack = (await context.pulumi.stacks()).find(({ name }) => name === context.stack);
   return stack?.lastUpdate === undefined ? undefined : new Date(stack.lastUpdate);
 }
 

@@ -57,10 +57,15 @@ export async function startKubernetes(
   const authority = { cert: Buffer.from(ca).toString("base64"), key: "" };
   const resources = [
     {
+      urn: "secrets",
       type: "talos:machine/secrets:Secrets",
       outputs: { machineSecrets: { certs: { k8s: authority, os: authority } } },
     },
-    { type: "hybrid:cluster:TalosNode", outputs: { hostname: node.name, address: "127.0.0.1" } },
+    {
+      urn: "node",
+      type: "hybrid:cluster:TalosNode",
+      outputs: { hostname: node.name, address: "127.0.0.1" },
+    },
   ];
   const state = { deployment: { resources } };
   writeFileSync(at(loginFile), loginKubeconfig("drill", settings, state) ?? "");

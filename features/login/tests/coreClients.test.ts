@@ -84,8 +84,13 @@ describe("kubectl by person", () => {
     const kubeconfigOf = (sections: Sections): string | undefined => {
       const settings = settingsWith(sections);
       const resources = [
-        { type: "talos:machine/secrets:Secrets", outputs: { machineSecrets: secrets } },
+        {
+          urn: "secrets",
+          type: "talos:machine/secrets:Secrets",
+          outputs: { machineSecrets: secrets },
+        },
         ...settings.nodes.map(({ name, site }) => ({
+          urn: "node",
           type: "hybrid:cluster:TalosNode",
           outputs: { hostname: name, address: site },
         })),

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { runPulumi } from "../../../config/pulumiCommand";
+import { runPulumi } from "../../../config/pulumi/process";
 import { root } from "../../../config/root";
 import { features } from "../../../features";
 import {

@@ -5,7 +5,6 @@ import { parseDocument } from "yaml";
 import { charts as catalog, type InstalledChart } from "../../../catalog";
 import { defaultVersions } from "../../../catalog/images";
 import { isActive, isReady, nameOf } from "../../../cli/maintenance/objects";
-import { exportedState } from "../../../cli/recover/lock";
 import { isReplica } from "../../../cli/replaceNode/volumes";
 import { textAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
@@ -16,14 +15,12 @@ import type { Drill, DrillContext } from "../drill";
 
 /** Changes the state as if an earlier release had installed another version of a chart. */
 async function setInstalled(lab: Lab, chart: InstalledChart, version: string): Promise<void> {
-  const state = await exportedState((args) => lab.pulumi(args));
-  for (const { type, inputs = {}, outputs = {} } of state.deployment.resources ?? []) {
+  const state = await lab.cli.state();
+  for (const { type, inputs = {}, outputs = {} } of state.deployment.resources) {
     if (type !== resourceType.release || inputs["name"] !== chart.release) continue;
     for (const properties of [inputs, outputs]) Object.assign(properties, { version });
   }
-  const file = path.join(lab.directory, "older.json");
-  writeFileSync(file, JSON.stringify(state), { mode: 0o600 });
-  await lab.pulumi(["stack", "import", "--file", file]);
+  await lab.cli.importState(state);
 }
 
 /** `pulumi up` with a `helm` that downloads nothing: the chart sealed-secrets has these CRDs. */

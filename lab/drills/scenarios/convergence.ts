@@ -1,4 +1,3 @@
-import { exportedState } from "../../../cli/recover/lock";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
 import type { Lab } from "../../lab";
@@ -30,8 +29,8 @@ export const vendorObjects = ({ world }: Lab): readonly string[] =>
 
 /** Objects that only the state or only a vendor has. */
 export async function disagreements(lab: Lab): Promise<readonly string[]> {
-  const { deployment } = await exportedState((args) => lab.pulumi(args));
-  const recorded = (deployment.resources ?? []).flatMap(({ type, id = "" }) =>
+  const { deployment } = await lab.cli.state();
+  const recorded = deployment.resources.flatMap(({ type, id = "" }) =>
     kinds[type] === undefined ? [] : [`${kinds[type]} ${id}`],
   );
   const existing = vendorObjects(lab);

@@ -2,8 +2,8 @@ import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import type { ExportedState, StateResource } from "../../../cli/recover/lock";
 import { messageOf } from "../../../config/messageOf";
+import { parseState, type StateResource } from "../../../config/pulumi/state";
 import { machineVendors } from "../../../simulation/machineVendors";
 import { powerEvents } from "../../../simulation/powerLog";
 import type { Target } from "../../../simulation/talos/connection";
@@ -107,8 +107,8 @@ async function loseState(context: DrillContext): Promise<void> {
 
 /** The state as it was before the bootstrap and before the machines of three nodes were created. */
 function olderState(exported: string): string {
-  const state = JSON.parse(exported) as ExportedState;
-  const { resources = [] } = state.deployment;
+  const state = parseState(exported);
+  const { resources } = state.deployment;
   const isYounger = ({ urn }: StateResource): boolean =>
     urn.includes("machine/bootstrap:Bootstrap::") ||
     urn.includes(`::${newerNode}`) ||

@@ -1,4 +1,3 @@
-import { exportedState } from "../../../cli/recover/lock";
 import { messageOf } from "../../../config/messageOf";
 import { Faults } from "../../../simulation/faults";
 import { HetznerCloud, revokedToken } from "../../../simulation/hetzner/cloud";
@@ -163,8 +162,8 @@ export async function replace(
   const events = etcdEvents(lab.world).slice(eventCount);
   const withoutQuorum = events.filter(({ margin }) => margin < 0);
   context.check("etcd always had a quorum", withoutQuorum, []);
-  const { deployment } = await exportedState((args) => lab.pulumi(args));
-  const isProtected = (deployment.resources ?? []).some(
+  const { deployment } = await lab.cli.state();
+  const isProtected = deployment.resources.some(
     ({ urn, protect }) => protect && /:(Server|VmLegacy)::/.test(urn) && urn.endsWith(`::${node}`),
   );
   context.check("the new machine is protected", isProtected, true);

@@ -1,4 +1,3 @@
-import { exportedState } from "../../../cli/recover/lock";
 import { objectsAt, textAt } from "../../../config/json";
 import { uidOf } from "../../kubernetes/apiObject";
 import type { ApiObject } from "../../kubernetes/apiObject";
@@ -58,8 +57,8 @@ const podsOf = async (cluster: Cluster): Promise<ReadonlyMap<string, string>> =>
 
 /** Resources by URN, with the ID that their vendor assigned. */
 async function resourcesOf({ stage }: DrillContext): Promise<ReadonlyMap<string, string>> {
-  const { deployment } = await exportedState((args) => stage.lab.pulumi(args));
-  return new Map((deployment.resources ?? []).map(({ urn, id = "" }) => [urn, id]));
+  const { deployment } = await stage.lab.cli.state();
+  return new Map(deployment.resources.map(({ urn, id = "" }) => [urn, id]));
 }
 
 async function rotate(context: DrillContext, terminal: Terminal, one: Rotation): Promise<void> {

@@ -1,11 +1,9 @@
-import { writeFileSync } from "node:fs";
-import path from "node:path";
 import { readPlan } from "../../../cli/planGuard/readPlan";
 import { violations } from "../../../cli/planGuard/violations";
-import type { RunEngine } from "../../../cli/recover/engine";
-import { exportedState, type StateResource } from "../../../cli/recover/lock";
 import { type Adoption, adoptOrphans } from "../../../cli/recover/orphans";
 import { simulatedHetzner } from "../../../cli/recover/vendors";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { Faults } from "../../../simulation/faults";
 import { powerEvents } from "../../../simulation/powerLog";
@@ -21,28 +19,24 @@ let stack = { ...settings({}), nodes: [vps] as readonly object[] };
 let iso: string | undefined;
 let project: EngineProject;
 
-const run: RunEngine = async (args) => {
-  const variables = { FIXTURE_SETTINGS: JSON.stringify(stack), FIXTURE_ISO: iso };
-  const { code, stdout, stderr } = await project.pulumi([...args, "--stack", "test"], variables);
-  return { code, output: code === 0 ? stdout : stdout + stderr };
-};
+const pulumi = (): PulumiCli =>
+  project.cli("test", { FIXTURE_SETTINGS: JSON.stringify(stack), FIXTURE_ISO: iso });
+
 async function up(...args: readonly string[]): Promise<string> {
-  const { code, output } = await run(["up", "--yes", "--skip-preview", ...args]);
+  const { code, output } = await pulumi().run(["up", "--yes", "--skip-preview", ...args]);
   return code === 0 ? "succeeded" : output;
 }
-const recover = (): Promise<Adoption> => adoptOrphans(run, simulatedHetzner(project.world));
+const recover = (): Promise<Adoption> => adoptOrphans(pulumi(), simulatedHetzner(project.world));
 
 async function refusals(): Promise<readonly string[]> {
-  const { output } = await run(["preview", "--json", "--show-sames"]);
-  return violations(readPlan(output), new Date().toISOString()).map(({ rule }) => rule);
+  const { stdout } = await pulumi().run(["preview", "--json", "--show-sames"]);
+  return violations(readPlan(stdout), new Date().toISOString()).map(({ rule }) => rule);
 }
 
 async function editState(edit: (one: StateResource) => readonly StateResource[]): Promise<void> {
-  const state = await exportedState(run);
-  const deployment = { ...state.deployment, resources: state.deployment.resources?.flatMap(edit) };
-  const file = path.join(project.stateDirectory, "edited.json");
-  writeFileSync(file, JSON.stringify({ ...state, deployment }));
-  expect(await run(["stack", "import", "--file", file])).toMatchObject({ code: 0 });
+  const state = await pulumi().state();
+  const deployment = { ...state.deployment, resources: state.deployment.resources.flatMap(edit) };
+  await pulumi().importState({ ...state, deployment });
 }
 
 function fail(vendor: "hetzner" | "proxmox", operation: string): void {

@@ -6,9 +6,10 @@ import { readArchive } from "../../../cli/backup/archive";
 import { backUp } from "../../../cli/backup/backUp";
 import { decrypt } from "../../../cli/backup/encryption";
 import { objectPath, readObjectPath, unverifiedPath } from "../../../cli/backup/objectName";
-import type { PulumiCli } from "../../../cli/backup/pulumiCli";
 import type { BackupStore } from "../../../cli/backup/remote";
 import type { BackupContext } from "../../../cli/backup/upload";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import { fakeBackend } from "../../support/fakePulumi";
 
 /* Faults of remotes and backends that the state drill cannot reproduce with rclone and the real engine. */
 
@@ -26,20 +27,15 @@ afterAll(() => {
 const state = (count: number): string =>
   JSON.stringify({
     version: 3,
-    deployment: { resources: Array.from({ length: count }, (_, n) => ({ urn: `urn:${n}` })) },
+    deployment: {
+      resources: Array.from({ length: count }, (_, n) => ({ urn: `urn:${n}`, type: "a" })),
+    },
   });
 
 const pulumiWith = (
   stacks: readonly { name: string; updateInProgress?: boolean }[],
   exportState: (stack: string) => string = () => state(1),
-): PulumiCli => ({
-  version: () => Promise.resolve("3.259.0"),
-  backendUrl: () => Promise.resolve("https://api.pulumi.com"),
-  stacks: () => Promise.resolve(stacks),
-  exportState: (stack) => Promise.resolve(exportState(stack)),
-  run: () => Promise.reject(new Error("not expected")),
-  output: () => Promise.reject(new Error("not expected")),
-});
+): PulumiCli => fakeBackend(stacks, (_, { stack = "" }) => ({ stdout: exportState(stack) }));
 
 /** A remote in memory. */
 class MemoryRemote implements BackupStore {
@@ -229,6 +225,17 @@ describe("hybrid state backup", () => {
       /'prod' is being changed:[^]*pulumi cancel --yes prod/,
     );
     expect((await remote.verified()).map(({ stack }) => stack)).toEqual(["lab"]);
+  });
+
+  it("backs up the other stacks if Pulumi cannot export one", async () => {
+    const remote = new MemoryRemote();
+    const pulumi = fakeBackend([{ name: "prod" }, { name: "lab" }], (_, { stack }) =>
+      stack === "prod" ? { code: 255 } : { stdout: state(1) },
+    );
+    await expect(backUp(contextWith(pulumi, remote).context)).rejects.toThrow(
+      "'pulumi stack export --stack prod' failed",
+    );
+    expect(await remote.verified()).toMatchObject([{ stack: "lab" }]);
   });
 
   it("rejects an unknown stack and lists the existing ones", async () => {

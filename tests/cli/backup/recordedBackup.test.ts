@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { readIdentities } from "../../../cli/backup/encryption";
 import { readObjectPath } from "../../../cli/backup/objectName";
-import type { PulumiCli } from "../../../cli/backup/pulumiCli";
 import type { BackupStore } from "../../../cli/backup/remote";
 import { restore } from "../../../cli/backup/restore";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import { fakeBackend } from "../../support/fakePulumi";
 import { recordedFile, releasesWith } from "../../support/recordedState";
 
 const notExpected = (): Promise<never> => Promise.reject(new Error("not expected"));
@@ -29,14 +30,7 @@ const readOnlyRemote = (root: string): BackupStore => ({
 /** A Pulumi CLI without stacks that stores an imported state. */
 function emptyPulumi(): PulumiCli {
   let state = "";
-  return {
-    version: () => Promise.resolve("3.259.0"),
-    backendUrl: () => Promise.resolve("https://api.pulumi.com"),
-    stacks: () => Promise.resolve([]),
-    exportState: () => Promise.resolve(state),
-    run: () => Promise.resolve({ code: 0, stdout: "", stderr: "" }),
-    output: (_args, input = "") => Promise.resolve((state = input)),
-  };
+  return fakeBackend([], (_, { input = state }) => ({ stdout: (state = input.toString()) }));
 }
 
 /** Secrets are reduced to their length, because each encryption has a new nonce. */
@@ -76,7 +70,7 @@ describe.each(releasesWith("backups"))("a state backup of version %s", (release)
         remote: readOnlyRemote(recordedFile(release, "backups")),
       },
     );
-    const restored = resourcesOf(await pulumi.exportState("prod"));
+    const restored = resourcesOf(await pulumi.stateText());
     expect(restored.length).toBeGreaterThan(100);
     expect(restored).toEqual(
       resourcesOf(readFileSync(recordedFile(release, "state.json"), "utf8")),

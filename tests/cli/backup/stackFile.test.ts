@@ -2,13 +2,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Archive } from "../../../cli/backup/archive";
-import type { PulumiCli } from "../../../cli/backup/pulumiCli";
 import { createStack } from "../../../cli/backup/restore";
 import {
   restoreFilesBeside,
   restoreStackFile,
   secretsProviderOf,
 } from "../../../cli/backup/stackFile";
+import type { PulumiCli } from "../../../config/pulumi/cli";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-stack-file-"));
 const file = path.join(directory, "Pulumi.prod.yaml");

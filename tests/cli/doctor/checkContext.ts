@@ -2,7 +2,8 @@ import type { Finding } from "../../../cli/doctor/check";
 import type { CheckContext, RunProgram } from "../../../cli/doctor/checkContext";
 import { checks } from "../../../cli/doctor/checks";
 import { type CheckResult, runChecks } from "../../../cli/doctor/runChecks";
-import { runProgram } from "../../../cli/doctor/runProgram";
+import { pulumiOfChecks, runProgram } from "../../../cli/doctor/runProgram";
+import { type Answer, fakePulumi } from "../../support/fakePulumi";
 import { type Overrides, settings, type SettingsInput } from "../../support/settings";
 
 export const secrets = {
@@ -20,6 +21,7 @@ export interface ContextInput {
   readonly secrets?: Readonly<Record<string, string>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
   readonly run?: RunProgram;
+  readonly pulumi?: Answer;
   readonly now?: Date;
 }
 
@@ -40,6 +42,7 @@ export function checkContext(input: ContextInput): CheckContext {
     secrets: () => Promise.resolve(input.secrets ?? secrets),
     outputs: () => Promise.resolve(input.outputs ?? {}),
     run: input.run ?? runProgram,
+    pulumi: fakePulumi(input.pulumi ?? (() => ({ code: 255 })), pulumiOfChecks("test")),
     endpoints: { hetzner: `${input.origin}/v1` },
   };
 }

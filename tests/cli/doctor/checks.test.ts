@@ -272,8 +272,12 @@ describe("an error of the engine", () => {
     ["error: no stack named 'test' found", "pulumi stack init test"],
     ["error: incorrect passphrase", "export PULUMI_CONFIG_PASSPHRASE="],
   ])("such as '%s' is reported with the fix %s", async (stderr, fix) => {
-    const run = () => Promise.resolve({ code: 255, stdout: "", stderr });
-    const [found] = await check("lock", { run });
+    const [found] = await check("lock", {
+      pulumi: ([command]) =>
+        command === "whoami"
+          ? { stdout: '{"url": "https://api.pulumi.com"}' }
+          : { code: 255, stderr },
+    });
     expect(found).toMatchObject({ outcome: "unknown", subject: "lock" });
     expect(found?.fix).toContain(fix);
   });

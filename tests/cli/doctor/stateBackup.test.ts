@@ -2,8 +2,6 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { objectPath, unverifiedPath } from "../../../cli/backup/objectName";
-import type { RunProgram } from "../../../cli/doctor/checkContext";
-import { runProgram } from "../../../cli/doctor/runProgram";
 import { checkContext, runCheck } from "./checkContext";
 
 const checksum = "0".repeat(64);
@@ -34,11 +32,8 @@ describe("the check of the state backups", () => {
   };
   const check = async (lastUpdate?: string) => {
     const stacks = JSON.stringify([{ name: "organization/hybrid/test", lastUpdate }]);
-    const run: RunProgram = (command, args, environment) =>
-      command === "pulumi"
-        ? Promise.resolve({ code: 0, stdout: stacks, stderr: "" })
-        : runProgram(command, args, environment);
-    const context = { ...checkContext({ origin: "http://127.0.0.1", run }), directory };
+    const pulumi = () => ({ stdout: stacks });
+    const context = { ...checkContext({ origin: "http://127.0.0.1", pulumi }), directory };
     const [only] = await runCheck(context, "state-backup");
     return only;
   };

@@ -10,7 +10,7 @@ import { initProject } from "../../../cli/init/initProject";
 import { findProject, writeBackupSettings } from "../../../cli/init/project";
 import type { Options } from "../../../cli/init/questions";
 import { outputOf } from "../../../config/processes";
-import { runPulumi } from "../../../config/pulumiCommand";
+import { runPulumi } from "../../../config/pulumi/process";
 import { program, root } from "../../../config/root";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";

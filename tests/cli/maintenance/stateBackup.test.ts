@@ -6,22 +6,21 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { backUpState } from "../../../cli/maintenance/stateBackup";
+import { runPulumi } from "../../../config/pulumi/process";
+import { fakeBackend, stateText } from "../../support/fakePulumi";
 
-jest.mock("../../../cli/backup/pulumiCli", () => ({
-  pulumiCli: {
-    version: () => Promise.resolve("3.259.0"),
-    backendUrl: () => Promise.resolve("https://api.pulumi.com"),
-    stacks: () => Promise.resolve([{ name: "mine" }]),
-    exportState: () =>
-      Promise.resolve(JSON.stringify({ version: 3, deployment: { resources: [{ urn: "a" }] } })),
-  },
-}));
-
+jest.mock("../../../config/pulumi/process");
 jest.mock("../../../cli/tools/ensureTools");
 
 let directory: string;
 
 beforeEach(() => {
+  const backend = fakeBackend([{ name: "mine" }], () => ({
+    stdout: stateText([{ urn: "a", type: "a" }]),
+  }));
+  jest
+    .mocked(runPulumi)
+    .mockImplementation((args) => backend.run(args) as ReturnType<typeof runPulumi>);
   directory = mkdtempSync(path.join(tmpdir(), "hybrid-maintenance-"));
   writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
   jest.spyOn(process, "cwd").mockReturnValue(directory);

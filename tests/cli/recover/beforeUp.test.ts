@@ -1,16 +1,17 @@
 import type { UpContext } from "../../../cli/up/context";
 import { refreshIncomplete } from "../../../cli/up/incomplete";
 import type { RunResult } from "../../../config/processes";
-import { runPulumi } from "../../../config/pulumiCommand";
+import { runPulumi } from "../../../config/pulumi/process";
 import { resourceType } from "../../../config/resourceTypes";
+import { stateText } from "../../support/fakePulumi";
 
-jest.mock("../../../config/pulumiCommand");
+jest.mock("../../../config/pulumi/process");
 
 const progress = { say: jest.fn(), phase: (_: string, work: () => unknown): unknown => work() };
 const context = { stack: "prod", progress } as unknown as UpContext;
 
 it("runs no refresh before 'hybrid up' for an empty state", async () => {
-  expect(await refreshIncomplete(context, { deployment: null })).toBe(false);
+  expect(await refreshIncomplete(context, { deployment: { resources: [] } })).toBe(false);
 });
 
 it("refreshes only the failed resources before 'hybrid up', and continues after an error", async () => {
@@ -23,7 +24,7 @@ it("refreshes only the failed resources before 'hybrid up', and continues after 
   const engine = jest
     .mocked(runPulumi)
     .mockResolvedValueOnce({ code: 1, output: "error: unauthorized" } as RunResult)
-    .mockResolvedValueOnce({ code: 0, output: JSON.stringify(state) } as RunResult);
+    .mockResolvedValueOnce({ code: 0, stdout: stateText(resources) } as RunResult);
   expect(await refreshIncomplete(context, state)).toBe(true);
   expect(engine.mock.calls[0]?.[0].join(" ")).toBe("refresh --yes --skip-preview --target a");
   expect(progress.say).toHaveBeenCalledWith(expect.stringContaining("warning: a: cannot be read"));

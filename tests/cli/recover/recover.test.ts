@@ -11,11 +11,11 @@ import {
   missingProviders,
   type PreviewStep,
 } from "../../../cli/recover/candidates";
-import type { EngineResult } from "../../../cli/recover/engine";
 import { removeCorruptAttributes, unlock } from "../../../cli/recover/lock";
 import { kubernetesAuthority } from "../../../cli/recover/machineSecrets";
 import { withBootstrap } from "../../../cli/recover/bootstrap";
 import { hetznerApi } from "../../../cli/recover/vendors";
+import { fakePulumi, stateText } from "../../support/fakePulumi";
 
 const step = (type: string, inputs: Record<string, unknown>, op = "create"): PreviewStep => ({
   op,
@@ -145,7 +145,7 @@ describe("the bootstrap of a running cluster", () => {
   it("is checked against the Kubernetes authority of the machine secrets", () => {
     expect(kubernetesAuthority([other, secrets])).toBe("PEM");
     expect(kubernetesAuthority([other])).toBeUndefined();
-    expect(kubernetesAuthority()).toBeUndefined();
+    expect(kubernetesAuthority([])).toBeUndefined();
   });
 });
 
@@ -222,25 +222,22 @@ describe("attribute files of a state", () => {
 
 describe("the lock of a run", () => {
   const deadPid = 2 ** 22 + 1;
-  const state = JSON.stringify({ deployment: { resources: [] } }, null, 1);
   const engine = (holder: string) => {
     const commands: string[] = [];
     let isLocked = true;
-    const run = ([command = ""]: readonly string[]): Promise<EngineResult> => {
+    const pulumi = fakePulumi(([command = ""]) => {
       commands.push(command);
-      if (command === "stack") return Promise.resolve({ code: 0, output: state });
+      if (command === "stack") return { stdout: stateText([]) };
       if (command === "cancel") isLocked = false;
-      const output = `error: the stack is currently locked by 1 lock(s).\n  x: created by ${holder}`;
-      return Promise.resolve(
-        command === "refresh" && isLocked ? { code: 1, output } : { code: 0, output: "" },
-      );
-    };
-    return { run, commands };
+      const stderr = `error: the stack is currently locked by 1 lock(s).\n  x: created by ${holder}`;
+      return command === "refresh" && isLocked ? { code: 1, stderr } : {};
+    });
+    return { pulumi, commands };
   };
 
   it("is removed if its process ran on this machine and no longer exists", async () => {
-    const { run, commands } = engine(`me@${hostname()} (pid ${deadPid}) at noon`);
-    expect((await unlock(run, "s3://b")).done).toEqual(["removed the lock of a killed run"]);
+    const { pulumi, commands } = engine(`me@${hostname()} (pid ${deadPid}) at noon`);
+    expect((await unlock(pulumi, "s3://b")).done).toEqual(["removed the lock of a killed run"]);
     expect(commands).toEqual(["stack", "refresh", "cancel", "refresh"]);
   });
 
@@ -250,8 +247,8 @@ describe("the lock of a run", () => {
   ])(
     "is kept if its process %s, and the error names the command that removes it",
     async (_, holder) => {
-      const { run, commands } = engine(holder);
-      await expect(unlock(run, "s3://b")).rejects.toThrow(
+      const { pulumi, commands } = engine(holder);
+      await expect(unlock(pulumi, "s3://b")).rejects.toThrow(
         "run 'pulumi cancel', then this command again",
       );
       expect(commands).not.toContain("cancel");
@@ -259,9 +256,9 @@ describe("the lock of a run", () => {
   );
 
   it("is removed if the caller knows that its process no longer exists", async () => {
-    const { run, commands } = engine(`me@elsewhere (pid ${process.pid}) at noon`);
+    const { pulumi, commands } = engine(`me@elsewhere (pid ${process.pid}) at noon`);
     const isDead = jest.fn(() => true);
-    const { done } = await unlock(run, "s3://b", isDead);
+    const { done } = await unlock(pulumi, "s3://b", isDead);
     expect(done).toEqual(["removed the lock of a killed run"]);
     expect(isDead).toHaveBeenCalledWith({ host: "elsewhere", pid: process.pid });
     expect(commands).toContain("cancel");

@@ -1,21 +1,21 @@
-import type { RunEngine } from "../../../cli/recover/engine";
 import { incompleteResources, readIncomplete } from "../../../cli/recover/incomplete";
-import type { StateResource } from "../../../cli/recover/lock";
 import { completeServers, withUnreadInputs } from "../../../cli/recover/servers";
 import { unknownValue } from "../../../cli/shared/engineValues";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
+import { fakePulumi, stateText } from "../../support/fakePulumi";
 
 const type = resourceType.server;
 const urn = `urn:pulumi:prod::hybrid::${resourceType.talosNode}$${type}::vps-0`;
 
 /** An engine with this state after a refresh. It rejects each other change of the state. */
-const engine =
-  (resources: readonly StateResource[], refreshCode = 0): RunEngine =>
-  (args) => {
-    if (args[0] === "refresh") return Promise.resolve({ code: refreshCode, output: "error: 401" });
+const engine = (resources: readonly StateResource[], refreshCode = 0): PulumiCli =>
+  fakePulumi((args) => {
+    if (args[0] === "refresh") return { code: refreshCode, stderr: "error: 401" };
     expect(args).toEqual(["stack", "export"]);
-    return Promise.resolve({ code: 0, output: JSON.stringify({ deployment: { resources } }) });
-  };
+    return { stdout: stateText(resources) };
+  });
 
 describe("an imported server", () => {
   it("gets the outputs that the provider does not read, and keeps those that it reads", () => {
@@ -48,10 +48,10 @@ describe("an imported server", () => {
       const steps = [
         { op: "update", urn, oldState: {}, newState: { type, inputs: { publicNets: [{ ipv4 }] } } },
       ];
-      const run = engine([{ urn, type, outputs: { ipv4Address } }]);
-      expect(await completeServers(run, () => Promise.resolve(8), steps, [], jest.fn())).toEqual([
-        expect.stringContaining(problem),
-      ]);
+      const pulumi = engine([{ urn, type, outputs: { ipv4Address } }]);
+      expect(await completeServers(pulumi, () => Promise.resolve(8), steps, [], jest.fn())).toEqual(
+        [expect.stringContaining(problem)],
+      );
     },
   );
 });
@@ -63,8 +63,8 @@ describe("a resource whose change has failed halfway", () => {
     ["creating", [], "no longer exists"],
   ])("is not replaced after an error in %s it, with the outputs %j", async (verb, found, line) => {
     const log = jest.fn();
-    const run = engine(found.map((outputs) => ({ urn, type, outputs })));
-    await readIncomplete(run, [{ urn, type, initErrors: [`${verb} ${urn}: failed`] }], log);
+    const pulumi = engine(found.map((outputs) => ({ urn, type, outputs })));
+    await readIncomplete(pulumi, [{ urn, type, initErrors: [`${verb} ${urn}: failed`] }], log);
     expect(log.mock.calls).toEqual([[expect.stringContaining(line)]]);
   });
 

@@ -1,9 +1,9 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { unknownValue } from "../../../cli/shared/engineValues";
 import type { PreviewStep } from "../../../cli/recover/candidates";
-import type { RunEngine } from "../../../cli/recover/engine";
-import type { ExportedState, StateResource } from "../../../cli/recover/lock";
 import { adoptOrphans } from "../../../cli/recover/orphans";
+import { parseState, type StateResource } from "../../../config/pulumi/state";
+import { fakePulumi, stateText } from "../../support/fakePulumi";
 
 const urnOf = (type: string, name: string): string => `urn:pulumi:prod::hybrid::${type}::${name}`;
 const stack = urnOf("pulumi:pulumi:Stack", "hybrid-prod");
@@ -41,37 +41,35 @@ function engine(
 ) {
   let resources: readonly StateResource[] = [{ urn: stack, type: "pulumi:pulumi:Stack" }];
   const commands: string[] = [];
-  const answer = (value: unknown) => ({ code: 0, output: JSON.stringify(value, null, 1) });
-  const run: RunEngine = (args) => {
+  const pulumi = fakePulumi((args, { input }) => {
     const [command = "", word = ""] = args;
     const file = args.at(-1) ?? "";
     commands.push(command === "stack" ? `stack ${word}` : command);
     if (command === "preview") {
       writeFileSync(file, JSON.stringify({ resources: [] }));
       const isKnown = (urn: string): boolean => resources.some((one) => one.urn === urn);
-      return Promise.resolve(answer({ steps: created.filter(({ urn }) => !isKnown(urn)) }));
+      return { stdout: JSON.stringify({ steps: created.filter(({ urn }) => !isKnown(urn)) }) };
     }
     if (command === "refresh") {
       const read = refresh(resources);
       resources = read ?? resources;
-      return Promise.resolve({ code: read === undefined ? 255 : 0, output: "no route to host" });
+      return { code: read === undefined ? 255 : 0, stderr: "no route to host" };
     }
-    if (word === "import") {
-      const { deployment } = JSON.parse(readFileSync(file, "utf8")) as ExportedState;
-      resources = deployment.resources ?? [];
-    }
-    return Promise.resolve(answer({ deployment: { resources } }));
-  };
-  return { run, commands, state: () => resources };
+    if (word === "import") ({ resources } = parseState(String(input)).deployment);
+    return { stdout: stateText(resources) };
+  });
+  return { pulumi, commands, state: () => resources };
 }
 const findNothing = () => Promise.resolve(undefined);
 
 describe("an existing VM that is missing in the state", () => {
   it("is added with the inputs of the program and a refresh, without an import", async () => {
     let read: readonly StateResource[] = [];
-    const { run, commands } = engine((state) => (read = state));
+    const { pulumi, commands } = engine((state) => (read = state));
     const logged: string[] = [];
-    const { adopted } = await adoptOrphans(run, findNothing, { log: (line) => logged.push(line) });
+    const { adopted } = await adoptOrphans(pulumi, findNothing, {
+      log: (line) => logged.push(line),
+    });
     expect(adopted).toEqual([{ urn: vm, id: "atlas/2101", isReplaced: false }]);
     expect(commands).not.toContain("import");
     expect(logged).toContain("reading VMs from Proxmox: worker …");
@@ -92,8 +90,8 @@ describe("an existing VM that is missing in the state", () => {
 
   it("counts as incompletely created before the refresh", async () => {
     let before: readonly StateResource[] = [];
-    const { run } = engine((state) => (before = state));
-    await adoptOrphans(run, findNothing);
+    const { pulumi } = engine((state) => (before = state));
+    await adoptOrphans(pulumi, findNothing);
     expect(before.at(-1)?.initErrors).toHaveLength(1);
   });
 });
@@ -105,16 +103,16 @@ describe("a VM that a killed run created and did not start", () => {
     );
 
   it("is replaced by the next deployment", async () => {
-    const { run, commands } = engine(read({ started: false }));
-    const { adopted } = await adoptOrphans(run, findNothing, { unfinished: [vm] });
+    const { pulumi, commands } = engine(read({ started: false }));
+    const { adopted } = await adoptOrphans(pulumi, findNothing, { unfinished: [vm] });
     expect(adopted).toMatchObject([{ urn: vm, isReplaced: true }]);
     expect(commands).toContain("state");
   });
 
   it("is replaced in a second recovery if its disk still has the size of the image", async () => {
     const disks = [{ interface: "scsi0", size: 2 }];
-    const { run } = engine(read({ started: false, disks }));
-    const { adopted } = await adoptOrphans(run, findNothing);
+    const { pulumi } = engine(read({ started: false, disks }));
+    const { adopted } = await adoptOrphans(pulumi, findNothing);
     expect(adopted).toMatchObject([{ urn: vm, isReplaced: true }]);
   });
 
@@ -122,8 +120,8 @@ describe("a VM that a killed run created and did not start", () => {
     ["runs", [vm], { started: true }],
     ["was not being created", [], { started: false }],
   ])("is kept if it %s", async (_, unfinished, outputs) => {
-    const { run, commands } = engine(read(outputs));
-    const { adopted } = await adoptOrphans(run, findNothing, { unfinished });
+    const { pulumi, commands } = engine(read(outputs));
+    const { adopted } = await adoptOrphans(pulumi, findNothing, { unfinished });
     expect(adopted).toMatchObject([{ urn: vm, isReplaced: false }]);
     expect(commands).not.toContain("state");
   });
@@ -131,10 +129,10 @@ describe("a VM that a killed run created and did not start", () => {
 
 describe("another VM with a VM ID of the program", () => {
   it("is reported and not added to the state", async () => {
-    const { run, state } = engine((known) =>
+    const { pulumi, state } = engine((known) =>
       known.map((one) => (one.urn === vm ? { ...one, outputs: { name: "nas" } } : one)),
     );
-    const { adopted, problems } = await adoptOrphans(run, findNothing);
+    const { adopted, problems } = await adoptOrphans(pulumi, findNothing);
     expect(adopted).toEqual([]);
     expect(problems).toEqual([expect.stringContaining("'nas'. Fix: choose another vmId")]);
     expect(state().map(({ urn }) => urn)).not.toContain(vm);
@@ -143,16 +141,16 @@ describe("another VM with a VM ID of the program", () => {
 
 describe("a VM that does not exist", () => {
   it("is not added to the state", async () => {
-    const { run, state } = engine((known) => known.filter(({ urn }) => urn !== vm));
-    expect(await adoptOrphans(run, findNothing)).toEqual({ adopted: [], problems: [] });
+    const { pulumi, state } = engine((known) => known.filter(({ urn }) => urn !== vm));
+    expect(await adoptOrphans(pulumi, findNothing)).toEqual({ adopted: [], problems: [] });
     expect(state().map(({ urn }) => urn)).not.toContain(vm);
   });
 });
 
 describe("a Proxmox host that does not respond", () => {
   it("does not change the state", async () => {
-    const { run, state } = engine(() => undefined);
-    await expect(adoptOrphans(run, findNothing)).rejects.toThrow("no route to host");
+    const { pulumi, state } = engine(() => undefined);
+    await expect(adoptOrphans(pulumi, findNothing)).rejects.toThrow("no route to host");
     expect(state().map(({ urn }) => urn)).toEqual([stack]);
   });
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { tryPulumi } from "../../../cli/maintenance/programs";
+import { pulumiOf } from "../../../cli/maintenance/programs";
 import type { Stack } from "../../../cli/maintenance/stack";
 import { replaceNodeCommand } from "../../../cli/replaceNode/definition";
 import { engineFailure, runEngine } from "../../../cli/shared/runEngine";
@@ -17,7 +17,7 @@ it.each(["exit 0", "kill -KILL $$"])("removes the files of the plugins after '%s
     const stack = { name: "a", signal: new AbortController().signal } as Stack;
     const results = [
       await runEngine(["up"], { env, logFile: path.join(TMPDIR, "log") }),
-      await tryPulumi(stack, ["preview"], { variables: env }),
+      await pulumiOf(stack, { variables: env }).run(["preview"]),
     ];
     expect(results.map(({ output }) => output)).toEqual(["700\n", "700\n"]);
     expect(readdirSync(TMPDIR)).toEqual(["log", "pulumi"]);

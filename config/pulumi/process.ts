@@ -1,0 +1,73 @@
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import {
+  run,
+  type RunOptions,
+  type RunResult,
+  runSync,
+  type SyncOptions,
+  type SyncResult,
+} from "../processes";
+
+interface OnStack {
+  /** Omit it for a command without the option `--stack`. */
+  readonly stack?: string | undefined;
+}
+
+export interface PulumiOptions extends OnStack, RunOptions {
+  /** The command only reads. It starts no plugin, so it gets no temporary directory. It may print secrets. */
+  readonly isQuery?: boolean;
+}
+
+/** The arguments of a Pulumi command that never prompts. The command stays first, and its own options last. */
+export function pulumiArguments(args: readonly string[], stack?: string): readonly string[] {
+  const firstOption = args.findIndex((arg) => arg.startsWith("-"));
+  const options = ["--non-interactive", ...(stack === undefined ? [] : ["--stack", stack])];
+  return args.toSpliced(firstOption < 0 ? args.length : firstOption, 0, ...options);
+}
+
+/** The check for a new release needs the network, and adds a warning to the output. */
+export const pulumiEnvironment = (env = process.env): NodeJS.ProcessEnv => ({
+  ...env,
+  PULUMI_SKIP_UPDATE_CHECK: "true",
+});
+
+/**
+ * Gives a program a temporary directory that ends with it. The Kubernetes plugin writes the administrator's kubeconfig
+ * there, and never deletes it.
+ */
+export async function withPrivateTmpdir<T>(
+  env: NodeJS.ProcessEnv,
+  work: (env: NodeJS.ProcessEnv) => Promise<T>,
+): Promise<T> {
+  const { TMPDIR: parent = "" } = env;
+  const TMPDIR = mkdtempSync(path.resolve(existsSync(parent) ? parent : tmpdir(), "hybrid-run-"));
+  const remove = (): void => {
+    rmSync(TMPDIR, { recursive: true, force: true, maxRetries: 3 });
+  };
+  process.on("exit", remove);
+  try {
+    return await work({ ...env, TMPDIR });
+  } finally {
+    process.off("exit", remove);
+    remove();
+  }
+}
+
+/** Runs a Pulumi command, such as `["cancel", "--yes"]`, whatever its exit code. */
+export const runPulumi = (
+  args: readonly string[],
+  { stack, env, isQuery, ...options }: PulumiOptions = {},
+): Promise<RunResult> => {
+  const start = (own: NodeJS.ProcessEnv): Promise<RunResult> =>
+    run("pulumi", pulumiArguments(args, stack), { ...options, env: own });
+  return isQuery ? start(pulumiEnvironment(env)) : withPrivateTmpdir(pulumiEnvironment(env), start);
+};
+
+/** The same for code that cannot wait. */
+export const runPulumiSync = (
+  args: readonly string[],
+  { stack, env, cwd }: OnStack & SyncOptions = {},
+): SyncResult =>
+  runSync("pulumi", pulumiArguments(args, stack), { cwd, env: pulumiEnvironment(env) });
