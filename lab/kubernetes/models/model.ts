@@ -18,8 +18,6 @@ export interface ChartExtras {
   readonly definitions?: readonly ApiObject[];
   /** Objects that other parts of the cluster read. */
   readonly objects?: (context: ReleaseContext) => readonly ApiObject[];
-  /** Containers of a workload that the values state in full. */
-  readonly sidecars?: (workload: string, values: JsonObject) => readonly JsonObject[];
   /** Pod annotations of a workload that change with its configuration. */
   readonly annotations?: (workload: string, values: JsonObject) => Readonly<Record<string, string>>;
 }

@@ -215,10 +215,9 @@ function objectsOf(
     ...extras.annotations?.(workload.name, values),
   };
   const pod = podSpec(workload, context, entry.isRestricted === true);
+  const stated = workload.extraContainers ? objectsAt(read(values, workload.extraContainers)) : [];
   // A modelled pod has no volumes.
-  const sidecars = (extras.sidecars?.(workload.name, values) ?? []).map((one) =>
-    present({ ...one, volumeMounts: undefined }),
-  );
+  const sidecars = stated.map((one) => present({ ...one, volumeMounts: undefined }));
   const template = {
     metadata: present({ labels: { ...labels, ...modelledLabel }, annotations }),
     spec: { ...pod, containers: [...objectsAt(pod, "containers"), ...sidecars] },

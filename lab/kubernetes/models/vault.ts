@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { objectsAt, textAt, valueAt } from "../../../config/json";
+import { textAt, valueAt } from "../../../config/json";
 import type { ChartExtras } from "./model";
 
 const chart = (name: string, checksumSwitch: string) =>
@@ -10,8 +10,6 @@ const chart = (name: string, checksumSwitch: string) =>
       const digest = createHash("sha256").update(config).digest("hex");
       return { [`${name}.hashicorp.com/config-checksum`]: digest };
     },
-    sidecars: (workload, { server }) =>
-      workload === name ? objectsAt(server, "extraContainers") : [],
   }) satisfies ChartExtras;
 
 export const vaultCharts = {

@@ -120,6 +120,17 @@ describe("a modelled chart with the values of the program", () => {
     expect(valueAt(one(kind, name), ...path)).toEqual(value);
   });
 
+  it.each(["openbao", "vault"])("adds the extra containers in the values of %s", (name) => {
+    const containers = objectsAt(
+      one("StatefulSet", name),
+      "spec",
+      "template",
+      "spec",
+      "containers",
+    );
+    expect(containers.map((container) => container["name"])).toEqual([name, "replication"]);
+  });
+
   it("spreads cert-manager's controllers by the labels that their pods have", () => {
     const object = one("Deployment", "cert-manager");
     const [spread] = objectsAt(pod(object), "topologySpreadConstraints");
