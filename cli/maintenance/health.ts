@@ -2,18 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { clusterStatus } from "../../components/gate/clusterStatus";
 import { awaitControlPlanes } from "../../components/gate/controlPlaneGate";
 import type { GatePhase } from "../../components/gate/gateRequest";
+import { isReady } from "../../components/kubernetes/readiness";
 import type { Json } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import { shellWord } from "../shared/shell";
-import {
-  isActive,
-  isCordoned,
-  isOfJob,
-  isOfTenant,
-  isReady,
-  nameOf,
-  qualifiedName,
-} from "./objects";
+import { isActive, isCordoned, isOfJob, isOfTenant, nameOf, qualifiedName } from "./objects";
 import type { Stack } from "./stack";
 
 const progressSeconds = 10;

@@ -7,12 +7,6 @@ export const qualifiedName = (object: Json): string => `${namespaceOf(object)}/$
 export const nodeNameOf = (pod: Json): string => textAt(pod, "spec", "nodeName");
 export const isCordoned = (node: Json): boolean => valueAt(node, "spec", "unschedulable") === true;
 
-/** Whether a node or a pod is ready. */
-export const isReady = (object: Json | undefined): boolean =>
-  objectsAt(object, "status", "conditions").some(
-    ({ type, status }) => type === "Ready" && status === "True",
-  );
-
 /** The owner reference of the controller that recreates a pod. */
 export const controllerOf = (pod: Json): Json | undefined =>
   objectsAt(pod, "metadata", "ownerReferences").find(({ controller }) => controller === true);

@@ -1,15 +1,8 @@
+import { isReady } from "../../components/kubernetes/readiness";
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../config/json";
 import { topologyOf } from "../../config/planning/topology";
 import { waitFor } from "./health";
-import {
-  isActive,
-  isOfTenant,
-  isReady,
-  nameOf,
-  namespaceOf,
-  nodeNameOf,
-  qualifiedName,
-} from "./objects";
+import { isActive, isOfTenant, nameOf, namespaceOf, nodeNameOf, qualifiedName } from "./objects";
 import { kubectl } from "./programs";
 import type { Stack } from "./stack";
 

@@ -1,5 +1,6 @@
 import { galeraName, pdnsLabels } from "../../components/dns/names";
 import { inferenceName } from "../../components/inference/names";
+import { isReady } from "../../components/kubernetes/readiness";
 import { vaultNamespace } from "../../components/vault/names";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { coreNamespaces, namespaceOwners } from "../../config/planning/installedParts";
@@ -11,7 +12,6 @@ import {
   controllerOf,
   isActive,
   isOfJob,
-  isReady,
   nameOf,
   namespaceOf,
   nodeNameOf,

@@ -1,6 +1,7 @@
+import { isReady } from "../../components/kubernetes/readiness";
 import { textAt } from "../../config/json";
 import { waitFor } from "../maintenance/health";
-import { isReady, nameOf } from "../maintenance/objects";
+import { nameOf } from "../maintenance/objects";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import { ignoreMissing } from "./record";
 

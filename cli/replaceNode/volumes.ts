@@ -1,14 +1,8 @@
 import { dnsNamespace, galeraName } from "../../components/dns/names";
+import { isReady } from "../../components/kubernetes/readiness";
 import { vaultNamespace } from "../../components/vault/names";
 import { isList, type Json, objectsAt, textAt } from "../../config/json";
-import {
-  isActive,
-  isReady,
-  nameOf,
-  namespaceOf,
-  nodeNameOf,
-  qualifiedName,
-} from "../maintenance/objects";
+import { isActive, nameOf, namespaceOf, nodeNameOf, qualifiedName } from "../maintenance/objects";
 
 /** A PersistentVolume on the disk of a node. */
 export interface LocalVolume {

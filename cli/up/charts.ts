@@ -7,8 +7,8 @@ import { resourceType } from "../../config/resourceTypes";
 import { mayConnectTo } from "../../config/simulatedRun";
 import type { Plan } from "../planGuard/plan";
 import { maskedSecret, unknownValue } from "../shared/engineValues";
+import { printable } from "../shared/printable";
 import { indented, type UpContext } from "./context";
-import { printable } from "./podText";
 
 /* The provider downloads no chart before the cluster exists. */
 

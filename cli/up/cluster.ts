@@ -1,6 +1,7 @@
 import { Connection } from "../../components/kubernetes/connection";
+import { isReady } from "../../components/kubernetes/readiness";
 import { type JsonObject, objectsAt, textAt } from "../../config/json";
-import { isReady, nameOf, qualifiedName } from "../maintenance/objects";
+import { nameOf, qualifiedName } from "../maintenance/objects";
 
 /** What the API server reports. */
 export interface ClusterStatus {

@@ -1,19 +1,8 @@
-import { stripVTControlCharacters } from "node:util";
 import { type Json, objectAt, templateText } from "../../config/json";
 import { maskedSecret } from "../shared/engineValues";
+import { printable, withoutControls } from "../shared/printable";
 
 /* Logs and status messages are written by other people's programs, and can contain secrets. */
-
-const withoutControls = (text: string): string =>
-  stripVTControlCharacters(text)
-    .replaceAll(/[\t\n\u2028\u2029]/g, " ")
-    .replaceAll(/[\p{Cc}\p{Cf}]/gu, "");
-
-/** One line that cannot control a terminal. */
-export function printable(text: string, length = 400): string {
-  const line = withoutControls(text).trimEnd();
-  return line.length > length ? `${line.slice(0, length - 1)}…` : line;
-}
 
 const secretName = "pass|pwd|token|secret|key|credential|authorization|cookie";
 const assigned = `(?:${secretName})[\\w-]{0,20}(?<!error|exception)\\\\?["']? ?[:=] *`;

@@ -1,4 +1,5 @@
 import { containersOf, ImagePulls } from "../../components/kubernetes/imagePulls";
+import { isReady } from "../../components/kubernetes/readiness";
 import {
   type Json,
   type JsonObject,
@@ -9,10 +10,11 @@ import {
   valueAt,
 } from "../../config/json";
 import { resourceType } from "../../config/resourceTypes";
-import { isReady, nameOf } from "../maintenance/objects";
+import { nameOf } from "../maintenance/objects";
 import type { PlannedResource } from "../planGuard/plan";
+import { printable } from "../shared/printable";
 import { type ClusterReader, podReport, problemOf, reasonOf, secretsIn } from "./podReport";
-import { printable, safeMessage } from "./podText";
+import { safeMessage } from "./podText";
 
 /** What is normal during a start is reported only after this time. */
 const patienceSeconds = 60;

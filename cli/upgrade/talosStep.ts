@@ -1,11 +1,11 @@
 import { machineStage } from "../../components/gate/machineState";
+import { isReady } from "../../components/kubernetes/readiness";
 import { nodeInstaller } from "../../components/talos/installer";
 import { type Json, textAt } from "../../config/json";
 import { shortSchematic } from "../../config/schematicId";
 import { minorDistance } from "../../config/versions";
 import { drain, uncordon } from "../maintenance/drain";
 import { awaitHealthy, passGate, waitFor } from "../maintenance/health";
-import { isReady } from "../maintenance/objects";
 import { talosctl } from "../maintenance/programs";
 import type { DeployedNode, Stack } from "../maintenance/stack";
 import type { Journal } from "./journal";

@@ -1,8 +1,9 @@
+import { isReady } from "../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import type { NodeSettings } from "../../config/schema";
 import type { Finding } from "../doctor/check";
-import { isReady, nameOf } from "../maintenance/objects";
+import { nameOf } from "../maintenance/objects";
 import { failed, notChecked } from "./diagnosis";
 import { inBatches } from "./inBatches";
 import { addressOf } from "./nodeAddresses";

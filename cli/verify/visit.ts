@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { checkServerIdentity, connect, type TLSSocket } from "node:tls";
+import { printable } from "../shared/printable";
 import { codeOf } from "./diagnosis";
 
 export interface ServedCertificate {
@@ -31,9 +32,6 @@ interface VisitOptions {
 }
 
 const maximumBodyLength = 65_536;
-
-/** For the text of a server in a report. */
-export const printable = (text: string): string => text.replaceAll(/\p{C}/gu, " ").slice(0, 400);
 
 function certificateOf(socket: TLSSocket, host: string): ServedCertificate {
   const peer = socket.getPeerCertificate();

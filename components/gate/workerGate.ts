@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, objectsAt, textAt } from "../../config/json";
+import { type Json, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
+import { readyConditionOf } from "../kubernetes/readiness";
 import { get } from "./apiServer";
 import type { GateRequest } from "./gateRequest";
 
@@ -28,8 +29,7 @@ function readyCondition({ controlPlanes, clients, nodeName }: WorkerRequest): Pr
     addresses.map(async (address) => {
       const { status, body } = await get(address, clients.kubernetes, `/api/v1/nodes/${nodeName}`);
       if (status !== 200) throw new Error(`${address} returns ${status}`);
-      const conditions = objectsAt(JSON.parse(body) as Json, "status", "conditions");
-      return conditions.find(({ type }) => type === "Ready") ?? {};
+      return readyConditionOf(JSON.parse(body) as Json) ?? {};
     }),
   );
 }

@@ -14,6 +14,7 @@ import { parseQuantity } from "../../config/quantity";
 import { ClusterProvider } from "./clusterProvider";
 import type { Connection } from "./connection";
 import { ImagePulls } from "./imagePulls";
+import { isReady, readyConditionOf } from "./readiness";
 
 /*
  * The condition `Ready` of these kinds has no `observedGeneration`. After an update, `pulumi.com/waitFor` accepts the
@@ -30,11 +31,6 @@ interface UpdateRule {
   readonly pending?: (object: Json, pods: readonly Json[]) => string;
   readonly podSelector?: (name: string) => string;
 }
-
-const readyCondition = (object: Json): Json | undefined =>
-  objectsAt(object, "status", "conditions").find(({ type }) => type === "Ready");
-
-const isReady = (object: Json): boolean => textAt(readyCondition(object), "status") === "True";
 
 function pendingInstances(cluster: Json, pods: readonly Json[]): string {
   const memoryOf = (part: Json | undefined): number | undefined =>
@@ -105,7 +101,7 @@ export async function untilApplied(api: Api, object: Reference): Promise<void> {
     const live = await api.ask({ method: "GET", path });
     const list = { method: "GET", path: `/api/v1${scope}/pods`, query: { labelSelector } } as const;
     const pods = labelSelector === undefined ? [] : objectsAt(await api.ask(list), "items");
-    const message = textAt(readyCondition(live), "message") || "it is not ready";
+    const message = textAt(readyConditionOf(live), "message") || "it is not ready";
     return {
       pending: isReady(live) ? (rule.pending?.(live, pods) ?? "") : message,
       wrongImage: pulls.observe(pods).find((one) => one === textAt(live, "spec", "imageName")),

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, numberAt, objectsAt, textAt } from "../../config/json";
 import type { Connection } from "../kubernetes/connection";
+import { isReady } from "../kubernetes/readiness";
 import type { Flavor } from "./flavors";
 import { vaultNamespace } from "./names";
 import { serverLabels } from "./values";
@@ -67,9 +68,7 @@ async function vaultPods(
       isUnsealed: objectsAt(pod, "status", "containerStatuses").some(
         (container) => container["name"] === flavor.name && container["ready"] === true,
       ),
-      isReady: objectsAt(pod, "status", "conditions").some(
-        ({ type, status }) => type === "Ready" && status === "True",
-      ),
+      isReady: isReady(pod),
     };
   });
 }

@@ -13,7 +13,7 @@ import { type Rendered, renderStack } from "../../tests/support/renderStack";
 import { idOf, type Workload, workloadsIn } from "../../tests/support/workloads";
 import { run } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";
-import type { ApiObject } from "../kubernetes/apiObject";
+import { type ApiObject, hasKubernetesContent } from "../kubernetes/apiObject";
 import { isHookJob, manifestsOf } from "../kubernetes/chart";
 import { nodes } from "../mesh/network";
 import { coreDnsObjects } from "./clusterDns";
@@ -96,7 +96,8 @@ export async function renderExample(name: ExampleName, sources: string = root): 
     rendered.filter((one) => type.test(one.type));
   const objects = [...coreDnsObjects];
   const chartValues = new Map<string, JsonObject>();
-  for (const { type, inputs } of ofType(/^kubernetes:(?!.*:DeploymentPatch$)/)) {
+  for (const { type, inputs } of rendered) {
+    if (!hasKubernetesContent(type)) continue;
     if (type.endsWith(":Release")) {
       const ofRelease = (await objectsOfRelease(inputs, settings)).filter((one) => !isHookJob(one));
       for (const one of ofRelease) chartValues.set(idOf(one), objectAt(inputs, "values"));

@@ -5,6 +5,7 @@ import type { JsonObject } from "../../config/json";
 import { appSecretKeys } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
 import { record, type Recorded, unwrapSecret } from "../../tests/support/record";
+import { hasKubernetesContent } from "../kubernetes/apiObject";
 
 /** Every secret of a drill. */
 export const password = "drill";
@@ -13,9 +14,7 @@ const bcryptHash = "$2a$10$abcdefghijklmnopqrstuuhotN0dRUYbHuX0nn8JfqHUUTf/JqE1e
 /** The inputs of the Kubernetes resources, with secrets in clear. */
 export const objectsOf = (recorded: readonly Recorded[]): readonly JsonObject[] =>
   recorded
-    .filter(({ type }) => type.startsWith("kubernetes:"))
-    // These only wait for the workloads of a chart, which a drill does not install.
-    .filter(({ type }) => !type.endsWith(":DeploymentPatch"))
+    .filter(({ type }) => hasKubernetesContent(type))
     .map(({ inputs }) => JSON.parse(JSON.stringify(inputs), unwrapSecret) as JsonObject);
 
 /** The Kubernetes objects that the program creates for the applications, with secrets in clear. */

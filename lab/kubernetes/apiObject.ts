@@ -56,4 +56,11 @@ export const conditionsOf = (object: JsonObject): readonly Condition[] =>
 export const isTrue = (object: JsonObject, type: string): boolean =>
   conditionsOf(object).some((condition) => condition.type === type && condition.status === "True");
 
-export const isReady = (object: JsonObject): boolean => isTrue(object, "Ready");
+export { isReady } from "../../components/kubernetes/readiness";
+
+/**
+ * Whether a Pulumi resource of this type states something for the cluster. The patch of a workload only waits
+ * for the rollout of a chart or an operator. The patch of a ConfigMap has data.
+ */
+export const hasKubernetesContent = (type: string): boolean =>
+  /^kubernetes:(?!apps\/v1:\w+Patch$)/.test(type);

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { controllerOf, isReady, nameOf, nodeNameOf } from "../../cli/maintenance/objects";
+import { controllerOf, nameOf, nodeNameOf } from "../../cli/maintenance/objects";
+import { isReady } from "../../components/kubernetes/readiness";
 import { textAt } from "../../config/json";
 import { tagOf } from "../../config/versions";
 import type { SimulatedNode } from "../../simulation/simulatedNode";

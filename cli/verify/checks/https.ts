@@ -2,6 +2,7 @@ import { lookup } from "node:dns/promises";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { rootCertificates } from "node:tls";
+import { isReady } from "../../../components/kubernetes/readiness";
 import { privateRoots } from "../../../config/certificates/roots";
 import { contains } from "../../../config/cidr";
 import { type Json, objectsAt, textAt } from "../../../config/json";
@@ -13,14 +14,14 @@ import {
 import { homeAccessOf, homeNamespace } from "../../../config/planning/homeAccess";
 import { topologyOf } from "../../../config/planning/topology";
 import type { Finding } from "../../doctor/check";
-import { isReady } from "../../maintenance/objects";
+import { printable } from "../../shared/printable";
 import type { Check, VerifyContext } from "../check";
 import { codeOf, failed, notChecked } from "../diagnosis";
 import { type Hostname, hostnamesOf, textsAt } from "../hostnames";
 import { httpsVerdict, type Observation } from "../httpsVerdict";
 import { inBatches } from "../inBatches";
 import { nodeAddresses } from "../nodeAddresses";
-import { printable, type Visit, visit } from "../visit";
+import { type Visit, visit } from "../visit";
 
 const gatewayApi = "/apis/gateway.networking.k8s.io/v1";
 const timeoutSeconds = 15;

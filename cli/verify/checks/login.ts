@@ -7,11 +7,12 @@ import { kubectlClient } from "../../../features/login/kubernetes";
 import { type Login, namespace } from "../../../features/login/requests";
 import type { LoginSettings } from "../../../features/login/schema";
 import { type Finding, ok } from "../../doctor/check";
+import { printable } from "../../shared/printable";
 import type { Check, VerifyContext } from "../check";
 import { type Diagnosis, failed, notChecked, useProduction } from "../diagnosis";
 import { inBatches } from "../inBatches";
 import { onEachNode, withoutPods } from "../probes";
-import { printable, type ServedCertificate, type Visit, visit } from "../visit";
+import { type ServedCertificate, type Visit, visit } from "../visit";
 
 /** It includes the start of kubectl. */
 const timeoutSeconds = 30;

@@ -1,5 +1,5 @@
+import { isReady } from "../../../components/kubernetes/readiness";
 import { ok } from "../../doctor/check";
-import { isReady } from "../../maintenance/objects";
 import type { Check } from "../check";
 import { failed, notChecked, restartCilium } from "../diagnosis";
 import { idle, obstacleOf, onNode, podOf, startPod } from "../pods";

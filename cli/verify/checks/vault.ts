@@ -1,3 +1,4 @@
+import { isReady, readyConditionOf } from "../../../components/kubernetes/readiness";
 import {
   externalSecretsApi,
   externalSecretSpec,
@@ -8,9 +9,8 @@ import {
   secretStoreNames,
 } from "../../../components/secrets/serviceSecret";
 import { servicesMountOf } from "../../../components/vault/external";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, textAt } from "../../../config/json";
 import { ok } from "../../doctor/check";
-import { isReady } from "../../maintenance/objects";
 import type { Check } from "../check";
 import { failed, notChecked } from "../diagnosis";
 
@@ -32,10 +32,7 @@ const noOperator = {
 };
 
 const conditionOf = (object: Json | undefined): string =>
-  textAt(
-    objectsAt(object, "status", "conditions").find(({ type }) => type === "Ready"),
-    "message",
-  );
+  textAt(readyConditionOf(object), "message");
 
 /** The objects are those of a generated secret of an application. */
 export const vault: Check = {

@@ -12,7 +12,7 @@ import {
 import { makeStack } from "../../../simulation/engine/makeStack";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
-import type { ApiObject } from "../../kubernetes/apiObject";
+import { type ApiObject, hasKubernetesContent } from "../../kubernetes/apiObject";
 
 /** A Helm release that the program declares. */
 export interface DeclaredRelease {
@@ -83,7 +83,7 @@ export async function declaredBy(
       if (type === "kubernetes:helm.sh/v3:Release") {
         const [name, namespace] = [textAt(inputs, "name"), textAt(inputs, "namespace")];
         releases.push({ name, namespace, values: objectAt(inputs, "values") });
-      } else if (type.startsWith("kubernetes:") && !type.endsWith("Patch") && "kind" in inputs) {
+      } else if (hasKubernetesContent(type) && "kind" in inputs) {
         objects.push(inputs as ApiObject);
       }
     }

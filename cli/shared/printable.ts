@@ -1,0 +1,12 @@
+import { stripVTControlCharacters } from "node:util";
+
+export const withoutControls = (text: string): string =>
+  stripVTControlCharacters(text)
+    .replaceAll(/[\t\n\u2028\u2029]/g, " ")
+    .replaceAll(/[\p{Cc}\p{Cf}]/gu, "");
+
+/** The text of another program or a server, as one line that cannot control a terminal. */
+export function printable(text: string, length = 400): string {
+  const line = withoutControls(text).trimEnd();
+  return line.length > length ? `${line.slice(0, length - 1)}…` : line;
+}
