@@ -132,7 +132,7 @@ describe("the bootstrap of a running cluster", () => {
     const { deployment } = withBootstrap(state, [{ op: "create", urn, newState }], candidate, id);
     const inputs = { node: "10.0.0.1", clientConfiguration: encrypted };
     const outputs = { ...inputs, id, endpoint: "10.0.0.1", __meta: '{"schema_version":"1"}' };
-    expect(deployment.resources?.[1]).toEqual({
+    expect(deployment.resources[1]).toEqual({
       ...newState,
       urn,
       id,
