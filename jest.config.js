@@ -1,9 +1,9 @@
+const { hash } = require("node:crypto");
+
 /** Packages that have only ES modules. Jest must transform them. */
 const modules = "age-encryption|commander|@noble|@scure";
 
-/** Jest's sandbox looks up global names slowly. Modules get these as arguments. */
-const frequentGlobals =
-  "Array JSON Math Number Object Proxy Reflect String Uint8Array parseInt".split(" ");
+const swc = "<rootDir>/tests/jest/transformer.js";
 
 /** Class fields behave as in tsconfig.json and tools/typescript.js. */
 const typescript = {
@@ -15,13 +15,15 @@ const typescript = {
 /** A jest project: one layer of the test pyramid. */
 const layer = (name, testMatch, extra = {}) => ({
   displayName: name,
+  // Projects with the same id share the caches of resolved and of transformed modules.
+  id: hash("md5", __dirname),
   testMatch,
-  testEnvironment: "node",
-  sandboxInjectedGlobals: frequentGlobals,
-  setupFiles: ["<rootDir>/tests/quickStart.js"],
+  testEnvironment: "<rootDir>/tests/jest/environment.js",
+  runtime: "<rootDir>/tests/jest/runtime.js",
+  setupFiles: ["<rootDir>/tests/jest/quickStart.js"],
   transform: {
-    "^.+\\.ts$": ["@swc/jest", { jsc: typescript }],
-    [`/node_modules/(${modules})/.+\\.js$`]: ["@swc/jest", { jsc: { target: "es2023" } }],
+    "^.+\\.ts$": [swc, { jsc: typescript, sourceMaps: true }],
+    [`/node_modules/(${modules})/.+\\.js$`]: [swc, { jsc: { target: "es2023" } }],
   },
   transformIgnorePatterns: [`/node_modules/(?!(${modules})/)`],
   modulePathIgnorePatterns: [
@@ -40,7 +42,7 @@ const ofFeatures = (project) => `<rootDir>/features/*/tests/${project}/*.test.ts
 module.exports = {
   // Tests often wait for daemons, so four workers are needed to use two cores.
   maxWorkers: 4,
-  testSequencer: "<rootDir>/tests/slowestFirst.js",
+  testSequencer: "<rootDir>/tests/jest/slowestFirst.js",
   // Long enough for a busy machine: it only stops tests that hang.
   testTimeout: 60 * 60_000,
   projects: [

@@ -19,6 +19,11 @@ const rank = ({ path }) => {
  * Jest has no recorded durations and sorts by file size.
  */
 module.exports = class SlowestFirst extends Sequencer {
+  /** The projects have the same id, and would overwrite each other's durations. */
+  _getCachePath(context) {
+    return `${super._getCachePath(context)}-${context.config.displayName.name}`;
+  }
+
   sort(tests) {
     return super.sort(tests).sort((one, other) => rank(one) - rank(other));
   }

@@ -10,3 +10,6 @@ jest.mock("@pulumi/pulumi/runtime/debuggable", () => ({
 // No test serializes functions. These modules would load the TypeScript compiler and npm for each test file.
 jest.mock("@pulumi/pulumi/runtime/closure/serializeClosure", () => ({}));
 jest.mock("@pulumi/pulumi/runtime/closure/codePaths", () => ({}));
+
+// Nothing uses the Automation API, which has the most dependencies of the SDK.
+jest.mock("@pulumi/pulumi/automation", () => ({}));
