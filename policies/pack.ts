@@ -30,6 +30,7 @@ export function servePack(features: Features, directory?: string): void {
       ),
     );
     policies.splice(0, policies.length, ...rules.map(suppressUnknownWarnings));
+    for (const name of Object.keys(initial)) Reflect.deleteProperty(initial, name);
     Object.assign(initial, initialSettings(rules, config, stack, features));
   });
   readPropertiesOnce();

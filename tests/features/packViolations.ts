@@ -1,6 +1,7 @@
 import { EnforcementLevel } from "@pulumi/pulumi/proto/analyzer_pb";
-import { analyze, analyzeStack, applyInitialSettings } from "../policies/packCalls";
-import { startPack } from "../policies/packProcess";
+import { resourceType } from "../../config/resourceTypes";
+import { analyze, analyzeStack, applyInitialSettings, configureStack } from "../policies/packCalls";
+import { type PackProcess, startPack } from "../policies/packProcess";
 import { engineConfig, type Sections } from "../support/featureExamples";
 import type { Request } from "../support/recordProgram";
 import type { Subject } from "../support/violationsOf";
@@ -33,23 +34,35 @@ const subjectsOf = (requests: readonly Request[]): readonly Subject[] =>
     };
   });
 
+/** One process serves all runs of a test file, one after the other. */
+let pack: Promise<PackProcess> | undefined;
+let lastRun: Promise<unknown> = Promise.resolve();
+
+afterAll(async () => {
+  await (await pack)?.stop();
+});
+
+async function findingsOf(sections: Sections, subjects: readonly Subject[]) {
+  const { client } = await (pack ??= startPack({}, undefined, { isOffline: true }));
+  await configureStack(client, engineConfig(sections));
+  await applyInitialSettings(client);
+  // The rules forget the previous run when they see a stack.
+  const found = await analyze(client, { type: resourceType.stack, name: "hybrid-test" });
+  for (const subject of subjects) {
+    if (subject.type !== resourceType.stack) found.push(...(await analyze(client, subject)));
+  }
+  return [...found, ...(await analyzeStack(client, subjects))];
+}
+
 /** The violations of a recorded program. The pack runs as its own process, without the engine. */
 export async function packViolations(
   sections: Sections,
   requests: readonly Request[],
   { withAdvice = false } = {},
 ): Promise<readonly string[]> {
-  const subjects = subjectsOf(requests);
-  const { client, stop } = await startPack(engineConfig(sections), undefined, { isOffline: true });
-  try {
-    await applyInitialSettings(client);
-    const found = [];
-    for (const subject of subjects) found.push(...(await analyze(client, subject)));
-    found.push(...(await analyzeStack(client, subjects)));
-    return found
-      .filter(({ level }) => withAdvice || level === EnforcementLevel.MANDATORY)
-      .map(({ rule, message }) => `${rule}: ${message}`);
-  } finally {
-    await stop();
-  }
+  const run = lastRun.then(() => findingsOf(sections, subjectsOf(requests)));
+  lastRun = Promise.allSettled([run]);
+  return (await run)
+    .filter(({ level }) => withAdvice || level === EnforcementLevel.MANDATORY)
+    .map(({ rule, message }) => `${rule}: ${message}`);
 }

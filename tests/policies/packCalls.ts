@@ -6,6 +6,7 @@ import {
   AnalyzerPropertyDependencies,
   AnalyzerResource,
   AnalyzerResourceOptions,
+  AnalyzerStackConfigureRequest,
   AnalyzeStackRequest,
   ConfigureAnalyzerRequest,
   EnforcementLevel,
@@ -102,6 +103,16 @@ export async function configure(
     request.getPolicyconfigMap().set(rule, config);
   }
   await answer<Empty>((callback) => client.configure(request, callback));
+}
+
+/** Sends the configuration of a stack, as the engine does before it asks for the rules. */
+export async function configureStack(
+  client: AnalyzerClient,
+  config: Readonly<Record<string, string>>,
+): Promise<void> {
+  const request = new AnalyzerStackConfigureRequest().setStack("test");
+  for (const [key, value] of Object.entries(config)) request.getConfigMap().set(key, value);
+  await answer((callback) => client.configureStack(request, callback));
 }
 
 /** Sends the settings that the pack derives from the stack file back to it, as the engine does. */

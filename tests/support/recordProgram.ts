@@ -1,9 +1,4 @@
-import * as proxmox from "@bpg/pulumi-proxmoxve";
-import * as hcloud from "@pulumi/hcloud";
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
-import * as talos from "@pulumiverse/talos";
 import type { Features } from "../../config/features/feature";
 import type { Properties } from "../../simulation/plugins/values";
 import { acceptHooks, type Simulation } from "./record";
@@ -116,32 +111,9 @@ function captureOutput(): { readonly printed: () => string; readonly stop: () =>
   };
 }
 
-/** Loads `index.ts` again. Reuses the large packages that are already loaded. */
-function program(features: Features | undefined): unknown {
-  let outputs: unknown;
-  const libraries = ["@grpc/grpc-js", "protobufjs", "yaml", "zod"].map(
-    (name) => [name, jest.requireActual<object>(name)] as const,
-  );
-  jest.isolateModules(() => {
-    const loaded = {
-      ...Object.fromEntries(libraries),
-      "@bpg/pulumi-proxmoxve": proxmox,
-      "@pulumi/hcloud": hcloud,
-      "@pulumi/kubernetes": k8s,
-      "@pulumi/pulumi": pulumi,
-      "@pulumi/random": random,
-      "@pulumiverse/talos": talos,
-    };
-    for (const [name, exported] of Object.entries(loaded)) jest.doMock(name, () => exported);
-    if (features === undefined) jest.dontMock("../../features");
-    else jest.doMock("../../features", () => ({ features }));
-    outputs = jest.requireActual("../../index");
-  });
-  return outputs;
-}
-
 /**
- * Runs the whole program against mocks, its configuration loader included.
+ * Runs the whole program against mocks, its configuration loader included. The program reads the deployed state
+ * once in each test file.
  *
  * @param config the stack's configuration in the format of the engine
  * @param secretKeys keys of the encrypted values in `config`
@@ -153,6 +125,9 @@ export async function recordProgram(
   { call = () => ({}), outputs }: Simulation = {},
   features?: Features,
 ): Promise<RecordedRun> {
+  // Many tests import this file through a helper, and never run the program.
+  const { createProgram } = await import("../../components/program");
+  const list = features ?? (await import("../../features")).features;
   await pulumi.runtime.setMocks(
     {
       newResource: (args) => ({
@@ -176,7 +151,7 @@ export async function recordProgram(
   try {
     await pulumi.runtime.runInPulumiStack(() => {
       try {
-        return Promise.resolve(program(features));
+        return Promise.resolve(createProgram(list));
       } catch (error) {
         failure = error;
         return Promise.resolve({});
