@@ -4,7 +4,7 @@ const path = require("path");
 
 /*
  * `node testSummary.js <log directory>` counts the results of Go tests, jest tests and failed checks. Prints the
- * failed Go tests and checks, the number of skipped tests, and a line with the total. Exit code 1 after a failure.
+ * failed Go tests and checks, and a line with the totals. Exit code 1 after a failure.
  */
 
 const directory = process.argv[2];
@@ -66,6 +66,5 @@ function countJest() {
 for (const check of read("failed-checks").split("\n").filter(Boolean)) fail(check);
 countGo();
 countJest();
-if (total.skipped > 0) console.log(`${total.skipped} skipped`);
-console.log(`${total.passed} passed, ${total.failed} failed`);
+console.log(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
 process.exitCode = total.failed === 0 ? 0 : 1;
