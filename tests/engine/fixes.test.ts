@@ -45,28 +45,53 @@ const allCommands = faultyFiles.flatMap(({ fault, text }) =>
     .map(({ message, fix }) => ({ fault, text, message, fix, command: filledIn(fix) })),
 );
 
+/** What the shell and the engine tell apart: the verb, the options, the syntax of the path, and the type of the value. */
+const formOf = (command: string): string =>
+  command
+    .replaceAll(/hybrid:[\w.[\]]*?(\[\d+\](\.\w+)?|\["[^' ]*)?(?=[' ]|$)/g, "$1")
+    .replaceAll(/(?<![\w-])(?!(set|rm|true|false)\b)[a-z][\w.-]*/gi, "a")
+    .replaceAll(/\d+/g, "0");
+
 /**
- * The engine is slow to start. Of the commands in which the owner fills in a value, one for each form of path and
- * value runs here, and all with SOAK=1. `tests/config/fixes` makes the change of every command.
+ * The engine is slow to start. It runs one command of each form, and all with SOAK=1. Where the owner fills in the
+ * value, only the end of the path counts, and whether the value is a number.
  */
-const commands = new Map(
+const onEngine = new Map(
   allCommands.map((one, index) => {
-    const form = `${String(/\["|\]' /.exec(one.command))} ${String(/'\d+'$/.test(one.command))}`;
-    return [one.command === one.fix || process.env["SOAK"] === "1" ? index : form, one] as const;
+    const { command, fix } = one;
+    const form =
+      command === fix
+        ? formOf(command)
+        : String([/\["|\]' /.exec(command), /'\d+'$/.test(command)]);
+    return [process.env["SOAK"] === "1" ? index : form, one] as const;
   }),
 );
 
-it.each([...commands.values()])("'$command' fixes $fault", async ({ text, message, command }) => {
+function withChangesOf(command: string, text: string): string {
+  const document = parseDocument(text);
+  for (const change of changesOf(command.replaceAll(" --stack mine", ""))) {
+    if (change.value === undefined) document.deleteIn(keysOf(change.path));
+    else document.setIn(keysOf(change.path), change.value);
+  }
+  return document.toString();
+}
+
+const messagesOf = (text: string): readonly string[] =>
+  printedProblems(text).map(({ message }) => message);
+
+it.each(allCommands.filter(({ command, fix }) => command === fix))(
+  "the change of '$command' fixes $fault",
+  ({ text, message, command }) => {
+    expect(messagesOf(withChangesOf(command, text + salt))).not.toContain(message);
+  },
+);
+
+it.each([...onEngine.values()])("'$command' fixes $fault", async ({ text, message, command }) => {
   writeFileSync(file, text + salt);
   await run(command);
   const result = read("Pulumi.mine.yaml");
-  expect(printedProblems(result).map((problem) => problem.message)).not.toContain(message);
-  const expected = parseDocument(text + salt);
-  for (const change of changesOf(command.replaceAll(" --stack mine", ""))) {
-    if (change.value === undefined) expected.deleteIn(keysOf(change.path));
-    else expected.setIn(keysOf(change.path), change.value);
-  }
-  expect(parse(result)).toEqual(expected.toJS());
+  expect(messagesOf(result)).not.toContain(message);
+  expect(parse(result)).toEqual(parse(withChangesOf(command, text + salt)));
   expect(result).toContain("# A comment.");
   expect(read("Pulumi.selected.yaml")).toBe(selectedStack);
 });
