@@ -1,3 +1,4 @@
+// @lazyImports
 import { createProgram, type StackOutputs } from "./components/program";
 import { features } from "./features";
 

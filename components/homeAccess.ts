@@ -1,3 +1,4 @@
+// @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import { appsIn } from "../config/apps/resolved";
 import type { PlannedObject } from "../config/features/plan";

@@ -1,3 +1,4 @@
+// @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import { featuresUsedBy } from "../config/apps/needs";
 import type { Features } from "../config/features/feature";

@@ -1,3 +1,4 @@
+// @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import type { HomeNodeSettings, NodeSettings, Role, Site, VpsNodeSettings } from "../config/schema";

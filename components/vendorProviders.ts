@@ -1,3 +1,4 @@
+// @lazyImports
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
 import type * as pulumi from "@pulumi/pulumi";

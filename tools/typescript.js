@@ -60,12 +60,22 @@ const options = {
  */
 const namespaceObject = /(function _interop_require_wildcard\([^]*? = \{)\s*__proto__: null\s*/;
 
+/**
+ * A file with the first line `// @lazyImports` loads each import when it first reads a name of it. So a part that is
+ * off is not loaded. Other files load their imports at once: Pulumi cannot serialize a function with a lazy one.
+ */
+const lazyImports = (source) => source.startsWith("// @lazyImports") && { patterns: ["."] };
+
 let swc;
 
 /** @param isPublished names the exports in a form that an ES module can import */
 function transpile(source, filename, { isPublished = false } = {}) {
   swc ??= require("@swc/core");
-  const format = { type: "commonjs", exportInteropAnnotation: isPublished };
+  const format = {
+    type: "commonjs",
+    exportInteropAnnotation: isPublished,
+    lazy: lazyImports(source),
+  };
   const { code } = swc.transformSync(source, { ...options, module: format, filename });
   return code.replace(namespaceObject, "$1");
 }

@@ -1,3 +1,4 @@
+// @lazyImports
 import { createHmac } from "node:crypto";
 import { existsSync } from "node:fs";
 import path from "node:path";

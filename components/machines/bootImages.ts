@@ -1,3 +1,4 @@
+// @lazyImports
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";

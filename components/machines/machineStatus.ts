@@ -1,3 +1,4 @@
+// @lazyImports
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import { deployedStack } from "../../config/deployedStack";

@@ -1,3 +1,4 @@
+// @lazyImports
 import { connect } from "node:net";
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";

@@ -1,3 +1,4 @@
+// @lazyImports
 import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";

@@ -1,4 +1,6 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { gatekeeper } from "./chart";
 import { planAdmission } from "./plan";
 import { type Admission, admissionSchema } from "./schema";
@@ -17,5 +19,5 @@ export const admission: Feature<Admission> = {
       note: "Without it, nothing enforces your constraints.",
     },
   },
-  plan: planAdmission,
+  plan: lazy(() => planAdmission),
 };

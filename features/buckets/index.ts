@@ -1,7 +1,9 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { checkSite } from "../../config/features/siteCheck";
-import { connectApp, planBuckets, refusals } from "./plan";
-import { appBucketSchema, type BucketKey, type Buckets, bucketsSchema } from "./schema";
+import { connectApp, planBuckets } from "./plan";
+import { appBucketSchema, type BucketKey, type Buckets, bucketsSchema, refusals } from "./schema";
 
 const restarts = { kind: "in place", note: "SeaweedFS restarts." } as const;
 
@@ -21,6 +23,6 @@ export const buckets: Feature<Buckets, BucketKey> = {
     "apps[].bucket": { ...restarts, note: `${restarts.note} A removed bucket keeps its data.` },
   },
   check: ({ site }, core) => checkSite("buckets.site", site, core),
-  plan: planBuckets,
-  extendApp: connectApp,
+  plan: lazy(() => planBuckets),
+  extendApp: lazy(() => connectApp),
 };

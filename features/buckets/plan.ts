@@ -6,7 +6,7 @@ import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { appUsers, bucketOf, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
-import type { BucketKey, Buckets } from "./schema";
+import { type BucketKey, type Buckets, refusals } from "./schema";
 import { keeperSize, serverObjects, serverSize } from "./server";
 
 /** The Secret with the key of an application, in its namespace. */
@@ -14,13 +14,6 @@ export const appSecret = "bucket-credentials";
 
 export const urlOf = ({ hostname }: Buckets): string | undefined =>
   hostname && `https://${hostname}`;
-
-const steps = "copy the buckets to another server and back (docs/buckets.md#copy-a-bucket)";
-
-export const refusals = {
-  site: { reason: "its volume does not move", steps },
-  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
-} as const;
 
 function networkPolicy(users: readonly User[], { hostname }: Buckets): PlannedObject {
   const sources = [
@@ -69,7 +62,13 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     followsBulkSite: own.site === undefined,
     fixedSettings: [
       { path: "site", value: site, ...refusals.site },
-      { path: "sizeGiB", value: sizeGiB, reason: refusals.sizeGiB.reason, steps, mayGrow: true },
+      {
+        path: "sizeGiB",
+        value: sizeGiB,
+        reason: refusals.sizeGiB.reason,
+        steps: refusals.sizeGiB.steps,
+        mayGrow: true,
+      },
     ],
     outputs: { url: url ?? endpointVariables.AWS_ENDPOINT_URL_S3 },
     summary: [

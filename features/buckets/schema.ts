@@ -38,3 +38,10 @@ export const appBucketSchema = z
 export interface BucketKey {
   readonly bucket?: z.infer<typeof appBucketSchema>;
 }
+
+const steps = "copy the buckets to another server and back (docs/buckets.md#copy-a-bucket)";
+
+export const refusals = {
+  site: { reason: "its volume does not move", steps },
+  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;

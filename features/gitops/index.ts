@@ -1,4 +1,6 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { flux } from "./chart";
 import { checkGitops } from "./check";
 import { planGitops } from "./plan";
@@ -32,6 +34,6 @@ export const gitops: Feature<Gitops> = {
     "gitops.sharedClaims": { ...inPlace, note: "A lower number deletes no volume." },
     gitopsToken: inPlace,
   },
-  check: checkGitops,
-  plan: planGitops,
+  check: lazy(() => checkGitops),
+  plan: lazy(() => planGitops),
 };

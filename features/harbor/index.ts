@@ -1,9 +1,11 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { checkSite } from "../../config/features/siteCheck";
 import { postgres } from "../postgres";
 import { harborChart } from "./chart";
-import { planHarbor, refusals } from "./plan";
-import { type Harbor, harborSchema } from "./schema";
+import { planHarbor } from "./plan";
+import { type Harbor, harborSchema, refusals } from "./schema";
 
 /** Harbor, with a proxy project for each upstream of the nodes. */
 export const harbor: Feature<Harbor> = {
@@ -19,5 +21,5 @@ export const harbor: Feature<Harbor> = {
     "harbor.site": { kind: "refused", refusal: refusals.site },
   },
   check: ({ site }, core) => checkSite("harbor.site", site, core),
-  plan: planHarbor,
+  plan: lazy(() => planHarbor),
 };

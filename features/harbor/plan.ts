@@ -8,7 +8,7 @@ import { monitored } from "../monitoring/requests";
 import type { TenantRequest } from "../tenants/requests";
 import { adminPasswordKey, harborChart, namespace, secretName } from "./chart";
 import { mirrorLabels, mirrorName, mirrorObjects, mirrorPort, mirrors, mirrorSize } from "./mirror";
-import type { Harbor } from "./schema";
+import { type Harbor, refusals } from "./schema";
 import { databaseAt, harborValues } from "./values";
 
 export const client = "harbor";
@@ -38,13 +38,6 @@ const networkPolicies = [
 const forTenants: TenantRequest = {
   egress: [{ toEndpoints: [podsOf(namespace, entry.labels)], toPorts: [tcp(entry.port)] }],
 };
-
-const steps = "replicate the images to another registry and back (docs/harbor.md#move-it)";
-
-export const refusals = {
-  site: { reason: "its volumes and its database do not move", steps },
-  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
-} as const;
 
 export function planHarbor(
   own: Harbor,
@@ -98,7 +91,13 @@ export function planHarbor(
     followsBulkSite: own.site === undefined,
     fixedSettings: [
       { path: "site", value: site, ...refusals.site },
-      { path: "sizeGiB", value: sizeGiB, reason: refusals.sizeGiB.reason, steps, mayGrow: true },
+      {
+        path: "sizeGiB",
+        value: sizeGiB,
+        reason: refusals.sizeGiB.reason,
+        steps: refusals.sizeGiB.steps,
+        mayGrow: true,
+      },
     ],
     outputs: { url },
     firstLogin: {

@@ -22,3 +22,10 @@ export const harborSchema = z
   .describe("Harbor, a registry with a web interface, and a cache for the nodes (docs/harbor.md).");
 
 export type Harbor = z.infer<typeof harborSchema>;
+
+const steps = "replicate the images to another registry and back (docs/harbor.md#move-it)";
+
+export const refusals = {
+  site: { reason: "its volumes and its database do not move", steps },
+  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;

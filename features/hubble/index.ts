@@ -1,4 +1,6 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { editFix } from "../../config/fix";
 import { formatValue } from "../../config/problem";
 import { planHubble } from "./plan";
@@ -21,5 +23,5 @@ export const hubble: Feature<Hubble> = {
             ...editFix("add the section hybrid:login (docs/login.md), or remove 'hostname'"),
           },
         ],
-  plan: planHubble,
+  plan: lazy(() => planHubble),
 };

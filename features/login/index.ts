@@ -1,5 +1,7 @@
+// @lazyImports
 import { overridden } from "../../config/apps/featureKeys";
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { loginModeOf } from "../../config/planning/readyMadeSettings";
 import { valueAt } from "../../config/values";
 import { postgres } from "../postgres";
@@ -65,7 +67,7 @@ export const login: Feature<LoginSettings, LoginKey> = {
     "apps[].login.scopes": inPlace,
     "apps[].login.open": inPlace,
   },
-  check: checkLogin,
-  plan: planLogin,
-  extendApp,
+  check: lazy(() => checkLogin),
+  plan: lazy(() => planLogin),
+  extendApp: lazy(() => extendApp),
 };

@@ -1,9 +1,11 @@
+// @lazyImports
 import type { Feature, FeatureSecret } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { checkMonitoring } from "./check";
-import { privilegesIn } from "./collection/collection";
+import { privilegesIn } from "./collection/privileges";
 import { metricsServer } from "./images";
-import { planMonitoring, refusals } from "./plan";
-import { type Monitoring, monitoringSchema, namespace, urlSecrets } from "./schema";
+import { planMonitoring } from "./plan";
+import { type Monitoring, monitoringSchema, namespace, refusals, urlSecrets } from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 
@@ -42,6 +44,6 @@ export const monitoring: Feature<Monitoring> = {
     "monitoring.metricsGiB": grows,
     "monitoring.logsGiB": grows,
   },
-  check: checkMonitoring,
-  plan: planMonitoring,
+  check: lazy(() => checkMonitoring),
+  plan: lazy(() => planMonitoring),
 };

@@ -12,14 +12,7 @@ import { grafana, grafanaName, grafanaPort } from "./grafana";
 import { metricsServer } from "./images";
 import { loki, lokiUrl } from "./loki";
 import { ownTargets, prometheus, prometheusName, watcher, watcherSite } from "./prometheus";
-import { type Monitoring, namespace, nodePort } from "./schema";
-
-const steps = "start with empty volumes (docs/monitoring.md#switch-it-off)";
-
-export const refusals = {
-  site: { reason: "volumes stay at their site", steps },
-  size: { when: "a lower value", reason: "a volume cannot shrink", steps },
-} as const;
+import { type Monitoring, namespace, nodePort, refusals } from "./schema";
 
 function fixedSettings(own: Monitoring, site: Site): readonly PlannedFixedSetting[] {
   const sizes = (["metricsGiB", "logsGiB"] as const).map((path) => ({
@@ -27,7 +20,7 @@ function fixedSettings(own: Monitoring, site: Site): readonly PlannedFixedSettin
     value: own[path],
     reason: refusals.size.reason,
     mayGrow: true as const,
-    steps,
+    steps: refusals.size.steps,
   }));
   return [{ path: "site", value: site, ...refusals.site }, ...sizes];
 }

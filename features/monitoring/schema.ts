@@ -60,3 +60,10 @@ export const urlSecrets = {
   webhook: "monitoringWebhookUrl",
   heartbeat: "monitoringHeartbeatUrl",
 } as const;
+
+const steps = "start with empty volumes (docs/monitoring.md#switch-it-off)";
+
+export const refusals = {
+  site: { reason: "volumes stay at their site", steps },
+  size: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;

@@ -1,9 +1,17 @@
+// @lazyImports
 import { overridden } from "../../config/apps/featureKeys";
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { barmanCloud, cloudNativePg } from "./chart";
 import { checkPostgres } from "./check";
-import { connectApp, planPostgres, refusals } from "./plan";
-import { type DatabaseKey, databaseSchema, type Postgres, postgresSchema } from "./schema";
+import { connectApp, planPostgres } from "./plan";
+import {
+  type DatabaseKey,
+  databaseSchema,
+  type Postgres,
+  postgresSchema,
+  refusals,
+} from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 const restarts = { ...inPlace, note: "The instances restart." };
@@ -42,7 +50,7 @@ export const postgres: Feature<Postgres, DatabaseKey> = {
     "apps[].database.image": { ...restarts, refusal: refusals.image },
     "apps[].database.sizeGiB": { kind: "in place", refusal: refusals.sizeGiB },
   },
-  check: checkPostgres,
-  plan: planPostgres,
-  extendApp: connectApp,
+  check: lazy(() => checkPostgres),
+  plan: lazy(() => planPostgres),
+  extendApp: lazy(() => connectApp),
 };

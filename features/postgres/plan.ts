@@ -32,7 +32,7 @@ import {
 import { databaseSecret } from "./requests";
 import { monitoringOf } from "./monitoring";
 import { fullDiskRunbook } from "./reserve";
-import type { DatabaseKey, Postgres } from "./schema";
+import { type DatabaseKey, type Postgres, refusals } from "./schema";
 
 const localeOf = ({ locale = "C.UTF-8" }: Database): string => locale;
 
@@ -99,21 +99,6 @@ function databaseObjects(
     },
   ];
 }
-
-const steps = "copy the data into a new database (docs/postgres.md#move-a-database)";
-
-/** The keys of `database` that a deployed database cannot follow. */
-export const refusals = {
-  site: { reason: "the database would be empty", steps },
-  locale: { reason: "a database keeps the locale of its creation", steps },
-  image: {
-    when: "another major version",
-    reason: "the upgrade stops all databases of the cluster, and cannot be undone",
-    steps:
-      "take a backup, and set hybrid:postgres.majorUpgrade to true (docs/postgres.md#major-upgrade)",
-  },
-  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
-} as const;
 
 const fixed = (
   key: keyof typeof refusals,

@@ -122,3 +122,18 @@ export const databaseSchema = z
 export interface DatabaseKey {
   readonly database?: z.infer<typeof databaseSchema>;
 }
+
+const steps = "copy the data into a new database (docs/postgres.md#move-a-database)";
+
+/** The keys of `database` that a deployed database cannot follow. */
+export const refusals = {
+  site: { reason: "the database would be empty", steps },
+  locale: { reason: "a database keeps the locale of its creation", steps },
+  image: {
+    when: "another major version",
+    reason: "the upgrade stops all databases of the cluster, and cannot be undone",
+    steps:
+      "take a backup, and set hybrid:postgres.majorUpgrade to true (docs/postgres.md#major-upgrade)",
+  },
+  sizeGiB: { when: "a lower value", reason: "a volume cannot shrink", steps },
+} as const;

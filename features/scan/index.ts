@@ -1,4 +1,6 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { planScan } from "./plan";
 import { type Scan, scanSchema } from "./schema";
 
@@ -16,5 +18,5 @@ export const scan: Feature<Scan> = {
     "scan.ignore": inPlace,
     "scan.templates": inPlace,
   },
-  plan: planScan,
+  plan: lazy(() => planScan),
 };

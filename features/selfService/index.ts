@@ -1,5 +1,7 @@
+// @lazyImports
 import { cleanForm } from "../../config/cleanForm";
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { valueAt } from "../../config/values";
 import { buckets } from "../buckets";
 import { postgres } from "../postgres";
@@ -48,5 +50,5 @@ export const selfService: Feature<SelfService> = {
     ...checkSelfService(own, written?.["login"]),
     ...(own.bucket === false ? [] : sharedGroups(written?.["tenants"])),
   ],
-  plan: planSelfService,
+  plan: lazy(() => planSelfService),
 };

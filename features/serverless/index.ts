@@ -1,4 +1,6 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { knativeOperator } from "./chart";
 import { checkServerless } from "./check";
 import { extendApp } from "./eventing";
@@ -29,7 +31,7 @@ export const serverless: Feature<Serverless, ServerlessKeys> = {
     "apps[].subscribe[].path": inPlace,
     "apps[].sendsEvents": inPlace,
   },
-  check: checkServerless,
-  plan: planServerless,
-  extendApp,
+  check: lazy(() => checkServerless),
+  plan: lazy(() => planServerless),
+  extendApp: lazy(() => extendApp),
 };

@@ -1,5 +1,7 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
-import { privilegesIn } from "../monitoring/collection/collection";
+import { lazy } from "../../config/features/lazy";
+import { privilegesIn } from "../monitoring/collection/privileges";
 import { checkTelemetry } from "./check";
 import { connectApp, planTelemetry } from "./plan";
 import { authorizationKey, namespace, type Telemetry, telemetrySchema } from "./schema";
@@ -28,7 +30,7 @@ export const telemetry: Feature<Telemetry> = {
     "telemetry.site": inPlace,
     [authorizationKey]: inPlace,
   },
-  check: checkTelemetry,
-  plan: planTelemetry,
-  extendApp: connectApp,
+  check: lazy(() => checkTelemetry),
+  plan: lazy(() => planTelemetry),
+  extendApp: lazy(() => connectApp),
 };

@@ -1,4 +1,6 @@
+// @lazyImports
 import type { Feature } from "../../config/features/feature";
+import { lazy } from "../../config/features/lazy";
 import { admission } from "../admission";
 import { checkTenants } from "./check";
 import { planTenants } from "./plan";
@@ -34,6 +36,6 @@ export const tenants: Feature<Tenants> = {
     "tenants[].git.path": prunes,
     "tenants[].git.hostKey": inPlace,
   },
-  check: checkTenants,
-  plan: planTenants,
+  check: lazy(() => checkTenants),
+  plan: lazy(() => planTenants),
 };

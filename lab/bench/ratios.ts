@@ -9,16 +9,12 @@ import { checkOutRelease, releaseCommit } from "../releaseSources";
 import { type Bench, inRounds, ratioOf, roundsText } from "./bench";
 import { javaScriptRuntime, packOf, type Preview, previewOf, writeProject } from "./previewCost";
 
-/**
- * A program with as many resources, its stack included.
- *
- * @param isTuned whether it loads our shortcuts for Pulumi's SDK
- */
-const plainProgram = (directory: string, resources: number, isTuned: boolean): string =>
-  writeProject(path.join(directory, `${isTuned ? "tuned" : "plain"}-${resources}`), {
+/** A program with as many resources, its stack included, and with our shortcuts for Pulumi's SDK. */
+const plainProgram = (directory: string, resources: number): string =>
+  writeProject(path.join(directory, `plain-${resources}`), {
     "Pulumi.yaml": `name: hybrid\n${javaScriptRuntime}`,
     "package.json": '{ "name": "plain", "version": "0.0.1" }',
-    "index.js": `${isTuned ? `require(${JSON.stringify(path.join(root, "tools", "quickStart.js"))});` : ""}
+    "index.js": `require(${JSON.stringify(path.join(root, "tools", "quickStart.js"))});
 const { ConfigMap } = require("@pulumi/kubernetes").core.v1;
 for (let index = 1; index < ${resources}; index += 1) {
   new ConfigMap("plain-" + index, { data: { index: String(index) } });
@@ -52,28 +48,25 @@ export const plain: Bench = {
   title: "Against plain resources",
   run: async (directory, say) => {
     const rows = [
-      `| processor time, ${roundsText} | resources | against the plain program | target | against the tuned one |`,
-      "| --- | ---: | ---: | ---: | ---: |",
+      `| processor time, ${roundsText} | resources | against the plain program | target |`,
+      "| --- | ---: | ---: | ---: |",
     ];
     const stacks = [
-      { name: "production example", text: readStackFile(root, "prod"), target: 1.25 },
+      { name: "production example", text: readStackFile(root, "prod") },
       ...completeNames.map((name) => ({
         name: `complete example \`${name}\``,
         text: completeText(name),
-        target: 1.5,
       })),
     ];
-    for (const [index, { name, text, target }] of stacks.entries()) {
+    for (const [index, { name, text }] of stacks.entries()) {
       say(`previews of the ${name} …`);
       const preview = await previewOf(path.join(directory, String(index)), text);
       // Also fills the caches.
       const { resources } = await preview();
-      const others = [false, true].map((isTuned) => plainProgram(directory, resources, isTuned));
-      const [ours = [], ...costs] = await inRounds(
-        [root, ...others].map((program) => () => preview([], program)),
+      const [ours = [], ofPlain = []] = await inRounds(
+        [root, plainProgram(directory, resources)].map((program) => () => preview([], program)),
       );
-      const [ofPlain, ofTuned] = costs.map((other) => ratioOf(ours, other, "cpuSeconds"));
-      rows.push(`| ${[name, resources, ofPlain, target, ofTuned].join(" | ")} |`);
+      rows.push(`| ${[name, resources, ratioOf(ours, ofPlain, "cpuSeconds"), 1.5].join(" | ")} |`);
     }
     return rows.join("\n");
   },

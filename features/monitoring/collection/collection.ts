@@ -1,7 +1,6 @@
 import ipaddr from "ipaddr.js";
 import { completeAppsOf } from "../../../config/checks/appEntries";
 import { homeNodesOf } from "../../../config/checks/check";
-import type { Privileges } from "../../../config/features/feature";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { editFix, settingFix } from "../../../config/fix";
 import { eachPort, publishedPortsOf } from "../../../config/planning/appPorts";
@@ -105,13 +104,6 @@ const controlPlanePatch = {
     etcd: { extraArgs: { "listen-metrics-urls": `http://0.0.0.0:${etcdMetricsPort}` } },
   },
 };
-
-export const privilegesIn = (namespace: string): Privileges => ({
-  namespaces: [namespace],
-  hostNetwork: [`${namespace}/node-exporter`],
-  privileged: [`${namespace}/node-exporter`, `${namespace}/agent`],
-  gpuReaders: [`${namespace}/gpu-exporter`],
-});
 
 interface Collection {
   readonly scraper: Scraper;
