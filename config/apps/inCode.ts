@@ -1,3 +1,4 @@
+import { z } from "zod";
 import type { AppSettings } from "../appSchema";
 import type { Features } from "../features/feature";
 import type { AppExtension } from "../features/plan";
@@ -5,7 +6,7 @@ import { isOn } from "../planning/readyMadeSettings";
 import type { Settings } from "../schema";
 import { valueAt } from "../values";
 import type { ResolvedApp } from "./app";
-import { featureKeysOf } from "./featureKeys";
+import { appKeysOf, featureKeysOf } from "./featureKeys";
 import { type ClusterFacts, extendBy, resolveApp } from "./resolve";
 
 /* The features are planned and created before the owner's code runs, so they do not know its applications. */
@@ -51,10 +52,8 @@ export function resolveInCode(own: AppSettings, cluster: Cluster): AppInCode {
     extendBy(enabled, core)(app).filter(({ extension }) => secretNames(extension).length === 0),
   );
   const sections = Object.fromEntries(enabled.map((one) => [one.key, one.own]));
-  const inStackFile = {
-    ...resolved.app,
-    ...featureKeysOf(own, { ...cluster, ...sections }, features),
-  };
+  const keys = featureKeysOf(own, { ...cluster, ...sections }, features);
+  const inStackFile = { ...resolved.app, ...z.looseObject(appKeysOf(features)).parse(keys) };
   const lacks = Object.entries(features).flatMap(([name, feature]) => {
     const scrapes = feature.scrapesApps === true && name in sections;
     return [...Object.keys(feature.appKeys ?? {}), ...(scrapes ? ["metrics"] : [])]
