@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { ResolvedApp } from "../config/apps/app";
+import { isExternal } from "../config/apps/external";
 import { resolvedAppsOf } from "../config/apps/resolved";
 import type { WrittenApp } from "../config/appSchema";
 import { declaredPrivileges, namespaceSecurity } from "../config/planning/appPrivileges";
@@ -14,6 +15,7 @@ import { scalesToZero } from "../config/planning/scaleToZero";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
+import { serveExternalPods } from "./apps/externalPods";
 import { declareInCode, openCalledApps } from "./apps/fromTypeScript";
 import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
@@ -116,7 +118,7 @@ export class App extends pulumi.ComponentResource {
       // With the namespace, Kubernetes would delete the volumes of an application that was removed.
       {
         ...child,
-        retainOnDelete: hasVolumes,
+        retainOnDelete: hasVolumes || isExternal(app),
         dependsOn: accepted.then<pulumi.Resource[]>(() => []),
       },
     );
@@ -165,8 +167,8 @@ export class App extends pulumi.ComponentResource {
       opts: inNamespace,
     });
     needs.push(...configuration.resources);
-    for (const { namespace: owner, name: secret, stringData } of args.featureSecrets ?? []) {
-      if (owner !== app.name) continue;
+    const ofFeatures = (args.featureSecrets ?? []).filter((one) => one.namespace === app.name);
+    for (const { name: secret, stringData } of ofFeatures) {
       const content = { metadata: metadata(secret), stringData };
       needs.push(new k8s.core.v1.Secret(`${name}-${secret}`, content, inNamespace));
     }
@@ -190,7 +192,9 @@ export class App extends pulumi.ComponentResource {
       admitCallers(name, app.name, callers, limits, inNamespace);
       return;
     }
-    if (schedule === undefined) {
+    if (isExternal(app)) {
+      serveExternalPods(name, app, [...(configuration.secrets ?? []), ...ofFeatures], afterNeeds);
+    } else if (schedule === undefined) {
       const spec = deploymentSpec(app, configuration.podAnnotations);
       appDeployment(`${name}-server`, app, { ...workload, spec }, afterNeeds);
     } else {

@@ -12,7 +12,7 @@ export interface CustomContext {
   /** The validated stack file. */
   readonly settings: Settings;
   readonly cluster: HybridCluster;
-  /** Options of a Kubernetes resource: it is created after network, storage, cert-manager, Vault and features. */
+  /** Options of a Kubernetes resource: it is created after network, storage, cert-manager, Vault, features and entries without pods. */
   readonly inCluster: {
     readonly provider: pulumi.ProviderResource;
     readonly dependsOn: pulumi.Resource[];

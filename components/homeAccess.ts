@@ -1,5 +1,6 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
+import { frontLabelsOf, isExternal, podLabelsOf, serviceOf } from "../config/apps/external";
 import { appsIn } from "../config/apps/resolved";
 import type { PlannedObject } from "../config/features/plan";
 import { pathRoutesOf } from "../config/planning/appPorts";
@@ -29,9 +30,22 @@ export function homeObjects(settings: Settings): HomeObjects {
     .flatMap((app) => {
       const { name, hostnames } = app;
       const port = frontPort(app);
+      const external = {
+        service: serviceOf(app),
+        front: frontLabelsOf(app),
+        pods: podLabelsOf(app),
+      };
       return port === undefined || hostnames.length === 0
         ? []
-        : [{ name, hostnames, port, paths: pathRoutesOf(app) }];
+        : [
+            {
+              name,
+              hostnames,
+              port,
+              paths: pathRoutesOf(app),
+              ...(isExternal(app) && { external }),
+            },
+          ];
     })
     // The order in the stack file restarts no pod.
     .sort((left, right) => (left.name < right.name ? -1 : 1));

@@ -1,5 +1,6 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
+import { isExternal } from "../config/apps/external";
 import { featuresUsedBy } from "../config/apps/needs";
 import type { Features } from "../config/features/feature";
 import { gatewayApiChart } from "../config/gatewayApiChart";
@@ -155,10 +156,13 @@ export function createProgram(features: Features): StackOutputs {
     );
   const apps = settings.apps.map((app) => [app.name, createApp(app)] as const);
 
+  const withoutPods = apps.flatMap(([, app], index) =>
+    isExternal(settings.apps[index] ?? {}) ? app : [],
+  );
   const custom = runCustom(projectDirectory(), {
     settings,
     cluster: hybrid,
-    inCluster: after(enabled.components),
+    inCluster: after([...enabled.components, ...withoutPods]),
     providers,
     createApp,
   });

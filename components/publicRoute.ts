@@ -40,9 +40,13 @@ export function publicRoute(
   }
   declarations.hostnames.push(...hostnames);
   declarations.routes.push({ hostnames, namespace: backend?.namespace ?? namespace, pods });
-  for (const other of new Set(paths.map((path) => path.port))) {
+  for (const [other, labels] of new Map(paths.map((path) => [path.port, path.labels]))) {
     if (pods === undefined || other === pods.port) continue;
-    declarations.routes.push({ hostnames, namespace, pods: { ...pods, port: other } });
+    declarations.routes.push({
+      hostnames,
+      namespace,
+      pods: { labels: labels ?? pods.labels, port: other },
+    });
   }
   const spec = routeSpec(
     { name: service, hostnames, paths, backend },

@@ -60,6 +60,19 @@ const variables = spelt(z.record(variableName, variableValue), variableLists);
 const urlPath = z.string().regex(/^\/\S*$/, "a path such as '/healthz'");
 const commandLine = z.array(z.string()).min(1);
 
+const labelText = String.raw`[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?`;
+const labels = z
+  .record(
+    z
+      .string()
+      .regex(
+        new RegExp(`^([a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?/)?${labelText}$`),
+        "a label such as 'app.kubernetes.io/name'",
+      ),
+    z.string().regex(new RegExp(`^${labelText}$`), "a label's value such as 'web'"),
+  )
+  .refine((map) => Object.keys(map).length > 0, "at least one label");
+
 const containerFields = {
   command: z.array(z.string()).min(1).optional().describe("Entry point. Default: the image's."),
   args: z.array(z.string()).min(1).optional().describe("Arguments. Default: the image's."),
@@ -184,7 +197,20 @@ const entry = z.strictObject({
     .enum(Object.keys(readyMadeEntries) as ReadyMadeName[])
     .optional()
     .describe("A ready-made application. The other keys override its settings."),
-  image: imageReference.optional().describe("Image with its tag. Required without `use`."),
+  image: imageReference
+    .optional()
+    .describe("Image with its tag. Required without `use` and `workloads`."),
+  workloads: z
+    .enum(["external"])
+    .optional()
+    .describe(
+      "`external` leaves its pods to Git or Helm (docs/apps.md#pods-from-git-or-helm). Default: the program runs `image`.",
+    ),
+  selector: labels
+    .optional()
+    .describe(
+      "With `workloads: external`, the labels of the pods that serve its ports. Default: `{app.kubernetes.io/name: <name>}`.",
+    ),
   site: z
     .enum(["vps", "home"])
     .optional()
@@ -294,7 +320,7 @@ const entry = z.strictObject({
     .enum(["restricted", "baseline", "privileged"])
     .optional()
     .describe(
-      "Pod Security Standard. `baseline` allows images that start as root. `privileged` also allows `devices` and all `capabilities`; the policy pack accepts it for this application. Default: `restricted`.",
+      "Pod Security Standard. `baseline` allows images that start as root. `privileged` also allows `devices` and all `capabilities`; the policy pack accepts it for this application. Default: `restricted`; `baseline` with `workloads: external`.",
     ),
   capabilities,
   devices: z

@@ -433,6 +433,11 @@ const rules = {
   "apps[].name": { ...inPlace, note: "Another name is another application, with empty volumes." },
   "apps[].use": { ...inPlace, note: "`registry` also changes the mirrors, node by node." },
   "apps[].image": inPlace,
+  "apps[].workloads": {
+    ...inPlace,
+    note: "`external` deletes the pods of the program. Volumes, database and secrets stay.",
+  },
+  "apps[].selector": inPlace,
   "apps[].site": {
     ...inPlace,
     refusal: {

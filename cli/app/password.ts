@@ -1,5 +1,6 @@
 import { type Connection, isNotFound } from "../../components/kubernetes/connection";
 import type { ResolvedApp } from "../../config/apps/app";
+import { isExternal, serviceOf } from "../../config/apps/external";
 import { resolvedAppsOf } from "../../config/apps/resolved";
 import type { PlannedAccount } from "../../config/features/plan";
 import { type Json, objectsAt, textAt } from "../../config/json";
@@ -97,7 +98,7 @@ async function firstLoginOfApp(
   const notes = [
     ...(hostname === undefined && port !== undefined && !scalesToZero(entry)
       ? [
-          `It has no host name. Reach it with: kubectl -n ${name} port-forward deployment/${name} 8080:${port}`,
+          `It has no host name. Reach it with: kubectl -n ${name} port-forward ${isExternal(app) ? `service/${serviceOf(app)} 8080:80` : `deployment/${name} 8080:${port}`}`,
         ]
       : []),
     isByLogin

@@ -6,6 +6,7 @@ import { modelKeySecret, secretsOf } from "../../config/planning/appSecrets";
 import type { Settings } from "../../config/schema";
 import { smtpPasswordKey, smtpSecret } from "../../config/smtp";
 import { fullKey } from "../../config/stackKeys";
+import type { SharedSecret } from "../features/context";
 import { PlannedResource } from "../features/plannedResource";
 import { createModelKey } from "../inference/clientSecrets";
 import { configHashKey, openDigest } from "../platform/storageSecrets";
@@ -26,6 +27,8 @@ interface Context extends SecretSources {
 /** Files and secrets of an application, as the pods use them. */
 export interface AppConfiguration {
   readonly resources: readonly pulumi.Resource[];
+  /** The Secrets among them that have variables. */
+  readonly secrets?: readonly Pick<SharedSecret, "name" | "stringData">[];
   readonly podAnnotations: Record<string, pulumi.Input<string>>;
   readonly workloadAnnotations: Record<string, string>;
 }
@@ -40,6 +43,7 @@ export function appConfiguration(
   const { secrets, configSecret, randomText } = secretValues(name, app, sources, opts.parent);
 
   const resources: pulumi.Resource[] = [];
+  const known = [{ name: programSecret, stringData: secrets }];
   const script = templateScript(app);
   const files = Object.fromEntries(
     Object.entries(app.files).map(([path, text]) => [fileKey(path), text]),
@@ -91,6 +95,7 @@ export function appConfiguration(
     const stringData = { [smtpSecret.key]: configSecret(fullKey(smtpPasswordKey)) };
     const args = { metadata: metadata(smtpSecret.name), stringData };
     resources.push(new k8s.core.v1.Secret(`${name}-smtp`, args, opts));
+    known.push({ name: smtpSecret.name, stringData });
   }
   for (const object of extension.objects ?? []) {
     const inNamespace = { ...object, metadata: { ...object.metadata, namespace: app.name } };
@@ -116,6 +121,7 @@ export function appConfiguration(
     );
   return {
     resources,
+    secrets: known,
     podAnnotations:
       hasSecrets || hasFiles || mountsVault || script !== undefined
         ? { [configHashKey]: openDigest(content) }

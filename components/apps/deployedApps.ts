@@ -1,3 +1,4 @@
+import { variablesSecret } from "../../config/apps/external";
 import { claimedGib } from "../../config/cost/quantity";
 import { type JsonObject, objectAt, textAt } from "../../config/json";
 import type { DeployedApp, DeployedVolume } from "../../config/planning/appChanges";
@@ -35,6 +36,9 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
   const children = (type: string) => childrenOfApps(resources, type);
   const claims = children("kubernetes:core/v1:PersistentVolumeClaim");
   const passwords = children("random:index/randomPassword:RandomPassword");
+  const external = children("kubernetes:core/v1:Secret")
+    .filter(({ object }) => textAt(object, "metadata", "name") === variablesSecret)
+    .map(({ object }) => textAt(object, "metadata", "namespace"));
   return children("kubernetes:core/v1:Namespace").map((namespace) => {
     const name = textAt(namespace.object, "metadata", "name");
     const volumes = claims.flatMap(({ object }): readonly DeployedVolume[] => {
@@ -58,7 +62,14 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
     });
     const { key, value } = homeAccessLabel;
     const isHomeOnly = textAt(namespace.object, "metadata", "labels", key) === value;
-    return { name, volumes, generatedSecrets, ...(isHomeOnly && { isHomeOnly }) };
+    const hasExternalPods = external.includes(name);
+    return {
+      name,
+      volumes,
+      generatedSecrets,
+      ...(isHomeOnly && { isHomeOnly }),
+      ...(hasExternalPods && { hasExternalPods }),
+    };
   });
 }
 

@@ -1,4 +1,5 @@
 import { httpRule } from "../../config/appCalls";
+import { isExternal } from "../../config/apps/external";
 import { destinationRules, destinationsOf, isNetwork } from "../../config/planning/destinations";
 import {
   dns,
@@ -152,7 +153,10 @@ export function policySpec(
   const port = frontPort(app);
   const published = portsOf(app).filter(({ publicPort }) => publicPort !== undefined);
   const sources = sourcesOf(app);
+  // A chart can have several workloads, and the proxy has its own pod.
+  const neighbours = isExternal(app) ? [namespaced(app.name)] : [];
   const ingress = [
+    ...neighbours.map((pods) => ({ fromEndpoints: [pods] })),
     ...(hostnames.length > 0 && port !== undefined
       ? [{ ...sources.http, toPorts: servedPorts(app).map(tcp) }]
       : []),
@@ -166,12 +170,16 @@ export function policySpec(
     endpointSelector: {},
     // An empty rule allows nothing. Without any rule, Cilium would allow all ingress.
     ingress: ingress.length > 0 ? ingress : [{}],
-    egress: egressRules(app, routes),
+    egress: [...egressRules(app, routes), ...neighbours.map((pods) => ({ toEndpoints: [pods] }))],
   };
 }
 
 /** A path with the Service that has its port. */
-export type PathBackend = PathRoute & { readonly service: string };
+export type PathBackend = PathRoute & {
+  readonly service: string;
+  /** Of its pods. Default: those of the route. */
+  readonly labels?: Readonly<Record<string, string>>;
+};
 
 const below = (value: string) => [{ path: { type: "PathPrefix", value } }];
 

@@ -1,23 +1,16 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { AppExtension, AppProxy } from "../../config/features/plan";
 import { type AppContainer, helpersOf, mainContainerOf } from "../../config/planning/appContainers";
 import { gpuRuntimeName } from "../../config/planning/appNames";
 import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { resolvedAtHome } from "../home/resolver";
 import { atHome, noEvictionTolerations, onVps } from "../platform/placement";
-import {
-  baseContainer,
-  commandLine,
-  containerSecurity,
-  environment,
-  memory,
-  probes,
-} from "./container";
+import { baseContainer, commandLine, containerSecurity, memory, probes } from "./container";
 import { deploymentStrategy } from "./deployment";
 import { appVolumes, volumeMounts } from "./mounts";
 import { labelsOf, pullSecret } from "./names";
 import { affinityOf, chosenNodes, gpuVariables } from "./nodes";
+import { drainDelay, proxyContainer, proxyVolumes, variables } from "./proxy";
 import { stepsBeforeRoute, stepsBeforeStart } from "./setup";
 import { templateStep } from "./templates";
 
@@ -29,17 +22,6 @@ type PodSpec = k8s.types.input.core.v1.PodSpec;
 
 /** Affinity to the nodes of a site in a hybrid cluster. */
 export const placement: Readonly<Record<App["site"], object>> = { vps: onVps, home: atHome };
-
-const variables = (values: App["env"]) =>
-  environment(Object.entries(values).map(([name, value]) => ({ name, value: String(value) })));
-
-const featureVariables = ({ env = {}, secrets = {} }: Pick<AppExtension, "env" | "secrets">) => [
-  ...environment(Object.entries(secrets).map(([name, secret]) => ({ name, secret }))),
-  ...variables(env),
-];
-
-/** Requests still arrive for a moment after the pod has left the Service. */
-const drainDelay = { preStop: { sleep: { seconds: 5 } } };
 
 /** Other containers serve the main one until it has finished short requests. `stopSeconds` is at least 10. */
 const helperDrainDelay = { preStop: { sleep: { seconds: 8 } } };
@@ -83,36 +65,6 @@ const otherContainers = (app: App, role: AppContainer["role"]): Container[] =>
   helpersOf(app)
     .filter((container) => container.role === role)
     .map((container) => otherContainer(app, container));
-
-const proxyFiles = "proxy-files";
-
-const proxyVolumes = (files: AppProxy["files"]) =>
-  files === undefined
-    ? []
-    : [
-        {
-          name: proxyFiles,
-          projected: {
-            sources: [{ configMap: { name: files.configMap } }, { secret: { name: files.secret } }],
-          },
-        },
-      ];
-
-/** It has neither the volumes nor the variables of the application. */
-const proxyContainer = (app: App, proxy: AppProxy): Container => ({
-  name: proxy.name,
-  image: proxy.image,
-  ...commandLine({ args: proxy.args && [...proxy.args] }),
-  env: featureVariables(proxy),
-  resources: memory(proxy.memoryMiB, 2 * proxy.memoryMiB),
-  ports: [{ containerPort: proxy.port }],
-  readinessProbe: { tcpSocket: { port: proxy.port }, periodSeconds: 10, timeoutSeconds: 5 },
-  lifecycle: drainDelay,
-  securityContext: containerSecurity(app),
-  ...(proxy.files && {
-    volumeMounts: [{ name: proxyFiles, mountPath: proxy.files.directory, readOnly: true }],
-  }),
-});
 
 const setupContainer = (app: App, script: string): Container => ({
   name: `${app.name}-setup`,

@@ -1,5 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import {
+  externalProxy,
+  frontLabelsOf,
+  isExternal,
+  podLabelsOf,
+  serviceOf,
+} from "../../config/apps/external";
 import { type AppPort, eachPort, pathRoutesOf, portsOf } from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
@@ -7,7 +14,7 @@ import { onHomeAddresses } from "../home/proxy";
 import { type PublicRouteArgs, publicRoute } from "../publicRoute";
 import { allDeclared } from "./declarations";
 import { homeOf } from "./home";
-import { labelsOf, routesService } from "./names";
+import { routesService } from "./names";
 
 const servicePort = ({ port: targetPort, protocol }: AppPort, port: number) => ({
   name: `${protocol}-${port}`,
@@ -37,7 +44,7 @@ export function appServices(
           namespace: app.name,
           annotations: { "pulumi.com/skipAwait": "true" },
         },
-        spec: { selector: labelsOf(app.name), ...spec },
+        spec: { selector: podLabelsOf(app), ...spec },
       },
       opts,
     );
@@ -47,8 +54,21 @@ export function appServices(
   const singlePorts = portsOf(app).flatMap(eachPort);
   const ports = [...http, ...singlePorts.map((one) => servicePort(one, one.port))];
   if (ports.length === 0) return;
-  const service = createService("service", app.name, { ports });
-  const paths = pathRoutesOf(app).map((route) => ({ ...route, service: routesService(app.name) }));
+  const hasProxyPod = isExternal(app) && app.extension?.proxy !== undefined;
+  const service = createService("service", serviceOf(app), {
+    selector: frontLabelsOf(app),
+    ports: hasProxyPod ? http : ports,
+  });
+  if (hasProxyPod) {
+    createService("upstream", externalProxy.upstream, {
+      ports: [{ name: "http", port: 80, targetPort: app.port ?? 80, protocol: "TCP" }],
+    });
+  }
+  const paths = pathRoutesOf(app).map((route) => ({
+    ...route,
+    service: routesService(app.name),
+    labels: podLabelsOf(app),
+  }));
   if (paths.length > 0) {
     const routed = [...new Set(paths.map((route) => route.port))];
     createService("routes", routesService(app.name), {
@@ -75,8 +95,8 @@ export function appServices(
     createService("public", `${app.name}-public`, { ports: published, externalIPs });
   }
   if (app.hostnames.length > 0) {
-    const backend = { namespace: app.name, service: app.name, port: http[0]?.port };
-    const pods = port === undefined ? undefined : { labels: labelsOf(app.name), port };
+    const backend = { namespace: app.name, service: serviceOf(app), port: http[0]?.port };
+    const pods = port === undefined ? undefined : { labels: frontLabelsOf(app), port };
     publicRoute(
       `${name}-route`,
       { settings, hostname: app.hostnames, ...backend, pods, paths },

@@ -49,11 +49,11 @@ const proxyPolicy = (routes: readonly HomeRoute[], home: HomeAccess) => ({
   egress: [
     ...dnsRules(home),
     ...backendRules(
-      routes.flatMap(({ name, hostnames, port: main, paths = [] }) =>
+      routes.flatMap(({ name, hostnames, port: main, paths = [], external }) =>
         [...new Set([main, ...paths.map(({ port }) => port)])].map((port) => ({
           hostnames,
           namespace: name,
-          pods: { labels: labelsOf(name), port },
+          pods: { labels: external?.[port === main ? "front" : "pods"] ?? labelsOf(name), port },
         })),
       ),
     ),

@@ -12,6 +12,11 @@ export interface HomeRoute {
   readonly hostnames: readonly string[];
   /** Port of the container, not of the Service. */
   readonly port: number;
+  /** Set for external pods: its Service, and the labels of the pods with `port` and with `paths`. */
+  readonly external?: { readonly service: string } & Record<
+    "front" | "pods",
+    Readonly<Record<string, string>>
+  >;
   /** The longest first. */
   readonly paths?: readonly PathRoute[];
 }
@@ -45,11 +50,16 @@ const forward = (match: Readonly<Record<string, unknown>>, dial: string): CaddyR
   terminal: true,
 });
 
-const forwards = ({ name, hostnames: host, paths = [] }: HomeRoute): readonly CaddyRoute[] => [
+const forwards = ({
+  name,
+  hostnames: host,
+  paths = [],
+  external,
+}: HomeRoute): readonly CaddyRoute[] => [
   ...paths.map(({ path, port }) =>
     forward({ host, path: [path, `${path}/*`] }, `${routesService(name)}.${name}.svc:${port}`),
   ),
-  forward({ host }, `${name}.${name}.svc:80`),
+  forward({ host }, `${external?.service ?? name}.${name}.svc:80`),
 ];
 
 /** JSON configuration of Caddy. It judges a client by the source of its connection, never by a header. */

@@ -33,6 +33,7 @@ export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image
     readonly limitedCalls?: readonly Call[];
     /** Whether one of them scales to zero. */
     readonly callsKourier?: boolean;
+    /** Empty with `workloads: external`. */
     readonly image: string;
     readonly site: "vps" | "home";
     readonly hostnames: readonly string[];

@@ -10,6 +10,7 @@ import type { CoreSettings, Settings } from "../schema";
 import { smtpExtension, smtpOf } from "../smtp";
 import { defaultClusterNetworks } from "../specialNetworks";
 import { type App, defaults, type FeatureExtension, type ResolvedApp } from "./app";
+import { isExternal, withoutPods } from "./external";
 
 /** The sections that an application depends on. */
 export type ClusterFacts = Partial<
@@ -60,7 +61,9 @@ export const withClusterKeys = <Own extends object>(own: Own, merged: object): O
 /** The keys without which an entry cannot be deployed. The checks refuse such an entry. */
 export const missingKeys = (entry: AppSettings): readonly ("image" | "site")[] =>
   entry.use === undefined
-    ? (["image", "site"] as const).filter((key) => entry[key] === undefined)
+    ? (["image", "site"] as const).filter(
+        (key) => entry[key] === undefined && !(key === "image" && isExternal(entry)),
+      )
     : [];
 
 function extended(app: App, extensions: readonly FeatureExtension[], cluster: ClusterFacts): App {
@@ -86,7 +89,10 @@ export function resolveApp(
   extend: Extend = ({ name }) => extensionsOf(cluster, name),
 ): Omit<ResolvedApp, "path"> {
   const { apps = [], sharedStorage, network = defaultClusterNetworks } = cluster;
-  const merged = withReadyMade(given(withClusterServices(own, { apps, sharedStorage })), cluster);
+  const merged = withReadyMade(
+    given(isExternal(own) ? withoutPods(own) : withClusterServices(own, { apps, sharedStorage })),
+    cluster,
+  );
   const { use, hostname = [], image = "", site: preferred = "home", ...keys } = merged;
   const site = own.site ?? (keys.access === "home" ? "home" : undefined);
   const complete = { ...defaults, ...keys };

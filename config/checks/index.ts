@@ -27,6 +27,7 @@ import { dnsRecords } from "./dnsRecords";
 import { endpoints } from "./endpoints";
 import { entryReachability } from "./entryReachability";
 import { extensions } from "./extensions";
+import { externalApps } from "./externalApps";
 import { gatewayAnnouncement } from "./gatewayAnnouncement";
 import { gatewayEntry } from "./gatewayEntry";
 import { gatewayHostnames } from "./gatewayHostnames";
@@ -119,6 +120,7 @@ const inOrder: readonly Check[] = [
   appLimits,
   appAttachments,
   appExtensions,
+  externalApps,
   smtp,
   ownNames,
   appHardware,

@@ -196,7 +196,7 @@ interface Variables {
 
 /**
  * A container in the pod of an application. It gets all HTTP requests, from the Gateway and from other
- * applications, and forwards them to the application's `port` on 127.0.0.1.
+ * applications, and forwards them to `upstreamOf(app)`. For external pods, it runs in a Deployment of its own.
  */
 export interface AppProxy extends Variables {
   readonly name: string;

@@ -13,6 +13,8 @@ export interface DeployedApp {
   readonly generatedSecrets: readonly string[];
   /** Set if it has `access: home`. */
   readonly isHomeOnly?: true;
+  /** Set if it has `workloads: external`. */
+  readonly hasExternalPods?: true;
 }
 
 export interface DeployedVolume {
@@ -84,10 +86,16 @@ function retention(volumes: readonly DeployedVolume[]): string {
   return `These volumes keep their data${cost}, until you delete them (docs/apps.md#delete-data): ${listed(volumes)}. They get no further backups.`;
 }
 
-function removal({ name, volumes, generatedSecrets }: DeployedApp, added: readonly App[]): string {
+function removal(
+  { name, volumes, generatedSecrets, hasExternalPods }: DeployedApp,
+  added: readonly App[],
+): string {
+  const rest = hasExternalPods
+    ? `Its namespace stays with the pods and volumes from Git or Helm, and without its network policy. Remove them there, then run: kubectl delete namespace ${name}`
+    : "It has no volumes.";
   const lines = [
     `Application '${name}' is removed.`,
-    volumes.length > 0 ? retention(volumes) : "It has no volumes.",
+    volumes.length > 0 ? retention(volumes) : rest,
   ];
   const successor = added.find((app) =>
     volumes.some((volume) => claimsOf(app).includes(volume.name)),

@@ -1,3 +1,4 @@
+import { serviceOf } from "../apps/external";
 import { type AppContainer, cacheVariables, isSetupStep, mainContainerOf } from "./appContainers";
 import { programSecret } from "./appNames";
 import type { App } from "./apps";
@@ -28,8 +29,8 @@ export function builtInVariables(app: App): readonly Variable[] {
   const { name, hostnames, clusterNetworks } = app;
   const [hostname] = hostnames;
   return texts({
-    HYBRID_URL: hostname === undefined ? `http://${name}.${name}` : `https://${hostname}`,
-    HYBRID_HOSTNAME: hostname ?? `${name}.${name}`,
+    HYBRID_URL: hostname === undefined ? `http://${serviceOf(app)}.${name}` : `https://${hostname}`,
+    HYBRID_HOSTNAME: hostname ?? `${serviceOf(app)}.${name}`,
     // Knative's last proxy runs in the pod.
     HYBRID_PROXY_CIDR: scalesToZero(app) ? "127.0.0.1/32" : clusterNetworks.podCidr,
   });

@@ -1,3 +1,4 @@
+import { upstreamOf } from "../../config/apps/external";
 import type { AppExtension } from "../../config/features/plan";
 import type { App } from "../../config/planning/apps";
 import type { CoreSettings } from "../../config/schema";
@@ -42,11 +43,7 @@ function loginExtension(
   if (wanted.mode === "oidc") {
     return { env: variablesOf(client), secrets: { OIDC_CLIENT_SECRET: secret }, hosts };
   }
-  const { container, configMap } = proxyOf(
-    client,
-    `http://127.0.0.1:${String(app.port)}`,
-    wanted.open,
-  );
+  const { container, configMap } = proxyOf(client, upstreamOf(app), wanted.open);
   return { proxy: container, objects: [configMap], hosts };
 }
 

@@ -1,4 +1,5 @@
 import type { ResolvedApp } from "../../config/apps/app";
+import { isExternal } from "../../config/apps/external";
 import {
   type AppEntry,
   appProblem,
@@ -33,6 +34,7 @@ function obstacleOf(app: App): string | undefined {
   const onlyHttp = "only an HTTP request to 'port' wakes it";
   const noOrder = "Knative cannot start one container before another";
   const obstacles: readonly (readonly [key: string, isSet: boolean, reason: string])[] = [
+    ["'workloads: external'", isExternal(app), "Knative runs only pods of the program"],
     ["'schedule'", app.schedule !== undefined, "a job already has no pod between its runs"],
     ["'volumes'", has(app.volumes), `${overlap}, and a volume has one writer`],
     ["'shared'", has(app.shared), "Knative's pods mount no claims"],

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { size } from "../../catalog/chart";
+import { serviceOf } from "../../config/apps/external";
 import type { AppExtension, PlannedObject } from "../../config/features/plan";
 import { podsOf, tcp } from "../../config/networkRules";
 import type { App } from "../../config/planning/apps";
@@ -48,7 +49,7 @@ export const eventing: Installation = {
 };
 
 const hostOf = (app: App): string =>
-  `${scalesToZero(app) ? knativeServiceName(app.name) : app.name}.${app.name}.svc.cluster.local`;
+  `${scalesToZero(app) ? knativeServiceName(app.name) : serviceOf(app)}.${app.name}.svc.cluster.local`;
 
 /** By URL, not by reference: the applications are created later. */
 const subscriptionObjects = (app: App): readonly PlannedObject[] =>

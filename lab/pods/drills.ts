@@ -1,6 +1,7 @@
 import type { Needs } from "../daemons/prerequisites";
 import { container, jobs, probes, stop } from "./apps";
 import { backups } from "./backups";
+import { externalPods } from "./externalPods";
 import { nameServers } from "./nameServers";
 import type { PodDrill } from "./podDrill";
 import { qbittorrent } from "./qbittorrent";
@@ -18,6 +19,7 @@ export const drills: readonly PodDrill[] = [
   stop,
   jobs,
   references,
+  externalPods,
   helpers,
   setup,
   privileges,

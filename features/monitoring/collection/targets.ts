@@ -1,4 +1,5 @@
 import { charts } from "../../../catalog";
+import { podLabelsOf } from "../../../config/apps/external";
 import { appsIn } from "../../../config/apps/resolved";
 import type { CoreSettings } from "../../../config/schema";
 import type { Collected, Target } from "../requests";
@@ -207,7 +208,7 @@ const appTargets = (core: CoreSettings): readonly Target[] =>
     if (metrics === undefined || metrics === false) return [];
     const { path, port = app.port } = typeof metrics === "string" ? { path: metrics } : metrics;
     if (port === undefined) return [];
-    const pods = { namespace: name, labels: { [appName]: name }, port };
+    const pods = { namespace: name, labels: podLabelsOf(app), port };
     return { job: `app/${name}`, ...pods, path, metrics: [], keepsAll: true, sampleLimit: 10_000 };
   });
 

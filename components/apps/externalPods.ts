@@ -1,0 +1,78 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import type { App } from "../../config/apps/app";
+import { externalProxy, variablesSecret } from "../../config/apps/external";
+import type { AppProxy } from "../../config/features/plan";
+import { mainContainerOf } from "../../config/planning/appContainers";
+import { dollarTokens, variablesOf } from "../../config/planning/appVariables";
+import type { SharedSecret } from "../features/context";
+import { podSpec } from "./pod";
+import { proxyContainer, proxyVolumes } from "./proxy";
+
+type KnownSecret = Pick<SharedSecret, "name" | "stringData">;
+
+/** What a container of the program would get for a text. Kubernetes replaces nothing in the values of `envFrom`. */
+const expanded = (text: string, earlier: ReadonlyMap<string, string>): string =>
+  text.replaceAll(dollarTokens, (token) => {
+    if (token === "$$$$") return "$$";
+    return token === "$$(" ? "$(" : (earlier.get(token.slice(2, -1)) ?? token);
+  });
+
+/** All variables but those from Vault. */
+function variableValues(
+  app: App,
+  secrets: readonly KnownSecret[],
+): pulumi.Output<Record<string, string>> {
+  const contents = Object.fromEntries(secrets.map(({ name, stringData }) => [name, stringData]));
+  return pulumi.secret(contents).apply((known) => {
+    const values = new Map<string, string>();
+    for (const one of variablesOf(app, mainContainerOf(app))) {
+      const value =
+        "value" in one ? expanded(one.value, values) : known[one.secret.name]?.[one.secret.key];
+      if (value !== undefined) values.set(one.name, value);
+    }
+    return Object.fromEntries(values);
+  });
+}
+
+function proxyDeployment(app: App, proxy: AppProxy): k8s.apps.v1.DeploymentArgs {
+  const { name, labels } = externalProxy;
+  const confined: App = { ...app, podSecurity: "restricted", user: 65_532 };
+  const secrets = Object.values(proxy.secrets ?? {}).map((secret) => secret.name);
+  const annotations = { "secret.reloader.stakater.com/reload": secrets.join(",") };
+  const spec = {
+    ...podSpec(confined),
+    containers: [proxyContainer(confined, proxy)],
+    volumes: proxyVolumes(proxy.files),
+  };
+  return {
+    metadata: { name, namespace: app.name, annotations },
+    spec: {
+      replicas: 1,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec },
+    },
+  };
+}
+
+/**
+ * Creates what the pods from Git or Helm need: the Secret with their variables, and a feature's proxy.
+ *
+ * @param secrets those of its namespace whose values the program has
+ */
+export function serveExternalPods(
+  name: string,
+  app: App,
+  secrets: readonly KnownSecret[],
+  opts: pulumi.CustomResourceOptions,
+): void {
+  const metadata = { name: variablesSecret, namespace: app.name };
+  new k8s.core.v1.Secret(
+    `${name}.variables`,
+    { metadata, stringData: variableValues(app, secrets) },
+    opts,
+  );
+  const proxy = app.extension?.proxy;
+  if (proxy !== undefined)
+    new k8s.apps.v1.Deployment(`${name}.proxy`, proxyDeployment(app, proxy), opts);
+}
