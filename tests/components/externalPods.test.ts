@@ -60,9 +60,9 @@ beforeAll(async () => {
     ...stored,
     "apps:login-vault": "secret-of-vault",
   }));
-  objects = requests.map(
-    ({ properties }) => JSON.parse(JSON.stringify(properties), unwrapSecret) as JsonObject,
-  );
+  objects = requests
+    .filter(({ properties }) => "kind" in properties)
+    .map(({ properties }) => JSON.parse(JSON.stringify(properties), unwrapSecret) as JsonObject);
 }, 120_000);
 
 it("creates no workload, leaves its name to a chart, and keeps the namespace", () => {

@@ -1,4 +1,5 @@
-import { isProgramResource } from "../../read/ancestry";
+import { variablesSecret } from "../../../config/apps/external";
+import { appOf, isProgramResource } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { resourceRule } from "../../engine/rule";
 import { fileWithLiteral } from "../../read/sourceLiterals";
@@ -24,6 +25,10 @@ export const secretsComeFromComponents = resourceRule(
     if (isProgramResource(resource)) return;
     eachObject(resource, ({ kind, subject, object }) => {
       if (kind !== "Secret") return;
+      // It has the entry's `env` too. Its credentials are copies from Secrets that this rule checks.
+      const isOfApp = appOf(resource) !== undefined;
+      if (isOfApp && known(() => valueAt(object, "metadata", "name"))?.value === variablesSecret)
+        return;
       // An unknown value comes from a resource, not from the sources.
       for (const field of ["data", "stringData"]) {
         const values = known(() => valueAt(object, field))?.value;
