@@ -28,10 +28,9 @@ describe("validParts", () => {
     fc.assert(
       fc.property(section, fc.jsonValue(), (key, value) => {
         const input = { ...settingsInput(), [key]: value };
-        const { problems } = validate(input);
         const parsed = settingsSchema.safeParse(cleanForm(settingsSchema, input));
         if (parsed.success) expect(validParts(settingsSchema, input)).toEqual(parsed.data);
-        else expect(problems).not.toEqual([]);
+        else expect(validate(input).problems).not.toEqual([]);
       }),
     );
   });

@@ -39,7 +39,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const allCommands = faultyFiles.flatMap(({ fault, text }) =>
+const allCommands = faultyFiles().flatMap(({ fault, text }) =>
   printedProblems(`${text}encryptionsalt: v1:x\n`)
     .filter(({ fix }) => fix.startsWith("pulumi "))
     .map(({ message, fix }) => ({ fault, text, message, fix, command: filledIn(fix) })),

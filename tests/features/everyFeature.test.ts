@@ -193,8 +193,11 @@ describe("these checks reject", () => {
         sources: {},
       },
     };
-    expect(await packViolations(smallest, [namespace])).toContainEqual(
-      expect.stringMatching(/^privileged-namespaces-are-allowlisted: .*agent/s),
-    );
+    const rule = "privileged-namespaces-are-allowlisted";
+    const violation: unknown = expect.stringMatching(new RegExp(`^${rule}: .*agent`, "s"));
+    // All runs share the process of the pack, and must not share its settings.
+    const allowed = { ...smallest, policy: { rules: { [rule]: "disabled" } } };
+    expect(await packViolations(allowed, [namespace])).not.toContainEqual(violation);
+    expect(await packViolations(smallest, [namespace])).toContainEqual(violation);
   });
 });

@@ -28,9 +28,17 @@ export const answer = <T>(call: (callback: Callback<T>) => unknown): Promise<T> 
     });
   });
 
+/** The pack gets the properties of a resource twice: before its creation, and at the end. */
+const structs = new WeakMap<object, Struct>();
+
 /** Removes undefined values, which a message cannot contain. */
-const struct = (value: object): Struct =>
-  Struct.fromJavaScript(JSON.parse(JSON.stringify(value)) as Record<string, never>);
+function struct(value: object): Struct {
+  const message =
+    structs.get(value) ??
+    Struct.fromJavaScript(JSON.parse(JSON.stringify(value)) as Record<string, never>);
+  structs.set(value, message);
+  return message;
+}
 
 function options({
   protect = false,

@@ -95,11 +95,20 @@ const configuration =
 
 const stackTags: ReadonlyMap<string, string> = new Map();
 
+const urnsBySubject = new WeakMap<Named, string>();
+
+/** A map hashes each new string, so the mutated programs share the URNs of their resources. */
+function sharedUrn(named: Named): string {
+  let urn = urnsBySubject.get(named);
+  if (urn === undefined) urnsBySubject.set(named, (urn = urnOf(named)));
+  return urn;
+}
+
 const common = (subject: Subject, config: object, props: object) => ({
   props,
   type: subject.type,
   name: subject.name,
-  urn: urnOf(subject),
+  urn: sharedUrn(subject),
   opts: policyOptions(subject),
   stackTags,
   isType: () => false,
@@ -142,12 +151,12 @@ function policyResources(
   }));
   const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
   const found = (named: Named): readonly PolicyResource[] => {
-    const resource = byUrn.get(urnOf(named));
+    const resource = byUrn.get(sharedUrn(named));
     return resource === undefined ? [] : [resource];
   };
   subjects.forEach(({ parent, dependencies = [], propertyDependencies = {} }, index) => {
     const resource = resources[index];
-    const above = parent && byUrn.get(urnOf(parent));
+    const above = parent && byUrn.get(sharedUrn(parent));
     if (resource === undefined) return;
     if (above !== undefined) resource.parent = above;
     resource.dependencies.push(...dependencies.flatMap(found));

@@ -16,7 +16,7 @@ const withoutIndices = (text: string): string => text.replaceAll(/\[\d+\]/g, "[]
 const needMoreChoices = ["a GPU on a control plane", "groups for an unknown policy"];
 
 // These files belong to no stack yet, so every fix is an edit.
-it.each(faultyFiles)("each printed edit fixes $fault", ({ fault, text }) => {
+it.each(faultyFiles())("each printed edit fixes $fault", ({ fault, text }) => {
   const problems = printedProblems(text);
   expect(problems).not.toEqual([]);
   const before = problems.map(({ message }) => withoutIndices(message));

@@ -71,7 +71,7 @@ const typingErrors: readonly (readonly [valid: string, typed: string])[] = [
 ];
 
 /** Stack files with at least one problem each. */
-export const faultyFiles: readonly { readonly fault: string; readonly text: string }[] = [
+export const faultyFiles = (): readonly { readonly fault: string; readonly text: string }[] => [
   ...rejections.map(([fault, overrides]) => ({ fault, text: stackText(overrides) })),
   ...typingErrors.map(([from, to]) => ({
     fault: JSON.stringify(to),

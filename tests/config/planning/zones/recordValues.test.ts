@@ -99,7 +99,9 @@ describe("quoteText", () => {
   it("encodes any text without loss", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary", minLength: 1, maxLength: 700 }), (text) => {
-        expect(decodeStrings(quoteText(text))).toEqual(Buffer.from(text));
+        expect(decodeStrings(quoteText(text)).toString("hex")).toBe(
+          Buffer.from(text).toString("hex"),
+        );
       }),
     );
   });
