@@ -23,6 +23,7 @@ import { admitCallers, knativeAddresses, knativeService } from "./apps/knativeSe
 import { labelsOf } from "./apps/names";
 import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
 import { allowedRequests } from "../config/appCalls";
+import { ciliumPolicy } from "../config/kubernetes/ciliumPolicy";
 import { policySpec } from "./apps/network";
 import { gpuRuntime } from "./apps/nodes";
 import { cronJobSpec, deploymentSpec } from "./apps/pod";
@@ -137,12 +138,10 @@ export class App extends pulumi.ComponentResource {
     void routes.then((all) =>
       operatorObject(
         `${name}-policy`,
-        {
-          apiVersion: "cilium.io/v2",
-          kind: "CiliumNetworkPolicy",
+        ciliumPolicy({
           ...metadata(app.name),
           spec: policySpec(app, callers, all, limits),
-        },
+        }),
         inNamespace,
       ),
     );

@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import { coreLoginOf } from "../config/features/coreLogin";
+import { ciliumPolicy } from "../config/kubernetes/ciliumPolicy";
 import type { Settings } from "../config/schema";
 import { clientSecretIn } from "./features/clientSecret";
 import type { SharedSecret } from "./features/context";
@@ -85,14 +86,12 @@ export class GpuInference extends pulumi.ComponentResource {
     if (proxy.kind === "oauth2-proxy") {
       operatorObject(
         `${name}-gateway-egress`,
-        {
-          apiVersion: "cilium.io/v2",
-          kind: "CiliumNetworkPolicy",
+        ciliumPolicy({
           ...metadata("gateway-egress"),
           spec: login
             ? loginEgress(login)
             : { ...gatewayEgress, egress: ownNameRules(settings.gateway.proxy?.address) },
-        },
+        }),
         inNamespace,
       );
     }

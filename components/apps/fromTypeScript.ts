@@ -17,6 +17,7 @@ import { valueAt } from "../../config/values";
 import { operatorObject } from "../platform/operatorObject";
 import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { allowedRequests } from "../../config/appCalls";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { kourierPolicySpec } from "./knativeService";
 import { callerRule, limitedCallerRules } from "./network";
 import { registryOutsideStackFile } from "./registry";
@@ -109,10 +110,6 @@ export function openCalledApps(
           spec: kourierPolicySpec(called, [caller.name], limits),
         }
       : { name: `from.${caller.name}`, namespace: called, spec: { endpointSelector: {}, ingress } };
-    operatorObject(
-      `${name}-calls.${called}`,
-      { apiVersion: "cilium.io/v2", kind: "CiliumNetworkPolicy", ...policy },
-      { ...opts, dependsOn },
-    );
+    operatorObject(`${name}-calls.${called}`, ciliumPolicy({ ...policy }), { ...opts, dependsOn });
   }
 }

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { httpRule } from "../../config/appCalls";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import type { App } from "../../config/planning/apps";
 import {
   knativeServiceName,
@@ -87,13 +88,11 @@ export function admitCallers(
   if (callers.length === 0) return;
   operatorObject(
     `${name}-callers`,
-    {
-      apiVersion: "cilium.io/v2",
-      kind: "CiliumNetworkPolicy",
+    ciliumPolicy({
       name: `to.${app}`,
       namespace: servingNamespace,
       spec: kourierPolicySpec(app, callers, limits),
-    },
+    }),
     opts,
   );
 }

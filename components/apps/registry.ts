@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { registryCaches, registryLogin } from "../../catalog/registry";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { registryOf } from "../../config/planning/readyMade";
 import type { Settings } from "../../config/schema";
 import { operatorObject } from "../platform/operatorObject";
@@ -44,15 +45,13 @@ export function openRegistryCaches(
   const ports = registryCaches.map(({ port }) => ({ port: String(port), protocol: "TCP" }));
   operatorObject(
     `${name}-caches-policy`,
-    {
-      apiVersion: "cilium.io/v2",
-      kind: "CiliumNetworkPolicy",
+    ciliumPolicy({
       ...metadata,
       spec: {
         endpointSelector: { matchLabels: labelsOf(namespace) },
         ingress: [{ fromEntities: ["host", "remote-node"], toPorts: [{ ports }] }],
       },
-    },
+    }),
     opts,
   );
   new k8s.core.v1.Service(

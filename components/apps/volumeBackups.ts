@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { BucketSettings } from "../../config/bucketSchema";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import type { App } from "../../config/planning/apps";
 import type { BackupSecretKey } from "../../config/secrets";
 import { bucketSecretKeys } from "../platform/bucketUpload";
@@ -36,12 +37,10 @@ export function volumeBackups(
   void routes.then((all) =>
     operatorObject(
       `${name}-backup-policy`,
-      {
-        apiVersion: "cilium.io/v2",
-        kind: "CiliumNetworkPolicy",
+      ciliumPolicy({
         ...metadata("backup"),
         spec: backupPolicy(settings, all, app),
-      },
+      }),
       opts,
     ),
   );

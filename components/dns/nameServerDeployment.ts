@@ -1,6 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type ContainerResources, resourcesOf } from "../../catalog/values";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { parseVersion } from "../../config/versions";
@@ -119,12 +120,8 @@ function podTemplate(
           livenessProbe: { ...tcpProbe, periodSeconds: 10, timeoutSeconds: 5 },
           readinessProbe: { ...tcpProbe, periodSeconds: 5, timeoutSeconds: 5 },
           resources: serverResources(dns),
-          securityContext: {
-            allowPrivilegeEscalation: false,
-            readOnlyRootFilesystem: true,
-            // The binary has this file capability. Without it in the bounding set, `exec` fails.
-            capabilities: { drop: ["ALL"], add: ["NET_BIND_SERVICE"] },
-          },
+          // The binary has this file capability. Without it in the bounding set, `exec` fails.
+          securityContext: containerSecurity({ capabilities: ["NET_BIND_SERVICE"] }),
           volumeMounts: [
             volume("configuration", `${configurationDirectory}/pdns.conf`, "pdns.conf"),
             volume("configuration", "/etc/my.cnf", "my.cnf"),

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { onSite } from "../../config/siteLabel";
 import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import { apiKeySecret, apiUrl } from "./names";
@@ -64,11 +65,7 @@ export function signingJobSpec(
               { name: apiKeySecret.key, valueFrom: { secretKeyRef: apiKeySecret } },
             ],
             resources: resourcesOf(jobs.zoneSigning),
-            securityContext: {
-              allowPrivilegeEscalation: false,
-              readOnlyRootFilesystem: true,
-              capabilities: { drop: ["ALL"] },
-            },
+            securityContext: containerSecurity(),
           },
         ],
       },

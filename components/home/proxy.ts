@@ -3,6 +3,7 @@ import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import { authorityOf, clusterIssuerName } from "../../config/clusterIssuer";
 import type { PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import {
   type HomeAccess,
   homeCertificateNames,
@@ -81,7 +82,10 @@ export const proxyObjects = (
       additionalOutputFormats: [{ type: "CombinedPEM" }],
     },
   }),
-  homeObject("cilium.io/v2", "CiliumNetworkPolicy", proxyName, { spec: proxyPolicy(routes, home) }),
+  ciliumPolicy({
+    metadata: { name: proxyName, namespace: homeNamespace },
+    spec: proxyPolicy(routes, home),
+  }),
   ...homeDaemon({
     name: proxyName,
     placement: placementOf(settings),

@@ -2,6 +2,7 @@ import { containers } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { type HomeAccess, homeNamespace } from "../../config/planning/homeAccess";
 import type { ClusterPlacement } from "../../config/planning/placement";
 import { labelsOf } from "../apps/names";
@@ -88,7 +89,8 @@ export const resolverObjects = (
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name: resolverName },
     subjects: [{ kind: "ServiceAccount", name: resolverName, namespace: homeNamespace }],
   },
-  homeObject("cilium.io/v2", "CiliumNetworkPolicy", resolverName, {
+  ciliumPolicy({
+    metadata: { name: resolverName, namespace: homeNamespace },
     spec: {
       endpointSelector: { matchLabels: labelsOf(resolverName) },
       ingress: [{ fromEntities: ["cluster"], toPorts: resolverPorts }],

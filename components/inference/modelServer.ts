@@ -9,6 +9,7 @@ import { gpuLabelKey } from "../../config/nodeLabels";
 import { gpuNodeToleration, runtimeClassName } from "./gpuChartValues";
 import { inferenceLabels, modelsClaim, modelServerPort } from "./names";
 import { images } from "../../catalog/images";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { proxyContainers, proxyVolumes } from "./proxyContainer";
 
 type Inference = Settings["inference"];
@@ -19,11 +20,7 @@ const modelsDirectory = "/models";
 /** An unprivileged user and group id. The volume of the models gets this group. */
 const user = 1_000;
 
-const containerSecurityContext = {
-  allowPrivilegeEscalation: false,
-  readOnlyRootFilesystem: true,
-  capabilities: { drop: ["ALL"] },
-};
+const containerSecurityContext = containerSecurity();
 
 /** Pod settings of the model server and of the download job. */
 const sharedPodSpec: Partial<PodSpec> = {

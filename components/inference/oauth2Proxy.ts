@@ -4,6 +4,7 @@ import { resourcesOf } from "../../catalog/values";
 import type { CoreLogin } from "../../config/features/coreLogin";
 import { oauth2Port } from "./names";
 import { images } from "../../catalog/images";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { sessionCookie } from "./proxy/sessionCookie";
 import { noProvider, type Proxy } from "./proxyFiles";
 
@@ -81,10 +82,6 @@ export const oauth2ProxyContainer = (
   image: images.oauth2Proxy,
   args: [...oauth2ProxyArguments(proxy, hostname, login)],
   resources: resourcesOf(containers.oauth2Proxy),
-  securityContext: {
-    allowPrivilegeEscalation: false,
-    readOnlyRootFilesystem: true,
-    capabilities: { drop: ["ALL"] },
-  },
+  securityContext: containerSecurity(),
   volumeMounts: [{ name: "oauth2", mountPath: oauth2Secrets.directory, readOnly: true }],
 });

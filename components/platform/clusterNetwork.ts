@@ -3,6 +3,7 @@ import { type ChartValues, mergeValues } from "../../catalog/values";
 import { gatewayApi } from "../../catalog/gatewayApi";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { clusterwidePolicy } from "../../config/kubernetes/ciliumPolicy";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import type { ClusterPlacement } from "../../config/planning/placement";
@@ -72,12 +73,10 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     );
     const metadataPolicy = new k8s.apiextensions.CustomResource(
       `${name}-metadata-deny`,
-      {
-        apiVersion: "cilium.io/v2",
-        kind: "CiliumClusterwideNetworkPolicy",
+      clusterwidePolicy({
         metadata: { name: "deny-metadata-service" },
         spec: metadataDeny,
-      },
+      }),
       // Cilium's operator installs the CRD.
       { parent: this, dependsOn: [cilium, ...rollouts] },
     );

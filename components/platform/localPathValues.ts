@@ -1,4 +1,5 @@
 import { tags } from "../../catalog/images";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import type { NodeSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
@@ -49,9 +50,7 @@ export function localPathValues(
       runAsNonRoot: true,
       runAsUser: nobody,
       runAsGroup: nobody,
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"] },
+      ...containerSecurity(),
     },
   };
 }

@@ -1,6 +1,8 @@
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+
 /** Security context of containers without privileges and with a read-only root file system. */
-export const unprivileged = {
-  allowPrivilegeEscalation: false,
-  readOnlyRootFilesystem: true,
-  capabilities: { drop: ["ALL"] },
+export const unprivileged = containerSecurity() as {
+  allowPrivilegeEscalation: boolean;
+  readOnlyRootFilesystem: boolean;
+  capabilities: { drop: string[] };
 };

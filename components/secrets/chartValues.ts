@@ -1,5 +1,6 @@
 import { charts } from "../../catalog";
 import { tags } from "../../catalog/images";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import {
   type ClusterPlacement,
   hybridPlacement,
@@ -40,11 +41,7 @@ export const reloaderValues = (placement: ClusterPlacement = hybridPlacement) =>
     reloadStrategy: "annotations",
     deployment: {
       affinity: onWorkloadNodes(placement.bulkSite, placement),
-      containerSecurityContext: {
-        allowPrivilegeEscalation: false,
-        readOnlyRootFilesystem: true,
-        capabilities: { drop: ["ALL"] },
-      },
+      containerSecurityContext: containerSecurity(),
     },
   },
 });

@@ -4,6 +4,7 @@ import { containers } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { PlannedResource } from "../features/plannedResource";
 import { installChart } from "../platform/charts";
 import { tlsSecret } from "../vault/certificates";
@@ -55,9 +56,7 @@ function providerPod(flavor: Flavor, external: ExternalVault | undefined) {
     livenessProbe: probe,
     // It runs as root, which owns the directory of the socket.
     securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"] },
+      ...containerSecurity(),
       seccompProfile: { type: "RuntimeDefault" },
     },
     volumeMounts: [

@@ -159,7 +159,9 @@ export interface Plan {
   readonly routes?: readonly PlannedRoute[];
   /** Keys below `apps:` that must be set, for secrets whose number varies. `component.ts` gets them with the prefix. */
   readonly storedSecrets?: readonly string[];
-  /** Counted in the memory checks, beside the workloads of the releases. */
+  /** Pods that an operator creates. The memory checks add them to the workloads of the releases and objects. */
+  readonly operatorPods?: readonly PlannedPods[];
+  /** The memory checks count these instead of the workloads among the objects. */
   readonly pods?: readonly PlannedPods[];
   /** Applied after the documents of the program, and before `hybrid:talosPatches`. */
   readonly talosPatches?: Readonly<

@@ -1,6 +1,7 @@
 import { charts, type InstalledChart } from "../../catalog";
 import { containers } from "../../catalog/containers";
 import type { PlannedPods, PlannedRelease } from "../features/plan";
+import { podsOfPlan } from "../kubernetes/pods";
 import type { CoreSettings, Settings, Site } from "../schema";
 import type { ValidParts } from "../validParts";
 import { homeNamespace, isHomeOnly } from "./homeAccess";
@@ -152,11 +153,11 @@ export function installedParts(settings: InstallationSettings): readonly Install
     ...(vault?.csi === true ? [csiPart] : []),
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...(settings.apps?.some(isHomeOnly) ? [homeAccessPart] : []),
-    ...features.map(({ key, plan: { namespaces = [], releases = [], pods = [] } }) => ({
+    ...features.map(({ key, plan }) => ({
       section: key,
-      namespaces,
-      releases,
-      pods,
+      namespaces: plan.namespaces ?? [],
+      releases: plan.releases ?? [],
+      pods: podsOfPlan(plan),
     })),
   ];
 }

@@ -3,6 +3,7 @@ import { isMap, mergeValues } from "../../catalog/values";
 import { claimedGib } from "../cost/quantity";
 import type { PlannedPods } from "../features/plan";
 import { type Json, valueAt } from "../json";
+import { steadyLimitMiB } from "../kubernetes/pods";
 import type { Site } from "../schema";
 import { type InstallationSettings, type InstalledRelease, installedParts } from "./installedParts";
 import { topologyOf, type TopologySettings } from "./topology";
@@ -84,7 +85,7 @@ function podsOf(
   if (kind === "Job" || kind === "CronJob") return [];
   const size = {
     requestMiB: podMemory(workload, ({ requestMiB }) => requestMiB),
-    limitMiB: podMemory(workload, ({ limitMiB, peakMiB = 0 }) => limitMiB - peakMiB),
+    limitMiB: podMemory(workload, steadyLimitMiB),
   };
   const isOnePerNode = isSpread === true || kind === "DaemonSet";
   return [

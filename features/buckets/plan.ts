@@ -1,5 +1,6 @@
 import type { AppExtension, Plan, PlannedObject } from "../../config/features/plan";
 import { contentsOf, type Received } from "../../config/features/requests";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/networkRules";
 import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
@@ -7,7 +8,7 @@ import type { CoreSettings } from "../../config/schema";
 import { appUsers, bucketOf, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
 import { type BucketKey, type Buckets, refusals } from "./schema";
-import { keeperSize, serverObjects, serverSize } from "./server";
+import { serverObjects } from "./server";
 
 /** The Secret with the key of an application, in its namespace. */
 export const appSecret = "bucket-credentials";
@@ -21,13 +22,11 @@ function networkPolicy(users: readonly User[], { hostname }: Buckets): PlannedOb
     ...(hostname === undefined ? [] : [{ fromEntities: ["ingress"] }]),
   ];
   const rules = sources.map((source) => ({ ...source, toPorts: [tcp(serverPods.port)] }));
-  return {
-    apiVersion: "cilium.io/v2",
-    kind: "CiliumNetworkPolicy",
+  return ciliumPolicy({
     metadata: { name: serverName, namespace },
     // An empty rule allows nothing. Without any rule, Cilium would allow all ingress.
     spec: { endpointSelector: {}, ingress: rules.length > 0 ? rules : [{}] },
-  };
+  });
 }
 
 export function planBuckets(own: Buckets, core: CoreSettings, requests: Received<"buckets">): Plan {
@@ -37,7 +36,6 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
   const buckets = appUsers(core).map((user) => user.buckets);
   const quotas = contentsOf(requests);
   const { labels, port } = serverPods;
-  const { requestMiB, limitMiB } = serverSize(memoryMiB);
   const url = urlOf(own);
   const promisedGiB = Math.ceil(quotas.reduce((sum, one) => sum + one.sizeGiB, 0));
   return {
@@ -48,17 +46,6 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     routes: hostname
       ? [{ hostname, namespace, service: serverName, port, pods: { labels, port } }]
       : [],
-    pods: [
-      {
-        name: "SeaweedFS",
-        placement: site,
-        site,
-        size: {
-          requestMiB: requestMiB + keeperSize.requestMiB,
-          limitMiB: limitMiB + keeperSize.limitMiB,
-        },
-      },
-    ],
     followsBulkSite: own.site === undefined,
     fixedSettings: [
       { path: "site", value: site, ...refusals.site },

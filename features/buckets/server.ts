@@ -1,6 +1,8 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
@@ -11,8 +13,8 @@ export const image = "docker.io/chrislusf/seaweedfs:4.53";
 /** The Secret with `identities.json`, `iam.json` and `signing-key`. */
 export const configSecret = "seaweedfs-config";
 
-export const keeperSize = size(5, 32, 192);
-export const serverSize = (memoryMiB: number): ContainerSize => size(50, memoryMiB, 4 * memoryMiB);
+const keeperSize = size(5, 32, 192);
+const serverSize = (memoryMiB: number): ContainerSize => size(50, memoryMiB, 4 * memoryMiB);
 
 const { labels, port } = serverPods;
 
@@ -88,14 +90,10 @@ const container = (name: string, used: ContainerSize, env: Readonly<Record<strin
     ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
   ],
   resources: resourcesOf(used),
-  securityContext: {
-    allowPrivilegeEscalation: false,
-    readOnlyRootFilesystem: true,
-    capabilities: { drop: ["ALL"] },
-  },
+  securityContext: containerSecurity(),
 });
 
-function podOf({ site, memoryMiB, buckets, quotas }: Server): object {
+function podOf({ site, memoryMiB, buckets, quotas }: Server) {
   const tmp = { name: "tmp", mountPath: "/tmp" };
   const health = { httpGet: { path: "/healthz", port } };
   const server = {
@@ -162,7 +160,7 @@ export function serverObjects(server: Server): readonly PlannedObject[] {
         resources: { requests: { storage: `${server.sizeGiB}Gi` } },
       },
     },
-    {
+    kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata,
@@ -172,12 +170,12 @@ export function serverObjects(server: Server): readonly PlannedObject[] {
         selector: { matchLabels: labels },
         template: { metadata: { labels }, spec: podOf(server) },
       },
-    },
-    {
+    }),
+    kubernetesObject({
       apiVersion: "v1",
       kind: "Service",
       metadata,
       spec: { selector: labels, ports: [{ name: "s3", protocol: "TCP", port }] },
-    },
+    }),
   ];
 }

@@ -1,5 +1,6 @@
 import { charts } from "../../catalog";
 import type { PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { flux } from "./chart";
 import { tenantAccount } from "./requests";
 
@@ -82,7 +83,7 @@ const metadata = {
  * repository needs the groups of its own CRDs.
  */
 export const guard: readonly PlannedObject[] = [
-  {
+  kubernetesObject({
     apiVersion: admissionApi,
     kind: "ValidatingAdmissionPolicy",
     metadata,
@@ -111,14 +112,14 @@ export const guard: readonly PlannedObject[] = [
         reason: "Forbidden",
       })),
     },
-  },
-  {
+  }),
+  kubernetesObject({
     apiVersion: admissionApi,
     kind: "ValidatingAdmissionPolicyBinding",
     metadata,
     spec: { policyName: guardName, validationActions: ["Deny"] },
-  },
-  {
+  }),
+  kubernetesObject({
     apiVersion: "rbac.authorization.k8s.io/v1",
     kind: "ClusterRole",
     metadata: { name: guardName },
@@ -135,5 +136,5 @@ export const guard: readonly PlannedObject[] = [
         verbs: ["impersonate"],
       },
     ],
-  },
+  }),
 ];

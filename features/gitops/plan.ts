@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { authorityOf, clusterIssuerName } from "../../config/clusterIssuer";
 import { keepAnnotation, type Plan, type PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { rootsFor } from "../../config/planning/hostnames";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import type { CoreSettings } from "../../config/schema";
@@ -74,12 +75,12 @@ export function planGitops(own: Gitops, core: CoreSettings): Plan {
     prerequisites: [
       ...guard,
       ...sharedVolumes(own.sharedClaims, core),
-      {
+      kubernetesObject({
         apiVersion: "v1",
         kind: "ConfigMap",
         metadata: { name, namespace, labels: { "reconcile.fluxcd.io/watch": "Enabled" } },
         data: { site, issuer, ...(domain !== undefined && { domain }) },
-      },
+      }),
     ],
     releases: [{ chart: flux, values: fluxValues({ nodeSelector: onSite(placement.core) }) }],
     objects: [

@@ -3,6 +3,8 @@ import { images } from "../../catalog/images";
 import { registryCaches } from "../../catalog/registry";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { namespace, secretName } from "./chart";
@@ -15,7 +17,7 @@ import { namespace, secretName } from "./chart";
 export const mirrorName = "harbor-mirror";
 export const mirrorLabels = { "app.kubernetes.io/name": mirrorName } as const;
 export const mirrorPort = 8_080;
-export const mirrorSize = size(5, 16, 64);
+const mirrorSize = size(5, 16, 64);
 
 /** The port after those of the ready-made registry. */
 const nodePort = 30_055;
@@ -115,11 +117,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
       ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
     ],
     resources: resourcesOf(mirrorSize),
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"] },
-    },
+    securityContext: containerSecurity(),
     volumeMounts: [{ name: "tmp", mountPath: "/tmp" }],
   });
   const pod = {
@@ -140,7 +138,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
     volumes: [{ name: "tmp", emptyDir: { sizeLimit: "16Mi" } }],
   };
   return [
-    {
+    kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata,
@@ -149,8 +147,8 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
         selector: { matchLabels: mirrorLabels },
         template: { metadata: { labels: mirrorLabels }, spec: pod },
       },
-    },
-    {
+    }),
+    kubernetesObject({
       apiVersion: "v1",
       kind: "Service",
       metadata,
@@ -159,6 +157,6 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
         selector: mirrorLabels,
         ports: [{ name: "http", protocol: "TCP", port: mirrorPort, nodePort }],
       },
-    },
+    }),
   ];
 }

@@ -1,5 +1,6 @@
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy, type IngressRule } from "../../config/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/networkRules";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
@@ -7,7 +8,7 @@ import { loginOf, type LoginRequest } from "../login/requests";
 import { monitored } from "../monitoring/requests";
 import type { TenantRequest } from "../tenants/requests";
 import { adminPasswordKey, harborChart, namespace, secretName } from "./chart";
-import { mirrorLabels, mirrorName, mirrorObjects, mirrorPort, mirrors, mirrorSize } from "./mirror";
+import { mirrorLabels, mirrorName, mirrorObjects, mirrorPort, mirrors } from "./mirror";
 import { type Harbor, refusals } from "./schema";
 import { databaseAt, harborValues } from "./values";
 
@@ -15,12 +16,15 @@ export const client = "harbor";
 
 const entry = { labels: { "app.kubernetes.io/name": "harbor", component: "nginx" }, port: 8_080 };
 
-const policy = (name: string, matchLabels: object, rule: object): PlannedObject => ({
-  apiVersion: "cilium.io/v2",
-  kind: "CiliumNetworkPolicy",
-  metadata: { name, namespace },
-  spec: { endpointSelector: { matchLabels }, ingress: [rule] },
-});
+const policy = (
+  name: string,
+  matchLabels: Readonly<Record<string, string>>,
+  rule: IngressRule,
+): PlannedObject =>
+  ciliumPolicy({
+    metadata: { name, namespace },
+    spec: { endpointSelector: { matchLabels }, ingress: [rule] },
+  });
 
 const from = (fromEntities: readonly string[], port: number) => ({
   fromEntities,
@@ -60,7 +64,6 @@ export function planHarbor(
     namespace,
   };
   const workloads = harborChart.workloads.map((one) => ({ ...one, placement: site }));
-  const { requestMiB, limitMiB } = mirrorSize;
   return {
     namespaces: [namespace],
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
@@ -75,13 +78,6 @@ export function planHarbor(
     routes: [{ hostname, namespace, service: "harbor", port: 80, pods: entry }],
     mirrors,
     registryHosts: [hostname],
-    pods: [
-      {
-        name: mirrorName,
-        placement: site,
-        size: { requestMiB: 2 * requestMiB, limitMiB: 2 * limitMiB },
-      },
-    ],
     asks: {
       postgres: [databaseAt(site)],
       login: [loginRequest],

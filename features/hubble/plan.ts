@@ -1,11 +1,12 @@
 import type { Feature } from "../../config/features/feature";
 import type { PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { placementOf } from "../../config/planning/placement";
 import { type LoginRequest, loginOf, proxyPodsOf } from "../login/requests";
 import { monitored } from "../monitoring/requests";
 import { certificates, namespace, serverSecret } from "./certificates";
 import type { Hubble } from "./schema";
-import { labelsOf, page, pageName, pods, ports, relay, relayName, servicePort } from "./workloads";
+import { labelsOf, page, pageName, ports, relay, relayName, servicePort } from "./workloads";
 
 const client = "hubble";
 
@@ -27,30 +28,29 @@ interface Pods {
 }
 
 /** Neither has a login of its own. `kubectl port-forward` is not subject to a policy. */
-const onlyFrom = (name: string, port: number, clients: Pods | undefined): PlannedObject => ({
-  apiVersion: "cilium.io/v2",
-  kind: "CiliumNetworkPolicy",
-  metadata: { name, namespace },
-  spec: {
-    endpointSelector: { matchLabels: labelsOf(name) },
-    ingress: [
-      // An empty rule allows nothing.
-      clients === undefined
-        ? {}
-        : {
-            fromEndpoints: [
-              {
-                matchLabels: {
-                  "k8s:io.kubernetes.pod.namespace": clients.namespace,
-                  ...clients.labels,
+const onlyFrom = (name: string, port: number, clients: Pods | undefined): PlannedObject =>
+  ciliumPolicy({
+    metadata: { name, namespace },
+    spec: {
+      endpointSelector: { matchLabels: labelsOf(name) },
+      ingress: [
+        // An empty rule allows nothing.
+        clients === undefined
+          ? {}
+          : {
+              fromEndpoints: [
+                {
+                  matchLabels: {
+                    "k8s:io.kubernetes.pod.namespace": clients.namespace,
+                    ...clients.labels,
+                  },
                 },
-              },
-            ],
-            toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
-          },
-    ],
-  },
-});
+              ],
+              toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
+            },
+      ],
+    },
+  });
 
 export const planHubble: Feature<Hubble>["plan"] = ({ hostname }, core, _, enabled) => {
   const { bulkSite } = placementOf(core);
@@ -75,7 +75,7 @@ export const planHubble: Feature<Hubble>["plan"] = ({ hostname }, core, _, enabl
       ...certificates,
     ],
     objects: [...relay(bulkSite), ...page(bulkSite)],
-    pods,
+
     ...(proxy && {
       asks: { login: [proxy], ...monitored({ hostnames: [proxy.hostname] }, enabled) },
       outputs: { url: `https://${proxy.hostname}` },

@@ -1,6 +1,8 @@
-import { type ContainerSize, size } from "../../catalog/chart";
+import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject, PlannedPods } from "../../config/features/plan";
+import type { PlannedObject } from "../../config/features/plan";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { kubernetesObject, type ContainerSpec, type PodSpec } from "../../config/kubernetes/object";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { ciliumCluster, clientSecret, namespace } from "./certificates";
@@ -26,11 +28,11 @@ export const ports = { relay: 4_245, health: 4_222, page: 8_081, backend: 8_090 
 
 export const labelsOf = (name: string) => ({ "k8s-app": name, "app.kubernetes.io/name": name });
 
-const container = (name: keyof typeof images, more: object) => ({
+const container = (name: keyof typeof images, more: ContainerSpec) => ({
   name,
   image: images[name],
   resources: resourcesOf(sizes[name]),
-  securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+  securityContext: containerSecurity({ writableRoot: true }),
   ...more,
 });
 
@@ -39,9 +41,9 @@ const served = (
   site: Site,
   user: number,
   targetPort: number,
-  podSpec: object,
+  podSpec: PodSpec,
 ): PlannedObject[] => [
-  {
+  kubernetesObject({
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata: { name, namespace },
@@ -64,13 +66,13 @@ const served = (
         },
       },
     },
-  },
-  {
+  }),
+  kubernetesObject({
     apiVersion: "v1",
     kind: "Service",
     metadata: { name, namespace },
     spec: { selector: labelsOf(name), ports: [{ port: servicePort, targetPort }] },
-  },
+  }),
 ];
 
 const tlsDirectory = "/var/lib/hubble-relay/tls";
@@ -122,8 +124,12 @@ const verbs = ["get", "list", "watch"];
 const role = `hybrid-${pageName}`;
 
 export const page = (site: Site): readonly PlannedObject[] => [
-  { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: pageName, namespace } },
-  {
+  kubernetesObject({
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    metadata: { name: pageName, namespace },
+  }),
+  kubernetesObject({
     apiVersion: `${rbac}/v1`,
     kind: "ClusterRole",
     metadata: { name: role },
@@ -135,20 +141,20 @@ export const page = (site: Site): readonly PlannedObject[] => [
       },
       { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs },
     ],
-  },
-  {
+  }),
+  kubernetesObject({
     apiVersion: `${rbac}/v1`,
     kind: "ClusterRoleBinding",
     metadata: { name: role },
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name: role },
     subjects: [{ kind: "ServiceAccount", name: pageName, namespace }],
-  },
-  {
+  }),
+  kubernetesObject({
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: { name: pageName, namespace },
     data: { "default.conf": serverBlock },
-  },
+  }),
   ...served(pageName, site, 1_001, ports.page, {
     serviceAccountName: pageName,
     containers: [
@@ -172,19 +178,4 @@ export const page = (site: Site): readonly PlannedObject[] => [
       { name: temporary.name, emptyDir: {} },
     ],
   }),
-];
-
-const podsOf = (name: string, ...containers: readonly ContainerSize[]): PlannedPods => {
-  const sum = (key: "requestMiB" | "limitMiB"): number =>
-    containers.reduce((total, one) => total + one[key], 0);
-  return {
-    name,
-    placement: "home",
-    size: { requestMiB: sum("requestMiB"), limitMiB: sum("limitMiB") },
-  };
-};
-
-export const pods: readonly PlannedPods[] = [
-  podsOf(relayName, sizes.relay),
-  podsOf(pageName, sizes.page, sizes.backend),
 ];

@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { namespace } from "./requests";
 
 /** Only the Gateway, and the pods of `others`, reach the selected pods. */
@@ -9,9 +10,7 @@ export const ingressPolicy = (
   others: readonly Readonly<Record<string, string>>[] = [],
 ): PlannedObject => {
   const toPorts = [{ ports: [{ port: String(port), protocol: "TCP" }] }];
-  return {
-    apiVersion: "cilium.io/v2",
-    kind: "CiliumNetworkPolicy",
+  return ciliumPolicy({
     metadata: { name, namespace },
     spec: {
       endpointSelector: { matchLabels: labels },
@@ -20,5 +19,5 @@ export const ingressPolicy = (
         ...others.map((matchLabels) => ({ fromEndpoints: [{ matchLabels }], toPorts })),
       ],
     },
-  };
+  });
 };

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { images } from "../../catalog/images";
 import type { AppProxy, PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import type { Client } from "./clients";
 
 export const proxyPort = 4_180;
@@ -97,7 +98,12 @@ export function proxyOf(
   const data = { "config.yaml": configOf(client, upstream), ...(roots && { "ca.crt": roots }) };
   const digest = createHash("sha256").update(JSON.stringify(data)).digest("hex");
   return {
-    configMap: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: secret.name }, data },
+    configMap: kubernetesObject({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: secret.name },
+      data,
+    }),
     container: {
       name: "login-proxy",
       image: images.oauth2Proxy,

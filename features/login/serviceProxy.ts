@@ -1,4 +1,6 @@
 import type { Plan, PlannedObject } from "../../config/features/plan";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
@@ -43,7 +45,7 @@ export function serviceProxy(
           requests: { cpu: "10m", memory: `${memoryMiB}Mi` },
           limits: { memory: `${2 * memoryMiB}Mi` },
         },
-        securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+        securityContext: containerSecurity({ writableRoot: true }),
         volumeMounts: [{ name: "files", mountPath: files.directory, readOnly: true }],
       },
     ],
@@ -52,7 +54,7 @@ export function serviceProxy(
   const objects: readonly PlannedObject[] = [
     ingressPolicy(name, labels, port),
     { ...configMap, metadata: { ...configMap.metadata, namespace } },
-    {
+    kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata: {
@@ -60,13 +62,13 @@ export function serviceProxy(
         annotations: { "secret.reloader.stakater.com/reload": files.secret },
       },
       spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
-    },
-    {
+    }),
+    kubernetesObject({
       apiVersion: "v1",
       kind: "Service",
       metadata,
       spec: { selector: labels, ports: [{ name: "http", port: 80, targetPort: port }] },
-    },
+    }),
   ];
   const size = { requestMiB: memoryMiB, limitMiB: 2 * memoryMiB };
   return {

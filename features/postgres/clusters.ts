@@ -1,6 +1,7 @@
 import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
 import { receivedBy } from "../../config/features/requests";
 import type { JsonObject } from "../../config/json";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings, Settings } from "../../config/schema";
 import { onSite, siteLabelKey } from "../../config/siteLabel";
@@ -163,7 +164,7 @@ export function networkPolicy({ name, databases }: Cluster, peer = name): Planne
   const sql = { protocol: "TCP", port };
   const status = { protocol: "TCP", port: 8_000 };
   const apps = databases.map(({ app }) => app);
-  return {
+  return kubernetesObject({
     apiVersion: "networking.k8s.io/v1",
     kind: "NetworkPolicy",
     metadata: { name, namespace, annotations: keepAnnotation },
@@ -176,5 +177,5 @@ export function networkPolicy({ name, databases }: Cluster, peer = name): Planne
         ...(apps.length === 0 ? [] : [{ from: [inNamespaces(...apps)], ports: [sql] }]),
       ],
     },
-  };
+  });
 }

@@ -188,7 +188,7 @@ export function planPostgres(
     ],
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
     asks: monitored(monitoringOf(own, core, clusters), enabled),
-    pods: clusters.map((cluster) => podsOf(cluster, own)),
+    operatorPods: clusters.map((cluster) => podsOf(cluster, own)),
     fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
     summary: [
       ...clusters.flatMap((cluster) => summaryOf(cluster, core)),

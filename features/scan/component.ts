@@ -3,6 +3,7 @@ import { backendRules } from "../../components/apps/network";
 import { allRoutes } from "../../components/apps/routes";
 import type { FeatureComponent } from "../../components/features/context";
 import { operatorObject } from "../../components/platform/operatorObject";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { targetsName } from "./job";
 import { namespace, type Scan } from "./schema";
 
@@ -13,13 +14,11 @@ const component: FeatureComponent<Scan> = ({ name, settings, opts }) => {
   const egress = routes.then(backendRules).then((rules) => (rules.length > 0 ? rules : [{}]));
   const policy = operatorObject(
     `${name}-backends`,
-    {
-      apiVersion: "cilium.io/v2",
-      kind: "CiliumNetworkPolicy",
+    ciliumPolicy({
       name: "backends",
       namespace,
       spec: { endpointSelector: {}, egress },
-    },
+    }),
     opts,
   );
   const targets = routes.then((all) =>

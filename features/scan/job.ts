@@ -1,5 +1,6 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { terminatesTls } from "../../config/planning/gatewayListeners";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
@@ -56,11 +57,7 @@ function podSpec(own: Scan, core: CoreSettings) {
     image,
     workingDir: home,
     resources: resourcesOf(size(50, 256, 1_536)),
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"] },
-    },
+    securityContext: containerSecurity(),
   };
   const gateway =
     entry.address === undefined

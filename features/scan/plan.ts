@@ -1,5 +1,7 @@
 import type { Feature } from "../../config/features/feature";
 import type { PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import type { CoreSettings } from "../../config/schema";
 import { type Alert, monitored } from "../monitoring/requests";
 import { cronJobSpec, gatewayListener, requestsPerSecond, templatesHost } from "./job";
@@ -9,36 +11,35 @@ const metadata = { name: namespace, namespace };
 const tcp = (port: number) => [{ ports: [{ port: String(port), protocol: "TCP" }] }];
 
 /** The job reaches the Gateway and the source of its templates. It can resolve no other name. */
-const policy = (core: CoreSettings): PlannedObject => ({
-  apiVersion: "cilium.io/v2",
-  kind: "CiliumNetworkPolicy",
-  metadata,
-  spec: {
-    endpointSelector: {},
-    // An empty rule allows nothing.
-    ingress: [{}],
-    egress: [
-      {
-        toEndpoints: [
-          {
-            matchLabels: {
-              "k8s:io.kubernetes.pod.namespace": "kube-system",
-              "k8s:k8s-app": "kube-dns",
+const policy = (core: CoreSettings): PlannedObject =>
+  ciliumPolicy({
+    metadata,
+    spec: {
+      endpointSelector: {},
+      // An empty rule allows nothing.
+      ingress: [{}],
+      egress: [
+        {
+          toEndpoints: [
+            {
+              matchLabels: {
+                "k8s:io.kubernetes.pod.namespace": "kube-system",
+                "k8s:k8s-app": "kube-dns",
+              },
             },
-          },
-        ],
-        toPorts: [
-          {
-            ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })),
-            rules: { dns: [{ matchName: templatesHost }] },
-          },
-        ],
-      },
-      { toFQDNs: [{ matchName: templatesHost }], toPorts: tcp(443) },
-      { toEntities: ["host", "remote-node"], toPorts: tcp(gatewayListener(core).port) },
-    ],
-  },
-});
+          ],
+          toPorts: [
+            {
+              ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })),
+              rules: { dns: [{ matchName: templatesHost }] },
+            },
+          ],
+        },
+        { toFQDNs: [{ matchName: templatesHost }], toPorts: tcp(443) },
+        { toEntities: ["host", "remote-node"], toPorts: tcp(gatewayListener(core).port) },
+      ],
+    },
+  });
 
 const jobs = `namespace="${namespace}"`;
 
@@ -56,7 +57,14 @@ export const planScan: Feature<Scan>["plan"] = (own, core, _, enabled) => ({
   namespaces: [namespace],
   namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
   prerequisites: [policy(core)],
-  objects: [{ apiVersion: "batch/v1", kind: "CronJob", metadata, spec: cronJobSpec(own, core) }],
+  objects: [
+    kubernetesObject({
+      apiVersion: "batch/v1",
+      kind: "CronJob",
+      metadata,
+      spec: cronJobSpec(own, core),
+    }),
+  ],
   asks: monitored({ alerts: [scanFailed] }, enabled),
   summary: [
     `scans the routes of the Gateway at '${own.schedule}', with ${requestsPerSecond} requests a second`,

@@ -1,6 +1,7 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject, PlannedPods } from "../../config/features/plan";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { packages } from "./chart";
@@ -34,7 +35,7 @@ export const restricted = {
     runAsUser,
     seccompProfile: { type: "RuntimeDefault" },
   }),
-  container: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+  container: containerSecurity({ writableRoot: true }),
 };
 
 export function packageObjects(one: Package, site: Site): readonly PlannedObject[] {

@@ -1,5 +1,7 @@
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject, PlannedRelease } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { tcp } from "../../config/networkRules";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings, Site } from "../../config/schema";
@@ -37,9 +39,7 @@ function release(site: Site): PlannedRelease {
 }
 
 /** Only Crossplane calls the function. The API servers call the conversion webhook of a provider. */
-const networkPolicy: PlannedObject = {
-  apiVersion: "cilium.io/v2",
-  kind: "CiliumNetworkPolicy",
+const networkPolicy: PlannedObject = ciliumPolicy({
   metadata: { name: "crossplane", namespace },
   spec: {
     endpointSelector: {},
@@ -48,17 +48,20 @@ const networkPolicy: PlannedObject = {
       { fromEntities: ["kube-apiserver", "host", "remote-node"], toPorts: [tcp(9_443)] },
     ],
   },
-};
-
-const composerRole = (kinds: readonly Kind[]): PlannedObject => ({
-  apiVersion: "rbac.authorization.k8s.io/v1",
-  kind: "ClusterRole",
-  metadata: {
-    name: "hybrid-self-service",
-    labels: { "rbac.crossplane.io/aggregate-to-crossplane": "true" },
-  },
-  rules: kinds.flatMap(({ composes }) => composes.map((rule) => ({ ...rule, verbs: writeVerbs }))),
 });
+
+const composerRole = (kinds: readonly Kind[]): PlannedObject =>
+  kubernetesObject({
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "ClusterRole",
+    metadata: {
+      name: "hybrid-self-service",
+      labels: { "rbac.crossplane.io/aggregate-to-crossplane": "true" },
+    },
+    rules: kinds.flatMap(({ composes }) =>
+      composes.map((rule) => ({ ...rule, verbs: writeVerbs })),
+    ),
+  });
 
 /** A tenant gets the kind, and none of those that it composes. */
 const tenantRequest = (kind: Kind): TenantRequest => ({
@@ -100,7 +103,7 @@ export function planSelfService(
         : []),
       ...kinds.flatMap(kindObjects),
     ],
-    pods: [templating, ...(keycloak ? [keycloakProvider] : [])].map(podsOf),
+    operatorPods: [templating, ...(keycloak ? [keycloakProvider] : [])].map(podsOf),
     asks: {
       tenants: kinds.map(tenantRequest),
       postgres: own.database ? [operatorRequest] : [],

@@ -1,4 +1,9 @@
 import type { PlannedObject } from "../../config/features/plan";
+import {
+  ciliumPolicy,
+  type EgressRule,
+  type IngressRule,
+} from "../../config/kubernetes/ciliumPolicy";
 import { tcp } from "../../config/networkRules";
 
 /* Parts of the network policies of Knative's namespaces. */
@@ -6,13 +11,12 @@ import { tcp } from "../../config/networkRules";
 export const policy = (
   metadata: PlannedObject["metadata"],
   matchLabels: Readonly<Record<string, string>>,
-  rules: { readonly ingress?: readonly object[]; readonly egress?: readonly object[] },
-): PlannedObject => ({
-  apiVersion: "cilium.io/v2",
-  kind: "CiliumNetworkPolicy",
-  metadata,
-  spec: { endpointSelector: { matchLabels }, ...rules },
-});
+  rules: { readonly ingress?: readonly IngressRule[]; readonly egress?: readonly EgressRule[] },
+): PlannedObject =>
+  ciliumPolicy({
+    metadata,
+    spec: { endpointSelector: { matchLabels }, ...rules },
+  });
 
 export const nodes = ["host", "remote-node"] as const;
 

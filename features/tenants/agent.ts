@@ -1,5 +1,8 @@
 import { privateRoots } from "../../config/certificates/roots";
 import type { PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { dns, tcp } from "../../config/networkRules";
 import { isAddress } from "../../config/planning/hostnames";
 import type { CoreSettings } from "../../config/schema";
@@ -21,12 +24,12 @@ export const agentName = "hybrid-gitlab-agent";
 export const agentTokenOf = ({ name }: Tenant): string => `gitlab-agent-${name}`;
 
 /** For its leader election, which it also holds with one pod. */
-export const agentRole: PlannedObject = {
+export const agentRole: PlannedObject = kubernetesObject({
   apiVersion: `${rbacGroup}/v1`,
   kind: "ClusterRole",
   metadata: { name: agentName },
   rules: [{ apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: writeVerbs }],
-};
+});
 
 const hosted = "https://gitlab.com";
 
@@ -38,7 +41,7 @@ const serverOf = ({ gitlabAgentServer }: Tenant, origin: string): string =>
     : `wss://${new URL(origin).host}/-/kubernetes-agent/`);
 
 /** The API server, and the agent server, which can be in the LAN. */
-function egressRules(server: string): readonly object[] {
+function egressRules(server: string) {
   const { hostname, port } = new URL(server);
   // Cilium learns the addresses of host names only from queries that a DNS rule matches.
   const toPorts = dns.toPorts.map((one) => ({ ...one, rules: { dns: [{ matchPattern: "*" }] } }));
@@ -52,7 +55,7 @@ function egressRules(server: string): readonly object[] {
   ];
 }
 
-function podOf(tenant: Tenant, server: string, hasRoots: boolean): object {
+function podOf(tenant: Tenant, server: string, hasRoots: boolean) {
   const fields = {
     POD_NAMESPACE: "metadata.namespace",
     POD_NAME: "metadata.name",
@@ -89,7 +92,7 @@ function podOf(tenant: Tenant, server: string, hasRoots: boolean): object {
       requests: { cpu: `${agentSize.millicores}m`, memory: `${agentSize.requestMiB}Mi` },
       limits: { memory: `${agentSize.limitMiB}Mi` },
     },
-    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+    securityContext: containerSecurity({ writableRoot: true }),
     volumeMounts: [{ name: "files", mountPath: "/etc/agentk", readOnly: true }],
   };
   return {
@@ -120,18 +123,23 @@ export function agentOf(tenant: Tenant, core: CoreSettings): readonly PlannedObj
     "pulumi.com/skipAwait": "true",
   };
   return [
-    { apiVersion: "v1", kind: "ServiceAccount", metadata },
+    kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata }),
     bindingOf(tenant, agentName, [{ kind: "ServiceAccount", name: agentName }]),
     ...(roots === undefined
       ? []
-      : [{ apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": roots } }]),
-    {
-      apiVersion: "cilium.io/v2",
-      kind: "CiliumNetworkPolicy",
+      : [
+          kubernetesObject({
+            apiVersion: "v1",
+            kind: "ConfigMap",
+            metadata,
+            data: { "ca.crt": roots },
+          }),
+        ]),
+    ciliumPolicy({
       metadata,
       spec: { endpointSelector: { matchLabels: labels }, egress: egressRules(server) },
-    },
-    {
+    }),
+    kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata: { ...metadata, annotations },
@@ -141,6 +149,6 @@ export function agentOf(tenant: Tenant, core: CoreSettings): readonly PlannedObj
         strategy: { type: "Recreate" },
         template: { metadata: { labels }, spec: podOf(tenant, server, roots !== undefined) },
       },
-    },
+    }),
   ];
 }

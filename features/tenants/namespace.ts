@@ -1,5 +1,7 @@
 import { appsIn } from "../../config/apps/resolved";
 import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { dns, ownNameRules, podsOf, publicAddresses, tcp } from "../../config/networkRules";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { placementOf } from "../../config/planning/placement";
@@ -41,30 +43,36 @@ function quota(tenant: Tenant, requests: readonly TenantRequest[]): PlannedObjec
     ...objectCounts,
     ...Object.fromEntries(requests.flatMap((one) => Object.entries(one.quota ?? {}))),
   };
-  return { apiVersion: "v1", kind: "ResourceQuota", metadata: kept(tenant), spec: { hard } };
+  return kubernetesObject({
+    apiVersion: "v1",
+    kind: "ResourceQuota",
+    metadata: kept(tenant),
+    spec: { hard },
+  });
 }
 
 /** The quota refuses a container without these values. */
-const limitRange = (tenant: Tenant): PlannedObject => ({
-  apiVersion: "v1",
-  kind: "LimitRange",
-  metadata: kept(tenant),
-  spec: {
-    limits: [
-      {
-        type: "Container",
-        defaultRequest: { cpu: "25m", memory: "128Mi", "ephemeral-storage": "16Mi" },
-        default: { memory: "256Mi", "ephemeral-storage": "512Mi" },
-      },
-    ],
-  },
-});
+const limitRange = (tenant: Tenant): PlannedObject =>
+  kubernetesObject({
+    apiVersion: "v1",
+    kind: "LimitRange",
+    metadata: kept(tenant),
+    spec: {
+      limits: [
+        {
+          type: "Container",
+          defaultRequest: { cpu: "25m", memory: "128Mi", "ephemeral-storage": "16Mi" },
+          default: { memory: "256Mi", "ephemeral-storage": "512Mi" },
+        },
+      ],
+    },
+  });
 
 /**
  * For a client on the Gateway's own node, Envoy applies the client's egress policy to the backend pod
  * (cilium#47768). The ingress policies of these pods still deny direct connections.
  */
-export function backendRules(core: CoreSettings): readonly object[] {
+export function backendRules(core: CoreSettings) {
   const apps = appsIn(core).filter((app) => app.hostnames.length > 0 && !isHomeOnly(app));
   const ofTenants = {
     key: `k8s:io.cilium.k8s.namespace.labels.${tenantLabel}`,
@@ -87,9 +95,7 @@ function networkPolicy(
   requests: readonly TenantRequest[],
 ): PlannedObject {
   const own = [podsOf(tenant.namespace, {})];
-  return {
-    apiVersion: "cilium.io/v2",
-    kind: "CiliumNetworkPolicy",
+  return ciliumPolicy({
     metadata: kept(tenant),
     spec: {
       endpointSelector: {},
@@ -109,7 +115,7 @@ function networkPolicy(
       // Spam would have the addresses of the owner.
       egressDeny: [{ toEntities: ["world"], toPorts: [tcp(25)] }],
     },
-  };
+  });
 }
 
 export function limitsOf(

@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { rootsFor } from "../../config/planning/hostnames";
 import type { CoreSettings } from "../../config/schema";
 import { tenantAccount } from "../gitops/requests";
@@ -36,11 +37,11 @@ export function repositoryOf(tenant: Tenant, core: CoreSettings): readonly Plann
   };
   const { name } = metadata;
   return [
-    {
+    kubernetesObject({
       apiVersion: "v1",
       kind: "ServiceAccount",
       metadata: { name: tenantAccount, namespace, labels: { [managedLabel]: "true" } },
-    },
+    }),
     {
       apiVersion: "source.toolkit.fluxcd.io/v1",
       kind: "GitRepository",

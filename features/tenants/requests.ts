@@ -1,4 +1,5 @@
 import type { EnabledSection } from "../../config/features/feature";
+import type { EgressRule, IngressRule } from "../../config/kubernetes/ciliumPolicy";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings, Site } from "../../config/schema";
 import { tenantLabel } from "../../config/tenantLabel";
@@ -106,6 +107,6 @@ export interface TenantRequest {
   /** Namespaces of the feature whose routes can use the listeners of the tenants. */
   readonly routesFrom?: readonly string[];
   /** Rules of a CiliumNetworkPolicy for all pods of the namespace. */
-  readonly ingress?: readonly object[];
-  readonly egress?: readonly object[];
+  readonly ingress?: readonly IngressRule[];
+  readonly egress?: readonly EgressRule[];
 }

@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import { readVerbs, type RoleRule, type Tenant, writeVerbs } from "./requests";
 
 export const roleName = "hybrid-tenant";
@@ -50,34 +51,36 @@ const rule = (group: string, resources: readonly string[], verbs: readonly strin
  * The role of every tenant. The role `edit` would allow network policies, disruption budgets and tokens of
  * ServiceAccounts, and each chart can add its kinds to it, such as certificates and secret stores.
  */
-export const tenantRole = (more: readonly RoleRule[]): PlannedObject => ({
-  apiVersion: `${rbacGroup}/v1`,
-  kind: "ClusterRole",
-  metadata: { name: roleName },
-  rules: [
-    ...Object.entries(writable).map(([group, kinds]) =>
-      rule(group, Object.keys(kinds), writeVerbs),
-    ),
-    ...Object.entries(readable).map(([group, resources]) => rule(group, resources, readVerbs)),
-    rule("", ["pods"], writeVerbs),
-    rule("", ["pods/exec", "pods/attach", "pods/portforward"], ["get", "create"]),
-    rule("apps", ["deployments/scale", "statefulsets/scale"], ["get", "update", "patch"]),
-    ...more,
-  ],
-});
+export const tenantRole = (more: readonly RoleRule[]): PlannedObject =>
+  kubernetesObject({
+    apiVersion: `${rbacGroup}/v1`,
+    kind: "ClusterRole",
+    metadata: { name: roleName },
+    rules: [
+      ...Object.entries(writable).map(([group, kinds]) =>
+        rule(group, Object.keys(kinds), writeVerbs),
+      ),
+      ...Object.entries(readable).map(([group, resources]) => rule(group, resources, readVerbs)),
+      rule("", ["pods"], writeVerbs),
+      rule("", ["pods/exec", "pods/attach", "pods/portforward"], ["get", "create"]),
+      rule("apps", ["deployments/scale", "statefulsets/scale"], ["get", "update", "patch"]),
+      ...more,
+    ],
+  });
 
 /** Binds a ClusterRole in the namespace of a tenant. */
 export const bindingOf = (
   { namespace }: Tenant,
   role: string,
   subjects: readonly { readonly kind: "Group" | "ServiceAccount"; readonly name: string }[],
-): PlannedObject => ({
-  apiVersion: `${rbacGroup}/v1`,
-  kind: "RoleBinding",
-  metadata: { name: role, namespace },
-  roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: role },
-  subjects: subjects.map((one) => ({
-    ...one,
-    ...(one.kind === "Group" ? { apiGroup: rbacGroup } : { namespace }),
-  })),
-});
+): PlannedObject =>
+  kubernetesObject({
+    apiVersion: `${rbacGroup}/v1`,
+    kind: "RoleBinding",
+    metadata: { name: role, namespace },
+    roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: role },
+    subjects: subjects.map((one) => ({
+      ...one,
+      ...(one.kind === "Group" ? { apiGroup: rbacGroup } : { namespace }),
+    })),
+  });

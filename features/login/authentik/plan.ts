@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
+import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
+import { kubernetesObject } from "../../../config/kubernetes/object";
 import { placementOf, withReplicas } from "../../../config/planning/placement";
 import type { CoreSettings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
@@ -41,7 +43,7 @@ const podSecurity = {
   runAsGroup: 1_000,
   seccompProfile: { type: "RuntimeDefault" },
 };
-const containerSecurity = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
+const unprivileged = containerSecurity({ writableRoot: true });
 
 const fromSecret = (name: string, secret: string, key: string) => ({
   name,
@@ -49,7 +51,7 @@ const fromSecret = (name: string, secret: string, key: string) => ({
 });
 
 /** Not the values below `authentik`, in which the chart would evaluate templates. */
-function variablesOf(hostname: string, core: CoreSettings): readonly object[] {
+function variablesOf(hostname: string, core: CoreSettings) {
   const relay = smtpOf(core);
   const values = {
     AUTHENTIK_WEB__BASE_URL: `https://${hostname}`,
@@ -99,7 +101,7 @@ function valuesOf(hostname: string, core: CoreSettings) {
     // The worker needs the API of Kubernetes only for outposts.
     serviceAccountName: "default",
     automountServiceAccountToken: false,
-    containerSecurityContext: containerSecurity,
+    containerSecurityContext: unprivileged,
     // A surge would need a third node, and memory that is not planned.
     deploymentStrategy: {
       type: "RollingUpdate",
@@ -168,7 +170,7 @@ function applierObjects(
       requests: { cpu: "5m", memory: `${applierSize.requestMiB}Mi` },
       limits: { memory: `${applierSize.limitMiB}Mi` },
     },
-    securityContext: containerSecurity,
+    securityContext: unprivileged,
     volumeMounts: [{ name: "files", mountPath: "/hybrid", readOnly: true }],
   };
   const template = {
@@ -185,13 +187,13 @@ function applierObjects(
   };
   const metadata = { name: applier, namespace };
   return [
-    { apiVersion: "v1", kind: "ConfigMap", metadata, data },
-    {
+    kubernetesObject({ apiVersion: "v1", kind: "ConfigMap", metadata, data }),
+    kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata: { ...metadata, annotations: reload(secretNames.clients, secretNames.variables) },
       spec: { selector: { matchLabels: applierLabels }, template },
-    },
+    }),
   ];
 }
 

@@ -3,6 +3,8 @@ import { completeAppsOf } from "../../../config/checks/appEntries";
 import { homeNodesOf } from "../../../config/checks/check";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { editFix, settingFix } from "../../../config/fix";
+import { clusterwidePolicy } from "../../../config/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../../config/kubernetes/object";
 import { eachPort, publishedPortsOf } from "../../../config/planning/appPorts";
 import { publicHostnames } from "../../../config/planning/homeAccess";
 import { scalesToZero } from "../../../config/planning/scaleToZero";
@@ -66,33 +68,33 @@ const podsIn = (namespace: string, labels: Readonly<Record<string, string>>) => 
 });
 
 /** Lets the scraper reach each target. It closes nothing, and needs none of their namespaces. */
-const scrapePolicy = (scraper: Scraper, targets: readonly Target[]): PlannedObject => ({
-  apiVersion: "cilium.io/v2",
-  kind: "CiliumClusterwideNetworkPolicy",
-  metadata: { name: `hybrid-${scraper.namespace}` },
-  specs: targets.map(({ namespace, labels, port }) => ({
-    endpointSelector: podsIn(namespace, labels),
-    enableDefaultDeny: { ingress: false },
-    ingress: [
-      {
-        fromEndpoints: [podsIn(scraper.namespace, { [appName]: scraper.name })],
-        toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
-      },
-    ],
-  })),
-});
+const scrapePolicy = (scraper: Scraper, targets: readonly Target[]): PlannedObject =>
+  clusterwidePolicy({
+    metadata: { name: `hybrid-${scraper.namespace}` },
+    specs: targets.map(({ namespace, labels, port }) => ({
+      endpointSelector: podsIn(namespace, labels),
+      enableDefaultDeny: { ingress: false },
+      ingress: [
+        {
+          fromEndpoints: [podsIn(scraper.namespace, { [appName]: scraper.name })],
+          toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
+        },
+      ],
+    })),
+  });
 
 /** The stores have no authentication, so only the pods of the namespace reach them. */
-const namespacePolicy = (namespace: string, openPort: number): PlannedObject => ({
-  apiVersion: "networking.k8s.io/v1",
-  kind: "NetworkPolicy",
-  metadata: { name: namespace, namespace },
-  spec: {
-    podSelector: {},
-    policyTypes: ["Ingress"],
-    ingress: [{ from: [{ podSelector: {} }] }, { ports: [{ protocol: "TCP", port: openPort }] }],
-  },
-});
+const namespacePolicy = (namespace: string, openPort: number): PlannedObject =>
+  kubernetesObject({
+    apiVersion: "networking.k8s.io/v1",
+    kind: "NetworkPolicy",
+    metadata: { name: namespace, namespace },
+    spec: {
+      podSelector: {},
+      policyTypes: ["Ingress"],
+      ingress: [{ from: [{ podSelector: {} }] }, { ports: [{ protocol: "TCP", port: openPort }] }],
+    },
+  });
 
 const listensOnNode = { extraArgs: { "bind-address": "0.0.0.0" } };
 

@@ -2,6 +2,15 @@ import { createHash } from "node:crypto";
 import type { ContainerSize, Placement } from "../../../catalog/chart";
 import { resourcesOf } from "../../../catalog/values";
 import type { PlannedObject, PlannedPods } from "../../../config/features/plan";
+import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
+import {
+  kubernetesObject,
+  type ContainerSpec,
+  type PodSpec,
+  type RoleRule,
+  type ServiceSpec,
+} from "../../../config/kubernetes/object";
+import { steadyLimitMiB } from "../../../config/kubernetes/pods";
 import { placementOf } from "../../../config/planning/placement";
 import type { CoreSettings, Site } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
@@ -12,12 +21,12 @@ export interface Container {
   readonly image: string;
   readonly size: ContainerSize;
   readonly args?: readonly string[];
-  readonly env?: readonly object[];
+  readonly env?: ContainerSpec["env"];
   /** The port on which other pods reach it. */
   readonly port?: number;
   /** Path of the readiness probe. */
   readonly ready?: string;
-  readonly mounts?: readonly object[];
+  readonly mounts?: ContainerSpec["volumeMounts"];
 }
 
 /** A Deployment with one pod, or a DaemonSet, with the objects around it. All have its name. */
@@ -31,15 +40,15 @@ export interface Workload {
   readonly files?: Readonly<Record<string, string>>;
   /** Size of the volume at `dataDirectory`. Without it, that directory ends with the pod. */
   readonly volumeGiB?: number;
-  readonly volumes?: readonly object[];
+  readonly volumes?: PodSpec["volumes"];
   /** Rules of its ClusterRole. Without them, the pod gets no token. */
-  readonly access?: readonly object[];
+  readonly access?: readonly RoleRule[];
   /** The spec of its Service, besides selector and ports. */
-  readonly service?: object;
+  readonly service?: ServiceSpec;
   readonly labels?: Readonly<Record<string, string>>;
   /** Default: nobody. */
   readonly user?: number;
-  readonly podSpec?: object;
+  readonly podSpec?: PodSpec;
 }
 
 export const configDirectory = "/etc/hybrid";
@@ -74,11 +83,7 @@ function containerOf({ size, port, ready, mounts = [], ...container }: Container
       readinessProbe: { httpGet: { path: ready, port }, timeoutSeconds: 5 },
     }),
     resources: resourcesOf(size),
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"] },
-    },
+    securityContext: containerSecurity(),
     volumeMounts: [
       { name: "data", mountPath: dataDirectory },
       ...(owner.files ? [{ name: "files", mountPath: configDirectory }] : []),
@@ -126,15 +131,15 @@ function accessOf({ name, namespace, access: rules }: Workload): readonly Planne
   const apiGroup = "rbac.authorization.k8s.io";
   const metadata = { name: `hybrid-${namespace}-${name}` };
   return [
-    { apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } },
-    { apiVersion: `${apiGroup}/v1`, kind: "ClusterRole", metadata, rules },
-    {
+    kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } }),
+    kubernetesObject({ apiVersion: `${apiGroup}/v1`, kind: "ClusterRole", metadata, rules }),
+    kubernetesObject({
       apiVersion: `${apiGroup}/v1`,
       kind: "ClusterRoleBinding",
       metadata,
       roleRef: { apiGroup, kind: "ClusterRole", name: metadata.name },
       subjects: [{ kind: "ServiceAccount", name, namespace }],
-    },
+    }),
   ];
 }
 
@@ -149,39 +154,59 @@ export function objectsOf(workload: Workload): readonly PlannedObject[] {
   const ports = workload.containers.flatMap((one) =>
     one.port === undefined ? [] : { name: one.name, port: one.port },
   );
-  const core = (kind: string, content: object): PlannedObject[] => [
-    { apiVersion: "v1", kind, metadata: unawaited, ...content },
-  ];
   return [
     ...accessOf(workload),
-    ...(files ? core("ConfigMap", { data: files }) : []),
-    ...(site && volumeGiB !== undefined
-      ? core("PersistentVolumeClaim", {
-          spec: {
-            storageClassName: storageClasses[site],
-            accessModes: ["ReadWriteOnce"],
-            resources: { requests: { storage: `${volumeGiB}Gi` } },
-          },
-        })
+    ...(files
+      ? [
+          kubernetesObject({
+            apiVersion: "v1",
+            kind: "ConfigMap",
+            metadata: unawaited,
+            data: files,
+          }),
+        ]
       : []),
-    ...(service ? core("Service", { spec: { selector: matchLabels, ports, ...service } }) : []),
+    ...(site && volumeGiB !== undefined
+      ? [
+          kubernetesObject({
+            apiVersion: "v1",
+            kind: "PersistentVolumeClaim",
+            metadata: unawaited,
+            spec: {
+              storageClassName: storageClasses[site],
+              accessModes: ["ReadWriteOnce"],
+              resources: { requests: { storage: `${volumeGiB}Gi` } },
+            },
+          }),
+        ]
+      : []),
+    ...(service
+      ? [
+          kubernetesObject({
+            apiVersion: "v1",
+            kind: "Service",
+            metadata: unawaited,
+            spec: { selector: matchLabels, ports, ...service },
+          }),
+        ]
+      : []),
     site
-      ? {
+      ? kubernetesObject({
           apiVersion: "apps/v1",
           kind: "Deployment",
           metadata,
           spec: { replicas: 1, strategy: { type: "Recreate" }, ...spec },
-        }
-      : { apiVersion: "apps/v1", kind: "DaemonSet", metadata: unawaited, spec },
+        })
+      : kubernetesObject({ apiVersion: "apps/v1", kind: "DaemonSet", metadata: unawaited, spec }),
   ];
 }
 
 /** Its pods in the memory checks. */
 export function podsOf(workload: Workload, core: CoreSettings): PlannedPods {
   const { name, runsOn, containers } = workload;
-  const sum = (key: keyof ContainerSize): number =>
-    containers.reduce((total, { size }) => total + (size[key] ?? 0), 0);
-  const size = { requestMiB: sum("requestMiB"), limitMiB: sum("limitMiB") - sum("peakMiB") };
+  const sum = (memory: (size: ContainerSize) => number): number =>
+    containers.reduce((total, { size }) => total + memory(size), 0);
+  const size = { requestMiB: sum(({ requestMiB }) => requestMiB), limitMiB: sum(steadyLimitMiB) };
   const site = siteOf(workload);
   if (site === undefined) return { name, placement: runsOn, size };
   return { name, placement: site === placementOf(core).bulkSite ? "home" : "vps", site, size };

@@ -1,0 +1,38 @@
+import type { types } from "@pulumi/kubernetes";
+import type { PlannedObject } from "../features/plan";
+import type { Part, ValidFields } from "./fields";
+
+interface Kinds {
+  ConfigMap: types.input.core.v1.ConfigMap;
+  LimitRange: types.input.core.v1.LimitRange;
+  PersistentVolumeClaim: types.input.core.v1.PersistentVolumeClaim;
+  ResourceQuota: types.input.core.v1.ResourceQuota;
+  Service: types.input.core.v1.Service;
+  ServiceAccount: types.input.core.v1.ServiceAccount;
+  DaemonSet: types.input.apps.v1.DaemonSet;
+  Deployment: types.input.apps.v1.Deployment;
+  StatefulSet: types.input.apps.v1.StatefulSet;
+  CronJob: types.input.batch.v1.CronJob;
+  Job: types.input.batch.v1.Job;
+  NetworkPolicy: types.input.networking.v1.NetworkPolicy;
+  PriorityClass: types.input.scheduling.v1.PriorityClass;
+  PodDisruptionBudget: types.input.policy.v1.PodDisruptionBudget;
+  ClusterRole: types.input.rbac.v1.ClusterRole;
+  ClusterRoleBinding: types.input.rbac.v1.ClusterRoleBinding;
+  Role: types.input.rbac.v1.Role;
+  RoleBinding: types.input.rbac.v1.RoleBinding;
+  ValidatingAdmissionPolicy: types.input.admissionregistration.v1.ValidatingAdmissionPolicy;
+  ValidatingAdmissionPolicyBinding: types.input.admissionregistration.v1.ValidatingAdmissionPolicyBinding;
+}
+
+/** An object of a built-in kind. A misspelt field does not compile, unless its part is declared as `object`. */
+export const kubernetesObject = <
+  const Value extends PlannedObject & { readonly kind: keyof Kinds },
+>(
+  object: Value & NoInfer<ValidFields<Value, Kinds[Value["kind"]]>>,
+): PlannedObject => object;
+
+export type PodSpec = Part<types.input.core.v1.PodSpec>;
+export type ContainerSpec = Part<types.input.core.v1.Container>;
+export type ServiceSpec = Part<types.input.core.v1.ServiceSpec>;
+export type RoleRule = Part<types.input.rbac.v1.PolicyRule>;

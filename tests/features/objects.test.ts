@@ -1,0 +1,51 @@
+import type { Plan } from "../../config/features/plan";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/kubernetes/object";
+import { podsOfPlan } from "../../config/kubernetes/pods";
+import { memoryOnOneVps } from "../../config/planning/memory";
+import { parseStackFile } from "../../config/stackText";
+import { validate } from "../../config/validate";
+import { features } from "../../features";
+import { completeNames, completeText } from "../support/examples";
+
+const head = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "page" } } as const;
+const containers = [{ name: "page", resources: { requests: { memory: "7000Mi" } } }];
+const objects = [kubernetesObject({ ...head, spec: { template: { spec: { containers } } } })];
+const pods = [
+  { name: "other", placement: "vps", size: { requestMiB: 7_000, limitMiB: 7_000 } },
+] as const;
+const requested = (plan: Plan): number =>
+  memoryOnOneVps({ features: [{ key: "page", title: "Page", own: {}, plan }] }).requestsMiB;
+
+const misspelt = { containers, contianers: [] };
+// @ts-expect-error -- a misspelt field in a variable
+kubernetesObject({ ...head, spec: { template: { spec: misspelt } } });
+// @ts-expect-error -- a misspelt field in a list
+kubernetesObject({ ...head, spec: { template: { spec: { containers: [{ imgae: "a" }] } } } });
+// @ts-expect-error -- a wrong type
+kubernetesObject({ ...head, spec: { replicas: "1" } });
+// @ts-expect-error -- a field of the other direction
+ciliumPolicy({ spec: { ingress: [{ toEntities: ["host"] }] } });
+
+it.each<[string, Plan, number]>([
+  ["a workload among the objects", { objects }, 7_000],
+  ["a workload once if `pods` states it", { objects, pods }, 7_000],
+  ["an operator's pods beside the workloads", { objects, operatorPods: pods }, 14_000],
+])("counts %s", (_, plan, memoryMiB) => {
+  expect(requested(plan) - requested({})).toBe(memoryMiB);
+});
+
+it.each(completeNames)(
+  "finds each workload's request in the stated pods of the example %s",
+  (name) => {
+    const { settings } = validate(parseStackFile(completeText(name), features).sections, features);
+    const requestsOf = (plan: Plan): number[] =>
+      podsOfPlan(plan).map(({ size }) => size.requestMiB);
+    expect(settings?.features).toBeDefined();
+    for (const { plan } of settings?.features ?? []) {
+      expect(requestsOf(plan)).toEqual(
+        expect.arrayContaining(requestsOf({ objects: plan.objects ?? [] })),
+      );
+    }
+  },
+);
