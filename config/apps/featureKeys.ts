@@ -12,8 +12,8 @@ type Keys = Readonly<Record<string, unknown>>;
 /** The schemas of all keys that the features add to an application. */
 export const appKeysOf = (features: Features): Readonly<Record<string, z.ZodType>> =>
   Object.fromEntries(
-    Object.values(features).flatMap(
-      ({ appKeys = {} }) => Object.entries(appKeys) as [string, z.ZodType][],
+    Object.values(features).flatMap(({ appKeys = {} }) =>
+      Object.entries(appKeys as Readonly<Record<string, z.ZodType>>),
     ),
   );
 

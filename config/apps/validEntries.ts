@@ -1,5 +1,4 @@
 import { type AppSettings, appSchema } from "../appSchema";
-import type { AppEntry } from "../checks/appEntries";
 import type { PartialSettings } from "../checks/check";
 import type { Features } from "../features/feature";
 import { smtpSchema } from "../smtp";
@@ -10,6 +9,12 @@ import { type ClusterFacts, resolveApp } from "./resolve";
 import { withResolvedApps } from "./resolved";
 
 /* The applications of a stack file that has invalid values. */
+
+/** An application with its path in the stack file. */
+export interface AppEntry<Settings = AppSettings> {
+  readonly path: string;
+  readonly app: Settings;
+}
 
 /** Removes the invalid values of a map, which `validParts` has left undefined. */
 const withoutGaps = (value: unknown): unknown =>

@@ -1,19 +1,14 @@
 import type { ResolvedApp } from "../apps/app";
 import { missingKeys } from "../apps/resolve";
 import { knownAppsOf } from "../apps/resolved";
-import { resolveValidEntries, validEntries } from "../apps/validEntries";
-import type { AppSettings } from "../appSchema";
+import { type AppEntry, resolveValidEntries, validEntries } from "../apps/validEntries";
 import { editFix } from "../fix";
 import type { Problem } from "../problem";
 import type { PartialSettings } from "./check";
 
 export { clusterOf } from "../apps/validEntries";
 
-/** An application with its path in the stack file. */
-export interface AppEntry<Settings = AppSettings> {
-  readonly path: string;
-  readonly app: Settings;
-}
+export type { AppEntry };
 
 /** The applications that have a valid name, each with its valid keys. */
 export const appsOf = (settings: PartialSettings): readonly AppEntry[] =>

@@ -1,8 +1,8 @@
 import type { z } from "zod";
 import type { InstalledChart } from "../../catalog";
 import type { EntryFacts, ReadyMade } from "../../catalog/apps/entry";
+import type { App } from "../apps/app";
 import type { ChangeRule } from "../changeRules";
-import type { App } from "../planning/apps";
 import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
 import type { SecretSpec } from "../secrets";

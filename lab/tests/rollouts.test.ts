@@ -131,7 +131,7 @@ describe.each([
     const expected =
       shape === "all features"
         ? {
-            "-knative-operator": ["client", "wiki", "www"],
+            "-knative-operator": [],
             "-crossplane": [],
             "-harbor-harbor": [],
           }

@@ -1,3 +1,4 @@
+/* oxlint-disable typescript/no-deprecated -- made-up features have no typed requests */
 import { z } from "zod";
 import { bucket, type BucketSettings } from "../../config/bucketSchema";
 import type { Feature, FeatureRequest } from "../../config/features/feature";

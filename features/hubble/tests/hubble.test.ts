@@ -46,7 +46,7 @@ it("routes its host name only to the proxy, which admits only administrators", (
   expect(plans.flatMap(({ routes = [] }) => routes)).toEqual([
     expect.objectContaining({ hostname, namespace: proxy.namespace }),
   ]);
-  expect(plans.flatMap(({ requests }) => requests?.["login"] ?? [])).toEqual([
+  expect(plans.flatMap(({ asks }) => asks?.login ?? [])).toEqual([
     expect.objectContaining({ groups: [expect.stringContaining("admin")] }),
   ]);
   const clients = [proxy, proxyPodsOf("other"), { ...proxy, namespace: "app" }, page];
