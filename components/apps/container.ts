@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { containerSecurity as securityOf } from "../../config/kubernetes/containerSecurity";
 import type { AppContainer } from "../../config/planning/appContainers";
 import type { App } from "../../config/planning/apps";
 import { type Variable, variablesOf } from "../../config/planning/appVariables";
@@ -31,16 +32,11 @@ export const memory = (requestMiB: number, limitMiB: number) => ({
 /** Images that start as root need the capabilities that the baseline standard allows. */
 export function containerSecurity(
   { podSecurity }: Pick<App, "podSecurity">,
-  { user, capabilities: add = [] }: Pick<AppContainer, "user" | "capabilities"> = {},
+  { user, capabilities = [] }: Pick<AppContainer, "user" | "capabilities"> = {},
 ): SecurityContext {
-  const capabilities = {
-    ...(podSecurity === "restricted" && user !== 0 && { drop: ["ALL"] }),
-    ...(add.length > 0 && { add }),
-  };
+  const keepsCapabilities = podSecurity !== "restricted" || user === 0;
   return {
-    // The API server rejects it beside this capability.
-    ...(!add.includes("SYS_ADMIN") && { allowPrivilegeEscalation: false }),
-    ...(Object.keys(capabilities).length > 0 && { capabilities }),
+    ...securityOf({ writableRoot: true, keepsCapabilities, capabilities }),
     ...(user !== undefined && { runAsUser: user, runAsGroup: user, runAsNonRoot: user > 0 }),
   };
 }

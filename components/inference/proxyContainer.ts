@@ -2,6 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import type { CoreLogin } from "../../config/features/coreLogin";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { keySecrets, metricsPort, oauth2Secret, proxyConfigMap, proxyPort } from "./names";
 import { images } from "../../catalog/images";
 import { oauth2ProxyContainer } from "./oauth2Proxy";
@@ -64,13 +65,8 @@ export const proxyContainers = (proxy: Proxy, hostname: string, login?: CoreLogi
     securityContext: {
       runAsUser: user,
       runAsGroup: user,
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: {
-        drop: ["ALL"],
-        // The Caddy binary has this file capability. Without it in the bounding set, `exec` fails.
-        ...(proxy.kind === "caddy" && { add: ["NET_BIND_SERVICE"] }),
-      },
+      // The Caddy binary has this file capability. Without it in the bounding set, `exec` fails.
+      ...containerSecurity(proxy.kind === "caddy" ? { capabilities: ["NET_BIND_SERVICE"] } : {}),
     },
     volumeMounts: [
       { name: "proxy", mountPath: directories.files, readOnly: true },

@@ -1,11 +1,24 @@
 interface Exceptions {
   readonly writableRoot?: true;
+  /** It keeps the default capabilities of the runtime. */
+  readonly keepsCapabilities?: boolean;
   readonly capabilities?: readonly string[];
 }
 
-/** The security context of a container without privileges. Digests depend on the order of its keys. */
-export const containerSecurity = ({ writableRoot, capabilities }: Exceptions = {}) => ({
-  allowPrivilegeEscalation: false,
-  ...(!writableRoot && { readOnlyRootFilesystem: true }),
-  capabilities: { drop: ["ALL"], ...(capabilities && { add: [...capabilities] }) },
-});
+/** The security context of a container, by default without privileges. Digests depend on the order of its keys. */
+export function containerSecurity({
+  writableRoot,
+  keepsCapabilities,
+  capabilities: add = [],
+}: Exceptions = {}) {
+  const capabilities = {
+    ...(!keepsCapabilities && { drop: ["ALL"] }),
+    ...(add.length > 0 && { add: [...add] }),
+  };
+  return {
+    // The API server rejects it beside this capability.
+    ...(!add.includes("SYS_ADMIN") && { allowPrivilegeEscalation: false }),
+    ...(!writableRoot && { readOnlyRootFilesystem: true }),
+    ...(Object.keys(capabilities).length > 0 && { capabilities }),
+  };
+}

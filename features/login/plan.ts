@@ -34,7 +34,6 @@ export function planLogin(
     apiServerHosts: own.kubectl.enabled ? loginFor(own, kubectlClient, core).hosts : [],
     coreLogins: coreLoginsOf(clients),
     routes: parts.flatMap(({ routes = [] }) => routes),
-    pods: parts.flatMap(({ pods = [] }) => pods),
     asks: {
       ...authentik.asks,
       ...monitored({ hostnames: own.hostname === undefined ? [] : [own.hostname] }, enabled),

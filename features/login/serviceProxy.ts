@@ -11,7 +11,7 @@ import { namespace, proxyPodsOf, type ProxyRequest } from "./requests";
 
 /** A proxy of its own pod, in front of the Service of another feature. */
 export function serviceProxy(
-  { client: id, title, hostname, service, open }: ProxyRequest,
+  { client: id, hostname, service, open }: ProxyRequest,
   client: Client,
   core: CoreSettings,
 ): Required<Pick<Plan, "objects" | "routes" | "pods">> {
@@ -70,10 +70,8 @@ export function serviceProxy(
       spec: { selector: labels, ports: [{ name: "http", port: 80, targetPort: port }] },
     }),
   ];
-  const size = { requestMiB: memoryMiB, limitMiB: 2 * memoryMiB };
   return {
     objects,
     routes: [{ hostname, namespace, service: name, port: 80, pods: { labels, port } }],
-    pods: [{ name: `login proxy of ${title}`, placement: "vps", size }],
   };
 }

@@ -83,7 +83,7 @@ export function planServerless(
       ...tenantRoutes(tenants),
       ...(hasEvents ? eventingObjects(apps, site) : []),
     ],
-    pods,
+    operatorPods: pods,
     asks: { tenants: [tenantRequest] },
     summary: [memoryLine(sleeping, pods)],
     kept: "The Knative Services of tenants stay, and get no requests.",

@@ -4,7 +4,7 @@ import { contentsOf, type Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
 import { tenantAccount } from "../gitops/requests";
 import { type KubectlRequest, oidcPrefix } from "../login/requests";
-import { agentName, agentOf, agentRole, agentSize, agentTokenOf } from "./agent";
+import { agentName, agentOf, agentRole, agentTokenOf } from "./agent";
 import { defaults } from "./defaults";
 import { guards } from "./guards";
 import { limitsOf, storageClasses } from "./namespace";
@@ -81,12 +81,6 @@ export function planTenants(
       })),
     ),
     storedSecrets: withAgent.map(agentTokenOf),
-    pods: withAgent.map(({ name, site }) => ({
-      name: `GitLab agent of ${name}`,
-      placement: site,
-      site,
-      size: agentSize,
-    })),
     // The request to GitOps only makes this feature follow it.
     asks: { login: [kubectl], gitops: tenants.flatMap(({ name, git }) => (git ? [name] : [])) },
     kept: "The routes that tenants have left can then take your host names. To prevent that, delete their namespaces first, or keep hybrid:tenants: [].",

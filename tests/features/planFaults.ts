@@ -2,6 +2,7 @@ import { charts as coreCharts } from "../../catalog";
 import type { Feature } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
 import { objectsOf, qualifiedName } from "../../config/features/planObjects";
+import { podsOfPlan } from "../../config/kubernetes/pods";
 import { backupSecretKeys } from "../../config/secrets";
 import { smtpPasswordKey } from "../../config/smtp";
 
@@ -25,6 +26,12 @@ export function planFaults(
         Object.values(coreCharts).some((chart) => chart.name === name && "release" in chart),
       )
       .map(({ name }) => `chart ${name}: belongs to the core`),
+    ...podsOfPlan({ objects: objectsOf(plan) })
+      .filter(({ size }) => size.requestMiB === 0)
+      .map(
+        ({ name }) =>
+          `workload ${name}: no container states its memory; build it with kubernetesObject`,
+      ),
     ...repeated(objects).map((name) => `${name}: is planned twice`),
     ...objects
       .filter((name) => name.startsWith("Secret "))

@@ -231,7 +231,6 @@ export function planAuthentik(
         removedHeaders,
       },
     ],
-    pods: [{ name: applier, placement: "vps", size: applierSize }],
     mailSenders: [{ name: "Authentik", site: placementOf(core).core }],
     outputs: { url: `https://${hostname}` },
     kept: "The database of Authentik keeps all people and their passwords.",

@@ -105,7 +105,7 @@ describe("an application with scaleToZero", () => {
 
   it("takes Knative to the VPS if it runs there", () => {
     const sitesOf = (site: string) =>
-      new Set(planOf({ apps: [sleeper({ site })] }).pods?.map((pod) => pod.site));
+      new Set(planOf({ apps: [sleeper({ site })] }).operatorPods?.map((pod) => pod.site));
     expect([sitesOf("home"), sitesOf("vps")]).toEqual([new Set(["home"]), new Set(["vps"])]);
   });
 
