@@ -16,7 +16,7 @@ import { bindingOf, rbacGroup } from "./role";
  */
 
 const image = "registry.gitlab.com/gitlab-org/cluster-integration/gitlab-agent/agentk:v19.3.0";
-const agentSize = { millicores: 10, requestMiB: 64, limitMiB: 256 } as const;
+export const agentSize = { millicores: 10, requestMiB: 64, limitMiB: 256 } as const;
 /** Of all its objects. */
 export const agentName = "hybrid-gitlab-agent";
 
