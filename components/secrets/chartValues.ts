@@ -39,6 +39,8 @@ export const reloaderValues = (placement: ClusterPlacement = hybridPlacement) =>
   reloader: {
     // The other strategy adds environment variables, which `pulumi up` would remove again.
     reloadStrategy: "annotations",
+    // Pulumi deletes a changed Secret, and creates it again.
+    reloadOnCreate: true,
     deployment: {
       affinity: onWorkloadNodes(placement.bulkSite, placement),
       containerSecurityContext: containerSecurity(),

@@ -334,7 +334,9 @@ describe("initialization job", () => {
 
 test("Reloader restarts only annotated workloads, by changing an annotation", () => {
   const { values } = releases(recording).get("reloader")?.inputs ?? {};
-  expect(values).toMatchObject({ reloader: { reloadStrategy: "annotations" } });
+  expect(values).toMatchObject({
+    reloader: { reloadStrategy: "annotations", reloadOnCreate: true },
+  });
   expect(values).not.toHaveProperty("reloader.autoReloadAll");
 });
 
