@@ -25,13 +25,27 @@ function memoryMiB(pod: Json | undefined, ...keys: readonly string[]): number {
   return Math.max(atStart, running);
 }
 
+/** The site that a pod selects, by `nodeSelector` or by affinity. */
+function siteOf(pod: Json | undefined): PlannedPods["site"] {
+  const required = valueAt(
+    pod,
+    "affinity",
+    "nodeAffinity",
+    "requiredDuringSchedulingIgnoredDuringExecution",
+  );
+  const sites = objectsAt(required, "nodeSelectorTerms")
+    .flatMap((term) => objectsAt(term, "matchExpressions"))
+    .filter(({ key, operator }) => key === siteLabelKey && operator === "In")
+    .flatMap(({ values }) => values);
+  const selected = new Set([valueAt(pod, "nodeSelector", siteLabelKey), ...sites]);
+  return (["vps", "home"] as const).find((name) => selected.has(name));
+}
+
 function podsOf(object: Json): readonly PlannedPods[] {
   const kind = textAt(object, "kind");
   if (!["Deployment", "StatefulSet", "DaemonSet"].includes(kind)) return [];
   const pod = valueAt(object, "spec", "template", "spec");
-  const site = (["vps", "home"] as const).find(
-    (name) => name === valueAt(pod, "nodeSelector", siteLabelKey),
-  );
+  const site = siteOf(pod);
   const isDaemonSet = kind === "DaemonSet";
   const isSpread =
     objectsAt(pod, "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution")

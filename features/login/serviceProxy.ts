@@ -14,7 +14,7 @@ export function serviceProxy(
   { client: id, hostname, service, open }: ProxyRequest,
   client: Client,
   core: CoreSettings,
-): Required<Pick<Plan, "objects" | "routes" | "pods">> {
+): Required<Pick<Plan, "objects" | "routes">> {
   const upstream = `http://${service.name}.${service.namespace}.svc:${service.port}`;
   const { container, configMap } = proxyOf(client, upstream, open);
   const { image, args, env, secrets, port, files, memoryMiB } = container;

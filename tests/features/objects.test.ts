@@ -1,3 +1,4 @@
+import { atHome } from "../../components/platform/placement";
 import type { Plan } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject } from "../../config/kubernetes/object";
@@ -29,6 +30,11 @@ ciliumPolicy({ spec: { ingress: [{ toEntities: ["host"] }] } });
 
 it.each<[string, Plan, number]>([
   ["a workload among the objects", { objects }, 7_000],
+  [
+    "no workload on a VPS that has affinity to home",
+    { objects: [{ ...head, spec: { template: { spec: { containers, affinity: atHome } } } }] },
+    0,
+  ],
   ["a workload once if `pods` states it", { objects, pods }, 7_000],
   ["an operator's pods beside the workloads", { objects, operatorPods: pods }, 14_000],
 ])("counts %s", (_, plan, memoryMiB) => {
