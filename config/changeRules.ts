@@ -435,7 +435,7 @@ const rules = {
   "apps[].image": inPlace,
   "apps[].workloads": {
     ...inPlace,
-    note: "`external` deletes the pods of the program. Volumes, database and secrets stay.",
+    note: "`external` deletes the pods of the program. Volumes, database and secrets stay. The way back has steps (docs/apps.md#return-to-pods-of-the-program).",
   },
   "apps[].selector": inPlace,
   "apps[].site": {

@@ -72,7 +72,14 @@ function evaluate(
     }
   };
   const resolved = (valid: CoreSettings): CoreSettings => {
-    const extend = extendBy(withSections(enabled), withAbsentHome(valid));
+    let entries: CoreSettings["apps"] | undefined;
+    const extend = extendBy(withSections(enabled), {
+      ...withAbsentHome(valid),
+      // For a feature that also reads the other applications.
+      get apps() {
+        return (entries ??= withResolvedApps(valid, resolveApps(valid)).apps);
+      },
+    });
     return withResolvedApps(
       valid,
       resolveApps(valid, (app) => attempt(() => extend(app))),

@@ -6,7 +6,12 @@ import { appStorageBudget } from "../../config/checks/appStorageBudget";
 import type { PartialSettings } from "../../config/checks/check";
 import { ConfigError } from "../../config/configError";
 import { editFix, textFix } from "../../config/fix";
-import { accessWarnings, dataWarnings, volumeProblems } from "../../config/planning/appChanges";
+import {
+  accessWarnings,
+  dataWarnings,
+  takeoverProblems,
+  volumeProblems,
+} from "../../config/planning/appChanges";
 import { eachPort, portText, publicPortsOf } from "../../config/planning/appPorts";
 import { type App, featureHostnames } from "../../config/planning/apps";
 import { covers, tenantListenersOf } from "../../config/planning/gatewayListeners";
@@ -97,7 +102,9 @@ async function checkApps(settings: Settings): Promise<void> {
       : []),
     ...closedPorts(settings, inCode),
     // The replacement of a node changes no application.
-    ...(replacedNode() === undefined ? volumeProblems(deployed, entries) : []),
+    ...(replacedNode() === undefined
+      ? [...volumeProblems(deployed, entries), ...takeoverProblems(deployed, entries)]
+      : []),
   ].map((problem) => withCodeNames(problem, settings.apps.length, inCode));
   const apps = entries.map(({ app }) => app);
   problems.push(...repeatedHostnames(settings, [...hostnames, ...homeHostnames(all.apps)], apps));

@@ -18,13 +18,24 @@ export function lackProblems(
     urn.includes("kubernetes:core/v1:Namespace::"),
   );
   const isNew = hasCluster && !appsInState(resources).some((app) => app.name === name);
-  return lacks.map(({ key, feature, secrets }) => {
+  return lacks.map(({ key, feature, secrets }): Problem => {
+    const reason = `hybrid:${feature} serves only the entries of hybrid:apps`;
+    if (key === undefined) {
+      const message = `'${name}' gets no Secret ${secrets.join(", ")} in TypeScript; ${reason}`;
+      return {
+        path: "apps",
+        label: `App("${name}")`,
+        message,
+        ...textFix("move the application to hybrid:apps"),
+        isWarning: true,
+      };
+    }
     const isLost = secretsInState(resources, name).some((secret) => secrets.includes(secret));
     const effect = isLost ? "would lose its" : "gets no";
     return {
       path: "apps",
       label: `App("${name}").${key}`,
-      message: `'${name}' ${effect} ${key} in TypeScript; hybrid:${feature} serves only the entries of hybrid:apps`,
+      message: `'${name}' ${effect} ${key} in TypeScript; ${reason}`,
       ...textFix(
         `move the application to hybrid:apps, or set '${key}: false' in your TypeScript code`,
       ),

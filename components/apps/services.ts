@@ -61,7 +61,10 @@ export function appServices(
   });
   if (hasProxyPod) {
     createService("upstream", externalProxy.upstream, {
-      ports: [{ name: "http", port: 80, targetPort: app.port ?? 80, protocol: "TCP" }],
+      ports: [
+        { name: "http", port: 80, targetPort: app.port ?? 80, protocol: "TCP" },
+        ...ports.slice(http.length),
+      ],
     });
   }
   const paths = pathRoutesOf(app).map((route) => ({

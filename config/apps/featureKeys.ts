@@ -21,12 +21,18 @@ export const appKeysOf = (features: Features): Readonly<Record<string, z.ZodType
 export const overridden = (ofEntry: unknown, own: unknown): unknown =>
   own === undefined ? ofEntry : isRecord(ofEntry) && isRecord(own) ? { ...ofEntry, ...own } : own;
 
+/** Spaces around a word are dropped, unless the schema accepts them. */
+function cleanValue(schema: z.ZodType, value: unknown, key: string): unknown {
+  const isWord = typeof value === "string" && !schema.safeParse(value).success;
+  return cleanForm(schema, isWord ? value.trim() : value, key);
+}
+
 /** The keys of features in an entry: those of the owner in their clean form, and those of its ready-made application. */
 export function featureKeysOf(written: Keys, sections: Keys, features: Features): Keys {
   const ofOwner = Object.fromEntries(
     Object.entries(appKeysOf(features))
       .filter(([key]) => written[key] !== undefined)
-      .map(([key, schema]) => [key, cleanForm(schema, written[key], key)]),
+      .map(([key, schema]) => [key, cleanValue(schema, written[key], key)]),
   );
   if (written["use"] === undefined) return ofOwner;
   const own = { ...(cleanForm(appSchema, written) as Keys), ...ofOwner };

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { AppSettings } from "../appSchema";
 import type { Features } from "../features/feature";
@@ -13,7 +14,8 @@ import { type ClusterFacts, extendBy, resolveApp } from "./resolve";
 
 /** A key that has an effect in `hybrid:apps`, and none in TypeScript. */
 export interface Lack {
-  readonly key: string;
+  /** Absent if the feature gives every application something. */
+  readonly key?: string;
   /** The key of the feature that it needs. */
   readonly feature: string;
   /** The Secrets that an application with this key has. */
@@ -47,17 +49,26 @@ export function resolveInCode(own: AppSettings, cluster: Cluster): AppInCode {
     const feature = features[key];
     return feature === undefined ? [] : [{ key, feature, own: section }];
   });
-  // No feature creates a Secret for it.
-  const resolved = resolveApp(own, cluster, (app) =>
-    extendBy(enabled, core)(app).filter(({ extension }) => secretNames(extension).length === 0),
-  );
+  const withoutKey: Lack[] = [];
+  const resolved = resolveApp(own, cluster, (app) => {
+    const extend = extendBy(enabled, core);
+    return extend(app).filter(({ key: feature, extension }) => {
+      // No feature creates a Secret for it.
+      const secrets = secretNames(extension);
+      if (secrets.length > 0) withoutKey.push({ feature, secrets });
+      return secrets.length === 0;
+    });
+  });
   const sections = Object.fromEntries(enabled.map((one) => [one.key, one.own]));
+  const schema = z.looseObject(appKeysOf(features));
   const keys = featureKeysOf(own, { ...cluster, ...sections }, features);
-  const inStackFile = { ...resolved.app, ...z.looseObject(appKeysOf(features)).parse(keys) };
+  const inStackFile = { ...resolved.app, ...schema.parse(keys) };
+  const defaults = schema.parse({});
   const lacks = Object.entries(features).flatMap(([name, feature]) => {
     const scrapes = feature.scrapesApps === true && name in sections;
     return [...Object.keys(feature.appKeys ?? {}), ...(scrapes ? ["metrics"] : [])]
       .filter((key) => isOn(valueAt(inStackFile, key)))
+      .filter((key) => !isDeepStrictEqual(valueAt(inStackFile, key), defaults[key]))
       .map((key): Lack => {
         const section = sections[name] ?? feature.schema.parse({});
         return {
@@ -67,5 +78,5 @@ export function resolveInCode(own: AppSettings, cluster: Cluster): AppInCode {
         };
       });
   });
-  return { ...resolved, lacks };
+  return { ...resolved, lacks: [...lacks, ...withoutKey] };
 }

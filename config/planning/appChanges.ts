@@ -1,3 +1,4 @@
+import { isExternal } from "../apps/external";
 import type { AppEntry } from "../checks/appEntries";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
@@ -78,6 +79,24 @@ export const volumeProblems = (
         ...editFix(`set it to ${sizeGiB}, or follow docs/apps.md#move-or-shrink-volumes`),
       }));
   });
+
+/** The program would take over objects of a chart, and later delete its claims with the namespace. */
+export const takeoverProblems = (
+  deployed: readonly DeployedApp[],
+  entries: readonly AppEntry<App>[],
+): readonly Problem[] =>
+  entries
+    .filter(
+      ({ app }) =>
+        !isExternal(app) && deployed.some((one) => one.name === app.name && one.hasExternalPods),
+    )
+    .map(({ path, app: { name } }) => ({
+      path: `${path}.workloads`,
+      message: `expected "external", got none; the namespace of '${name}' can have pods and claims from Git or Helm`,
+      ...editFix(
+        "keep 'workloads: external', or follow docs/apps.md#return-to-pods-of-the-program",
+      ),
+    }));
 
 const claimsOf = ({ volumes }: App): readonly string[] => Object.keys(volumes).map(volumeName);
 

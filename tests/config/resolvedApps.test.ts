@@ -8,8 +8,9 @@ import { featuresUsedBy } from "../../config/apps/needs";
 import { appsIn, resolvedAppsOf } from "../../config/apps/resolved";
 import type { Feature } from "../../config/features/feature";
 import type { JsonObject } from "../../config/json";
+import { takeoverProblems } from "../../config/planning/appChanges";
 import { features } from "../../features";
-import { settingsWith } from "../support/plannedFeatures";
+import { featureWith, settingsWith } from "../support/plannedFeatures";
 
 const shop = { name: "shop", image: "ghcr.io/me/shop:1.0.0", site: "home", port: 8_080 } as const;
 const gitea = { use: "gitea", hostname: "git.example.org" } as const;
@@ -31,7 +32,7 @@ it("follows code that changes the settings, and keeps the extensions", () => {
   ]);
 });
 
-it.each([true, "Yes", "PostgreSQL"])(
+it.each([true, "Yes", " postgres ", "PostgreSQL"])(
   "takes 'database: %s' as the database of the ready-made entry",
   (database) => {
     const appsWith = (keys: object) =>
@@ -112,6 +113,32 @@ describe("a feature with an application key of its own", () => {
       { key: "queue", feature: "queues" },
     ]);
   });
+});
+
+it("gives a feature of 0.3.0 the other applications, and reports its Secret in TypeScript", () => {
+  const tiers = featureWith(
+    {},
+    {
+      appKeys: { tier: z.string().default("small") },
+      extendApp: (_app, _own, { apps }) => ({
+        env: { PORTS: String(apps[0]?.ports?.length) },
+        secrets: { KEY: { name: "tier", key: "key" } },
+      }),
+    },
+  );
+  const settings = settingsWith({ tiers }, { tiers: {}, apps: [{ use: "syncthing" }] });
+  expect(appsIn(settings)[0]?.extension?.env).toEqual({ PORTS: "2" });
+  expect(declareInCode(shop, settings).lacks).toEqual([{ feature: "tiers", secrets: ["tier"] }]);
+});
+
+it("refuses pods of the program in a namespace with external pods", () => {
+  const deployed = [
+    { name: "shop", volumes: [], generatedSecrets: [], hasExternalPods: true } as const,
+  ];
+  const problemsOf = (app: object) =>
+    takeoverProblems(deployed, resolvedAppsOf(settingsWith(features, { apps: [app] })));
+  expect(problemsOf(shop)).toMatchObject([{ path: "apps[0].workloads" }]);
+  expect(problemsOf({ name: "shop", site: "home", workloads: "external" })).toEqual([]);
 });
 
 describe("an application in TypeScript", () => {
