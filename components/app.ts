@@ -15,8 +15,8 @@ import { scalesToZero } from "../config/planning/scaleToZero";
 import { appConfiguration } from "./apps/configuration";
 import { allDeclared, declarationsOf } from "./apps/declarations";
 import { appDeployment } from "./apps/deployment";
-import { serveExternalPods } from "./apps/externalPods";
-import { declareInCode, openCalledApps } from "./apps/fromTypeScript";
+import { literalVariables, serveExternalPods } from "./apps/externalPods";
+import { declareInCode, openCalledApps, warnWithoutGuard } from "./apps/fromTypeScript";
 import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
 import { admitCallers, knativeAddresses, knativeService } from "./apps/knativeService";
@@ -89,6 +89,7 @@ export class App extends pulumi.ComponentResource {
       site: app.site,
       ...(isHomeOnly(app) && { access, hostnames }),
       ...declaredPrivileges(app),
+      ...(isExternal(app) && { literals: literalVariables(app) }),
       // For `withDeployedDatabases`.
       ...(entryOf(entry)?.wasReleasedWithoutDatabase &&
         isOn(valueAt(entry, "database")) && { database: true }),
@@ -145,7 +146,10 @@ export class App extends pulumi.ComponentResource {
         inNamespace,
       ),
     );
-    if (listed === undefined) openCalledApps(name, app, settings, child);
+    if (listed === undefined) {
+      openCalledApps(name, app, settings, child);
+      void warnWithoutGuard(app.name, settings);
+    }
 
     const needs: pulumi.Resource[] = [namespace, ...volumeClaims(name, app, inNamespace)];
     if (app.gpu === true) needs.push(gpuRuntime(name, app, inNamespace));

@@ -478,6 +478,7 @@ export type AppInput = z.input<typeof entry>;
 export type WrittenApp = Written<AppInput> & {
   /** In TypeScript, the key of a feature can only be `false`. */
   readonly database?: unknown;
+  readonly bucket?: false;
   readonly login?: unknown;
   readonly scaleToZero?: unknown;
   readonly subscribe?: unknown;

@@ -4,7 +4,12 @@ import type { App } from "../../config/apps/app";
 import { externalProxy, variablesSecret } from "../../config/apps/external";
 import type { AppProxy } from "../../config/features/plan";
 import { mainContainerOf } from "../../config/planning/appContainers";
-import { dollarTokens, variablesOf } from "../../config/planning/appVariables";
+import {
+  dollarTokens,
+  variablesOf,
+  visibleVariables,
+  withReferenced,
+} from "../../config/planning/appVariables";
 import type { SharedSecret } from "../features/context";
 import { podSpec } from "./pod";
 import { proxyContainer, proxyVolumes } from "./proxy";
@@ -33,6 +38,15 @@ function variableValues(
     }
     return Object.fromEntries(values);
   });
+}
+
+/** The names of the variables that contain no secret. The policy pack cannot tell them from the others in the Secret. */
+export function literalVariables(app: App): readonly string[] {
+  const visible = visibleVariables(app);
+  return Object.keys(app.env).filter(
+    (name) =>
+      app.env[name] !== "" && withReferenced([name], visible).every((one) => "value" in one),
+  );
 }
 
 function proxyDeployment(app: App, proxy: AppProxy): k8s.apps.v1.DeploymentArgs {

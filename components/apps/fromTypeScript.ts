@@ -19,6 +19,7 @@ import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { allowedRequests } from "../../config/appCalls";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { kourierPolicySpec } from "./knativeService";
+import { lackProblems, lackText } from "./lacks";
 import { callerRule, limitedCallerRules } from "./network";
 import { registryOutsideStackFile } from "./registry";
 
@@ -79,6 +80,16 @@ export function declareInCode(written: WrittenApp, settings: ClusterSettings): A
 /** As `declareInCode`, only the entry. */
 export const declareApp = (written: WrittenApp, settings: ClusterSettings): AppSettings =>
   declareInCode(written, settings).entry;
+
+/** For a program that does not call `guardApps`. */
+export async function warnWithoutGuard(name: string, settings: ClusterSettings): Promise<void> {
+  const { accepted, resolved } = await allDeclared(settings);
+  if (accepted !== undefined) return;
+  const lacks = resolved
+    .filter(({ app }) => app.name === name)
+    .flatMap((app) => lackProblems(app, {}));
+  for (const lack of lacks) await pulumi.log.warn(lackText(lack));
+}
 
 /** Allows connections to the applications in `calls`. Their own policies cover only the stack file. */
 export function openCalledApps(

@@ -24,7 +24,7 @@ import { publishedPorts } from "../publishedPorts";
 import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { deployedApps, textsInState } from "./deployedApps";
 import { dollarWarnings } from "./expansion";
-import { lackProblems } from "./lacks";
+import { lackProblems, lackText } from "./lacks";
 
 /** Only the stack file opens the firewall, because the policy pack compares the two. */
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {
@@ -113,9 +113,7 @@ async function checkApps(settings: Settings): Promise<void> {
   const lacks = problems.length > 0 ? [] : resolved.flatMap((one) => lackProblems(one, resources));
   problems.push(...lacks.filter(({ isWarning }) => !isWarning));
   const warnings = [
-    ...lacks
-      .filter(({ isWarning }) => isWarning)
-      .map(({ label, message, fix }) => `${label}: ${message}. Fix: ${fix}`),
+    ...lacks.filter(({ isWarning }) => isWarning).map(lackText),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),
     ...apps.flatMap((app) => dollarWarnings(app, textsInState(resources, app.name))),

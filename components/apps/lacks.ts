@@ -1,6 +1,6 @@
 import type { AppInCode } from "../../config/apps/inCode";
 import { textFix } from "../../config/fix";
-import type { JsonObject } from "../../config/json";
+import { type JsonObject, objectAt } from "../../config/json";
 import type { Problem } from "../../config/problem";
 import { appsInState, secretsInState } from "./deployedApps";
 
@@ -17,7 +17,12 @@ export function lackProblems(
   const hasCluster = Object.keys(resources).some((urn) =>
     urn.includes("kubernetes:core/v1:Namespace::"),
   );
-  const isNew = hasCluster && !appsInState(resources).some((app) => app.name === name);
+  // The repetition of a first run must pass too.
+  const hasEnded = Object.entries(resources).some(
+    ([urn, resource]) =>
+      urn.includes("::pulumi:pulumi:Stack::") && "kubeconfig" in objectAt(resource, "outputs"),
+  );
+  const isNew = hasCluster && hasEnded && !appsInState(resources).some((app) => app.name === name);
   return lacks.map(({ key, feature, secrets }): Problem => {
     const reason = `hybrid:${feature} serves only the entries of hybrid:apps`;
     if (key === undefined) {
@@ -43,3 +48,6 @@ export function lackProblems(
     };
   });
 }
+
+export const lackText = ({ label, message, fix }: Problem): string =>
+  `${label}: ${message}. Fix: ${fix}`;

@@ -18,7 +18,12 @@ const apps = [
     database: true,
     bucket: true,
     secrets: { KEY: { generate: 32 }, TOKEN: { vault: "TOKEN" } },
-    env: { DSN: "$(PGUSER):$(KEY)@$(HYBRID_HOSTNAME)", TEXT: "$$ $$(KEY) $(date)" },
+    env: {
+      DB_PASSWORD: "$(PGPASSWORD)",
+      ADMIN_PASSWORD: "hunter2hunter2",
+      DSN: "$(PGUSER):$(KEY)@$(HYBRID_HOSTNAME)",
+      TEXT: "$$ $$(KEY) $(date)",
+    },
   },
   {
     ...entry,
@@ -124,8 +129,10 @@ it("is served by the home proxy", () => {
   expect(policies.connects(proxy, ...behind("lan", "hybrid-upstream"))).toBe(false);
 });
 
-it("passes the pack", async () => {
-  expect(await packViolations(sections, requests)).toEqual([]);
+it("passes the pack, but for a password in clear", async () => {
+  expect(await packViolations(sections, requests)).toEqual([
+    expect.stringContaining("has a credential in variable ADMIN_PASSWORD"),
+  ]);
 });
 
 it("waits only for the features that an application uses", () => {

@@ -1,6 +1,8 @@
+import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { z } from "zod";
 import { readyMadeEntries } from "../../catalog/apps/entries";
+import { App } from "../../components/app";
 import { declareInCode } from "../../components/apps/fromTypeScript";
 import { lackProblems } from "../../components/apps/lacks";
 import { appKeysOf } from "../../config/apps/featureKeys";
@@ -11,6 +13,7 @@ import type { JsonObject } from "../../config/json";
 import { takeoverProblems } from "../../config/planning/appChanges";
 import { features } from "../../features";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
+import { record } from "../support/record";
 
 const shop = { name: "shop", image: "ghcr.io/me/shop:1.0.0", site: "home", port: 8_080 } as const;
 const gitea = { use: "gitea", hostname: "git.example.org" } as const;
@@ -167,7 +170,19 @@ describe("an application in TypeScript", () => {
   it.each([
     ["without a cluster", {}, ["warning", "warning"]],
     ["that already runs", running, ["warning", "warning"]],
-    ["that is new", inState("Namespace", { name: "other" }), ["error", "error"]],
+    [
+      "after a first run that failed",
+      inState("Namespace", { name: "other" }),
+      ["warning", "warning"],
+    ],
+    [
+      "that is new",
+      {
+        ...inState("Namespace", { name: "other" }),
+        "::pulumi:pulumi:Stack::x": { outputs: { kubeconfig: "" } },
+      },
+      ["error", "error"],
+    ],
     [
       "that had a database",
       { ...running, ...inState("Secret", { namespace: "gitea", name: "database-credentials" }) },
@@ -181,6 +196,14 @@ describe("an application in TypeScript", () => {
   ])("%s is told of database and login", (_, state, levels) => {
     const problems = lackProblems(declareInCode(gitea, settings), state);
     expect(problems.map(({ isWarning }) => (isWarning ? "warning" : "error"))).toEqual(levels);
+  });
+
+  it("gets the warning in a program without guardApps", async () => {
+    const warn = jest.spyOn(pulumi.log, "warn").mockResolvedValue();
+    const args = { app: gitea, settings: settingsWith(features, { login }) };
+    await record((opts) => new App("gitea", args, opts));
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining("'gitea' gets no login"));
+    warn.mockRestore();
   });
 
   it("gets what a feature adds to every application", () => {

@@ -5,7 +5,7 @@ import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { referencesIn } from "../../../config/planning/appVariables";
-import { elementReaders, isRecord, toText, valueAt } from "../../../config/values";
+import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../config/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 /**
@@ -79,6 +79,8 @@ export const credentialsAreNotLiterals = resourceRule(
       () => {
         if (!type.startsWith("hybrid:")) return;
         const subject = `'${name}' (${type})`;
+        const literals = type === "hybrid:app:App" ? toStrings(props["literals"]) : [];
+        for (const key of literals.filter(isCredentialName)) found(subject, `variable ${key}`);
         collectUnknowns(
           Object.keys(props).map((key) => () => {
             eachLiteral({ [key]: props[key] as unknown }, (path) => {
