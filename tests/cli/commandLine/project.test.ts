@@ -56,8 +56,9 @@ it("--help loads no package but commander, and nothing of the schema", () => {
   const { status, stderr } = hybrid("--help", "", ["--require", at("spy.js")]);
   const loaded = stderr.split("\n").map((file) => path.relative(root, file));
   expect([status, loaded.includes("cli/secret/definition.ts")]).toEqual([0, true]);
-  // The compiler loads for a source that has changed.
-  const heavy = /node_modules\/(?!commander|@swc)|^(components|features)\/|schema/i;
+  // The compiler loads for a source that has changed. The shortcuts read the version of the SDK.
+  const heavy =
+    /node_modules\/(?!commander|@swc|@pulumi\/pulumi\/package\.json)|^(components|features)\/|schema/i;
   expect(loaded.filter((file) => heavy.test(file))).toEqual([]);
 });
 
