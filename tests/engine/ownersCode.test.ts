@@ -99,3 +99,12 @@ it("previews the examples of the manual without a finding that stops them", asyn
     expect.arrayContaining(["hybrid-app-whoami", "team", "hybrid-app-shop", "podinfo", "echo"]),
   );
 });
+
+it("refuses a new application in TypeScript that would have a database in the stack file", async () => {
+  const app = { use: "gitea", name: "code", hostname: "code.example.org" };
+  const { code, stdout, stderr } = await previewRecordedWith("576cf37", {
+    "custom/index.ts": `export default ({ createApp }) => void createApp(${JSON.stringify(app)});`,
+  });
+  expect(`${stdout}${stderr}`).toContain(`App("code").database: 'code' gets no database`);
+  expect(code).not.toBe(0);
+});
