@@ -89,6 +89,8 @@ export interface ReadyMade {
   readonly purpose: string;
   /** The images that it stands for in a compose file, with registry and without tag: `docker.io/gitea/gitea`. */
   readonly repositories: readonly string[];
+  /** What follows the version in the tags of its image, such as `-rootless`. */
+  readonly tagSuffix?: string;
   /** What a test ran with these settings, such as "started, pushed a commit". Absent: it was never started. */
   readonly tested?: string;
   /** Its key `database`. It switches PostgreSQL on. */

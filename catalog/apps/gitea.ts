@@ -113,6 +113,7 @@ export const gitea: ReadyMade = {
   title: "Gitea",
   purpose: "Git hosting",
   repositories: ["docker.gitea.com/gitea", "docker.io/gitea/gitea"],
+  tagSuffix: "-rootless",
   tested: "1.25.5: push, PostgreSQL, login",
   database: "postgres",
   isDatabaseOptional: true,

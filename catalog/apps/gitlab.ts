@@ -49,6 +49,7 @@ export const gitlab: ReadyMade = {
   title: "GitLab",
   purpose: "Git hosting with CI",
   repositories: ["docker.io/gitlab/gitlab-ce"],
+  tagSuffix: "-ce.0",
   login: { mode: "oidc", redirects: ["/users/auth/openid_connect/callback"] },
   needsHostname: true,
   firstLogin: { user: "root", secret: "GITLAB_ROOT_PASSWORD" },

@@ -56,6 +56,7 @@ export const nextcloud: ReadyMade = {
   title: "Nextcloud",
   purpose: "files, calendars and contacts",
   repositories: ["docker.io/library/nextcloud", "lscr.io/linuxserver/nextcloud"],
+  tagSuffix: "-apache",
   database: "postgres",
   login: { mode: "oidc", redirects: ["/apps/user_oidc/code", "/index.php/apps/user_oidc/code"] },
   needsHostname: true,

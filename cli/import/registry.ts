@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
+import { type ImageName, imageNameOf } from "../../config/apps/imageName";
 import { redirectLimit, redirectTarget } from "../shared/redirect";
 
 /* What a registry says about a public image, by the OCI distribution API. */
@@ -12,19 +13,7 @@ export interface ImageFacts {
   readonly volumes: readonly string[];
 }
 
-export interface ImageName {
-  readonly registry: string;
-  readonly repository: string;
-  /** A digest or a tag. */
-  readonly version: string;
-}
-
-export function imageNameOf(image: string): ImageName {
-  const [, registry = "docker.io", name = image, tag = "latest", digest] =
-    /^(?:([^/]*[.:][^/]*|localhost)\/)?([^:@]+)(?::([^@]*))?(?:@(.*))?$/.exec(image) ?? [];
-  const isOfficial = registry === "docker.io" && !name.includes("/");
-  return { registry, repository: isOfficial ? `library/${name}` : name, version: digest ?? tag };
-}
+export { type ImageName, imageNameOf };
 
 const manifestTypes = [
   "application/vnd.oci.image.index.v1+json",
