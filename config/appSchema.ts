@@ -340,6 +340,12 @@ const entry = z.strictObject({
     .max(10)
     .optional()
     .describe("Number of pods. An application with volumes has one. Default: 1."),
+  stopped: z
+    .boolean()
+    .optional()
+    .describe(
+      "`true` ends its pods, or suspends its schedule. Its data, host names and backups stay, and it raises no alert (docs/everyday.md#stop-an-application). Default: false.",
+    ),
   schedule: cronSchedule
     .optional()
     .describe("Cron schedule in UTC, for a job in place of a service."),

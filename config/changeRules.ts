@@ -466,6 +466,7 @@ const rules = {
   "apps[].user": inPlace,
   "apps[].podSecurity": inPlace,
   "apps[].replicas": inPlace,
+  "apps[].stopped": inPlace,
   "apps[].schedule": inPlace,
   "apps[].memoryMiB": inPlace,
   "apps[].memoryLimitMiB": inPlace,

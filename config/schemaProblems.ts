@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { stopFix } from "./apps/stopped";
 import { cleanForm } from "./cleanForm";
 import { allowedValues, expectedText, expectedValue } from "./expectedValue";
 import type { Features } from "./features/feature";
@@ -113,7 +114,8 @@ function limitOf(issue: Issue): number | undefined {
 
 function fixFor(issue: Issue, subject: Subject, path: string): Fix {
   const { root, input } = subject;
-  const exact = exactFix(issue, subject, path);
+  const exact =
+    stopFix(issue.path, valueAtPath(input, issue.path)) ?? exactFix(issue, subject, path);
   if (exact !== undefined) return exact;
   const keys = knownKeys(root, input, issue.path);
   if (keys.length > 0) return editFix(`make hybrid:${path} a map of ${keys.join(", ")}`);
@@ -152,11 +154,13 @@ function problemsOf(issue: Issue, subject: Subject, written: unknown): Problem[]
   if (issue.code === "unrecognized_keys") {
     const keys = knownKeys(root, input, issue.path);
     const present = Object.keys(valueAtPath(input, issue.path) ?? {});
-    return issue.keys.map((key) =>
-      issue.path.length === 0
-        ? unknownOwnKey(key, present, features)
-        : unknownKey(issue.path, key, keys, present),
-    );
+    return issue.keys.map((key) => {
+      if (issue.path.length === 0) return unknownOwnKey(key, present, features);
+      const at = [...issue.path, key];
+      const stops = stopFix(at, valueAtPath(input, at));
+      if (stops === undefined) return unknownKey(issue.path, key, keys, present);
+      return { path: z.core.toDotPath(at), message: "unknown key", cause: "unknownKey", ...stops };
+    });
   }
   if (issue.code === "invalid_key") return [invalidKey(issue, subject)];
   const path = z.core.toDotPath(issue.path);

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { stoppedAnnotation } from "../../config/apps/stopped";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
 import { Connection, isNotFound } from "../../components/kubernetes/connection";
 import type { Invocation } from "../commandLine/definition";
@@ -44,7 +45,7 @@ export class Application {
   /** Stops the application and its backups, and waits until no pod uses a volume. */
   public async stop(): Promise<void> {
     console.log(`stopping ${this.name} …`);
-    await this.#setRunning(false);
+    await this.#setRunning(false, false);
     for (let reported = ""; ;) {
       const names = (await this.pods())
         .filter(usesVolume)
@@ -57,16 +58,28 @@ export class Application {
     }
   }
 
+  /** Resumes the backups, and the application unless its entry has `stopped: true`. */
   public async start(): Promise<void> {
-    await this.#setRunning(true);
-    console.log(`${this.name} starts again`);
+    const backup = await this.connection
+      .ask({ method: "GET", path: this.path("batch", "cronjobs/backup") })
+      .catch((error: unknown) => {
+        if (isNotFound(error)) return null;
+        throw error;
+      });
+    const isStopped = textAt(backup, "metadata", "annotations", stoppedAnnotation) === "true";
+    await this.#setRunning(!isStopped, true);
+    console.log(
+      isStopped
+        ? `${this.name} stays stopped, because its entry has 'stopped: true'`
+        : `${this.name} starts again`,
+    );
   }
 
   /** An application with volumes is a Deployment of one replica, or a CronJob. */
-  async #setRunning(isRunning: boolean): Promise<void> {
+  async #setRunning(isRunning: boolean, hasBackups: boolean): Promise<void> {
     const contentType = "application/merge-patch+json";
     for (const [path, spec] of [
-      [this.path("batch", "cronjobs/backup"), { suspend: !isRunning }],
+      [this.path("batch", "cronjobs/backup"), { suspend: !hasBackups }],
       [this.path("batch", `cronjobs/${this.name}`), { suspend: !isRunning }],
       [this.path("apps", `deployments/${this.name}/scale`), { replicas: Number(isRunning) }],
     ] as const) {

@@ -138,7 +138,7 @@ export function entryOf(draft: Draft, site: string): Entries {
   const hasRoot = [...users.values()].includes(0);
   const startSeconds = seconds(valueAt(main.written, "healthcheck", "start_period"));
   const stopSeconds = seconds(main.written["stop_grace_period"]);
-  const replicas = Number(textOrEmpty(valueAt(main.written, "deploy", "replicas")));
+  const replicas = Number(textOrEmpty(valueAt(main.written, "deploy", "replicas")) || 1);
   const callees = draft.pods.filter((other) =>
     membersOf(other).some((one) => pod.callees.includes(one)),
   );
@@ -163,6 +163,7 @@ export function entryOf(draft: Draft, site: string): Entries {
     podSecurity: isPrivileged ? "privileged" : hasRoot ? "baseline" : undefined,
     capabilities: capabilitiesOf(main),
     replicas: replicas > 1 ? replicas : undefined,
+    stopped: replicas === 0 ? true : undefined,
     ...memoryOf(main),
     shmMiB: mebibytes(main.written["shm_size"]),
     ...probe,

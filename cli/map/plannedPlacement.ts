@@ -1,4 +1,5 @@
 import { appsIn } from "../../config/apps/resolved";
+import { isStopped } from "../../config/apps/stopped";
 import { type App, sidecarsOf } from "../../config/planning/apps";
 import { homeAccessPods } from "../../config/planning/homeAccess";
 import { type InstalledPods, installedPods } from "../../config/planning/memory";
@@ -27,7 +28,7 @@ interface Demand extends Omit<MapWorkload, "pods"> {
 
 /** The applications that run permanently. */
 export const runningApps = (settings: Settings): readonly App[] =>
-  appsIn(settings).filter(({ schedule }) => schedule === undefined);
+  appsIn(settings).filter((app) => app.schedule === undefined && !isStopped(app));
 
 const workersAt = ({ nodes }: Settings, site: Site | undefined): readonly NodeSettings[] =>
   nodes.filter((node) => isUntainted(node) && (site === undefined || node.site === site));

@@ -1,4 +1,5 @@
 import { appsIn } from "../../config/apps/resolved";
+import { isStopped } from "../../config/apps/stopped";
 import { totalEuros } from "../../config/cost/bill";
 import { featureHostnames } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
@@ -78,7 +79,11 @@ function hostnameTable(settings: Settings): Content {
   const { hostname: models } = settings.inference;
   const rows = [
     ...appsIn(settings).flatMap((app) =>
-      app.hostnames.map((name) => [name, app.name, isHomeOnly(app) ? "LAN ingress" : "Ingress"]),
+      app.hostnames.map((name) => [
+        name,
+        isStopped(app) ? `${app.name} (stopped)` : app.name,
+        isHomeOnly(app) ? "LAN ingress" : "Ingress",
+      ]),
     ),
     ...featureHostnames(settings).map(({ hostname, key }) => [hostname, key, "Ingress"]),
     ...(models === undefined ? [] : [[models, "model server", "Ingress"]]),

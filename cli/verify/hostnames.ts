@@ -1,3 +1,4 @@
+import { isStopped } from "../../config/apps/stopped";
 import { type Json, objectsAt, textAt, valueAt } from "../../config/json";
 import { covers, gatewayName, terminatesTls } from "../../config/planning/gatewayListeners";
 import { homeHostnames } from "../../config/planning/homeAccess";
@@ -9,7 +10,7 @@ export interface Hostname {
   readonly name: string;
   /**
    * - `request`: a service of the stack file that always runs.
-   * - `handshake`: a request would wake it, or it is a route of a tenant, of Flux or of `custom/`.
+   * - `handshake`: it is stopped, a request would wake it, or it is a route of a tenant, of Flux or of `custom/`.
    * - `listener`: a wildcard, or a name without a route. It needs no DNS record.
    * - `undeployed`: a service of the stack file without its route.
    */
@@ -42,7 +43,8 @@ export function hostnamesOf(
     ...[...apps, inference].flatMap(({ hostname = [] }) => hostname),
     ...features.flatMap(({ plan }) => (plan.routes ?? []).map(({ hostname }) => hostname)),
   ];
-  const sleeping = new Set(apps.filter(scalesToZero).flatMap(({ hostname = [] }) => hostname));
+  const withoutPods = apps.filter((app) => scalesToZero(app) || isStopped(app));
+  const sleeping = new Set(withoutPods.flatMap(({ hostname = [] }) => hostname));
   const atHome = homeHostnames(apps);
   const testOf = (name: string): Hostname["test"] => {
     const isRouted = routed.includes(name) || atHome.includes(name);

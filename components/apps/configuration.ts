@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { isStopped } from "../../config/apps/stopped";
 import { templatesName } from "../../config/planning/appNames";
 import type { App } from "../../config/planning/apps";
 import { modelKeySecret, secretsOf } from "../../config/planning/appSecrets";
@@ -129,6 +130,8 @@ export function appConfiguration(
     workloadAnnotations: {
       // The owner fills the entry in Vault, or unseals it, after the run, which must not wait for the pods.
       ...((readsVault || mountsVault || readsModelKey) && { "pulumi.com/skipAwait": "true" }),
+      // The provider would wait for claims that only a pod binds.
+      ...(isStopped(app) && { "pulumi.com/skipAwait": "true" }),
       ...(reloaded.size > 0 && { "secret.reloader.stakater.com/reload": [...reloaded].join(",") }),
     },
   };

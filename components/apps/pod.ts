@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { isStopped } from "../../config/apps/stopped";
 import { type AppContainer, helpersOf, mainContainerOf } from "../../config/planning/appContainers";
 import { gpuRuntimeName } from "../../config/planning/appNames";
 import { portsOf } from "../../config/planning/appPorts";
@@ -146,7 +147,7 @@ export const deploymentSpec = (
   app: App,
   annotations: Annotations,
 ): k8s.types.input.apps.v1.DeploymentSpec => ({
-  replicas: app.replicas,
+  replicas: isStopped(app) ? 0 : app.replicas,
   strategy: deploymentStrategy(app),
   selector: { matchLabels: labelsOf(app.name) },
   template: templateOf(app, annotations, podSpec(app)),
@@ -157,6 +158,7 @@ export const cronJobSpec = (
   annotations: Annotations,
 ): k8s.types.input.batch.v1.CronJobSpec => ({
   schedule: app.schedule,
+  ...(isStopped(app) && { suspend: true }),
   timeZone: "Etc/UTC",
   concurrencyPolicy: "Forbid",
   startingDeadlineSeconds: 600,

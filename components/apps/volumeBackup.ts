@@ -2,6 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import { jobs } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
+import { isStopped } from "../../config/apps/stopped";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { App } from "../../config/planning/apps";
 import { bucketSecretKeys } from "../platform/bucketUpload";
@@ -109,7 +110,8 @@ export function backupJob(app: App, settings: BucketSettings): CronJobSpec {
       ],
     },
   };
-  const affinity = { ...affinityOf(app), ...(app.schedule === undefined && besideApp) };
+  const hasPod = app.schedule === undefined && !isStopped(app);
+  const affinity = { ...affinityOf(app), ...(hasPod && besideApp) };
   return snapshotJob(settings.cron, { ...spec, affinity }, backupLabel, deadlineSeconds);
 }
 

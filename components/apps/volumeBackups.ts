@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import { isStopped, stoppedAnnotation } from "../../config/apps/stopped";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import type { App } from "../../config/planning/apps";
@@ -48,7 +49,9 @@ export function volumeBackups(
     ["backup", backupJob(app, settings)],
     ["restore", restoreJob(app, settings)],
   ] as const) {
-    const args = { metadata: metadata(job), spec };
+    const isMarked = job === "backup" && isStopped(app);
+    const marks = isMarked && { annotations: { [stoppedAnnotation]: "true" } };
+    const args = { metadata: { ...metadata(job), ...marks }, spec };
     new k8s.batch.v1.CronJob(`${name}-${job}`, args, { ...opts, dependsOn: [secret] });
   }
 }

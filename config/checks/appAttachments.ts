@@ -1,3 +1,4 @@
+import { isStopped } from "../apps/stopped";
 import { editFix } from "../fix";
 import { isUntainted } from "../planning/topology";
 import { attachmentLimit, attachmentsLabel } from "../planning/volumeAttachments";
@@ -37,7 +38,7 @@ function problemsOn(settings: PartialSettings, site: Site): readonly Problem[] {
     .map(({ path, app }) => ({
       path,
       count: Object.keys(app.volumes).length,
-      isJob: app.schedule !== undefined,
+      isJob: app.schedule !== undefined || isStopped(app),
     }));
   const largest = Math.max(...limits);
   const tooLarge = pods.filter(({ count }) => count > largest);
@@ -51,7 +52,7 @@ function problemsOn(settings: PartialSettings, site: Site): readonly Problem[] {
       ),
     );
   }
-  // A job has its volumes only while it runs.
+  // A job has its volumes only while it runs, and a stopped application during its backup.
   const counts = pods.filter(({ isJob, count }) => !isJob && count > 0).map(({ count }) => count);
   const sum = (numbers: readonly number[]): number =>
     numbers.reduce((total, one) => total + one, 0);

@@ -1,5 +1,6 @@
 import { allowedRequests } from "../appCalls";
 import { missingKeys } from "../apps/resolve";
+import { isStopped } from "../apps/stopped";
 import { editFix } from "../fix";
 import { podMemory } from "../planning/appContainers";
 import { publicPortsOf } from "../planning/appPorts";
@@ -123,7 +124,7 @@ export const apps: Check = (settings) => {
 /** Memory of each pod of the applications of a site. */
 export const podsOfApps = (settings: PartialSettings, site: App["site"]) =>
   completeAppsOf(settings)
-    .filter(({ app }) => app.site === site)
+    .filter(({ app }) => app.site === site && !isStopped(app))
     .flatMap(({ path, app }) => {
       const pod = { path, ...podMemory(app), ...(app.gpu === true && { usesGpu: true }) };
       return Array.from({ length: app.replicas }, () => pod);

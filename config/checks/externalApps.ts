@@ -11,7 +11,9 @@ const unusedKeys = ({ path, app }: AppEntry): readonly Problem[] =>
       path,
       key,
       `expected no '${key}', got it beside 'workloads: external'; only pods of the program have it`,
-      `remove '${key}' or 'workloads'`,
+      key === "stopped"
+        ? "set the replicas to 0 in its manifests or its chart's values, and remove 'stopped'"
+        : `remove '${key}' or 'workloads'`,
     ),
   );
 

@@ -52,6 +52,7 @@ import { serverLocations } from "./serverLocations";
 import { siteSettings } from "./siteSettings";
 import { ownNames } from "./ownNames";
 import { smtp } from "./smtp";
+import { stoppedApps } from "./stoppedApps";
 import { talosPatches } from "./talosPatches";
 import { tenantHostnames } from "./tenantHostnames";
 import { timeouts } from "./timeouts";
@@ -121,6 +122,7 @@ const inOrder: readonly Check[] = [
   appAttachments,
   appExtensions,
   externalApps,
+  stoppedApps,
   smtp,
   ownNames,
   appHardware,

@@ -1,11 +1,15 @@
 import { size } from "../../catalog/chart";
+import { isStopped } from "../apps/stopped";
 import { podsOf, tcp } from "../networkRules";
 import { valueAt } from "../values";
 
 /* What applications and `hybrid:serverless` both know of Knative Serving. */
 
-/** Whether an application runs as a Knative Service. The key belongs to `hybrid:serverless`. */
-export const scalesToZero = (app: unknown): boolean => valueAt(app, "scaleToZero") === true;
+/** The key belongs to `hybrid:serverless`. */
+export const hasScaleToZero = (app: unknown): boolean => valueAt(app, "scaleToZero") === true;
+
+/** Whether an application runs as a Knative Service. A request would wake that, so a stopped one is a Deployment. */
+export const scalesToZero = (app: unknown): boolean => hasScaleToZero(app) && !isStopped(app);
 
 export const servingNamespace = "knative-serving";
 export const servingApi = "serving.knative.dev/v1";

@@ -12,7 +12,7 @@ import { containersOf } from "../../config/planning/appContainers";
 import type { App } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { entryOf, factsOf } from "../../config/planning/readyMadeSettings";
-import { queueProxy, scalesToZero } from "../../config/planning/scaleToZero";
+import { hasScaleToZero, queueProxy } from "../../config/planning/scaleToZero";
 import { topologyOf } from "../../config/planning/topology";
 import { formatValue, type Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
@@ -185,7 +185,7 @@ function versionProblems({ cluster }: Core): readonly Problem[] {
 }
 
 export function checkServerless(own: Own, core: Core): readonly Problem[] {
-  const users = completeAppsOf(core).filter(({ app }) => scalesToZero(app) || usesEvents(app));
+  const users = completeAppsOf(core).filter(({ app }) => hasScaleToZero(app) || usesEvents(app));
   const needsEvents = own.eventing === false ? users.find(({ app }) => usesEvents(app)) : undefined;
   const path = "serverless.eventing";
   const message = `expected true, got false; hybrid:${needsEvents?.path} uses events`;
@@ -193,7 +193,7 @@ export function checkServerless(own: Own, core: Core): readonly Problem[] {
     ...versionProblems(core),
     ...siteProblems(own, users, core),
     ...(needsEvents === undefined ? [] : [{ path, message, ...settingFix(path, true) }]),
-    ...users.filter(({ app }) => scalesToZero(app)).flatMap((one) => sleepProblems(one, core)),
+    ...users.filter(({ app }) => hasScaleToZero(app)).flatMap((one) => sleepProblems(one, core)),
     ...users.flatMap((one) => subscriptionProblems(one, core)),
   ];
 }

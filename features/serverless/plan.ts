@@ -6,7 +6,7 @@ import { containersOf, podMemory } from "../../config/planning/appContainers";
 import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
 import { registryOf } from "../../config/planning/readyMade";
-import { scalesToZero } from "../../config/planning/scaleToZero";
+import { hasScaleToZero, scalesToZero } from "../../config/planning/scaleToZero";
 import type { CoreSettings, Site } from "../../config/schema";
 import { siteLabelKey } from "../../config/siteLabel";
 import { valueAt } from "../../config/values";
@@ -58,7 +58,7 @@ export function planServerless(
   enabled?: readonly EnabledSection[],
 ): Plan {
   const { core: coreSite, bulkSite } = placementOf(core);
-  const apps = appsIn<ServerlessKeys>(core).filter((app) => scalesToZero(app) || usesEvents(app));
+  const apps = appsIn<ServerlessKeys>(core).filter((app) => hasScaleToZero(app) || usesEvents(app));
   const sleeping = apps.filter(scalesToZero);
   const tenants = tenantsOf(enabled, core);
   const isNeededAtCore = [...apps, ...tenants].some(({ site }) => site === coreSite);
@@ -66,7 +66,7 @@ export function planServerless(
   const hasEvents = hasEventing(own, apps);
   const installations = hasEvents ? [serving, eventing] : [serving];
   const pods = installations.flatMap((one) => plannedPods(one, site));
-  const registries = registriesOf(sleeping, core, enabled);
+  const registries = registriesOf(apps.filter(hasScaleToZero), core, enabled);
   const domains = new Map(
     tenants.flatMap(({ namespace, domain }) => (domain === undefined ? [] : [[namespace, domain]])),
   );

@@ -1,4 +1,5 @@
 import { registryCaches } from "../../../catalog/registry";
+import { isStopped } from "../../../config/apps/stopped";
 import { registryOf } from "../../../config/planning/readyMade";
 import { ok } from "../../doctor/check";
 import type { Check } from "../check";
@@ -13,10 +14,12 @@ const accept =
 /** The nodes fall back to the upstream without a message, so a pull proves nothing about a cache. */
 export const registry: Check = {
   title: "calling the registry's caches",
-  lacking: ({ apps }) =>
-    registryOf(apps)
-      ? undefined
-      : notChecked("caches", "the stack has no registry", "omit --only registry"),
+  lacking: ({ apps }) => {
+    const entry = registryOf(apps);
+    if (entry !== undefined && !isStopped(entry)) return undefined;
+    const reason = entry ? "the registry is stopped" : "the stack has no registry";
+    return notChecked("caches", reason, "omit --only registry");
+  },
   run: async ({ sandbox, settings, probes }) => {
     const { name = "registry" } = registryOf(settings.apps) ?? {};
     const logs = `kubectl --namespace ${name} logs deployment/${name} --all-containers`;

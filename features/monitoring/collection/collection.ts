@@ -1,4 +1,5 @@
 import ipaddr from "ipaddr.js";
+import { isStopped } from "../../../config/apps/stopped";
 import { completeAppsOf } from "../../../config/checks/appEntries";
 import { homeNodesOf } from "../../../config/checks/check";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
@@ -43,8 +44,8 @@ export function probedHostnames(
   requests: readonly MonitoringRequest[],
 ): readonly string[] {
   const hostnames = [
-    // A probe would wake it.
-    ...publicHostnames(core.apps.filter((app) => !scalesToZero(app))),
+    // A probe would wake a sleeping application, and report a stopped one.
+    ...publicHostnames(core.apps.filter((app) => !scalesToZero(app) && !isStopped(app))),
     core.inference.hostname ?? [],
     ...requests.map((request) => request.hostnames ?? []),
   ].flat();
