@@ -64,7 +64,18 @@ export const frontLabelsOf = (app: App): Labels =>
   isExternal(app) && app.extension?.proxy !== undefined ? externalProxy.labels : podLabelsOf(app);
 
 /** The Service of these pods, with port 80. */
-export const serviceOf = (app: App): string => (isExternal(app) ? "hybrid-http" : app.name);
+export const serviceOf = (app: Pick<App, "name" | "workloads">): string =>
+  isExternal(app) ? "hybrid-http" : app.name;
+
+/** The host at which other applications reach its HTTP port, as port 80. */
+export const hostOf = (app: Pick<App, "name" | "workloads">): string =>
+  `${serviceOf(app)}.${app.name}`;
+
+/** The same for its other ports. */
+export const portsHostOf = (app: App): string =>
+  isExternal(app) && app.extension?.proxy !== undefined
+    ? `${externalProxy.upstream}.${app.name}`
+    : hostOf(app);
 
 /** Where a feature's proxy sends the requests. */
 export const upstreamOf = (app: App): string =>

@@ -1,3 +1,4 @@
+import { hostOf, portsHostOf } from "../apps/external";
 import { containersOf } from "../planning/appContainers";
 import { eachPort, portsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
@@ -20,10 +21,11 @@ const otherProtocols: Readonly<Record<number, string>> = {
   27_017: "MongoDB",
 };
 
-function portOfOtherProtocol({ path, app: { port, name } }: AppEntry<App>): readonly Problem[] {
+function portOfOtherProtocol({ path, app }: AppEntry<App>): readonly Problem[] {
+  const { port } = app;
   const protocol = otherProtocols[port ?? 0];
   if (protocol === undefined) return [];
-  const message = `expected an HTTP port, got ${port}, that of ${protocol}; other applications reach it as port 80 of ${name}.${name}`;
+  const message = `expected an HTTP port, got ${port}, that of ${protocol}; other applications reach it as port 80 of ${hostOf(app)}`;
   return [appWarning(path, "port", message, `replace 'port' by 'ports: [${port}]'`)];
 }
 
@@ -50,7 +52,9 @@ function addressFault(
       "use 127.0.0.1",
     ];
   }
-  const target = all.find(({ name }) => host === name || host === `${name}.${name}`);
+  const target = all.find((one) =>
+    [one.name, `${one.name}.${one.name}`, hostOf(one), portsHostOf(one)].includes(host),
+  );
   if (target === undefined || target.name === app.name) return undefined;
   const { name } = target;
   const isCalled = app.calls.includes(name);
@@ -58,12 +62,14 @@ function addressFault(
     .flatMap(eachPort)
     .some((one) => one.port === port);
   const isHttpPort = port !== undefined && port !== 80 && port === target.port && !isServed;
-  const address = `${name}.${name}${isHttpPort ? ` without :${port}` : ""}`;
+  const address = `${isServed ? portsHostOf(target) : hostOf(target)}${isHttpPort ? ` without :${port}` : ""}`;
   const edit = `use ${address}${isCalled ? "" : `, and add ${name} to 'calls',`}`;
   if (host === name) {
     return [`no host is named '${host}'; each application has its own namespace`, edit];
   }
-  if (isHttpPort) return [`${host} serves its HTTP port ${port} as port 80`, edit];
+  // The Service of a chart can have any port.
+  if (isHttpPort && host === hostOf(target))
+    return [`${host} serves its HTTP port ${port} as port 80`, edit];
   return isCalled ? undefined : [`the network policy blocks ${host}`, `add ${name} to 'calls'`];
 }
 

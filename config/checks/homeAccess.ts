@@ -1,4 +1,5 @@
 import { homeSiteOf } from "../absentKeys";
+import { hostOf } from "../apps/external";
 import { contains, isNetwork, networkOf } from "../cidr";
 import { destinationsOf } from "../planning/destinations";
 import { changesFix, placeholder, removalFix, settingFix } from "../fix";
@@ -107,7 +108,7 @@ function clientsInCluster({ path, app }: AppEntry, all: readonly AppEntry[]): re
       }
       if (!destinationsOf([app.egress ?? []].flat()).some(({ host }) => host === hostname))
         return [];
-      const edit = `remove it from 'egress', list ${target.name} in 'calls', and connect to http://${target.name}.${target.name}`;
+      const edit = `remove it from 'egress', list ${target.name} in 'calls', and connect to http://${hostOf(target)}`;
       return [appProblem(path, "egress", `expected a host that pods reach, got ${got}`, edit)];
     }),
   );
