@@ -2,6 +2,7 @@ import { galeraName, pdnsLabels } from "../../components/dns/names";
 import { inferenceName } from "../../components/inference/names";
 import { isReady } from "../../components/kubernetes/readiness";
 import { vaultNamespace } from "../../components/vault/names";
+import { isExternal } from "../../config/apps/external";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { coreNamespaces, namespaceOwners } from "../../config/planning/installedParts";
 import { parseQuantity } from "../../config/quantity";
@@ -101,6 +102,9 @@ function livePod(pod: Json, { nodes, volumes }: ClusterObjects): MapPod {
 export function livePlacement(settings: Settings, cluster: ClusterObjects): Placement {
   const owners = namespaceOwners(settings);
   const apps = runningApps(settings).map(({ name }) => name);
+  const external = runningApps(settings)
+    .filter(isExternal)
+    .map(({ name }) => name);
   const groups = new Map<string, [Json, ...Json[]]>();
   for (const pod of cluster.pods.filter((one) => isActive(one) && !isOfJob(one))) {
     const key = `${namespaceOf(pod)}/${workloadName(pod)}`;
@@ -112,6 +116,8 @@ export function livePlacement(settings: Settings, cluster: ClusterObjects): Plac
     const common = { isPerNode: isPerNode(first), pods: pods.map((pod) => livePod(pod, cluster)) };
     if (apps.includes(namespace) && name === namespace)
       return { ...common, name, kind: "app", app: name };
+    // Git or Helm names these workloads.
+    if (external.includes(namespace)) return { ...common, name: key, kind: "app", app: namespace };
     const isOurs = owners.has(namespace) || coreNamespaces.includes(namespace);
     if (!isOurs || namespace === "default") return { ...common, name: key, kind: "app" };
     // Every cluster has the namespace of Vault, so no section owns it.

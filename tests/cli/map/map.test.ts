@@ -170,6 +170,14 @@ describe("the map of a cluster", () => {
     expect(outcome(map, "now", "new")).toBe("down: no pod is ready");
   });
 
+  it("takes each workload in the namespace of an entry without pods for that entry", () => {
+    const apps = [{ name: "team", site: "vps", workloads: "external" }];
+    const cluster = { nodes: [node("vps-0"), node("vps-1")], pods, volumes: [] };
+    expect(clusterMap(stack("hybrid", { apps }), cluster).workloads).toMatchObject(
+      ["small", "large", "other"].map((name) => ({ name: `team/${name}`, app: "team" })),
+    );
+  });
+
   it("adds each failure to that of a node that is already down", () => {
     const map = mapWith(node("home-0", "Unknown"), node("extra-0"));
     expect(outcome(map, "node-vps-0", "team/small")).toBe(
