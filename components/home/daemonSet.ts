@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
 import type { PlannedObject } from "../../config/features/plan";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { homeNamespace } from "../../config/planning/homeAccess";
 import type { ClusterPlacement } from "../../config/planning/placement";
 import { labelsOf } from "../apps/names";
 import { onWorkloadNodes } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
-import { unprivileged } from "../platform/unprivileged";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -62,11 +62,8 @@ export function homeDaemon(daemon: HomeDaemon): readonly PlannedObject[] {
         ...container,
         // It answers until the node has removed it from its Service.
         lifecycle: { preStop: { sleep: { seconds: 5 } } },
-        securityContext: {
-          ...unprivileged,
-          // The binary has this file capability. Without it in the bounding set, `exec` fails.
-          capabilities: { drop: ["ALL"], add: ["NET_BIND_SERVICE"] },
-        },
+        // The binary has this file capability. Without it in the bounding set, `exec` fails.
+        securityContext: containerSecurity({ capabilities: ["NET_BIND_SERVICE"] }),
       },
     ],
     volumes: [{ name: "configuration", configMap: { name } }, ...volumes],

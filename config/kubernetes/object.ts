@@ -5,6 +5,7 @@ import type { Part, ValidFields } from "./fields";
 interface Kinds {
   ConfigMap: types.input.core.v1.ConfigMap;
   LimitRange: types.input.core.v1.LimitRange;
+  PersistentVolume: types.input.core.v1.PersistentVolume;
   PersistentVolumeClaim: types.input.core.v1.PersistentVolumeClaim;
   ResourceQuota: types.input.core.v1.ResourceQuota;
   Service: types.input.core.v1.Service;
@@ -21,6 +22,8 @@ interface Kinds {
   ClusterRoleBinding: types.input.rbac.v1.ClusterRoleBinding;
   Role: types.input.rbac.v1.Role;
   RoleBinding: types.input.rbac.v1.RoleBinding;
+  MutatingAdmissionPolicy: types.input.admissionregistration.v1.MutatingAdmissionPolicy;
+  MutatingAdmissionPolicyBinding: types.input.admissionregistration.v1.MutatingAdmissionPolicyBinding;
   ValidatingAdmissionPolicy: types.input.admissionregistration.v1.ValidatingAdmissionPolicy;
   ValidatingAdmissionPolicyBinding: types.input.admissionregistration.v1.ValidatingAdmissionPolicyBinding;
 }
@@ -34,5 +37,6 @@ export const kubernetesObject = <
 
 export type PodSpec = Part<types.input.core.v1.PodSpec>;
 export type ContainerSpec = Part<types.input.core.v1.Container>;
+export type LabelSelector = Part<types.input.meta.v1.LabelSelector>;
 export type ServiceSpec = Part<types.input.core.v1.ServiceSpec>;
 export type RoleRule = Part<types.input.rbac.v1.PolicyRule>;

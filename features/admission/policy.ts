@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
+import { kubernetesObject, type LabelSelector } from "../../config/kubernetes/object";
 
 /** Resources of one API group, in every version. */
 export interface Resources {
@@ -23,8 +24,8 @@ export interface AdmissionPolicy {
   readonly resources: readonly Resources[];
   /** Default: CREATE and UPDATE. */
   readonly operations?: readonly ("CREATE" | "UPDATE" | "DELETE" | "CONNECT")[];
-  /** A label selector. Default: all namespaces. */
-  readonly namespaceSelector?: object;
+  /** Default: all namespaces. */
+  readonly namespaceSelector?: LabelSelector;
   /** CEL by name. The policy ignores a request unless all hold. They cannot read variables or `namespaceObject`. */
   readonly conditions?: Readonly<Record<string, string>>;
   /** CEL by name. A variable can read those before it. */
@@ -45,7 +46,7 @@ const oneLine = (expression: string): string => expression.replaceAll(/\s*\n\s*/
 /** As the API has variables and match conditions. */
 export const namedExpressions = (
   expressions: Readonly<Record<string, string>>,
-): readonly object[] =>
+): readonly { name: string; expression: string }[] =>
   Object.entries(expressions).map(([name, text]) => ({ name, expression: oneLine(text) }));
 
 /** The policy, and the binding that enforces it. */
@@ -67,7 +68,7 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
     operations,
   }));
   return [
-    {
+    kubernetesObject({
       apiVersion,
       kind: "ValidatingAdmissionPolicy",
       metadata,
@@ -83,12 +84,12 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
           reason: "Forbidden",
         })),
       },
-    },
-    {
+    }),
+    kubernetesObject({
       apiVersion,
       kind: "ValidatingAdmissionPolicyBinding",
       metadata,
       spec: { policyName: name, validationActions: ["Deny"] },
-    },
+    }),
   ];
 }

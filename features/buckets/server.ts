@@ -149,7 +149,7 @@ function podOf({ site, memoryMiB, buckets, quotas }: Server) {
 export function serverObjects(server: Server): readonly PlannedObject[] {
   const metadata = { name: serverName, namespace };
   return [
-    {
+    kubernetesObject({
       apiVersion: "v1",
       kind: "PersistentVolumeClaim",
       // It is bound when its pod is scheduled.
@@ -159,7 +159,7 @@ export function serverObjects(server: Server): readonly PlannedObject[] {
         storageClassName: server.site === "home" ? "proxmox" : "hcloud-volumes",
         resources: { requests: { storage: `${server.sizeGiB}Gi` } },
       },
-    },
+    }),
     kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",

@@ -42,20 +42,22 @@ const fluxValues = (onCore: { readonly nodeSelector: Readonly<Record<string, str
 function sharedVolumes(count: number, { sharedStorage }: CoreSettings): readonly PlannedObject[] {
   if (sharedStorage === undefined) return [];
   const exportName = sharedClaimName(sharedStorage);
-  return Array.from({ length: count }, (_, index) => ({
-    apiVersion: "v1",
-    kind: "PersistentVolume",
-    metadata: {
-      name: `gitops-${exportName}-${String(index + 1)}`,
-      annotations: { ...keepAnnotation, ...skipAwait },
-    },
-    spec: {
-      ...sharedVolumeSpec(sharedStorage),
-      // A claim binds only to a volume that has its access modes and its size.
-      accessModes: ["ReadWriteMany", "ReadOnlyMany", "ReadWriteOnce"],
-      capacity: { storage: "1Pi" },
-    },
-  }));
+  return Array.from({ length: count }, (_, index) =>
+    kubernetesObject({
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: {
+        name: `gitops-${exportName}-${String(index + 1)}`,
+        annotations: { ...keepAnnotation, ...skipAwait },
+      },
+      spec: {
+        ...sharedVolumeSpec(sharedStorage),
+        // A claim binds only to a volume that has its access modes and its size.
+        accessModes: ["ReadWriteMany", "ReadOnlyMany", "ReadWriteOnce"],
+        capacity: { storage: "1Pi" },
+      },
+    }),
+  );
 }
 
 export function planGitops(own: Gitops, core: CoreSettings): Plan {

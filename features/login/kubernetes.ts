@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import type { CoreSettings } from "../../config/schema";
 import { type ClientRequest, type Login, loginFor, oidcPrefix as prefix } from "./requests";
 import type { LoginSettings } from "./schema";
@@ -57,22 +58,27 @@ function apiServerPatches({ issuer, clientId, groupsClaim, roots }: Login): read
 }
 
 /** One binding for each role, because the role of a binding cannot change. */
-function bindings(kind: string, grants: readonly Grant[]): readonly PlannedObject[] {
+function bindings(
+  kind: "ClusterRoleBinding" | "RoleBinding",
+  grants: readonly Grant[],
+): readonly PlannedObject[] {
   const apiGroup = "rbac.authorization.k8s.io";
   const groupsOf = (role: string): readonly string[] => [
     ...new Set(grants.filter((one) => one.role === role).map(({ group }) => group)),
   ];
-  return [...new Set(grants.map(({ role }) => role))].map((role) => ({
-    apiVersion: `${apiGroup}/v1`,
-    kind,
-    metadata: { name: `login-${role}` },
-    roleRef: { apiGroup, kind: "ClusterRole", name: role },
-    subjects: groupsOf(role).map((group) => ({
-      apiGroup,
-      kind: "Group",
-      name: prefix + group,
-    })),
-  }));
+  return [...new Set(grants.map(({ role }) => role))].map((role) =>
+    kubernetesObject({
+      apiVersion: `${apiGroup}/v1`,
+      kind,
+      metadata: { name: `login-${role}` },
+      roleRef: { apiGroup, kind: "ClusterRole", name: role },
+      subjects: groupsOf(role).map((group) => ({
+        apiGroup,
+        kind: "Group",
+        name: prefix + group,
+      })),
+    }),
+  );
 }
 
 /** The patches of a control plane. */

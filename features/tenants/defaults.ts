@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
 import {
   gatewayName,
   gatewayNamespace,
@@ -19,7 +20,7 @@ export const priorityClass = {
   metadata: { name: tenantPriorityClass },
   value: -10,
   preemptionPolicy: "Never",
-} as const satisfies PlannedObject;
+} as const;
 
 /** CEL for the parents of a route: the tenant's listeners that serve one of its host names. */
 export const parentsCel = `${annotationCel("hostnames")}.split(',')
@@ -103,13 +104,18 @@ function mutation(
     ],
   };
   return [
-    { apiVersion, kind: "MutatingAdmissionPolicy", metadata, spec },
-    { apiVersion, kind: "MutatingAdmissionPolicyBinding", metadata, spec: { policyName: name } },
+    kubernetesObject({ apiVersion, kind: "MutatingAdmissionPolicy", metadata, spec }),
+    kubernetesObject({
+      apiVersion,
+      kind: "MutatingAdmissionPolicyBinding",
+      metadata,
+      spec: { policyName: name },
+    }),
   ];
 }
 
 export const defaults: readonly PlannedObject[] = [
-  priorityClass,
+  kubernetesObject(priorityClass),
   ...mutation("pods", ["", "pods"], ["CREATE"], podPatches),
   ...mutation("claims", ["", "persistentvolumeclaims"], ["CREATE"], claimPatches),
   ...mutation(

@@ -1,5 +1,5 @@
 import { atHome } from "../../components/platform/placement";
-import type { Plan } from "../../config/features/plan";
+import type { Plan, PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import { podsOfPlan } from "../../config/kubernetes/pods";
@@ -8,6 +8,12 @@ import { parseStackFile } from "../../config/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { completeNames, completeText } from "../support/examples";
+import { exampleSections } from "../support/featureExamples";
+import { settingsWith } from "../support/plannedFeatures";
+
+jest.mock("../../config/kubernetes/object", () => ({
+  kubernetesObject: jest.fn((object: unknown) => object),
+}));
 
 const head = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "page" } } as const;
 const containers = [{ name: "page", resources: { requests: { memory: "7000Mi" } } }];
@@ -53,5 +59,23 @@ it.each(completeNames)(
         expect.arrayContaining(requestsOf({ objects: plan.objects ?? [] })),
       );
     }
+  },
+);
+
+const builtIn = /^(\w+\/|(?!gateway)[\w.]+\.k8s\.io\/)?v\d/;
+const idOf = ({ kind, metadata }: PlannedObject): string => `${kind} ${metadata.name}`;
+
+it.each(Object.entries(features))(
+  "%s builds each object of a built-in kind with kubernetesObject, which checks its fields",
+  (key, feature) => {
+    const { features: planned = [] } = settingsWith(features, exampleSections(features, feature));
+    const typed = jest.mocked(kubernetesObject).mock.calls.map(([object]) => idOf(object));
+    const untyped = planned
+      .filter((one) => one.key === key)
+      .flatMap(({ plan: { prerequisites = [], objects = [] } }) => [...prerequisites, ...objects])
+      .filter(({ apiVersion }) => builtIn.test(apiVersion))
+      .map(idOf)
+      .filter((id) => !typed.includes(id));
+    expect(untyped).toEqual([]);
   },
 );

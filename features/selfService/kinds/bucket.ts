@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { size } from "../../../catalog/chart";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
+import { type ContainerSpec, kubernetesObject } from "../../../config/kubernetes/object";
 import { podsOf, tcp } from "../../../config/networkRules";
 import {
   endpointVariables,
@@ -28,7 +29,7 @@ const bucketName = `{{ $tenant }}.${name}`;
 const sitePort = 8_080;
 
 /** The tenant can run any command in these pods, so they have only its own key. */
-const pod = (script: string, container: object) => ({
+const pod = (script: string, container: ContainerSpec) => ({
   automountServiceAccountToken: false,
   enableServiceLinks: false,
   securityContext: restricted.pod(101),
@@ -117,7 +118,7 @@ const labels = { "app.kubernetes.io/name": objectName };
 const site = [
   composed(
     "site",
-    {
+    kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata,
@@ -128,15 +129,18 @@ const site = [
           spec: pod(siteScript, { readinessProbe: { tcpSocket: { port: sitePort } } }),
         },
       },
-    },
+    }),
     `{{ ${condition("site", "Available")} }}`,
   ),
-  composed("service", {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata,
-    spec: { selector: labels, ports: [{ name: "http", port: 80, targetPort: sitePort }] },
-  }),
+  composed(
+    "service",
+    kubernetesObject({
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
+      spec: { selector: labels, ports: [{ name: "http", port: 80, targetPort: sitePort }] },
+    }),
+  ),
   // An admission policy of tenants adds the listener.
   composed("route", {
     apiVersion: "gateway.networking.k8s.io/v1",
@@ -181,13 +185,13 @@ export const bucket: Kind = {
     `{{- $setup := print (ternary \`public\` \`private\` $spec.public) ${literal(`-${revision}`)} }}`,
     composed(
       "{{ $setup }}",
-      {
+      kubernetesObject({
         apiVersion: "batch/v1",
         kind: "Job",
         metadata: { name: `${objectName}-{{ $setup }}` },
         // It outlasts any outage of the server.
         spec: { backoffLimit: 1_000_000, template: { spec: setupPod } },
-      },
+      }),
       "{{ (getResourceCondition `Complete` (get $observed $setup | default dict)).Status }}",
     ),
     "{{- if $spec.hostname }}",

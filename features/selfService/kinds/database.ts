@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../../config/features/plan";
+import { kubernetesObject } from "../../../config/kubernetes/object";
 import { podsOf, tcp } from "../../../config/networkRules";
 import { cloudNativePg, images } from "../../postgres/chart";
 import { cnpgApi } from "../../postgres/databases";
@@ -100,7 +101,7 @@ const admissionApi = "admissionregistration.k8s.io/v1";
 
 /** Removes the owner that Crossplane sets, so a `Cluster` outlives its `Database`. One of the same name gets it again. */
 export const keepDatabases: readonly PlannedObject[] = [
-  {
+  kubernetesObject({
     apiVersion: admissionApi,
     kind: "MutatingAdmissionPolicy",
     metadata: { name: keeperName },
@@ -126,11 +127,11 @@ export const keepDatabases: readonly PlannedObject[] = [
         },
       ],
     },
-  },
-  {
+  }),
+  kubernetesObject({
     apiVersion: admissionApi,
     kind: "MutatingAdmissionPolicyBinding",
     metadata: { name: keeperName },
     spec: { policyName: keeperName },
-  },
+  }),
 ];
