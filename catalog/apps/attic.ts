@@ -31,7 +31,7 @@ export const attic: ReadyMade = {
   purpose: "binary cache for Nix",
   repositories: ["ghcr.io/zhaofengli/attic"],
   firstLogin: {
-    note: `It has tokens in place of accounts. Create one: kubectl -n <name> exec deployment/<name> -c <name> -- /bin/atticadm -f ${configFile} make-token --sub admin --validity 1y ${rights}`,
+    note: `It has tokens in place of accounts. Create one: hybrid app shell <name> -- /bin/atticadm -f ${configFile} make-token --sub admin --validity 1y ${rights}`,
   },
   settings: () => ({
     // It has no releases: its tags are commits.

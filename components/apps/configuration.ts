@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { isStopped } from "../../config/apps/stopped";
+import { isStopped, stoppedAnnotation } from "../../config/apps/stopped";
 import { templatesName } from "../../config/planning/appNames";
 import type { App } from "../../config/planning/apps";
 import { modelKeySecret, secretsOf } from "../../config/planning/appSecrets";
@@ -131,7 +131,7 @@ export function appConfiguration(
       // The owner fills the entry in Vault, or unseals it, after the run, which must not wait for the pods.
       ...((readsVault || mountsVault || readsModelKey) && { "pulumi.com/skipAwait": "true" }),
       // The provider would wait for claims that only a pod binds.
-      ...(isStopped(app) && { "pulumi.com/skipAwait": "true" }),
+      ...(isStopped(app) && { "pulumi.com/skipAwait": "true", [stoppedAnnotation]: "true" }),
       ...(reloaded.size > 0 && { "secret.reloader.stakater.com/reload": [...reloaded].join(",") }),
     },
   };

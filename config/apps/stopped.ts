@@ -6,7 +6,7 @@ import { valueAt } from "../values";
 /** @param app an entry, or a resolved application */
 export const isStopped = (app: unknown): boolean => valueAt(app, "stopped") === true;
 
-/** On the backup's CronJob of a stopped application, so that a restore does not start it. */
+/** On the workload and the backup's CronJob of a stopped application, so that no command starts it. */
 export const stoppedAnnotation = "hybrid.cluster/stopped";
 
 /** Keys of other tools, with the value that stops. */

@@ -1,10 +1,11 @@
+import { rmSync } from "node:fs";
 import { images } from "../../catalog/images";
 import { run } from "../../config/processes";
 import { program } from "../../config/root";
 import type { Image } from "../realNode/images";
 import { drillAddress } from "../realNode/network";
 import { appBackups, bucketHost, startBucket } from "../volumes/bucket";
-import { becomesReady, type Context, type PodDrill, shellOf } from "./podDrill";
+import { becomesReady, type Context, type PodDrill, shellOf, statesOf } from "./podDrill";
 import { appImage, deploy, remove, type SampleApp } from "./sampleApp";
 
 const resticImage: Image = { name: images.restic, conda: ["restic>=0.18"] };
@@ -59,9 +60,28 @@ async function losesAndRestores(context: Context, app: SampleApp, owner: number)
   context.check(`files of ${name} with owners, modes and times`, await files(), before);
 }
 
+/** Its nightly Job must start without a pod of the application, and a restore must not start that. */
+async function restoresStopped(context: Context, app: SampleApp): Promise<void> {
+  const { name } = app;
+  const shell = shellOf(context, name, `deployment/${name}`);
+  await shell("echo last >/data/last");
+  await deployWithBackups(context, { ...app, stopped: true });
+  await context.eventually("pods of the stopped application", [], () => statesOf(context, name));
+  await command(context, "app", "backup", name);
+  rmSync(`${await context.stage.claimDirectory(name, "data")}/last`);
+  await command(context, "app", "restore", name, "--replace");
+  const state = "-o=jsonpath={.items[*].spec['replicas','suspend']}";
+  const objects = [`deployment/${name}`, "cronjob/backup"];
+  const seen = await context.stage.kubectl("get", "-n", name, ...objects, state);
+  context.check("its replicas, and whether its backups are suspended", seen, "0 false");
+  await deployWithBackups(context, app);
+  await context.eventually("the file after its start", "last", () => shell("cat /data/last"));
+}
+
 export const backups: PodDrill = {
   name: "backups",
-  description: "the rendered Jobs back up the volumes of a running application, and restore them",
+  description:
+    "the rendered Jobs back up the volumes of a running or stopped application, and restore them",
   images: [appImage, resticImage],
   run: async (context) => {
     const server = { subject: "CN=bucket", names: [bucketHost] };
@@ -69,6 +89,7 @@ export const backups: PodDrill = {
     await startBucket({ cert: certificatePem, key: privateKeyPem }, drillAddress);
     await losesAndRestores(context, wiki, 1_000);
     await losesAndRestores(context, legacy, 33);
+    await restoresStopped(context, legacy);
     await remove(context, "wiki", "legacy");
   },
 };

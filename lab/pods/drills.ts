@@ -1,6 +1,7 @@
 import type { Needs } from "../daemons/prerequisites";
 import { container, jobs, probes, stop } from "./apps";
 import { backups } from "./backups";
+import { commands } from "./commands";
 import { externalPods } from "./externalPods";
 import { nameServers } from "./nameServers";
 import type { PodDrill } from "./podDrill";
@@ -9,7 +10,7 @@ import { helpers, privileges, references, setup } from "./services";
 import { vault } from "./vault";
 
 export const podNeeds = {
-  commands: { dig: "bind9-dnsutils" },
+  commands: { dig: "bind9-dnsutils", script: "bsdutils" },
   programs: ["gofakes3", "bao"],
 } as const satisfies Needs;
 
@@ -24,6 +25,7 @@ export const drills: readonly PodDrill[] = [
   setup,
   privileges,
   qbittorrent,
+  commands,
   backups,
   nameServers,
   vault,

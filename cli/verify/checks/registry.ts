@@ -22,7 +22,7 @@ export const registry: Check = {
   },
   run: async ({ sandbox, settings, probes }) => {
     const { name = "registry" } = registryOf(settings.apps) ?? {};
-    const logs = `kubectl --namespace ${name} logs deployment/${name} --all-containers`;
+    const logs = `hybrid app logs ${name}`;
     const findings = await onEachNode(await probes(), async ({ node, nodeAddress, hostPod }) => {
       const callsAt = (host: string, caches = registryCaches) =>
         caches.map(({ port }) => download(`http://${host}:${port}/v2/`));
