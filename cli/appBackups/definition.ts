@@ -6,7 +6,7 @@ const details = "It uses the cluster of $KUBECONFIG, or else of the file kubecon
 
 export const appGroup: GroupDefinition = {
   name: "app",
-  summary: "the first password of an application, and the backups of its volumes",
+  summary: "the logs, the shell, the first password and the backups of an application",
 };
 
 export const appBackupCommand = defineCommand({

@@ -1,4 +1,9 @@
-import { appPasswordCommand } from "../app/definition";
+import {
+  appLogsCommand,
+  appPasswordCommand,
+  appRestartCommand,
+  appShellCommand,
+} from "../app/definition";
 import {
   appBackupCommand,
   appBackupsCommand,
@@ -11,9 +16,11 @@ import {
   stateGroup,
   stateRestoreCommand,
 } from "../backup/definition";
+import { completionCommand } from "../completion/definition";
 import { credentialsCommand } from "../credentials/definition";
 import { doctorCommand } from "../doctor/definition";
 import { featureCommand } from "../feature/definition";
+import { featureCommands } from "../feature/shortNames";
 import { importCommand } from "../import/definition";
 import { initCommand } from "../init/definition";
 import { labCommand, labDownCommand } from "../lab/definition";
@@ -64,10 +71,15 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   stateBackupsCommand,
   stateRestoreCommand,
   appGroup,
+  appLogsCommand,
+  appShellCommand,
+  appRestartCommand,
   appPasswordCommand,
   appBackupCommand,
   appBackupsCommand,
   appRestoreCommand,
+  ...featureCommands,
   featureCommand,
   toolsCommand,
+  completionCommand,
 ];

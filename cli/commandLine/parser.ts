@@ -1,8 +1,9 @@
 import path from "node:path";
-import { Command, type CommanderError, InvalidArgumentError, Option } from "commander";
+import { Command, type CommanderError, Help, InvalidArgumentError, Option } from "commander";
 import { packageDirectory } from "../../config/root";
 import type { CommandDefinition, GroupDefinition, OptionDefinition } from "./definition";
 import { stackOption } from "./options";
+import { otherNames } from "./otherNames";
 
 /** A command line that the parser has accepted. */
 export interface ParsedCommand {
@@ -53,6 +54,13 @@ export const isCommand = (entry: CommandDefinition | GroupDefinition): entry is 
 const examplesText = (examples: readonly string[]): string =>
   `\nExamples:\n${examples.map((line) => `  ${line}`).join("\n")}`;
 
+/** The help lists the commands of a group, not the group. */
+const listedCommands = (parent: Command): Command[] =>
+  parent.commands.flatMap((command) => [
+    ...(command.commands.length === 0 || command.options.length > 0 ? [command] : []),
+    ...command.commands,
+  ]);
+
 export interface ParserOptions {
   readonly version: string;
   /** Receives the help and the version. */
@@ -89,10 +97,19 @@ export function parseCommandLine(
       writeErr: printError,
       // A surplus argument may be a secret.
       outputError: (text, write) => {
-        write(text.replace(/(?<=^error: too many arguments.* got \d+):[^]*/, ".\n"));
+        const [line = "", word = ""] = /^error: unknown command '(.*)'/.exec(text) ?? [];
+        const way = [word, "app"].includes(words[0] ?? "") ? otherNames.get(word) : undefined;
+        if (way !== undefined) write(`${line}\nFor an application: ${way}\n`);
+        else write(text.replace(/(?<=^error: too many arguments.* got \d+):[^]*/, ".\n"));
       },
     })
-    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .configureHelp({
+      // Suggestions for an unknown command still need the groups.
+      formatHelp: (command, helper) =>
+        new Help().formatHelp(command, Object.assign(helper, { visibleCommands: listedCommands })),
+      subcommandTerm: (command) =>
+        command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name(),
+    })
     .showHelpAfterError("Fix: 'hybrid --help' lists the commands")
     .addHelpText("after", examplesText(firstExamples("")))
     .addHelpText(

@@ -10,5 +10,10 @@ export function run({
   interruption,
 }: Omit<Invocation, "options">): Promise<number> {
   const settings = loadSettings(directory, stack, features);
+  if (Object.hasOwn(features, key) && !settings.features?.some((one) => one.key === key)) {
+    throw new Error(
+      `hybrid:${key}: is missing in Pulumi.${stack}.yaml. Fix: add the section, and run 'hybrid up'`,
+    );
+  }
   return runFeatureCommand(key, { directory, stack, settings, args, interruption });
 }

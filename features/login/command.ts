@@ -14,7 +14,7 @@ const command: FeatureCommand<LoginSettings> = async ({ own, args, interruption 
   const [verb, name = ""] = args;
   if (verb !== "link" || args.length !== 2 || name === "") {
     throw new UsageError(
-      `login: expected a command, got ${formatValue(args.join(" "))}. Fix: hybrid feature login link <username>`,
+      `login: expected a command, got ${formatValue(args.join(" "))}. Fix: hybrid login link <username>`,
     );
   }
   if (own.hostname === undefined) {

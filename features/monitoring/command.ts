@@ -9,7 +9,7 @@ import { prometheusName, watcherName, watcherSite } from "./prometheus";
 import type { Monitoring } from "./schema";
 import { sendTestAlerts } from "./testAlert";
 
-const usage = "hybrid feature monitoring test, or hybrid feature monitoring dashboards";
+const usage = "hybrid monitoring test, or hybrid monitoring dashboards";
 
 const test: FeatureCommand<Monitoring> = async ({ own, settings, interruption }) => {
   const { email, ntfy, webhook } = own.alerts;

@@ -30,7 +30,7 @@ function summaryOf({ alerts }: Monitoring, hasWatcher: boolean): readonly string
   const unnoticed = hasWatcher ? "the loss of all nodes" : "the loss of the node";
   return [
     receivers.length > 0
-      ? `alerts go by ${receivers.join(" and ")}; 'hybrid feature monitoring test' sends one`
+      ? `alerts go by ${receivers.join(" and ")}; 'hybrid monitoring test' sends one`
       : "alerts go to nobody: set hybrid:monitoring.alerts",
     ...(alerts.heartbeat ? [] : [`nothing reports ${unnoticed}: set alerts.heartbeat`]),
   ];

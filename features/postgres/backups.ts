@@ -95,7 +95,7 @@ export const plannedBackup = (cluster: Archived, bucket?: BucketSettings): Plann
   path: "postgres.backup",
   bucket,
   pattern: `/${folderOf(cluster)}/base/*/data.tar.gz`,
-  command: "hybrid feature postgres backup",
+  command: "hybrid postgres backup",
 });
 
 /** Commits, and closes the WAL segment with that commit. Returns the name of the segment. */

@@ -16,7 +16,7 @@ import type { Postgres } from "./schema";
 import { Session } from "./session";
 
 const usage =
-  "hybrid feature postgres backup, or hybrid feature postgres restore <moment>|latest [<app>…] [from=<prefix>] [image=<image>]";
+  "hybrid postgres backup, or hybrid postgres restore <moment>|latest [<app>…] [--from <prefix>] [--image <image>]";
 
 /** @returns undefined for `latest` */
 function momentOf(text = ""): Date | undefined {

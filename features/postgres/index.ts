@@ -15,7 +15,7 @@ import {
 
 const inPlace = { kind: "in place" } as const;
 const restarts = { ...inPlace, note: "The instances restart." };
-const newArchive = { ...inPlace, note: "Afterwards, run `hybrid feature postgres backup`." };
+const newArchive = { ...inPlace, note: "Afterwards, run `hybrid postgres backup`." };
 
 /** CloudNativePG, with a database for each application or feature that asks for one. */
 export const postgres: Feature<Postgres, DatabaseKey> = {

@@ -6,7 +6,7 @@ import { exportDashboards } from "../monitoring/dashboards/export";
 const command: FeatureCommand = ({ args, directory, stack, settings }) => {
   if (args.join(" ") !== "dashboards") {
     throw new UsageError(
-      `telemetry: expected a command, got ${formatValue(args.join(" "))}. Fix: hybrid feature telemetry dashboards`,
+      `telemetry: expected a command, got ${formatValue(args.join(" "))}. Fix: hybrid telemetry dashboards`,
     );
   }
   exportDashboards(directory, stack, settings);

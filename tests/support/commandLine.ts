@@ -14,6 +14,6 @@ export function parseWords(words: readonly string[]) {
 
 /** The words of a command line, without quotes, up to its first operator or comment. */
 export const wordsOf = (line: string): readonly string[] =>
-  [...line.replace(/ (#|&&|\|+|;|[<>] ).*/, "").matchAll(/(?:"[^"]*"|<[^>]*>|[^\s"])+/g)].map(
+  [...line.replace(/ (#|&&|\|+|;|(<|>>?) |2>).*/, "").matchAll(/(?:"[^"]*"|<[^>]*>|[^\s"])+/g)].map(
     ([word]) => word.replaceAll('"', ""),
   );

@@ -135,7 +135,7 @@ describe("the script that applies the blueprint", () => {
   });
 });
 
-describe("hybrid feature login link", () => {
+describe("hybrid login link", () => {
   const people = [{ username: "bob", email: "bob@example.org" }];
   const own = loginSchema.parse({ hostname: "login.example.org", people });
   const context = { own, directory, stack: "prod", settings: settingsWith({}) };

@@ -2,7 +2,7 @@ import { run } from "../../../config/processes";
 import { program } from "../../../config/root";
 import type { Context } from "../../../lab/pods/podDrill";
 
-/** Runs `hybrid feature postgres …` with an answer to its question. @returns its exit code and output */
+/** Runs `hybrid postgres` with an answer to its question. @returns its exit code and output */
 export async function hybrid({ stage }: Context, answer: string, ...args: readonly string[]) {
   const env = { ...process.env, KUBECONFIG: stage.kubeconfigFile };
   const file = program("features/postgres/drill/runCommand.ts");

@@ -3,7 +3,7 @@ import { messageOf } from "../../../config/messageOf";
 import { appBackups } from "../../../lab/volumes/bucket";
 import { otherBackup, settingsWith } from "./deployment";
 
-/* `hybrid feature postgres …` with the settings of the drill, which has no stack. */
+/* `hybrid postgres` with the settings of the drill, which has no stack. */
 
 const args = process.argv.slice(2).filter((one) => one !== "--other-stack");
 const backup = process.argv.includes("--other-stack") ? otherBackup : appBackups;

@@ -1,8 +1,9 @@
-import { readdirSync } from "node:fs";
+import { globSync, readdirSync } from "node:fs";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
 import { isCommand } from "../../../cli/commandLine/parser";
+import { featureWords } from "../../../cli/feature/shortNames";
 import { commandPage, commandReference } from "../../../cli/schema/commandReference";
 import { root } from "../../../config/root";
 import { parseWords, wordsOf } from "../../support/commandLine";
@@ -44,6 +45,25 @@ it.each(["hybrid", "hybrid --help", "hybrid secret --help", "hybrid help state"]
   },
 );
 
+it("lists every command in its help, and the commands of every feature", () => {
+  const { stdout } = parse("hybrid --help");
+  const withCommands = globSync("features/*/command.ts", { cwd: root }).map((file) =>
+    path.basename(path.dirname(file)),
+  );
+  expect(withCommands).toContain("login");
+  const names = [...commands.filter(isCommand).map(({ name }) => name), ...withCommands];
+  expect(names.filter((name) => !stdout.includes(`\n  ${name} `))).toEqual([]);
+});
+
+it("gives a feature the words of its short name", () => {
+  const { definition, args, options } = accepted(
+    "hybrid postgres restore latest -s mine a --from old",
+  );
+  expect(featureWords(definition.name, { args, options }).join(" ")).toBe(
+    "postgres restore latest a from=old",
+  );
+});
+
 it("names the folder of the manual in its help", () => {
   const [, folder = ""] = /messages name are in (.+)\n$/.exec(parse("hybrid --help").stdout) ?? [];
   expect(readdirSync(folder)).toContain("commands.md");
@@ -51,6 +71,9 @@ it("names the folder of the manual in its help", () => {
 
 it.each([
   ["hybrid previw", "Did you mean preview?"],
+  ["hybrid secrt", "Did you mean secret?"],
+  ["hybrid logs wiki", "For an application: hybrid app logs <app>"],
+  ["hybrid app stop wiki", "add 'stopped: true' to its entry"],
   ["hybrid secret", "Commands:"],
   ["hybrid lab dwon", "too many arguments"],
   ["hybrid upgrade prod", "too many arguments"],

@@ -1,0 +1,85 @@
+import type { CommandDefinition, GroupDefinition, Invocation } from "../commandLine/definition";
+import { featureCommand } from "./definition";
+
+/* `hybrid login link` is `hybrid feature login link`. The help loads no feature, so these definitions are here. */
+
+type ShortName = Pick<
+  CommandDefinition,
+  "name" | "summary" | "details" | "arguments" | "options" | "examples"
+>;
+
+/** A feature gets `--from old` as the argument `from=old`. */
+export const featureWords = (
+  name: string,
+  { args, options }: Pick<Invocation, "args" | "options">,
+): readonly string[] => [
+  ...name.split(" "),
+  ...args,
+  ...Object.entries(options).flatMap(([key, value]) =>
+    key !== "stack" && typeof value === "string" ? `${key}=${value}` : [],
+  ),
+];
+
+const shortName = (definition: ShortName): CommandDefinition => ({
+  ...featureCommand,
+  arguments: [],
+  details: `It needs the section hybrid:${definition.name.replace(/ .*/, "")}.`,
+  ...definition,
+  load: async () => {
+    const { run } = await import("./run");
+    return {
+      run: (invocation: Invocation) =>
+        run({ ...invocation, args: featureWords(definition.name, invocation) }),
+    };
+  },
+});
+
+const dashboards = (key: string): CommandDefinition =>
+  shortName({
+    name: `${key} dashboards`,
+    summary: "write the dashboards to files, for another Grafana",
+    examples: [`hybrid ${key} dashboards`],
+  });
+
+export const featureCommands: readonly (CommandDefinition | GroupDefinition)[] = [
+  { name: "login", summary: "the passwords of people" },
+  shortName({
+    name: "login link",
+    summary: "print a link that sets the password of a person",
+    details: "The link works once, and within 24 hours.",
+    arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
+    examples: ["hybrid login link alice"],
+  }),
+  { name: "postgres", summary: "the backups of the databases" },
+  shortName({
+    name: "postgres backup",
+    summary: "take a base backup of the databases now",
+    examples: ["hybrid postgres backup"],
+  }),
+  shortName({
+    name: "postgres restore",
+    summary: "set databases back to a moment",
+    details: "It asks first, and keeps the current databases under other names.",
+    arguments: [
+      { name: "<moment>", description: "a time with its zone, or latest" },
+      { name: "[app...]", description: "by default all applications with a database" },
+    ],
+    options: {
+      from: { value: "prefix", description: "the backups of a former backup.prefix" },
+      image: { value: "image", description: "the image that the cluster had before its upgrade" },
+    },
+    examples: [
+      "hybrid postgres restore 2026-11-21T14:30+01:00 wiki",
+      "hybrid postgres restore latest wiki --from postgres",
+    ],
+  }),
+  { name: "monitoring", summary: "a test alert, and the dashboards" },
+  shortName({
+    name: "monitoring test",
+    summary: "send a test alert, and report a receiver that refuses it",
+    examples: ["hybrid monitoring test"],
+  }),
+  dashboards("monitoring"),
+  { name: "telemetry", summary: "the dashboards" },
+  dashboards("telemetry"),
+];
