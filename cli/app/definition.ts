@@ -48,6 +48,8 @@ export const appShellCommand = defineCommand({
   ],
   options: {
     container: { short: "c", value: "name", description: "by default the main container" },
+    interactive: { short: "i", description: "accepted as in Docker; it is always on" },
+    tty: { short: "t", description: "accepted as in Docker; it is on in a terminal" },
   },
   needs: () => ({ tools: ["kubectl"] }),
   examples: ["hybrid app shell wiki", "hybrid app shell wiki -c worker -- ls -l /data"],

@@ -126,7 +126,7 @@ async function shell(context: Context): Promise<void> {
     9,
   );
   await refuses(context, "hybrid app shell notes -c migrate", 1, "does not run (it has ended)");
-  const { child, lines, ended } = start(context, "hybrid app shell notes", true);
+  const { child, lines, ended } = start(context, "hybrid app shell -it notes", true);
   const shows = (text: string) =>
     context.eventually(`the terminal shows ${text}`, true, () =>
       lines().some((one) => one.includes(text)),
