@@ -197,6 +197,16 @@ const entry = z.strictObject({
     .enum(Object.keys(readyMadeEntries) as ReadyMadeName[])
     .optional()
     .describe("A ready-made application. The other keys override its settings."),
+  version: z
+    .string()
+    .regex(
+      /^(?!latest$)\w[\w.-]{0,99}$/,
+      "a version other than 'latest' and without a digest, such as '1.28.0'",
+    )
+    .optional()
+    .describe(
+      'With `use`, the version of the application, such as `"1.28.0"`. It sets all images that are released together (docs/updates.md). Default: that of this release.',
+    ),
   image: imageReference
     .optional()
     .describe("Image with its tag. Required without `use` and `workloads`."),

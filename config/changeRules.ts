@@ -432,6 +432,7 @@ const rules = {
 
   "apps[].name": { ...inPlace, note: "Another name is another application, with empty volumes." },
   "apps[].use": { ...inPlace, note: "`registry` also changes the mirrors, node by node." },
+  "apps[].version": { ...inPlace, note: "An older version may not read the data of a newer one." },
   "apps[].image": inPlace,
   "apps[].workloads": {
     ...inPlace,

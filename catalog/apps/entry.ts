@@ -91,6 +91,10 @@ export interface ReadyMade {
   readonly repositories: readonly string[];
   /** What follows the version in the tags of its image, such as `-rootless`. */
   readonly tagSuffix?: string;
+  /** Its containers whose images are released with its own, under the same tag. `version` sets them too. */
+  readonly releasedTogether?: readonly string[];
+  /** Its containers whose images belong to the pinned version, and have no tags for another one. */
+  readonly pinnedTogether?: readonly string[];
   /** What a test ran with these settings, such as "started, pushed a commit". Absent: it was never started. */
   readonly tested?: string;
   /** Its key `database`. It switches PostgreSQL on. */

@@ -46,6 +46,7 @@ export const firecrawl: ReadyMade = {
   title: "Firecrawl",
   purpose: "API that turns web pages into Markdown",
   repositories: ["ghcr.io/firecrawl/firecrawl"],
+  pinnedTogether: [queue.name, browser.name],
   openToStrangers: "fetch any page from your address",
   staysAwake: () => "its workers crawl after a request has ended",
   settings(facts) {

@@ -16,6 +16,7 @@ export const guacamole: ReadyMade = {
   title: "Apache Guacamole",
   purpose: "RDP, VNC and SSH in the browser",
   repositories: ["docker.io/guacamole/guacamole"],
+  releasedTogether: ["guacd"],
   database: "postgres",
   // Its OIDC extension has only the implicit flow, and its header extension no groups.
   login: "proxy",

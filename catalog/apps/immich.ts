@@ -36,6 +36,7 @@ export const immich: ReadyMade = {
   title: "Immich",
   purpose: "photos and videos",
   repositories: ["ghcr.io/immich-app/immich-server", "ghcr.io/immich-app/immich-machine-learning"],
+  releasedTogether: ["machine-learning"],
   // It uses pgvector where VectorChord is absent, so the standard image is enough.
   database: {
     site: "home",

@@ -5,6 +5,7 @@ export const registry: ReadyMade = {
   title: "CNCF Distribution",
   purpose: "container images, and a cache for the nodes",
   repositories: ["docker.io/library/registry"],
+  releasedTogether: settings.containers.map(({ name }) => name),
   firstLogin: {
     note: "The user is admin. Its password is the stack output registryPassword: docs/registry.md#your-images.",
   },

@@ -1,5 +1,6 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { ReadyMade } from "../../catalog/apps/entry";
+import { imageVersion } from "../../config/apps/version";
 import type { AppSettings } from "../../config/appSchema";
 import { completeAppIn, sidecarsOf } from "../../config/planning/apps";
 import { loginModeOf } from "../../config/planning/readyMadeSettings";
@@ -17,6 +18,7 @@ function rowOf([use, entry]: readonly [string, ReadyMade]): readonly string[] {
   return [
     `\`${use}\``,
     `${title}: ${purpose}`,
+    imageVersion(app.image).replace(/^([0-9a-f]{7})[0-9a-f]{33}$/, "$1…"),
     String(memoryMiB),
     Object.entries(app.volumes)
       .map(([path, sizeGiB]) => `\`${path}\` ${sizeGiB}`)
@@ -31,7 +33,16 @@ function rowOf([use, entry]: readonly [string, ReadyMade]): readonly string[] {
 export const withReadyMadeTable = (): string =>
   withTable(
     readyMadePage,
-    ["`use`", "application", "memory, MiB", "volumes, GiB", "PostgreSQL", "login", "tested"],
+    [
+      "`use`",
+      "application",
+      "version",
+      "memory, MiB",
+      "volumes, GiB",
+      "PostgreSQL",
+      "login",
+      "tested",
+    ],
     Object.entries<ReadyMade>(readyMadeEntries)
       .toSorted(([one], [other]) => (one < other ? -1 : 1))
       .map(rowOf),

@@ -25,7 +25,10 @@ export const defaults = {
 type Defaults = { readonly [K in keyof typeof defaults]: NonNullable<AppSettings[K]> };
 
 /** An application with all defaults. */
-export type App = Omit<AppSettings, keyof Defaults | "use" | "hostname" | "image" | "site"> &
+export type App = Omit<
+  AppSettings,
+  keyof Defaults | "use" | "version" | "hostname" | "image" | "site"
+> &
   Omit<Defaults, "calls"> & {
     /** The names of the applications that it calls. */
     readonly calls: string[];

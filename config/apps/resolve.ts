@@ -93,7 +93,7 @@ export function resolveApp(
     given(isExternal(own) ? withoutPods(own) : withClusterServices(own, { apps, sharedStorage })),
     cluster,
   );
-  const { use, hostname = [], image = "", site: preferred = "home", ...keys } = merged;
+  const { use, version: _, hostname = [], image = "", site: preferred = "home", ...keys } = merged;
   const site = own.site ?? (keys.access === "home" ? "home" : undefined);
   const complete = { ...defaults, ...keys };
   const limitedCalls = (keys.calls ?? []).filter((call) => typeof call !== "string");

@@ -6,10 +6,13 @@ import { repositoryOf } from "./imageName";
 
 /* The version of an application, as its owner reads and writes it. */
 
+/** `v` before a number, or `git-` before a commit. */
+export const tagPrefix = /^(v(?=\d)|git-(?=[0-9a-f]{7}))/;
+
 /** The version in a tag of a ready-made application: `1.27.3` for `v1.27.3` and `1.27.3-rootless`. */
 export function versionInTag(tag: string, { tagSuffix }: Pick<ReadyMade, "tagSuffix">): string {
   const bare = tagSuffix && tag.endsWith(tagSuffix) ? tag.slice(0, -tagSuffix.length) : tag;
-  return bare.replace(/^v(?=\d)/, "");
+  return bare.replace(tagPrefix, "");
 }
 
 /**

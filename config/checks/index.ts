@@ -15,6 +15,7 @@ import { appReferences } from "./appReferences";
 import { apps } from "./apps";
 import { appServices } from "./appServices";
 import { appSites } from "./appSites";
+import { appVersions } from "./appVersions";
 import { appVpn } from "./appVpn";
 import { certificateAuthority } from "./certificateAuthority";
 import type { Check } from "./check";
@@ -128,6 +129,7 @@ const inOrder: readonly Check[] = [
   appHardware,
   appVpn,
   appImageTraps,
+  appVersions,
   appConnectionTraps,
   mailFromVps,
   privateServers,

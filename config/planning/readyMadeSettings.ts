@@ -1,6 +1,7 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../catalog/apps/entry";
 import { homeSiteOf } from "../absentKeys";
+import { withOwnVersion } from "../apps/ownVersion";
 import type { AppSettings } from "../appSchema";
 import { cleanForm } from "../cleanForm";
 import { smtpOf, smtpSchema } from "../smtp";
@@ -98,7 +99,7 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
   const entry = entryOf(own);
   if (entry === undefined) return own;
   const facts = factsOf(own, cluster);
-  const settings = entry.settings(facts);
+  const settings = withOwnVersion(entry, entry.settings(facts), own);
   const mine: Keys = own;
   const maps = ["files", "templates", ...(entry.volumesAreReplaced ? [] : ["volumes"])];
   // A file of the owner replaces one of the entry, also of the other kind.
