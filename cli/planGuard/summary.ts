@@ -1,3 +1,4 @@
+import { versionChanges, versionLines } from "../preview/versionChanges";
 import type { Verdict } from "./overrides";
 import { isRefused } from "./overrides";
 import type { Action, Plan } from "./plan";
@@ -143,6 +144,10 @@ export function summary({ plan, verdict, cost, clusters, today }: SummaryInput):
     ...countTable(plan),
     "",
     ...costLines(plan, cost),
+    ...section(
+      "Versions",
+      versionLines(versionChanges(plan.resources)).map((line) => `- ${code(line)}`),
+    ),
     ...section("Control planes", outageLines(clusters)),
     ...section("Changes", changeLines(plan, verdict)),
     ...section(

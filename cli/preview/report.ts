@@ -14,6 +14,12 @@ import { toStrings } from "../../config/values";
 import { splitOffer } from "../../policies/engine/stackFileLine";
 import { fixesIn, offeredSection } from "./fixes";
 import { entryLines, homeLines, managedLines, recordLines } from "./records";
+import {
+  downgradeWarnings,
+  type VersionChange,
+  versionChanges,
+  versionLines,
+} from "./versionChanges";
 import { table } from "../shared/table";
 import { costPolicy } from "../shared/engineOutput";
 
@@ -55,6 +61,7 @@ interface Finding {
 interface Preview {
   readonly changes: readonly Change[];
   readonly unchangedCount: number;
+  readonly versions: readonly VersionChange[];
   readonly findings: readonly Finding[];
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
@@ -147,6 +154,13 @@ function readPreview(log: string): Preview {
   return {
     changes,
     unchangedCount: steps.filter((step) => textAt(step, "op") === "same").length,
+    versions: versionChanges(
+      steps.map((step) => ({
+        urn: textAt(step, "urn"),
+        before: { inputs: objectAt(step, "old", "inputs") },
+        after: { inputs: objectAt(step, "new", "inputs") },
+      })),
+    ),
     findings: events
       .map((event) => objectAt(event, "policyEvent"))
       .filter((event) => textAt(event, "policyName") !== "")
@@ -315,7 +329,8 @@ export function previewReport(
       ]),
     ),
     ...section("Advice", findingLines(advisory)),
-    ...section("Warnings", warnings.map(indented)),
+    ...section("Versions", versionLines(preview.versions).map(indented)),
+    ...section("Warnings", [...warnings, ...downgradeWarnings(preview.versions)].map(indented)),
     ...section("Errors", errors.map(indented)),
     ...section("Rejected by the policy pack", findingLines(mandatory)),
     ...section("Fixes", fixes.map(indented)),

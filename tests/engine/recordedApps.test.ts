@@ -1,4 +1,5 @@
 import path from "node:path";
+import { previewReport } from "../../cli/preview/report";
 import { packageDirectory } from "../../config/root";
 import { previewRecorded } from "../support/recordedState";
 import { prodNodes } from "../support/settings";
@@ -34,6 +35,24 @@ describe("applications that 3ec78f5 deployed", () => {
       "add spec.template.spec.containers[0].startupProbe.timeoutSeconds",
       "add spec.template.spec.containers[1].lifecycle",
     ]);
+  });
+
+  it("show their new versions in the report, and a warning of a downgrade", async () => {
+    const { steps } = await previewWith(
+      ["use: website", 'use: website, version: "2.50.0"'],
+      ["me/api:1.0.0", "me/api:0.9.0"],
+      ["valkey:8.1", "valkey:8.2"],
+      ["me/report:1.0.0", "me/report:1.1.0"],
+    );
+    const log = steps.map((metadata) => JSON.stringify({ resourcePreEvent: { metadata } }));
+    const report = previewReport("prod", log.join("\n"));
+    expect(/^Versions\n((?: {2}.*\n)+)/m.exec(report)?.[1]?.trim().split("\n  ")).toEqual([
+      "api 1.0.0 → 0.9.0, a downgrade",
+      "api (container cache) 8.1 → 8.2",
+      "report 1.0.0 → 1.1.0",
+      "www 2.44.0 → 2.50.0",
+    ]);
+    expect(report).toMatch(/^Warnings\n {2}api 1.0.0 → 0.9.0 is a downgrade/m);
   });
 
   it("get neighbours with privileges, and the policy pack accepts what their entries state", async () => {
