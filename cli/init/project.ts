@@ -56,7 +56,7 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
       ? []
       : [`.gitignore was kept. Add these lines: ${lacking.join(" ")}`];
   }
-  if (name === "plan-guard.yaml") return [];
+  if (name === "plan-guard.yaml" || name === "renovate.json") return [];
   // Owners edit these files. Without the package's name, one belongs to something else.
   if (text.includes("hybrid")) return [];
   return [`${name} was kept, but does not use hybrid. Move it away, and run 'hybrid init' again.`];

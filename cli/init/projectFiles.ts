@@ -1,3 +1,5 @@
+import { renovateFile } from "./renovateFile";
+
 const lines = (...all: readonly string[]): string => `${all.join("\n")}\n`;
 
 /**
@@ -49,6 +51,7 @@ export const projectFiles: Readonly<Record<string, string>> = {
     "# Accepted violations of the plan guard. A refused plan prints the entries to add.",
     "# See node_modules/hybrid/docs/plan-guard.md.",
   ),
+  "renovate.json": renovateFile,
   ".gitignore": lines(
     "node_modules/",
     ".tools/",
