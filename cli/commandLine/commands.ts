@@ -25,6 +25,7 @@ import { importCommand } from "../import/definition";
 import { initCommand } from "../init/definition";
 import { labCommand, labDownCommand } from "../lab/definition";
 import { mapCommand } from "../map/definition";
+import { outdatedCommand } from "../outdated/definition";
 import { planGuardCommand } from "../planGuard/definition";
 import { previewCommand } from "../preview/definition";
 import { recoverCommand } from "../recover/definition";
@@ -60,6 +61,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   secretSetCommand,
   secretGenerateCommand,
   credentialsCommand,
+  outdatedCommand,
   upgradeCommand,
   replaceNodeCommand,
   recoverCommand,
