@@ -134,6 +134,7 @@ setup: $(POLICY_TOOLS)
 $(POLICY_TOOLS): tools/controllers/go.mod tools/controllers/go.sum | go
 	@$(STEP) $(@F) "building $(@F) (a minute, once)" "$(AGAIN)" \
 		$(call go_build,tools/controllers,-ldflags "-s -w" sigs.k8s.io/kube-network-policies/cmd)
+DRILL_status := $(REAL_NODE_TOOLS)
 DRILL_ready-made := $(REAL_NODE_TOOLS)
 
 # $(call controller,<program>,<package in tools/controllers>,<directory of the CRDs in its module>) adds the rules for

@@ -37,6 +37,7 @@ import {
   secretListCommand,
   secretSetCommand,
 } from "../secret/definition";
+import { statusCommand } from "../status/definition";
 import { toolsCommand } from "../tools/definition";
 import { upCommand } from "../up/definition";
 import { upgradeCommand } from "../upgrade/definition";
@@ -50,6 +51,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   upCommand,
 
   // Operation.
+  statusCommand,
   previewCommand,
   labCommand,
   labDownCommand,

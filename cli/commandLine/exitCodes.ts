@@ -11,7 +11,8 @@ export const exitCodeMeanings: Readonly<Record<keyof typeof exitCodes, string>> 
   success: "success",
   failure: "the command failed, or a check, a policy or the plan guard found a problem",
   invalidInput: "invalid arguments, stack file or plan",
-  incomplete: "no error, but a check could not run, or a restored state differs from the program",
+  incomplete:
+    "no error, but a check could not run, something is still pending, or a restored state differs from the program",
   interrupted: "interrupted by Ctrl-C; after another signal, 128 plus its number",
 };
 

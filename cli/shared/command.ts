@@ -1,6 +1,7 @@
 import { constants } from "node:os";
 import { messageOf } from "../../config/messageOf";
 import { interruptSignals } from "../../config/processes";
+import { printableLines } from "./printable";
 
 /**
  * Runs a command that must clean up after a signal. A signal aborts `interruption`, and the process ends
@@ -28,7 +29,7 @@ export function command(
     } catch (error) {
       if (signalCode === undefined) throw error;
       const isBare = (error as Partial<Error> | undefined)?.name === "AbortError";
-      process.stderr.write(`${isBare ? "interrupted" : messageOf(error)}\n`);
+      process.stderr.write(`${isBare ? "interrupted" : printableLines(messageOf(error))}\n`);
       return signalCode;
     }
   }, errorCode);
@@ -48,7 +49,7 @@ export function runMain(
       process.exitCode = code;
     },
     (error: unknown) => {
-      process.stderr.write(`${messageOf(error)}\n`);
+      process.stderr.write(`${printableLines(messageOf(error))}\n`);
       process.exitCode = errorCode(error);
     },
   );

@@ -5,6 +5,10 @@ export const withoutControls = (text: string): string =>
     .replaceAll(/[\t\n\u2028\u2029]/g, " ")
     .replaceAll(/[\p{Cc}\p{Cf}]/gu, "");
 
+/** A text of several lines that cannot control a terminal. It keeps newlines and tabs. */
+export const printableLines = (text: string): string =>
+  stripVTControlCharacters(text).replaceAll(/(?![\t\n])[\p{Cc}\p{Cf}]/gu, "");
+
 /** The text of another program or a server, as one line that cannot control a terminal. */
 export function printable(text: string, length = 400): string {
   const line = withoutControls(text).trimEnd();

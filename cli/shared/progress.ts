@@ -1,4 +1,5 @@
-import { stripVTControlCharacters, styleText } from "node:util";
+import { styleText } from "node:util";
+import { printableLines } from "./printable";
 
 /** The part of a stream that the display needs. */
 export interface Screen {
@@ -35,7 +36,8 @@ const describe = ({ title, detail }: Phase): string => (detail ? `${title}: ${de
 
 /**
  * Shows what a command is doing: one status line on a terminal, and a line for each phase elsewhere. The status
- * line exists only during a phase, so print results and ask questions between phases.
+ * line exists only during a phase, so print results and ask questions between phases. Texts lose their control
+ * sequences, because they can quote the cluster.
  */
 export class Progress {
   public readonly isVerbose: boolean;
@@ -75,19 +77,19 @@ export class Progress {
   /** Sets what the current phase waits for, such as `waiting for server vps-0`. */
   public status(detail: string): void {
     const phase = this.#phases.at(-1);
-    if (phase) phase.detail = stripVTControlCharacters(detail).replace(/\s+/g, " ");
+    if (phase) phase.detail = printableLines(detail.replace(/\s+/g, " "));
   }
 
   /** Prints a line that stays, also during a phase. */
   public say(line: string): void {
     const isDrawn = this.#hasStatusLine && this.#phases.length > 0;
-    this.#screen.write(`${isDrawn ? eraseLine : ""}${line}\n`);
+    this.#screen.write(`${isDrawn ? eraseLine : ""}${printableLines(line)}\n`);
     if (isDrawn) this.#draw();
   }
 
   /** Prints the output of a program, but only with `--verbose`. */
   public log(text: string): void {
-    if (this.isVerbose) this.#screen.write(text);
+    if (this.isVerbose) this.#screen.write(printableLines(text));
   }
 
   #show(phases: readonly Phase[]): void {

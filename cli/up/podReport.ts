@@ -76,7 +76,10 @@ async function lastWarning(api: ClusterReader, pod: Json): Promise<string> {
 const tailLines = 10;
 const limitBytes = 32_768;
 
-async function lastLines(api: ClusterReader, { pod, log }: PodProblem): Promise<readonly string[]> {
+export async function lastLines(
+  api: ClusterReader,
+  { pod, log }: Pick<PodProblem, "pod" | "log">,
+): Promise<readonly string[]> {
   const path = `/api/v1/namespaces/${namespaceOf(pod)}/pods/${nameOf(pod)}/log`;
   const query = { ...log, tailLines: String(tailLines), limitBytes: String(limitBytes) };
   const text = await api.askText({ method: "GET", path, query }).catch(() => "");
@@ -86,7 +89,7 @@ async function lastLines(api: ClusterReader, { pod, log }: PodProblem): Promise<
 }
 
 /** Whether a pod has secrets that are in no Secret. */
-const hasUnknownSecrets = (pod: Json): boolean =>
+export const hasUnknownSecrets = (pod: Json): boolean =>
   namespaceOf(pod) === charts.openbao.namespace ||
   objectsAt(pod, "spec", "volumes").some((volume) => "csi" in volume);
 

@@ -1,53 +1,33 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { type Json, objectAt, objectsAt, templateText, textAt } from "../../config/json";
+import { type Json, objectAt, templateText, textAt } from "../../config/json";
 import { gatewayNames } from "../../config/planning/hostnames";
 import { hasSite } from "../../config/planning/topology";
 import type { CheckResult } from "../doctor/runChecks";
 import { homeLines, recordLines } from "../preview/records";
 import { identityFile, passphraseFile } from "../shared/passphrase";
 import { repeatOrders } from "../shared/repeatOrders";
-import { table } from "../shared/table";
+import type { Status } from "../status/clusterStatus";
+import { hasCertificates } from "../status/hostnames";
+import { statusScreen } from "../status/screen";
 import type { BackupResult } from "./backup";
-import type { ClusterStatus } from "./cluster";
 import { indented, type UpContext } from "./context";
 
 export interface Result extends Pick<UpContext, "directory" | "stack" | "settings"> {
   readonly outputs: Json;
-  readonly status: ClusterStatus | undefined;
+  /** Or why the cluster could not be read. */
+  readonly status: Status | string;
   readonly backup: BackupResult;
   /** The doctor's findings about the backups of the cluster's data. */
   readonly findings: readonly CheckResult[];
 }
 
-const maximumPods = 3;
-
-function clusterLines({ outputs, status, backup }: Result): readonly string[] {
-  const nodes = objectsAt(outputs, "nodes").map((node) => [
-    ...["name", "role", "site", "address"].map((key) => textAt(node, key)),
-    status === undefined
-      ? "unknown"
-      : status.readyNodes.includes(textAt(node, "name"))
-        ? "Ready"
-        : "NOT READY",
-  ]);
-  const { podCount = 0, unreadyPods = [] } = status ?? {};
-  const more = unreadyPods.length > maximumPods ? ", …" : "";
-  const unready =
-    unreadyPods.length > 0
-      ? `; not yet ${unreadyPods.slice(0, maximumPods).join(", ")}${more}`
-      : "";
-  const urls = [
-    ...Object.values(objectAt(outputs, "appUrls")).flat(),
-    textAt(outputs, "inferenceUrl"),
-  ];
+function clusterLines({ settings, status, backup }: Result): readonly string[] {
   return [
-    table(nodes),
-    status === undefined
-      ? "  The Kubernetes API does not respond. Fix: hybrid doctor"
-      : `  ${podCount - unreadyPods.length} of ${podCount} pods are ready${unready}`,
-    ...urls.filter(Boolean).map((url) => `  ${templateText(url)}`),
-    ...(backup.remote === undefined ? [] : [`  The state is backed up in ${backup.remote}`]),
+    typeof status === "string"
+      ? `Cluster ${settings.cluster.name}: unknown\n  ${status}`
+      : statusScreen(status.report),
+    ...(backup.remote === undefined ? [] : ["", `The state is backed up in ${backup.remote}`]),
   ];
 }
 
@@ -87,7 +67,9 @@ function dnsTasks({ settings, stack, outputs, status }: Result): readonly string
   );
   const production = `Browsers do not trust staging certificates. Once they are issued, set hybrid:certificates.environment\nto production in Pulumi.${stack}.yaml, and run 'hybrid up' again.`;
   return [
-    ...(status?.hasCertificates === true ? signed : [...records, ...signed, ...restart, ...router]),
+    ...(typeof status !== "string" && hasCertificates(status)
+      ? signed
+      : [...records, ...signed, ...restart, ...router]),
     ...(isStaging ? [production] : []),
   ];
 }
@@ -137,7 +119,6 @@ export function resultScreen(result: Result): string {
     ...bucketTasks(result),
   ];
   return [
-    `Cluster ${result.settings.cluster.name}`,
     ...clusterLines(result),
     "",
     "To use kubectl and talosctl, run this in the project's folder:",

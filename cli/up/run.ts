@@ -1,14 +1,16 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Json, textAt } from "../../config/json";
+import { messageOf } from "../../config/messageOf";
 import type { Invocation } from "../commandLine/definition";
 import { exitCodes } from "../commandLine/exitCodes";
 import { writeCredentials } from "../credentials/run";
 import { createContext } from "../doctor/createContext";
 import { confirm } from "../maintenance/confirm";
 import { Progress } from "../shared/progress";
+import { clusterStatus } from "../status/clusterStatus";
+import { hasFailedDeployment } from "../status/report";
 import { backUpState } from "./backup";
-import { clusterStatus } from "./cluster";
 import type { UpContext } from "./context";
 import { deploy } from "./deploy";
 import { prepare, type Prepared, settingsOf } from "./prepare";
@@ -54,15 +56,21 @@ async function finish(context: UpContext, { hasChanges, findings }: Prepared): P
   const backup = await backUpState(context, hasChanges);
   try {
     interruption.throwIfAborted();
-    const screen = await progress.phase("writing the credentials", async () => {
+    const outputs = await progress.phase("writing the credentials", async () => {
       await writeCredentials(directory, stack, settings);
-      const outputs = (await createContext(directory, stack, settings).outputs()) as Json;
-      writeVaultSetup(context, textAt(outputs, "vaultSetup"));
-      const status = await clusterStatus(textAt(outputs, "kubeconfig"));
-      const buckets = findings.filter(isMissingBucket);
-      return resultScreen({ ...context, outputs, status, backup, findings: buckets });
+      return (await createContext(directory, stack, settings).outputs()) as Json;
     });
-    progress.say(`\n${screen}`);
+    writeVaultSetup(context, textAt(outputs, "vaultSetup"));
+    const kubeconfig = path.join(directory, "kubeconfig");
+    const status = await progress
+      .phase("reading the cluster", () =>
+        clusterStatus({ stack, settings, isDeployed: true }, kubeconfig),
+      )
+      .catch(messageOf);
+    const buckets = findings.filter(isMissingBucket);
+    progress.say(`\n${resultScreen({ ...context, outputs, status, backup, findings: buckets })}`);
+    const isDown = typeof status === "string" || hasFailedDeployment(status.report);
+    return backup.hasFailed || isDown ? exitCodes.failure : exitCodes.success;
   } catch (error) {
     if (backup.remote === undefined) progress.say(backup.task ?? "");
     if (!interruption.aborted) throw error;
@@ -71,7 +79,6 @@ async function finish(context: UpContext, { hasChanges, findings }: Prepared): P
       { cause: error },
     );
   }
-  return backup.hasFailed ? exitCodes.failure : exitCodes.success;
 }
 
 export async function run(invocation: UpInvocation): Promise<number> {

@@ -180,16 +180,19 @@ export const accessOfText = (text: string, contextName?: string): ClusterAccess 
   accessOf([parseKubeconfig("kubeconfig", text)], contextName);
 
 /**
- * The access of the current context.
+ * The access of a context, by default the current one.
  *
  * @param files as in KUBECONFIG: paths separated by colons. Files that do not exist are skipped
  */
-export function accessOfFiles(files: string): ClusterAccess {
+export function accessOfFiles(files: string, contextName?: string): ClusterAccess {
   const existing = files.split(path.delimiter).filter((file) => existsSync(file));
   if (existing.length === 0) {
     throw new Error(`${files}: no such file. Fix: run 'hybrid credentials', or set KUBECONFIG`);
   }
-  const access = accessOf(existing.map((file) => parseKubeconfig(file, readKubeconfig(file))));
+  const access = accessOf(
+    existing.map((file) => parseKubeconfig(file, readKubeconfig(file))),
+    contextName,
+  );
   try {
     createSecureContext({ cert: access.credentials.cert, key: access.credentials.key });
   } catch (error) {

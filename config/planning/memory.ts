@@ -52,7 +52,7 @@ function withValues(workload: ChartWorkload, at: ValueAt): ChartWorkload {
 }
 
 /** The workloads that a release creates with its values and those of `helmValues`. */
-function workloadsOf(
+export function workloadsOf(
   { chart, values }: InstalledRelease,
   helmValues: unknown,
 ): readonly ChartWorkload[] {

@@ -11,11 +11,12 @@ import { firstRuns } from "./firstRuns";
 import { labTimes } from "./labTimes";
 import { policyPack } from "./policyPack";
 import { growth, plain, release } from "./ratios";
+import { status } from "./statusTimes";
 import { tests } from "./testTimes";
 
 /* `make bench`: runs the short benchmarks, or the one in the arguments, and updates docs/benchmarks.md. */
 
-const benches: readonly Bench[] = [release, plain, growth, policyPack, preview, labTimes];
+const benches: readonly Bench[] = [release, plain, growth, policyPack, preview, status, labTimes];
 
 /** They take much longer than all others together, and run only by name. */
 const longBenches: readonly Bench[] = [tests, ...firstRuns];

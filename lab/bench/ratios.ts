@@ -78,22 +78,24 @@ interface Growing {
   readonly sections: (names: readonly string[]) => JsonObject;
 }
 
+export const applications: Growing = {
+  what: "applications",
+  counts: [20, 200],
+  sections: (names) => ({
+    "hybrid:apps": names.map((name) => ({
+      name,
+      image: "ghcr.io/me/app:1.0.0",
+      site: "home",
+      user: 1_000,
+      port: 8080,
+      hostname: `${name}.example.org`,
+      secrets: { KEY: { generate: 32 } },
+    })),
+  }),
+};
+
 const growing: readonly Growing[] = [
-  {
-    what: "applications",
-    counts: [20, 200],
-    sections: (names) => ({
-      "hybrid:apps": names.map((name) => ({
-        name,
-        image: "ghcr.io/me/app:1.0.0",
-        site: "home",
-        user: 1_000,
-        port: 8080,
-        hostname: `${name}.example.org`,
-        secrets: { KEY: { generate: 32 } },
-      })),
-    }),
-  },
+  applications,
   {
     what: "tenants",
     counts: [5, 50],
@@ -108,7 +110,7 @@ const growing: readonly Growing[] = [
 ];
 
 /** The example `hybrid` with room for everything. */
-function grown({ sections }: Growing, count: number): string {
+export function grown({ sections }: Growing, count: number): string {
   const config = objectAt(parse(exampleText("hybrid")) as JsonObject, "config");
   const nodes = objectsAt(config, "hybrid:nodes").map((node) =>
     node["role"] === "worker" ? { ...node, cores: 64, memoryMiB: 262_144 } : node,

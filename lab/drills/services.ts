@@ -26,6 +26,7 @@ const services = {
   volumes: "volume backups with real restic and S3: retention, damage, newer data, Ctrl-C",
   pods: "real pods on a real node: applications, jobs, backups, the name servers, OpenBao",
   verify: "'hybrid verify' on three real nodes: it passes, and names each planted fault",
+  status: "'hybrid status' on two real nodes: it names the cause of each broken application",
   "ready-made":
     "real Syncthing, Gitea and Synapse as rendered: first password, strangers, the login",
 };

@@ -264,7 +264,7 @@ async function deployment({ context, owner, cloud }: FirstCluster): Promise<void
   checkEnd(context, end, 0, `delegate ${domain}`, ...glue, `keys/${stack}.passphrase`);
   context.check(
     "nodes that the result shows as ready",
-    end.output.match(/ {2}Ready$/gm)?.length,
+    end.output.match(/ {2}ready +(controlplane|worker) /g)?.length,
     4,
   );
   context.check("it offers the verification", end.output.includes("hybrid verify"), true);

@@ -13,6 +13,7 @@ import { type ClusterView, clusterView } from "../summary/clusterView";
 import { supervisorStatus } from "../supervisor/control";
 import { type Loss, lossesOf } from "./losses";
 import { entryOf, observe, probe } from "./observation";
+import { checkHealthy, checkLostNodes } from "./status";
 
 /** Waits until Kubernetes has noticed which nodes are gone. Undefined if the control plane has stopped. */
 async function noticed(context: DrillContext, cluster: Cluster): Promise<ClusterView | undefined> {
@@ -48,6 +49,7 @@ async function takeAway(context: DrillContext, loss: Loss, printed = "no line"):
   }
   for (const outage of loss.outages) outages.begin(outage);
   const now = await noticed(context, cluster);
+  if (now !== undefined) await checkLostNodes(context, cluster, now);
   const seen = await observe({ world, cluster, entry, before, now });
   // Beside an API on VPS, the preview leaves out their pods.
   const shown = seen.filter((part) => !(isApiOnVps && part.startsWith("VPS pods")));
@@ -106,6 +108,7 @@ export async function surviveLosses(context: DrillContext, text: string): Promis
     context.check("it shows no change", (code === 0 && isUnchanged(output)) || output, true);
     return (await lab.outputs())["survival"] as Readonly<Record<string, string>>;
   });
+  await checkHealthy(context, cluster);
   await cluster.client().apply(probe, { manager: "drill" });
   const losses = lossesOf(cluster.named().map((node) => cluster.machine(node)));
   context.check(

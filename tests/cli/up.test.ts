@@ -3,12 +3,15 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { CheckResult } from "../../cli/doctor/runChecks";
 import { readPlan } from "../../cli/planGuard/readPlan";
+import { statusThrough } from "../../cli/status/clusterStatus";
+import { statusScreen } from "../../cli/status/screen";
 import { stopsDeployment } from "../../cli/up/checks";
 import { guardPlan } from "../../cli/up/guard";
 import { changedInputs, projectInputs } from "../../cli/up/inputs";
 import { type Result, resultScreen } from "../../cli/up/result";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
+import { conditions, StatusCluster } from "../support/statusCluster";
 import { planText } from "./planGuard/plans";
 
 /* `make drill NAME=first-cluster` runs the whole command. */
@@ -75,7 +78,12 @@ it("notices changes of the program's inputs, and no other file", () => {
 });
 
 describe("the result", () => {
-  const status = { readyNodes: ["vps-0"], podCount: 2, unreadyPods: [], hasCertificates: false };
+  const statusOf = (stackFile: string, change?: (api: StatusCluster) => void) => {
+    const settings = parseSettings(stackFile);
+    const api = new StatusCluster(settings);
+    change?.(api);
+    return statusThrough(api, { stack: "main", settings, isDeployed: true });
+  };
   const screen = (stackFile: string, more: Partial<Result> = {}): string =>
     resultScreen({
       directory,
@@ -84,7 +92,7 @@ describe("the result", () => {
       outputs: {
         nodes: [{ name: "vps-0", role: "controlplane", site: "vps", address: "192.0.2.1" }],
       },
-      status,
+      status: "the Kubernetes API does not respond",
       backup: { remote: "s3:state" },
       findings: [],
       ...more,
@@ -113,23 +121,26 @@ describe("the result", () => {
     );
   });
 
-  it("leaves nothing to the owner once production certificates are issued", () => {
+  it("leaves nothing to the owner once production certificates are issued", async () => {
     const stackFile = exampleText("one-vps").replace(
       "    email:",
       "    environment: production\n$&",
     );
-    expect(screen(stackFile, { status: { ...status, hasCertificates: true } })).not.toContain(
-      "Left to you",
-    );
+    const status = await statusOf(stackFile, (api) => {
+      const spec = { issuerRef: { kind: "ClusterIssuer" } };
+      api.set("certificates", "gateway/www", conditions("Ready", "True"), { spec });
+    });
+    expect(screen(stackFile, { status })).not.toContain("Left to you");
+    expect(screen(stackFile, { status: await statusOf(stackFile) })).toContain("Left to you");
   });
 
-  it("does not call a node ready that the API server does not", () => {
-    const unready = { ...status, readyNodes: [], unreadyPods: ["vault/vault-0"] };
-    expect(screen(exampleText("one-vps"), { status: unready })).toContain(
-      "NOT READY\n  1 of 2 pods are ready; not yet vault/vault-0",
-    );
-    expect(screen(exampleText("one-vps"), { status: undefined })).toContain(
-      "unknown\n  The Kubernetes API does not",
-    );
+  it("starts with the screen of 'hybrid status', or with the reason why there is none", async () => {
+    const stackFile = exampleText("one-vps");
+    const status = await statusOf(stackFile, (api) => {
+      api.set("nodes", "vps-0", conditions("Ready", "Unknown"));
+    });
+    expect(statusScreen(status.report)).toContain("vps-0  DOWN");
+    expect(screen(stackFile, { status })).toContain(statusScreen(status.report));
+    expect(screen(stackFile)).toContain(": unknown\n  the Kubernetes API does not respond");
   });
 });

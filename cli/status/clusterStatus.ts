@@ -1,0 +1,35 @@
+import type { ClusterReader } from "../up/podReport";
+import { connect } from "./connect";
+import type { Wanted } from "./context";
+import { judge } from "./judge";
+import { withQuotes } from "./quotes";
+import type { Report } from "./report";
+import { readSnapshot, type Snapshot } from "./snapshot";
+
+export interface Status {
+  readonly cluster: Snapshot;
+  /** Safe to print. */
+  readonly report: Report;
+}
+
+export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise<Status> {
+  const cluster = await readSnapshot(api);
+  const hasPostgres = cluster.lists.databases.length > 0;
+  const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
+  return { cluster, report: await withQuotes(api, judge({ ...wanted, settings, cluster })) };
+}
+
+/**
+ * Reads and judges the cluster of a kubeconfig.
+ *
+ * @param files as in KUBECONFIG
+ * @throws Error if no control plane responds
+ */
+export async function clusterStatus(wanted: Wanted, files: string): Promise<Status> {
+  const connection = await connect(wanted.settings, files);
+  try {
+    return await statusThrough(connection, wanted);
+  } finally {
+    connection.close();
+  }
+}

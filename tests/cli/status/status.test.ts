@@ -1,0 +1,704 @@
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { runMain } from "../../../cli/shared/command";
+import { Progress } from "../../../cli/shared/progress";
+import { clusterStatus, statusThrough } from "../../../cli/status/clusterStatus";
+import { maximumQuotes } from "../../../cli/status/quotes";
+import { exitCodeOfReport, hasFailedDeployment, subjectsOf } from "../../../cli/status/report";
+import { statusScreen } from "../../../cli/status/screen";
+import { wantedOf } from "../../../cli/status/settings";
+import { listPaths } from "../../../cli/status/snapshot";
+import type { JsonObject } from "../../../config/json";
+import type { Settings } from "../../../config/schema";
+import { siteLabelKey } from "../../../config/siteLabel";
+import { tenantLabel } from "../../../config/tenantLabel";
+import { exampleText } from "../../support/examples";
+import { prodNodes, settings } from "../../support/settings";
+import { ago, conditions, kubeconfigFor, StatusCluster } from "../../support/statusCluster";
+
+/* `make drill NAME=status` gets the statuses from real kubelets. */
+
+const image = "ghcr.io/me/wiki:1.0.0";
+const entry = { name: "wiki", image, site: "home", port: 80, hostname: "wiki.example.net" };
+const base = settings();
+const stackWith = (...apps: readonly object[]): Settings => ({ ...base, apps }) as Settings;
+const wiki = "wiki/wiki";
+const home = prodNodes.homeGpu0.name;
+
+type Change = (api: StatusCluster) => void;
+
+async function judged(change: Change, stack = stackWith(entry), isDeployed = false) {
+  const api = new StatusCluster(stack);
+  change(api);
+  const wanted = { stack: "main", settings: stack, ...(isDeployed && { isDeployed }) };
+  const { report } = await statusThrough(api, wanted);
+  const of = (name: string) => subjectsOf(report).find((one) => one.name === name);
+  const codes = [exitCodeOfReport(report), hasFailedDeployment(report)];
+  return { api, report, of, codes, screen: statusScreen(report) };
+}
+
+const waiting = (reason: string, message = ""): JsonObject => ({
+  state: { waiting: { reason, message } },
+});
+const crashed = (exitCode: number, reason = "Error"): JsonObject => ({
+  ...waiting("CrashLoopBackOff"),
+  lastState: { terminated: { exitCode, reason } },
+});
+const failing =
+  (status: JsonObject): Change =>
+  (api) => {
+    api.fail(wiki, status);
+  };
+const all =
+  (...changes: readonly Change[]): Change =>
+  (api) => {
+    for (const change of changes) change(api);
+  };
+const setting =
+  (...args: Parameters<StatusCluster["set"]>): Change =>
+  (api) => {
+    api.set(...args);
+  };
+const deleting =
+  (...args: Parameters<StatusCluster["delete"]>): Change =>
+  (api) => {
+    api.delete(...args);
+  };
+const warning =
+  (...args: Parameters<StatusCluster["warn"]>): Change =>
+  (api) => {
+    api.warn(...args);
+  };
+const running =
+  (key: string, kind?: string): Change =>
+  (api) => {
+    api.run(key, "ghcr.io/me/other:2", home, kind);
+  };
+
+const unscheduled = (message: string): Change =>
+  setting("pods", wiki, conditions("PodScheduled", "False", { reason: "Unschedulable", message }), {
+    spec: { nodeName: null, nodeSelector: { [siteLabelKey]: "home" } },
+  });
+const homeAway: Change = (api) => {
+  for (const { name } of base.nodes.filter(({ site }) => site === "home")) {
+    const taints = [{ key: "node.kubernetes.io/unreachable", effect: "NoSchedule" }];
+    api.set("nodes", name, conditions("Ready", "Unknown"), { spec: { taints } });
+  }
+};
+const volumeOn = (node: string): Change => {
+  const onNode = { key: "kubernetes.io/hostname", operator: "In", values: [node] };
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [onNode] }] } };
+  const status = { phase: "Bound" };
+  return all(
+    setting("pods", wiki, {
+      spec: { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] },
+    }),
+    setting("claims", "wiki/data", {
+      spec: { accessModes: ["ReadWriteOnce"], volumeName: "pv" },
+      status,
+    }),
+    setting("volumes", "pv", {
+      spec: { claimRef: { namespace: "wiki", name: "data" }, nodeAffinity },
+      status,
+    }),
+  );
+};
+const ordering = (reason: string, status: JsonObject = {}): Change =>
+  all(
+    setting("certificates", "gateway/tls", { spec: { dnsNames: [entry.hostname] }, status }),
+    setting("challenges", "gateway/one", { spec: { dnsName: entry.hostname }, status: { reason } }),
+  );
+const selfCheck =
+  "Waiting for HTTP-01 challenge propagation: failed to perform self check GET request: dial tcp";
+const scaledDown = all(
+  setting("deployments", wiki, { spec: { replicas: 0 } }),
+  deleting(wiki, "pods"),
+);
+const creating = all(
+  failing(waiting("ContainerCreating")),
+  setting("pods", wiki, conditions("PodScheduled", "True")),
+);
+
+const { CI } = process.env;
+beforeEach(() => {
+  process.env["CI"] = "";
+});
+afterAll(() => {
+  process.env["CI"] = CI ?? "";
+});
+
+it("shows nodes, platform and applications of a healthy cluster", async () => {
+  const { screen, codes } = await judged(() => undefined);
+  expect(screen).toMatch(/^Cluster hybrid: healthy\n\nNodes\n/);
+  expect(screen).toMatch(
+    /vps-cp-0 +ready +controlplane +vps +192\S+ +Talos v1.13.9, Kubernetes v1.36.8\n/,
+  );
+  expect(screen).toMatch(/\n {2}inference +ready +1\/1 +v1 +https:\/\/ai.example.org\n/);
+  expect(screen).toMatch(
+    /\nApplications\n {2}wiki +ready +1\/1 +1.0.0 +https:\/\/wiki.example.net$/,
+  );
+  expect(codes).toEqual([0, false]);
+});
+
+describe("an application", () => {
+  const [fails, failsLater, waits] = [
+    [1, true],
+    [1, false],
+    [3, false],
+  ] as const;
+
+  it.each<[string, Change, string, string, readonly [number, boolean]]>([
+    [
+      "down",
+      failing(waiting("ImagePullBackOff", "failed to resolve x: not found")),
+      `wrong image: ${image} does not exist`,
+      "correct the image or the version in hybrid:apps[0], then hybrid up",
+      fails,
+    ],
+    [
+      "down",
+      failing(waiting("ErrImagePull", "pull access denied")),
+      "or is private",
+      "pull secret",
+      fails,
+    ],
+    [
+      "down",
+      failing(waiting("ErrImagePull", "i/o timeout")),
+      "cannot be downloaded",
+      "tries again",
+      fails,
+    ],
+    ["down", failing(crashed(3)), "it crashes with exit code 3", "hybrid app logs wiki", fails],
+    ["down", failing(crashed(0, "Completed")), "it ends instead", "hybrid app logs wiki", fails],
+    [
+      "down",
+      failing({ ...crashed(1), name: "migrate" }),
+      "container migrate crashes",
+      "logs wiki -c migrate",
+      fails,
+    ],
+    [
+      "down",
+      failing(crashed(128, "StartError")),
+      "cannot run its command",
+      "correct hybrid:apps[0]",
+      fails,
+    ],
+    [
+      "down",
+      failing(crashed(137, "OOMKilled")),
+      "out of memory: it was killed at its limit of 256Mi",
+      "raise memoryLimitMiB",
+      fails,
+    ],
+    [
+      "down",
+      all(failing(crashed(137)), warning(wiki, "Unhealthy", "Startup probe failed")),
+      "fails its health check, and is restarted",
+      "app logs",
+      fails,
+    ],
+    [
+      "down",
+      failing({ state: { running: { startedAt: ago(900) } } }),
+      "runs, but fails its health check",
+      "app logs",
+      fails,
+    ],
+    [
+      "starting",
+      failing({
+        state: { running: { startedAt: ago(20) } },
+        lastState: { terminated: { exitCode: 255, reason: "Unknown" } },
+      }),
+      "not ready yet",
+      "wait",
+      waits,
+    ],
+    [
+      "starting",
+      setting("pods", wiki, {
+        status: {
+          containerStatuses: [
+            {
+              name: "wiki",
+              ready: true,
+              state: { running: { startedAt: ago(20) } },
+              lastState: { terminated: { reason: "OOMKilled" } },
+            },
+          ],
+        },
+      }),
+      "256Mi. It runs again",
+      "memoryLimitMiB",
+      waits,
+    ],
+    [
+      "down",
+      unscheduled("0/5 nodes are available: 2 Insufficient memory."),
+      "no room",
+      "lower memoryMiB of hybrid:apps[0]",
+      fails,
+    ],
+    [
+      "down",
+      unscheduled("0/5 nodes are available: 2 Insufficient cpu."),
+      "no room",
+      "lower cpuCores",
+      fails,
+    ],
+    [
+      "down",
+      all(homeAway, volumeOn(home)),
+      `its volume is on ${home}, which does not respond`,
+      `hybrid replace-node ${home}`,
+      fails,
+    ],
+    [
+      "down",
+      all(homeAway, volumeOn(home), unscheduled("2 Insufficient memory")),
+      `its volume is on ${home}, which`,
+      "replace-node",
+      fails,
+    ],
+    [
+      "down",
+      all(homeAway, unscheduled("untolerated taint")),
+      "which do not respond",
+      "back",
+      fails,
+    ],
+    [
+      "down",
+      all(volumeOn("gone"), unscheduled("didn't match PersistentVolume's node affinity")),
+      "has left the cluster",
+      "restore",
+      fails,
+    ],
+    [
+      "down",
+      all(volumeOn(home), unscheduled(""), deleting("wiki/data", "claims")),
+      "claim data does not exist",
+      "pulumi refresh",
+      fails,
+    ],
+    [
+      "down",
+      all(creating, warning(wiki, "FailedMount", "mount failed")),
+      "volume cannot be mounted",
+      "describe pod wiki",
+      fails,
+    ],
+    [
+      "down",
+      all(creating, warning(wiki, "FailedMount", 'secret "tls" not found')),
+      "the Secret tls does not exist",
+      "externalsecrets",
+      failsLater,
+    ],
+    [
+      "down",
+      failing(waiting("CreateContainerConfigError", "couldn't find key A in Secret wiki/program")),
+      "the Secret program has no key A",
+      "pulumi refresh",
+      failsLater,
+    ],
+    [
+      "down",
+      all(
+        deleting(wiki, "pods"),
+        setting("deployments", wiki, conditions("ReplicaFailure", "True")),
+      ),
+      "refuses its pods",
+      "describe deployment wiki",
+      fails,
+    ],
+    [
+      "down",
+      scaledDown,
+      "scaled down to 0, and the stack file states 1",
+      "hybrid app restart wiki",
+      fails,
+    ],
+    [
+      "down",
+      all(scaledDown, setting("cronJobs", "wiki/backup", { spec: { suspend: true } })),
+      "its restore",
+      "hybrid app restore wiki",
+      fails,
+    ],
+    [
+      "missing",
+      deleting(wiki, "deployments", "pods", "routes"),
+      "has no Deployment",
+      "hybrid up --stack main. If it finds no change: pulumi refresh",
+      fails,
+    ],
+    ["down", deleting(wiki, "routes"), "wiki.example.net has no route", "hybrid up", fails],
+    [
+      "pending",
+      ordering(`${selfCheck}: lookup wiki.example.net on 10.96.0.10:53: no such host`),
+      "DNS record is pending",
+      "create the record wiki.example.net. A ",
+      waits,
+    ],
+    [
+      "pending",
+      ordering(`${selfCheck}: connection refused`),
+      "certificate of wiki.example.net is pending",
+      "--only https",
+      waits,
+    ],
+    ["down", ordering("no such host", { notAfter: ago(60) }), "has expired", "--only https", fails],
+    [
+      "pending",
+      setting("deployments", wiki, {
+        spec: { template: { spec: { containers: [{ image: "a:0.9" }] } } },
+      }),
+      "states version 1.0.0, and the cluster has 0.9",
+      "hybrid up",
+      waits,
+    ],
+  ])("is %s: case %#", async (state, change, cause, next, expected) => {
+    const { of, codes } = await judged(change);
+    expect(of("wiki")).toMatchObject({
+      state,
+      problems: [
+        {
+          cause: expect.stringContaining(cause) as string,
+          next: expect.stringContaining(next) as string,
+        },
+      ],
+    });
+    expect(codes).toEqual(expected);
+  });
+
+  it("waits for a GPU that a new node does not offer yet", async () => {
+    const lacking = unscheduled("1 Insufficient nvidia.com/gpu.");
+    const young = setting("pods", wiki, { metadata: { creationTimestamp: ago(120) } });
+    expect((await judged(all(lacking, young))).codes).toEqual(waits);
+    expect((await judged(lacking)).codes).toEqual(fails);
+  });
+
+  it.each<JsonObject>([
+    { initContainers: [{ name: "slow" }] },
+    { containers: [{ name: "slow", startupProbe: { failureThreshold: 360, periodSeconds: 10 } }] },
+  ])("is starting during a long step or startup probe: case %#", async (spec) => {
+    const slow = failing({ name: "slow", state: { running: { startedAt: ago(900) } } });
+    expect((await judged(all(slow, setting("pods", wiki, { spec })))).codes).toEqual(waits);
+  });
+
+  it("is degraded, with its former version, while a new pod fails", async () => {
+    const labels = { "app.kubernetes.io/name": "wiki" };
+    const { of } = await judged((api) => {
+      api.set("pods", "wiki/new", { metadata: { labels }, spec: { nodeName: home } });
+      api.fail("wiki/new", crashed(1));
+    });
+    expect(of("wiki")).toMatchObject({ state: "degraded", readyPods: 1, version: "1.0.0" });
+  });
+
+  it("names the command that fills its entry in Vault", async () => {
+    const stack = stackWith({ ...entry, secrets: { A: { vault: "token" } } });
+    const change = failing(waiting("CreateContainerConfigError", 'secret "wiki" not found'));
+    expect((await judged(change, stack)).screen).toContain(
+      "Next: bao kv put -mount=services wiki token=@<file>",
+    );
+  });
+
+  it("is not sent to 'hybrid up' by 'hybrid up'", async () => {
+    const { screen } = await judged(deleting(wiki, "routes"), undefined, true);
+    expect(screen).toContain("Next: pulumi refresh --stack main, then");
+  });
+
+  const job = { name: "wiki", image, site: "home", schedule: "0 3 * * *" };
+  const external = { ...entry, image: undefined, workloads: "external" };
+  const sleeping = { ...entry, scaleToZero: true };
+  const none = deleting(wiki, "deployments", "pods");
+  const cronJob = (suspend: boolean): Change =>
+    all(none, setting("cronJobs", wiki, { spec: { suspend } }));
+  const run = (name: string, age: number, end: string): Change =>
+    setting("jobs", `wiki/${name}`, conditions(end, "True"), {
+      metadata: {
+        creationTimestamp: ago(age),
+        ownerReferences: [{ controller: true, name: "wiki" }],
+      },
+    });
+  const service = (status: string): Change =>
+    setting("knativeServices", "wiki/wiki-server", conditions("Ready", status));
+
+  it.each<[string, object, Change, string, readonly [number, boolean]]>([
+    ["stopped", { ...entry, stopped: true }, scaledDown, "stopped", [0, false]],
+    ["stopped, with a pod", { ...entry, stopped: true }, all(), "pending", waits],
+    ["with fewer replicas", { ...entry, replicas: 2 }, all(), "degraded", fails],
+    ["a job", job, cronJob(false), "scheduled", [0, false]],
+    ["a stopped job", { ...job, stopped: true }, cronJob(true), "stopped", [0, false]],
+    ["a suspended job", job, cronJob(true), "down", fails],
+    ["a job without a CronJob", job, none, "missing", fails],
+    [
+      "a failed job",
+      job,
+      all(cronJob(false), run("a", 9, "Failed"), run("b", 99, "Complete")),
+      "down",
+      failsLater,
+    ],
+    [
+      "a job that works again",
+      job,
+      all(cronJob(false), run("a", 99, "Failed"), run("b", 9, "Complete")),
+      "scheduled",
+      [0, false],
+    ],
+    ["asleep", sleeping, all(scaledDown, service("True")), "idle", [0, false]],
+    ["awake", sleeping, service("True"), "ready", [0, false]],
+    ["asleep, with a failed revision", sleeping, all(scaledDown, service("False")), "down", fails],
+    ["without its Knative Service", sleeping, none, "missing", fails],
+    ["external", external, all(), "ready", [0, false]],
+    ["external, without pods", external, none, "missing", failsLater],
+    [
+      "external, with other labels",
+      external,
+      all(none, running("wiki/other")),
+      "missing",
+      failsLater,
+    ],
+    ["external, and crashes", external, failing(crashed(1)), "down", failsLater],
+  ])("that is %s", async (_, own, change, state, expected) => {
+    const { of, codes } = await judged(change, stackWith(own));
+    expect([of("wiki")?.state, codes]).toEqual([state, expected]);
+  });
+
+  it("of custom/ or Git is shown, and that of a tenant does not change the exit code", async () => {
+    const shop = all(
+      running("shop/shop"),
+      setting("routes", "shop/a", { spec: { hostnames: ["s.example.net"] } }),
+      (api) => {
+        api.fail("shop/shop", crashed(1));
+      },
+    );
+    const own = await judged(shop);
+    expect(own.screen).toMatch(
+      /shop +DOWN +0\/1 +2 +https:\/\/s.example.net \(no entry\)\n[^]*kubectl -n shop logs shop -c shop --previous/,
+    );
+    expect(own.codes).toEqual(failsLater);
+    const ofTenant = await judged(
+      all(shop, setting("namespaces", "shop", { metadata: { labels: { [tenantLabel]: "a" } } })),
+    );
+    expect([ofTenant.of("shop")?.state, ofTenant.codes]).toEqual(["down", [0, false]]);
+  });
+});
+
+describe("the platform", () => {
+  const webhook = "cert-manager/cert-manager-webhook";
+
+  it.each<[Change, string]>([
+    [deleting(webhook, "deployments", "pods"), `the cluster lacks the Deployment ${webhook}`],
+    [
+      all(deleting(webhook, "pods"), setting("deployments", webhook, { spec: { replicas: 0 } })),
+      "scaled down to 0",
+    ],
+    [deleting(home, "nodes"), `${home}: it has not joined the cluster`],
+    [
+      setting("nodes", home, {
+        status: {
+          conditions: [
+            { type: "Ready", status: "True" },
+            { type: "DiskPressure", status: "True" },
+          ],
+        },
+      }),
+      "short of disk space",
+    ],
+  ])("differs from the stack file: case %#", async (change, text) => {
+    const { screen, codes } = await judged(change);
+    expect(screen).toContain(text);
+    expect(codes).toEqual([1, true]);
+  });
+
+  it("finds a workload that the values of its chart have renamed", async () => {
+    const annotations = { "meta.helm.sh/release-name": "cert-manager" };
+    const { codes } = await judged(
+      all(
+        deleting(webhook, "deployments", "pods"),
+        running("cert-manager/other"),
+        setting("deployments", "cert-manager/other", { metadata: { annotations } }),
+      ),
+    );
+    expect(codes).toEqual([0, false]);
+  });
+
+  it("reports home away once for its nodes and once for their applications, and asks them for no log", async () => {
+    const { screen, of, api } = await judged(
+      all(homeAway, failing(crashed(1)), running("kube-system/cilium", "DaemonSet")),
+      stackWith(entry, { ...entry, name: "blog", hostname: "blog.example.net" }),
+    );
+    expect(screen).toContain(`talos-pve-cp-0, talos-pve-worker-0, ${home}: it does not respond\n`);
+    expect(screen).toContain(`wiki, blog: it needs ${home}, which does not respond\n`);
+    expect(of("cilium")?.state).toBe("ready");
+    expect(api.requests.filter((one) => one.endsWith("/log"))).toEqual([]);
+  });
+});
+
+it("lists the failed objects of Flux, and no others", async () => {
+  const failed = {
+    apiVersion: "helm.toolkit.fluxcd.io/v2",
+    ...conditions("Ready", "False", { message: "install failed" }),
+  };
+  const { report, screen, codes } = await judged(
+    all(
+      setting("helmReleases", "shop/failed", failed),
+      setting("helmReleases", "shop/suspended", failed, { spec: { suspend: true } }),
+      setting("kustomizations", "flux-system/fine", conditions("Ready", "True")),
+    ),
+  );
+  expect(report.flux.map(({ name }) => name)).toEqual(["HelmRelease shop/failed"]);
+  expect(screen).toContain(
+    "    install failed\n    Next: kubectl -n shop describe helmrelease.helm.toolkit.fluxcd.io failed",
+  );
+  expect(codes).toEqual([1, false]);
+});
+
+it("does not call a route missing that it may not read", async () => {
+  const { screen, codes } = await judged((api) => {
+    api.refused.set(listPaths.routes, 403).set(listPaths.buckets, 404);
+  });
+  expect(screen).toMatch(/not fully checked\n[^]*\nNot checked\n {2}routes: it is forbidden$/);
+  expect(codes).toEqual([3, false]);
+});
+
+describe("texts of the cluster", () => {
+  const evil = "\u001b]0;x\u0007\u001b[2J\u009b\r\u202e";
+  const controls = /(?!\n)[\p{Cc}\p{Cf}]/u;
+  const crash: Change = (api) => {
+    api.fail(wiki, crashed(1));
+    api.secrets = { KEY: "hunter2hunter2" };
+    api.logs.set("wiki", `1\n2\n3\n4\n5\n${evil}no access with hunter2hunter2\n`);
+  };
+
+  it("lose secrets and control sequences", async () => {
+    const { screen, report } = await judged(
+      all(
+        crash,
+        ordering(evil),
+        setting("nodes", home, { status: { nodeInfo: { kubeletVersion: evil } } }),
+        setting(
+          "kustomizations",
+          "a/b",
+          conditions("Ready", "False", { message: `${evil}hunter2hunter2` }),
+        ),
+      ),
+    );
+    expect(screen).toContain(
+      "exit code 1\n    | 2\n    | 3\n    | 4\n    | 5\n    | no access with [secret]\n",
+    );
+    expect(screen).not.toMatch(controls);
+    expect(JSON.stringify(report)).not.toMatch(/hunter2|\\u00|[\u009b\u202e]/);
+  });
+
+  it("have no log in CI, or if the Secrets cannot be read", async () => {
+    const unmasked = all(crash, (api) => api.refused.set("/api/v1/namespaces/wiki/secrets", 403));
+    expect((await judged(unmasked)).screen).not.toContain("no access");
+    process.env["CI"] = "true";
+    expect((await judged(crash)).screen).not.toContain("no access");
+  });
+
+  it("cannot control the terminal through the output of the engine", async () => {
+    let printed = "";
+    const screen = { write: (text: string) => (printed += text) };
+    const progress = new Progress({ screen, isVerbose: true });
+    await progress.phase("deploying", () => {
+      progress.say(`warning: ${evil}one\ntwo`);
+      // A sequence can be split between two chunks.
+      for (const character of evil) progress.log(character);
+      return Promise.resolve();
+    });
+    expect(printed).toContain("warning: one\ntwo\n");
+    expect(printed).not.toMatch(controls);
+  });
+});
+
+it("prints the error of a command without control sequences", async () => {
+  const write = jest.spyOn(process.stderr, "write").mockReturnValue(true);
+  runMain(
+    () => Promise.reject(new Error("pod: \u001b[2Jfailed\u0007\nFix")),
+    () => 0,
+  );
+  await setImmediate();
+  const { calls } = write.mock;
+  write.mockRestore();
+  expect(calls).toEqual([["pod: failed\nFix\n"]]);
+});
+
+it("sends as many requests for 200 applications as for 20, healthy or crashed", async () => {
+  const requests = async (count: number, crashes: boolean): Promise<number> => {
+    const names = Array.from({ length: count }, (_, index) => `n${index}`);
+    const stack = stackWith(
+      ...names.map((name) => ({ ...entry, name, hostname: `${name}.example.net` })),
+    );
+    const { api, report } = await judged((one) => {
+      for (const name of crashes ? names : []) one.fail(`${name}/${name}`, crashed(1));
+    }, stack);
+    expect(
+      report.applications.filter(({ state }) => state === (crashes ? "down" : "ready")),
+    ).toHaveLength(count);
+    return api.requests.length;
+  };
+  const lists = Object.keys(listPaths).length;
+  expect([await requests(20, false), await requests(200, false)]).toEqual([lists, lists]);
+  const most = lists + 2 * maximumQuotes;
+  expect([await requests(20, true), await requests(200, true)]).toEqual([most, most]);
+});
+
+describe("the connection", () => {
+  const wanted = { stack: "main", settings: base };
+  const [first, second] = [`hybrid-${prodNodes.vpsCp0.name}`, `hybrid-${prodNodes.vpsCp1.name}`];
+  let file: string;
+  beforeAll(() => {
+    file = path.join(mkdtempSync(path.join(tmpdir(), "hybrid-status-test-")), "kubeconfig");
+  });
+  afterAll(() => {
+    rmSync(path.dirname(file), { recursive: true });
+  });
+
+  it("uses another control plane while the first is silent, and no context of another cluster", async () => {
+    const silent = createServer((socket) => socket.resume());
+    await once(silent.listen(0, "127.0.0.1"), "listening");
+    const server = `https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+    const other = new StatusCluster(base);
+    const [own, foreign] = [await new StatusCluster(base).serve(), await other.serve()];
+    writeFileSync(
+      file,
+      kubeconfigFor({ [first]: { server }, work: foreign.cluster, [second]: own.cluster }),
+    );
+    const { report } = await clusterStatus(wanted, file).finally(() => {
+      for (const one of [silent, own, foreign]) one.close();
+    });
+    expect([exitCodeOfReport(report), other.requests]).toEqual([0, []]);
+  });
+
+  it("needs no state to judge a Gitea with SQLite, or one with PostgreSQL", async () => {
+    const apps = "  hybrid:apps: [{ use: gitea, hostname: git.example.org }]\n";
+    writeFileSync(path.join(path.dirname(file), "Pulumi.main.yaml"), exampleText("hybrid") + apps);
+    const stack = wantedOf(path.dirname(file), "main");
+    const hasPostgres = async (deployed = base): Promise<boolean> => {
+      const { report } = await statusThrough(new StatusCluster(deployed), stack);
+      expect(exitCodeOfReport(report)).toBe(0);
+      return report.platform.some(({ name }) => name === "postgres");
+    };
+    expect(await hasPostgres(stack.settings)).toBe(true);
+    expect(await hasPostgres(stack.withoutPostgres)).toBe(false);
+  });
+
+  it("refuses the cluster of another stack", async () => {
+    const nodes = [{ ...prodNodes.vpsCp0, name: "other-0" }];
+    const { cluster, close } = await new StatusCluster({ ...base, nodes }).serve();
+    writeFileSync(file, kubeconfigFor({ cluster }));
+    await expect(clusterStatus(wanted, file).finally(close)).rejects.toThrow(
+      "got one with the nodes other-0",
+    );
+  });
+});

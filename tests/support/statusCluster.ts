@@ -1,0 +1,150 @@
+import { once } from "node:events";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import { platformParts } from "../../cli/status/platformParts";
+import { type ListName, listPaths } from "../../cli/status/snapshot";
+import type { ClusterReader } from "../../cli/up/podReport";
+import { ApiError } from "../../components/kubernetes/connection";
+import { appsIn } from "../../config/apps/resolved";
+import { type Json, type JsonObject, mergeJson, textAt } from "../../config/json";
+import type { Settings } from "../../config/schema";
+import { siteLabelKey } from "../../config/siteLabel";
+import { selfSigned } from "../../simulation/certificates";
+
+export const ago = (seconds: number): string =>
+  new Date(Date.now() - seconds * 1_000).toISOString();
+
+export const conditions = (type: string, status: string, more: JsonObject = {}): JsonObject => ({
+  status: { conditions: [{ type, status, lastTransitionTime: ago(3_600), ...more }] },
+});
+
+const listOf: Readonly<Record<string, ListName>> = {
+  Deployment: "deployments",
+  StatefulSet: "statefulSets",
+  DaemonSet: "daemonSets",
+  Cluster: "databases",
+};
+
+/** The lists of a cluster that runs a stack file. Each application is a Deployment, whose pod has its name. */
+export class StatusCluster implements ClusterReader {
+  /** The path of each request. */
+  public readonly requests: string[] = [];
+  /** By the name of a pod. */
+  public readonly logs = new Map<string, string>();
+  /** Lists that fail with this status. */
+  public readonly refused = new Map<string, number>();
+  /** Values of a Secret in every namespace. */
+  public secrets: Readonly<Record<string, string>> = {};
+  readonly #objects = new Map<string, Map<string, JsonObject>>();
+
+  public constructor(settings: Settings) {
+    for (const { name, site } of settings.nodes) {
+      const addresses = [{ type: "InternalIP", address: "192.0.2.1" }];
+      const nodeInfo = { osImage: "Talos (v1.13.9)", kubeletVersion: "v1.36.8" };
+      this.set("nodes", name, conditions("Ready", "True"), {
+        metadata: { labels: { [siteLabelKey]: site, "kubernetes.io/hostname": name } },
+        status: { addresses, nodeInfo },
+      });
+    }
+    const nodeAt = (site: string): string =>
+      (settings.nodes.findLast((node) => node.site === site) ?? settings.nodes[0])?.name ?? "";
+    for (const { expected, hostnames } of platformParts(settings)) {
+      for (const { kind, namespace, name } of expected)
+        this.run(`${namespace}/${name}`, `ghcr.io/x/${name}:v1`, nodeAt("vps"), kind);
+      for (const { hostname, namespace = "" } of hostnames)
+        this.set("routes", `${namespace}/${hostname}`, { spec: { hostnames: [hostname] } });
+    }
+    for (const { name, image, site, hostnames } of appsIn(settings)) {
+      this.run(`${name}/${name}`, image, nodeAt(site));
+      this.set("routes", `${name}/${name}`, { spec: { hostnames } });
+    }
+  }
+
+  /** Adds a workload with one ready pod of the same name. */
+  public run(key: string, image: string, nodeName: string, kind = "Deployment"): void {
+    const [namespace = "", name = ""] = key.split("/");
+    const labels = { [kind === "Cluster" ? "cnpg.io/cluster" : "app.kubernetes.io/name"]: name };
+    const containers = [{ name, image, resources: { limits: { memory: "256Mi" } } }];
+    const template = { metadata: { labels }, spec: { containers } };
+    const spec = { replicas: 1, instances: 1, selector: { matchLabels: labels }, template };
+    const state = { running: { startedAt: ago(3_600) } };
+    this.set("namespaces", namespace);
+    this.set(listOf[kind] ?? "deployments", key, { spec });
+    this.set("pods", key, template, conditions("Ready", "True"), {
+      spec: { nodeName },
+      status: { phase: "Running", containerStatuses: [{ name, ready: true, state }] },
+    });
+  }
+
+  /** Creates an object, or merges into it. @param key `<namespace>/<name>`, or a name */
+  public set(list: ListName, key: string, ...changes: readonly Json[]): void {
+    const [name = "", namespace] = key.split("/").reverse();
+    const objects = this.#objects.get(listPaths[list]) ?? new Map<string, JsonObject>();
+    const metadata = {
+      name,
+      uid: key,
+      creationTimestamp: ago(3_600),
+      ...(namespace && { namespace }),
+    };
+    objects.set(key, changes.reduce(mergeJson, objects.get(key) ?? { metadata }) as JsonObject);
+    this.#objects.set(listPaths[list], objects);
+  }
+
+  public delete(key: string, ...lists: readonly ListName[]): void {
+    for (const list of lists) this.#objects.get(listPaths[list])?.delete(key);
+  }
+
+  /** Makes a pod unready, with this status of its container. */
+  public fail(key: string, status: JsonObject): void {
+    const containerStatuses = [{ name: key.replace(/.*\//, ""), ready: false, ...status }];
+    this.set("pods", key, conditions("Ready", "False"), { status: { containerStatuses } });
+  }
+
+  public warn(key: string, reason: string, message: string): void {
+    const event = { involvedObject: { uid: key }, reason, message, lastTimestamp: ago(5) };
+    this.set("warnings", `${key}.${reason}`, event);
+  }
+
+  public ask({ path }: { readonly path: string }): Promise<Json> {
+    this.requests.push(path);
+    const status = this.refused.get(path);
+    if (status !== undefined) return Promise.reject(new ApiError(status, "", "it is forbidden"));
+    if (!path.endsWith("/secrets"))
+      return Promise.resolve({ items: [...(this.#objects.get(path)?.values() ?? [])] });
+    const data = Object.entries(this.secrets).map(([key, value]) => [key, btoa(value)] as const);
+    return Promise.resolve({ items: [{ data: Object.fromEntries(data) }] });
+  }
+
+  public askText({ path }: { readonly path: string }): Promise<string> {
+    this.requests.push(path);
+    return Promise.resolve(this.logs.get(textAt(path.split("/").at(-2))) ?? "");
+  }
+
+  /** Serves the lists on the loopback address. */
+  public async serve(): Promise<{ readonly cluster: JsonObject; readonly close: () => void }> {
+    const signed = await selfSigned({ subject: "CN=api", names: ["127.0.0.1"] });
+    const tls = { cert: signed.certificatePem, key: signed.privateKeyPem };
+    const server = createServer(tls, ({ url = "" }, response) => {
+      void this.ask({ path: url.replace(/\?.*/, "") }).then((body) =>
+        response.end(JSON.stringify(body)),
+      );
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { port } = server.address() as AddressInfo;
+    return {
+      cluster: {
+        server: `https://127.0.0.1:${port}`,
+        "certificate-authority-data": btoa(tls.cert),
+      },
+      close: () => void server.close(),
+    };
+  }
+}
+
+/** A kubeconfig with a context for each cluster. The first one is current. */
+export const kubeconfigFor = (clusters: Readonly<Record<string, JsonObject>>): string =>
+  JSON.stringify({
+    "current-context": Object.keys(clusters)[0],
+    clusters: Object.entries(clusters).map(([name, cluster]) => ({ name, cluster })),
+    contexts: Object.keys(clusters).map((name) => ({ name, context: { cluster: name } })),
+  });
