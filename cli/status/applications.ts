@@ -204,7 +204,11 @@ export function judgeEntry(
   { path, app }: ResolvedApp,
   all: readonly Workload[],
 ): ServiceStatus {
-  const context = isExternal(app) ? general : { ...general, entry: { path, app } };
+  const context = {
+    ...general,
+    appName: app.name,
+    ...(!isExternal(app) && { entry: { path, app } }),
+  };
   const { workloads, problems, image, atRest } = find(context, app, all);
   const isAbsent = atRest === "missing";
   const hostnames = app.port === undefined || isAbsent || isStopped(app) ? [] : app.hostnames;
@@ -242,11 +246,19 @@ export function judgeNamespace(
   const hostnames = hostnamesIn(context, name);
   const sleeps = cluster.in(name, "knativeServices").length > 0;
   const atRest = sleeps ? "idle" : main === undefined ? "scheduled" : "stopped";
+  // As an application in TypeScript has them.
+  const isApp =
+    main?.kind === "Deployment" &&
+    main.name === name &&
+    workloads
+      .flatMap(({ pods }) => pods)
+      .every((pod) => labelOf(pod, "app.kubernetes.io/name") === name);
+  const own = { ...context, appName: isApp ? name : undefined };
   return {
     name,
     source,
     version: versionOfImage(main ? imageOf(cluster, main) : imageIn(ofJob)),
     urls: urlsOf(hostnames),
-    ...healthOf(context, workloads, certificateProblems(context, hostnames), atRest),
+    ...healthOf(own, workloads, certificateProblems(context, hostnames), atRest),
   };
 }

@@ -16,6 +16,8 @@ export interface Wanted {
 
 export interface StatusContext extends Wanted {
   readonly cluster: Snapshot;
+  /** The name by which `hybrid app logs` finds the pods that are judged. */
+  readonly appName?: string | undefined;
   /** The entry of `hybrid:apps` that is judged, if the program creates its pods. */
   readonly entry?: { readonly path: string; readonly app: App };
 }

@@ -39,7 +39,7 @@ const containersIn = (pod: Json): readonly Container[] =>
     spec: containersOf(valueAt(pod, "spec")).find(({ name }) => name === status["name"]),
   }));
 
-const isMain = ({ entry }: StatusContext, { name }: Container): boolean => name === entry?.app.name;
+const isMain = ({ appName }: StatusContext, { name }: Container): boolean => name === appName;
 
 const subjectOf = (context: StatusContext, container: Container): string =>
   isMain(context, container) ? "it" : `container ${container.name}`;
@@ -58,8 +58,8 @@ function logOf(
   previous: boolean,
 ): Pick<Cause, "log" | "next"> {
   const { pod, name } = container;
-  const next = context.entry
-    ? `hybrid app logs ${context.entry.app.name}${isMain(context, container) ? "" : ` -c ${name}`}`
+  const next = context.appName
+    ? `hybrid app logs ${context.appName}${isMain(context, container) ? "" : ` -c ${name}`}`
     : `kubectl -n ${namespaceOf(pod)} logs ${nameOf(pod)} -c ${name}${previous ? " --previous" : ""}`;
   return {
     next,

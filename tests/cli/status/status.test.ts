@@ -482,9 +482,11 @@ describe("an application", () => {
     );
     const own = await judged(shop);
     expect(own.screen).toMatch(
-      /shop +DOWN +0\/1 +2 +https:\/\/s.example.net \(no entry\)\n[^]*kubectl -n shop logs shop -c shop --previous/,
+      /shop +DOWN +0\/1 +2 +https:\/\/s.example.net \(no entry\)\n[^]*Next: hybrid app logs shop$/,
     );
     expect(own.codes).toEqual(failsLater);
+    const ofChart = await judged(all(shop, running("shop/other")));
+    expect(ofChart.screen).toContain("Next: kubectl -n shop logs shop -c shop --previous");
     const ofTenant = await judged(
       all(shop, setting("namespaces", "shop", { metadata: { labels: { [tenantLabel]: "a" } } })),
     );
