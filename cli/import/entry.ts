@@ -83,7 +83,7 @@ function noteReplaced(draft: Draft): void {
     draft.note(database, "volumes", `its initialization scripts do not run. ${fix}`);
   }
   if (database !== undefined && database.command.length > 0) {
-    draft.note(database, "command", "the settings of the shared cluster apply (docs/postgres.md)");
+    draft.note(database, "command", "the settings of hybrid:postgres apply (docs/postgres.md)");
   }
   if (cache?.mounts.some(({ target }) => /^\/(data|bitnami)/.test(target))) {
     draft.note(cache, "volumes", "'cache' is empty in each new pod, so queued jobs are lost");
@@ -93,13 +93,15 @@ function noteReplaced(draft: Draft): void {
   }
 }
 
-function databaseOf({ pod: { database } }: Draft): unknown {
+function databaseOf({ pod: { database } }: Draft, site: string): unknown {
   if (database === undefined) return undefined;
   const options = database.env.get("POSTGRES_INITDB_ARGS") ?? "";
   const locale = /--(?:locale|lc-collate)[= ]['"]?(C|[a-z]{2}_[A-Z]{2}\.UTF-8)(?![\w.])/.exec(
     options,
   )?.[1];
   const extensions = isPgvector(database) ? ["pgvector"] : undefined;
+  // The shared cluster may be on a VPS.
+  if (site === "home") return { site, extensions, locale };
   return (locale ?? extensions) === undefined ? "postgres" : { extensions, locale };
 }
 
@@ -149,7 +151,7 @@ export function entryOf(draft: Draft, site: string): Entries {
     port: pod.port,
     hostname: pod.hostnames.length === 1 ? pod.hostnames[0] : pod.hostnames,
     ports: portsOf(draft),
-    database: databaseOf(draft),
+    database: databaseOf(draft, site),
     cache: pod.cache && "valkey",
     calls: callees.map(({ name }) => name),
     ...program,

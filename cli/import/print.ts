@@ -1,4 +1,5 @@
 import { Document, isPair, isScalar, visit } from "yaml";
+import { entryOf } from "../../config/planning/readyMadeSettings";
 import { isRecord } from "../../config/values";
 import { membersOf } from "./pods";
 import type { ImportedApp, Translation } from "./translate";
@@ -59,9 +60,10 @@ function linesOf({ pod, entry, readyMade, notes, givenSecrets }: ImportedApp): r
     return service === pod.cache ? `${service.name} as 'cache'` : service.name;
   });
   const hostname = pod.hostnames[0] ?? `${pod.name}.example.org`;
+  const isAtHome = entry["site"] === "home" && entryOf({ use: readyMade })?.database !== undefined;
   const proposal = [
     "A ready-made application can replace this entry, with safe defaults (docs/ready-made.md):",
-    `- { use: ${readyMade}, hostname: ${hostname} }`,
+    `- { use: ${readyMade}, hostname: ${hostname}${isAtHome ? ", database: { site: home }" : ""} }`,
   ];
   const commands = givenSecrets.map(([key, variable]) =>
     comment(`Set ${variable}: hybrid secret set apps:${key}`),

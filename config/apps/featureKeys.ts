@@ -42,7 +42,7 @@ export function featureKeysOf(written: Keys, sections: Keys, features: Features)
   const added = Object.entries(features).flatMap(([key, feature]) => {
     const hasSection = sections[key] !== undefined;
     return Object.entries({
-      ...feature.readyMadeKeys?.(entry, facts, hasSection),
+      ...feature.readyMadeKeys?.(entry, facts, hasSection, sections),
       ...(feature.scrapesApps &&
         hasSection && { metrics: overridden(entry.metrics, own["metrics"]) }),
     });

@@ -1,5 +1,5 @@
 import { type JsonObject, objectAt, textAt } from "../json";
-import { settingFix, textFix } from "../fix";
+import { editFix, settingFix, textFix } from "../fix";
 import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
 import type { Plan, PlannedFeature, PlannedFixedSetting } from "./plan";
@@ -40,7 +40,12 @@ export function fixedFeatureProblems(
     const found = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}`;
     const message = `${found}; ${reason}.\n    to change it: ${steps}`;
     if (writtenAt === undefined) return [{ path, message, ...settingFix(path, deployed) }];
-    return [{ path: writtenAt, message, ...textFix(`undo the change of hybrid:${writtenAt}`) }];
+    const spelling = setting.spellings?.[deployed];
+    const fix =
+      spelling === undefined
+        ? textFix(`undo the change of hybrid:${writtenAt}`)
+        : editFix(`set hybrid:${writtenAt} to ${spelling}`);
+    return [{ path: writtenAt, message, ...fix }];
   });
 }
 

@@ -78,8 +78,17 @@ export interface Feature<Own = unknown, AppKeys = unknown> extends FormerFeature
   readonly secrets?: readonly FeatureSecret<Own>[];
   /** Optional keys of each entry of `hybrid:apps`. An application that sets one enables the feature. */
   readonly appKeys?: z.ZodRawShape & { readonly [K in keyof AppKeys]-?: z.ZodType<AppKeys[K]> };
-  /** The values of `appKeys` for a ready-made application. Those of its owner, in `facts.own`, can be invalid. */
-  readyMadeKeys?(entry: ReadyMade, facts: EntryFacts, hasSection: boolean): object;
+  /**
+   * The values of `appKeys` for a ready-made application. Those of its owner, in `facts.own`, can be invalid.
+   *
+   * @param sections of the stack file, before their validation
+   */
+  readyMadeKeys?(
+    entry: ReadyMade,
+    facts: EntryFacts,
+    hasSection: boolean,
+    sections?: object,
+  ): object;
   /** It reads the key `metrics` of the applications, so the ready-made ones get theirs. */
   readonly scrapesApps?: true;
   /** The change rule of each key and secret, by its full path: `gitops.url`, `apps[].database`. */

@@ -79,6 +79,8 @@ export interface PlannedFixedSetting {
   /** Its place in the stack file, if it follows from a key of an application: `apps[0].database`. */
   readonly writtenAt?: string;
   readonly value: string | number;
+  /** For a deployed value, what to write at `writtenAt`. The owner cannot undo the change of a default. */
+  readonly spellings?: Readonly<Record<string, string>>;
   /** Why a change is refused: a clause without a full stop. */
   readonly reason: string;
   /** How to change it all the same. */

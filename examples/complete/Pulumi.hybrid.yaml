@@ -74,16 +74,16 @@ config:
   hybrid:apps:
     - { use: website, hostname: www.example.org, replicas: 2, files: { /public/index.html: "<h1>Hello</h1>" } }
     # Work
-    - { use: gitea, hostname: git.example.org }
+    - { use: gitea, hostname: git.example.org, database: { site: home } }
     - { use: attic, hostname: nix.example.org }
     - { use: bazel-remote, hostname: bazel.example.org }
     - { use: firecrawl }
-    - { use: guacamole, hostname: desk.example.org, egress: ["10.2.0.10:3389"] } # yours: the desktops, with the port of RDP
+    - { use: guacamole, hostname: desk.example.org, database: { site: home }, egress: ["10.2.0.10:3389"] } # yours: the desktops, with the port of RDP
     # The household
-    - { use: synapse, hostname: matrix.example.org }
-    - { use: paperless, hostname: papers.example.org }
+    - { use: synapse, hostname: matrix.example.org, database: { site: home } }
+    - { use: paperless, hostname: papers.example.org, database: { site: home } }
     - { use: syncthing, hostname: sync.example.org }
-    - { use: inventree, hostname: parts.example.org }
+    - { use: inventree, hostname: parts.example.org, database: { site: home } }
     # Media
     - { use: jellyfin, hostname: media.example.org, gpu: true }
     - { use: seerr, hostname: requests.example.org }

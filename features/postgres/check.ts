@@ -1,14 +1,13 @@
-import { removalFix, settingFix, textFix } from "../../config/fix";
+import { resolvedAppsOf } from "../../config/apps/resolved";
+import { editFix, removalFix, settingFix } from "../../config/fix";
 import { topologyOf } from "../../config/planning/topology";
-import { formatValue, type Problem } from "../../config/problem";
+import type { Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
 import { highestLimit } from "./connections";
-import { type Database, appDatabases, majorVersionOf } from "./databases";
-import type { Postgres } from "./schema";
-
-const instanceKeys = ["image", "libraries", "memoryMiB", "sizeGiB"] as const;
-const oldestMajorVersion = 15;
+import { type Database, appDatabases } from "./databases";
+import { contentProblems, imageProblems } from "./imageChecks";
+import { type DatabaseKey, instanceKeys, type Postgres } from "./schema";
 
 const sharedProblems = (database: Database): readonly Problem[] =>
   instanceKeys
@@ -18,17 +17,6 @@ const sharedProblems = (database: Database): readonly Problem[] =>
       message: `has no effect in the shared cluster; it needs 'site: home' beside it`,
       ...removalFix(`${database.path}.${key}`),
     }));
-
-function imageProblems(parent: string, image: string | undefined): readonly Problem[] {
-  if (image === undefined || (majorVersionOf(image) ?? 0) >= oldestMajorVersion) return [];
-  return [
-    {
-      path: `${parent}.image`,
-      message: `expected a tag that begins with a version of PostgreSQL from ${oldestMajorVersion} on, got ${formatValue(image)}`,
-      ...textFix("use an image for CloudNativePG (docs/postgres.md#an-instance-at-home)"),
-    },
-  ];
-}
 
 const homeProblem = ({ path }: Database): Problem => ({
   path: `${path}.site`,
@@ -51,6 +39,27 @@ function connectionProblems(
   ];
 }
 
+/** An application at home whose owner has not chosen between an instance there and the primary on a VPS. */
+function distantDatabases(core: ValidParts<CoreSettings>): readonly Problem[] {
+  const { core: primary, bulkSite } = topologyOf(core);
+  if (primary === bulkSite) return [];
+  return resolvedAppsOf<DatabaseKey>(core).flatMap(({ path, app }): readonly Problem[] => {
+    const { name, site, database = false } = app;
+    if (site !== "home" || database === false) return [];
+    if (database !== "postgres" && database.site !== undefined) return [];
+    return [
+      {
+        path: `${path}.database`,
+        message: `'${name}' runs at home, and its database on a VPS: each query crosses the internet. A deployed database moves only by a copy (docs/postgres.md#move-a-database)`,
+        ...editFix(
+          `give 'database' the key 'site' at hybrid:${path}: {site: home} for a new application, or {site: shared} to leave it there`,
+        ),
+        isWarning: true,
+      },
+    ];
+  });
+}
+
 const upgradeWarning: Problem = {
   path: "postgres.majorUpgrade",
   message: "allows a major upgrade of every cluster; it is needed for one run only",
@@ -69,11 +78,13 @@ export function checkPostgres(
     ...appDatabases(core).flatMap((database) => connectionProblems(database, own)),
     ...appDatabases(core).flatMap((database) =>
       database.site === undefined
-        ? sharedProblems(database)
+        ? [...sharedProblems(database), ...contentProblems(database, own.image)]
         : [
             ...(hasHome ? [] : [homeProblem(database)]),
             ...imageProblems(database.path, database.image),
+            ...contentProblems(database, database.image),
           ],
     ),
+    ...distantDatabases(core),
   ];
 }

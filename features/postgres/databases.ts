@@ -17,7 +17,9 @@ export const port = 5_432;
 export const cnpgApi = "postgresql.cnpg.io/v1";
 
 /** The database of an application or a feature. */
-export interface Database extends Omit<DatabaseRequest, "namespace"> {
+export interface Database extends Omit<DatabaseRequest, "namespace" | "site"> {
+  /** Absent in the shared cluster. */
+  readonly site?: "home";
   /** The namespace of its user, which is the name of an application. */
   readonly app: string;
   /** Of the key `database` in the stack file, or the section of the feature that asks. */
@@ -28,13 +30,18 @@ export interface Database extends Omit<DatabaseRequest, "namespace"> {
   readonly cluster: string;
 }
 
-const databaseOf = (app: string, path: string, options: DatabaseOptions): Database => ({
+const databaseOf = (
+  app: string,
+  path: string,
+  { site, ...options }: DatabaseOptions,
+): Database => ({
   ...options,
+  ...(site === "home" && { site }),
   app,
   path,
   name: `app_${app.replaceAll("-", "_")}`,
   // The operator appends `-1`, `-rw` and so on, which must not give a name of another cluster's objects.
-  cluster: options.site === undefined ? sharedCluster : `${app}-db`,
+  cluster: site === "home" ? `${app}-db` : sharedCluster,
 });
 
 /** @param path of the application in the stack file */

@@ -1,10 +1,10 @@
 // @lazyImports
-import { overridden } from "../../config/apps/featureKeys";
 import type { Feature } from "../../config/features/feature";
 import { lazy } from "../../config/features/lazy";
 import { barmanCloud, cloudNativePg } from "./chart";
 import { checkPostgres } from "./check";
 import { connectApp, planPostgres } from "./plan";
+import { databaseKeyOf } from "./readyMade";
 import {
   type DatabaseKey,
   databaseSchema,
@@ -25,11 +25,7 @@ export const postgres: Feature<Postgres, DatabaseKey> = {
   charts: [cloudNativePg, barmanCloud],
   role: "implied provider",
   appKeys: { database: databaseSchema },
-  readyMadeKeys(entry, facts) {
-    const own = facts.own["database"];
-    if (own === undefined && entry.hasOwnDatabase?.(facts)) return {};
-    return { database: own === "postgres" ? entry.database : overridden(entry.database, own) };
-  },
+  readyMadeKeys: lazy(() => databaseKeyOf),
   changes: {
     "postgres.memoryMiB": restarts,
     "postgres.image": { ...restarts, refusal: refusals.image },

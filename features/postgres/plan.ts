@@ -114,12 +114,17 @@ const fixed = (
   steps: refusals[key].steps,
 });
 
+const siteSpellings = { "the shared cluster": "shared", home: "home" };
+
 function fixedSettingsOf(cluster: Cluster, own: Postgres): readonly PlannedFixedSetting[] {
   const owner = cluster.name === sharedCluster ? undefined : cluster.databases[0];
   const version = fixed("image", `PostgreSQL ${String(majorVersionOf(cluster.image))}`, owner);
   return [
     ...cluster.databases.flatMap((database) => [
-      fixed("site", database.site ?? "the shared cluster", database),
+      {
+        ...fixed("site", database.site ?? "the shared cluster", database),
+        ...(database.path.endsWith(".database") && { spellings: siteSpellings }),
+      },
       fixed("locale", localeOf(database), database),
     ]),
     ...(own.majorUpgrade ? [] : [{ writtenAt: "postgres.image", ...version }]),

@@ -54,27 +54,33 @@ const options = z.strictObject({
     .describe(
       "Limit of its connections. Default: half of `hybrid:postgres.maxConnections`; all but 8 for the only database of a cluster.",
     ),
-  site: z
-    .literal("home")
+  site: spelt(z.enum(["home", "shared"]), words({ home: "home", shared: "shared", vps: "shared" }))
     .optional()
-    .describe("`home` gives the application an instance of its own. Default: the shared cluster."),
+    .describe(
+      "`home` gives the application an instance of its own. `shared` is the shared cluster, and the default.",
+    ),
   image: imageReference
     .optional()
-    .describe("With `site`: an image for CloudNativePG. Its tag begins with the major version."),
+    .describe(
+      "With `site: home`: an image for CloudNativePG. Its tag begins with the major version.",
+    ),
   libraries: z
     .array(z.string().regex(/^[\w.-]+$/, "a library such as 'vchord'"))
     .optional()
-    .describe("With `site`: `shared_preload_libraries`."),
-  memoryMiB: memory.optional().describe("With `site`: memory of the instance. Default: 512."),
+    .describe("With `site: home`: `shared_preload_libraries`."),
+  memoryMiB: memory.optional().describe("With `site: home`: memory of the instance. Default: 512."),
   sizeGiB: z
     .int()
     .min(2)
     .max(16_384)
     .optional()
-    .describe("With `site`: size of the volume. Default: 10."),
+    .describe("With `site: home`: size of the volume. Default: 10."),
 });
 
 export type DatabaseOptions = z.infer<typeof options>;
+
+/** The keys that need `site: home`. */
+export const instanceKeys = ["image", "libraries", "memoryMiB", "sizeGiB"] as const;
 
 /**
  * An entry of `asks.postgres` in the plan of a feature, which also lists `postgres` in `needs`. The database

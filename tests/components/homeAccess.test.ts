@@ -39,7 +39,11 @@ const db = {
   site: "home",
   ports: [{ port: 5432 }],
 } satisfies AppInput;
-const apps = [wiki, db, { use: "gitea", hostname: "git.example.org" }];
+const apps = [
+  wiki,
+  db,
+  { use: "gitea", hostname: "git.example.org", database: { site: "shared" } },
+];
 const provider = {
   dns: { provider: { name: "cloudflare", zones: ["example.org"] }, target: "203.0.113.7" },
 };

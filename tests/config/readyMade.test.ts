@@ -119,7 +119,9 @@ describe.each([
 
   it("pass the checks and the policy pack, and refer only to variables that they have", async () => {
     const { settings, problems, warnings } = validate(sections, features);
-    expect([...problems, ...warnings.filter((one) => one.path.startsWith("apps"))]).toEqual([]);
+    // Only the owner knows whether a database exists already, so the warning about its site stays.
+    const ofApps = warnings.filter(({ path }) => /^apps(?!\[\d+]\.database$)/.test(path));
+    expect([...problems, ...ofApps]).toEqual([]);
     const keys = [
       ...appSecretKeys(settings?.apps ?? []),
       ...entries.map(([use]) => `login-app-${use}`),

@@ -61,7 +61,7 @@ describe("a project with a database, a cache, a worker and a second service", ()
         port: 3000,
         hostname: "shop.example.org",
         ports: [{ port: 2222 }, { port: 10_000, to: 10_010, protocol: "udp" }],
-        database: { extensions: ["pgvector"] },
+        database: { site: "home", extensions: ["pgvector"] },
         cache: "valkey",
         calls: ["shop-search"],
         env: {
@@ -207,7 +207,7 @@ it("proposes a ready-made application, and omits a proxy with the reason", async
     labels: ["traefik.http.routers.a.rule=Host(\`git.example.org\`)"]
     expose: [3000]`,
   });
-  expect(text).toContain("{ use: gitea, hostname: git.example.org }");
+  expect(text).toContain("{ use: gitea, hostname: git.example.org, database: { site: home } }");
   expect(text).toContain("proxy: the Gateway routes");
   expect(apps).toMatchObject([{ name: "git", port: 3000, hostname: "git.example.org" }]);
 });
