@@ -37,3 +37,12 @@ export function claimsOf({
     ...releases.flatMap(({ values }) => claimsIn("Release", { values })),
   ];
 }
+
+/** Whether the pods of a workload of a feature have a volume. That of a database is named `PostgreSQL <cluster>`. */
+export function hasClaim(plan: Plan, name: string): boolean {
+  const ofCharts = (plan.releases ?? []).flatMap(({ chart }) => chart.workloads);
+  return (
+    ofCharts.some((one) => one.name === name && one.claim !== undefined) ||
+    claimsOf(plan).some(({ owner }) => name.split(" ").some((word) => word === owner))
+  );
+}

@@ -1,5 +1,5 @@
 import { appsIn } from "../../config/apps/resolved";
-import type { Bill } from "../../config/cost/bill";
+import { type Bill, totalEuros } from "../../config/cost/bill";
 import type { Billable } from "../../config/cost/billable";
 import { ownersBill } from "../../config/cost/ownersBill";
 import { volumeGb } from "../../config/cost/quantity";
@@ -40,8 +40,12 @@ const liveVolumes = (volumes: readonly Json[]): readonly Billable[] =>
     );
 
 /** The monthly cost of servers, addresses and volumes. @param volumes the PersistentVolumes of the cluster */
-export function billOf(settings: Settings, volumes?: readonly Json[]): Bill {
-  const servers = settings.nodes.flatMap((node): Billable[] => {
+export function billOf(
+  settings: Settings,
+  volumes?: readonly Json[],
+  nodes = settings.nodes,
+): Bill {
+  const servers = nodes.flatMap((node): Billable[] => {
     if (node.site !== "vps") return [];
     const { name, serverType, orderedOn, backups, location = settings.sites.vps.location } = node;
     return [
@@ -57,4 +61,14 @@ export function billOf(settings: Settings, volumes?: readonly Json[]): Bill {
     trafficTb: amount("trafficTb"),
     serverEuros: settings.policy?.serverEuros ?? prices ?? {},
   });
+}
+
+/** The monthly total if all servers were ordered today; undefined if no server holds another price. */
+export function eurosIfNew(settings: Settings, volumes?: readonly Json[]): number | undefined {
+  const nodes = settings.nodes.map((node) =>
+    node.site === "vps" ? { ...node, orderedOn: undefined } : node,
+  );
+  const [held, today] = [billOf(settings, volumes), billOf(settings, volumes, nodes)];
+  const total = totalEuros(today.lines);
+  return today.unpriced.length > 0 || total === totalEuros(held.lines) ? undefined : total;
 }

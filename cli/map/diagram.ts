@@ -6,6 +6,7 @@ import { type Content, euros, gibibytes, type Markup, markup, plural } from "./h
 import { icon, type IconName } from "./icons";
 import {
   type ClusterMap,
+  labelOf,
   type MapNode,
   type MapWorkload,
   podsOn,
@@ -25,25 +26,28 @@ const maximumColumns = 4;
 const failButton = (id: string, content: Content): Markup =>
   markup`<button type="button" data-fails="${id}" aria-pressed="false">${content}</button>`;
 
+/** One chip for each label. It has the indices of its workloads. */
 function chips({ workloads }: ClusterMap, node: string, kind: MapWorkload["kind"]): Markup[] {
-  return workloads.flatMap((workload, index) => {
-    const { length } = podsOn(workload, node);
-    if (workload.kind !== kind || length === 0) return [];
+  const own = workloads.filter((one) => one.kind === kind && podsOn(one, node).length > 0);
+  return [...new Set(own.map(labelOf))].map((label) => {
+    const group = own.filter((one) => labelOf(one) === label);
+    const { length } = group.flatMap((one) => podsOn(one, node));
     const count = length > 1 && markup` <small>×${length}</small>`;
-    return markup`<li class="chip ${kind}" data-workload="${index}">${workload.name}${count}</li>`;
+    const indices = group.map((one) => workloads.indexOf(one)).join(" ");
+    return markup`<li class="chip ${kind}" data-workload="${indices}">${label}${count}</li>`;
   });
 }
 
 /** The workloads that restart on a node, each hidden until its scenario is shown. */
 const arrivals = ({ workloads, scenarios }: Drawing, node: string): Markup[] =>
-  scenarios.flatMap(({ id, workloads: outcomes }) =>
-    workloads
-      .filter(({ kind }, index) => kind !== "system" && outcomes[index]?.target === node)
-      .map(
-        ({ name }) =>
-          markup`<li class="chip" data-state="moves" data-in="${id}" hidden>${name}</li>`,
-      ),
-  );
+  scenarios.flatMap(({ id, workloads: outcomes }) => {
+    const moved = workloads.filter(
+      ({ kind }, index) => kind !== "system" && outcomes[index]?.target === node,
+    );
+    return [...new Set(moved.map(labelOf))].map(
+      (label) => markup`<li class="chip" data-state="moves" data-in="${id}" hidden>${label}</li>`,
+    );
+  });
 
 function memoryBar({ workloads }: ClusterMap, { name, capacityMiB }: MapNode): Markup {
   const shares = kinds.map((kind) => {

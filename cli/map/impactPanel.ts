@@ -1,5 +1,5 @@
 import { type Markup, markup, plural } from "./html";
-import { type ClusterMap, type MapWorkload, nameServers } from "./model";
+import { type ClusterMap, labelOf, type MapWorkload, nameServers } from "./model";
 import type { State } from "./outcomes";
 import type { Scenario } from "./scenarios";
 
@@ -19,14 +19,23 @@ export const hasTile = ({ services }: Scenario, { name, kind }: MapWorkload): bo
 
 /** The affected workloads, grouped by what happens to them. A system workload counts only if it is down. */
 function affected({ workloads }: ClusterMap, scenario: Scenario): Markup[] {
-  const listed = workloads
+  const all = workloads
     .flatMap((workload, index) => {
       const outcome = scenario.workloads[index];
-      return outcome === undefined ? [] : [{ ...workload, ...outcome }];
+      return outcome === undefined ? [] : [{ ...workload, ...outcome, name: labelOf(workload) }];
     })
     .filter((workload) => !hasTile(scenario, workload))
     .filter(({ kind, state }) => kind !== "system" || state !== "degraded");
-  return (["down", "moves", "degraded"] as const).flatMap((state) => {
+  const order = ["down", "moves", "degraded"] as const;
+  // A program with several workloads is listed once, with its worst state.
+  const listed = order
+    .flatMap((state) => all.filter((one) => one.state === state))
+    .filter(
+      ({ name, kind }, index, sorted) =>
+        kind === "system" ||
+        sorted.findIndex((one) => one.name === name && one.kind === kind) === index,
+    );
+  return order.flatMap((state) => {
     const ofState = listed.filter((one) => one.state === state);
     return [...new Set(ofState.map(({ reason }) => reason))].map((reason) => {
       const own = ofState.filter((one) => one.reason === reason);

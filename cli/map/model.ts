@@ -47,6 +47,8 @@ export interface Placement {
 export interface ClusterMap extends Placement {
   readonly settings: Settings;
   readonly bill: Bill;
+  /** The monthly total if all servers were ordered today. Undefined if it is that of `bill`. */
+  readonly eurosIfNew: number | undefined;
   /** When the cluster was read. Undefined if the placement is an estimate. */
   readonly readAt: Date | undefined;
   readonly notes: readonly string[];
@@ -102,3 +104,22 @@ export const kindOf = (
   )
     ? "system"
     : "service";
+
+/** The programs that consist of several workloads, by their section. */
+const products: Readonly<Record<string, string>> = {
+  admission: "Gatekeeper",
+  gitops: "Flux",
+  harbor: "Harbor",
+  hubble: "Hubble",
+  login: "Authentik",
+  selfService: "Crossplane",
+  serverless: "Knative",
+};
+
+/** The name that the page shows. The workloads of one program share it. */
+export function labelOf({ name, kind, section = "" }: MapWorkload): string {
+  if (kind !== "service" || name.startsWith("proxy-")) return name;
+  // The instances of single applications.
+  if (section === "postgres" && name.endsWith("-db")) return "PostgreSQL at home";
+  return products[section] ?? name;
+}

@@ -90,7 +90,7 @@ export function outcomesOf(
       return down("running, but unreachable for clients");
     const count = hasQuorum ? Math.min(running.length, impact.databaseMembers) : running.length;
     if (count === pods.length) return up;
-    return { state: "degraded", reason: `${count} of ${pods.length} pods` };
+    return { state: "degraded", reason: `${count} of ${pods.length} pods up` };
   }
 
   const own = workloads.map(ownOutcome);

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { totalEuros } from "../../config/cost/bill";
 import type { Settings } from "../../config/schema";
 import { nameOf } from "../maintenance/objects";
-import { billOf } from "./cost";
+import { billOf, eurosIfNew } from "./cost";
 import { diagram } from "./diagram";
 import { euros, gibibytes, Markup, markup } from "./html";
 import { impactPanel } from "./impactPanel";
@@ -27,6 +27,7 @@ export function clusterMap(
     settings,
     ...(cluster ? livePlacement(settings, cluster) : plannedPlacement(settings)),
     bill: billOf(settings, cluster?.volumes),
+    eurosIfNew: eurosIfNew(settings, cluster?.volumes),
     readAt: cluster && new Date(),
     notes: [
       ...notes,
@@ -37,14 +38,20 @@ export function clusterMap(
   };
 }
 
-function header({ settings: { cluster, nodes }, workloads, bill, readAt }: ClusterMap): Markup {
+function header(map: ClusterMap): Markup {
+  const { settings, workloads, bill, readAt } = map;
+  const { cluster, nodes } = settings;
+  const ifNew = map.eurosIfNew === undefined ? "" : ` (new: ${euros(map.eurosIfNew)})`;
   const sizes = nodes.map(sizeOf);
   const figures = [
     [nodes.length === 1 ? "node" : "nodes", nodes.length],
     ["pods", sum(workloads.map(({ pods }) => pods.length))],
     ["vCPU", sum(sizes.map(({ cores }) => cores))],
     ["memory", `${gibibytes(sum(sizes.map(({ memoryMiB }) => memoryMiB)))} GiB`],
-    [bill.unpriced.length > 0 ? "a month, at least" : "a month", euros(totalEuros(bill.lines))],
+    [
+      bill.unpriced.length > 0 ? "a month, at least" : `a month${ifNew}`,
+      euros(totalEuros(bill.lines)),
+    ],
   ];
   return markup`<header><div><h1>${cluster.name}</h1><p>Talos ${cluster.talosVersion} · Kubernetes ${cluster.kubernetesVersion}${readAt === undefined && " · estimated placement"}</p>
 <p class="hint">Select a node, a host, a site or the link to see what its failure takes down.</p></div>

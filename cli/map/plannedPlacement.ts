@@ -5,7 +5,7 @@ import { homeAccessPods } from "../../config/planning/homeAccess";
 import { type InstalledPods, installedPods } from "../../config/planning/memory";
 import { isUntainted, topologyOf } from "../../config/planning/topology";
 import type { NodeSettings, Settings, Site } from "../../config/schema";
-import { claimsOf } from "./claims";
+import { hasClaim } from "./claims";
 import {
   isNameServer,
   kindOf,
@@ -63,11 +63,7 @@ function installedDemand(settings: Settings, pods: InstalledPods): Demand {
         ? "each"
         : Math.min(replicas, isSpread === true ? nodes.length : replicas),
     requestMiB: size.requestMiB,
-    hasVolume:
-      isBound ||
-      claimsOf(plan ?? {}).some(({ owner }) =>
-        owner === undefined ? placement === "home" : name.split(" ").includes(owner),
-      ),
+    hasVolume: isBound || hasClaim(plan ?? {}, name),
   };
 }
 

@@ -39,15 +39,27 @@ const counted = (
 ): ServiceOutcome => ({
   name,
   state: !works ? "down" : left < all ? "degraded" : "up",
-  reason: `${left} of ${plural(all, noun)}`,
+  reason: `${left} of ${plural(all, noun)} up`,
 });
 
+/** It counts the worst state, and is down if most applications are. */
 function applications(outcomes: readonly Outcome[]): ServiceOutcome {
-  const serving = outcomes.filter(
-    ({ state, lacksDependency }) => state === "up" || (state === "degraded" && !lacksDependency),
-  );
-  const works = outcomes.some(({ state }) => state !== "down");
-  return counted("Applications", serving.length, outcomes.length, "app", works);
+  const name = "Applications";
+  const all = outcomes.length;
+  const count = (test: (one: Outcome) => boolean): number => outcomes.filter(test).length;
+  const down = count(({ state }) => state === "down");
+  const [worst, ...others] = Object.entries({
+    down,
+    restarting: count(({ state }) => state === "moves"),
+    degraded: count(({ lacksDependency }) => lacksDependency === true),
+  }).filter(([, number]) => number > 0);
+  if (worst === undefined) return counted(name, all, all, "app");
+  const parts = others.map(([word, number]) => `${number} ${word}`);
+  return {
+    name,
+    state: 2 * down > all ? "down" : "degraded",
+    reason: [`${worst[1]} of ${plural(all, "app")} ${worst[0]}`, ...parts].join(", "),
+  };
 }
 
 function servicesOf(
@@ -63,7 +75,7 @@ function servicesOf(
     const index = workloads.findIndex((one) => one.section === section && one.name === name);
     const [outcome, size] = [outcomes[index], workloads[index]?.pods.length ?? 0];
     if (outcome === undefined) return [];
-    return [{ name, ...outcome, reason: outcome.reason || `${size} of ${plural(size, "pod")}` }];
+    return [{ name, ...outcome, reason: outcome.reason || `${size} of ${plural(size, "pod")} up` }];
   };
   const ofApps = outcomes.filter((_, index) => workloads[index]?.kind === "app");
   const controlPlanes = count(({ role }) => role === "controlplane");

@@ -12,7 +12,10 @@ function show(id) {
   for (const one of all("[aria-pressed]")) one.setAttribute("aria-pressed", one.dataset.fails === current);
   for (const one of all("[data-in]")) one.hidden = one.dataset.in !== current;
   for (const one of all("[data-node]")) one.classList.toggle("lost", failed.includes(one.dataset.node));
-  for (const one of all("[data-workload]")) one.dataset.state = states[one.dataset.workload];
+  for (const one of all("[data-workload]")) {
+    const own = one.dataset.workload.split(" ").map((index) => states[index]);
+    one.dataset.state = ["down", "moves", "degraded", "up"].find((state) => own.includes(state));
+  }
 }
 function select(id) {
   show(id);

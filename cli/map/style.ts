@@ -133,7 +133,10 @@ th, td { padding: 0.3rem 0.75rem 0.3rem 0; text-align: left; vertical-align: top
 thead th { color: var(--muted); font-size: 0.75rem; }
 tbody tr { border-top: 1px solid var(--line); }
 .wide tbody th { white-space: nowrap; }
-.names { display: block; min-width: 14rem; max-width: 22rem; color: var(--muted); }
+tbody tr.below { border-top: 0; }
+.below td { padding-top: 0; }
+.below span { display: block; position: sticky; left: 0; width: fit-content; max-width: calc(100vw - 6rem); font-size: 0.75rem; color: var(--muted); }
+a { color: var(--service); }
 .cost tr > :last-child { font-variant-numeric: tabular-nums; text-align: right; padding-right: 0; white-space: nowrap; }`;
 
 const media = `

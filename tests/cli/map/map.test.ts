@@ -3,14 +3,14 @@ import type { Json } from "../../../config/json";
 import { failureImpact, failuresOf } from "../../../config/planning/failureImpact";
 import { root } from "../../../config/root";
 import type { Settings } from "../../../config/schema";
-import { loadSettings } from "../../../config/stackSettings";
+import { loadSettings, parseSettings } from "../../../config/stackSettings";
 import { validate } from "../../../config/validate";
 import type { ClusterMap } from "../../../cli/map/model";
 import { clusterMap, mapPage } from "../../../cli/map/page";
 import { openPorts } from "../../../cli/map/ports";
 import { scenariosOf } from "../../../cli/map/scenarios";
 import { features } from "../../../features";
-import { exampleInput, exampleNames } from "../../support/examples";
+import { completeText, exampleInput, exampleNames } from "../../support/examples";
 import { exampleSections, type Sections } from "../../support/featureExamples";
 
 function stack(example: string, sections: Sections = {}): Settings {
@@ -81,7 +81,7 @@ describe("the estimate", () => {
     `node-${map.workloads.find((one) => one.name === name)?.pods[0]?.node}`;
 
   it.each([
-    ["pair", ownNode("pair"), "degraded: 1 of 2 pods"],
+    ["pair", ownNode("pair"), "degraded: 1 of 2 pods up"],
     ["single", ownNode("single"), "moves: on another node, after 5 minutes"],
     ["disk", ownNode("disk"), "down: volume attached to a failed node"],
     ["public", "node-home-1", "down: no other node fits"],
@@ -93,7 +93,7 @@ describe("the estimate", () => {
     ["PostgreSQL own-db-db", "node-home-1", "down: volume attached to a failed node"],
     ["PostgreSQL", "site-vps", "down: no quorum"],
     ["Vault", "site-vps", "down: no quorum"],
-    ["Vault", "link", "degraded: 2 of 3 pods"],
+    ["Vault", "link", "degraded: 2 of 3 pods up"],
   ])("says for %s without %s: %s", (name, id, expected) => {
     expect(outcome(map, id, name)).toBe(expected);
   });
@@ -102,7 +102,7 @@ describe("the estimate", () => {
     const services = scenariosOf(clusterMap(stack("vps"))).find(
       ({ id }) => id === "node-vps-2",
     )?.services;
-    expect(services).toContainEqual({ name: "DNS", state: "up", reason: "2 of 2 servers" });
+    expect(services).toContainEqual({ name: "DNS", state: "up", reason: "2 of 2 servers up" });
   });
 
   it("has the cost that the preview prints, and the volumes of applications", () => {
@@ -200,4 +200,48 @@ it("keeps the owner's text as text, and contains no value of an application", ()
   const page = mapPage(clusterMap(stack("one-vps", { network, apps })));
   expect(page).toContain("<td>&#60;/td&#62;&#60;script&#62;&#34;&#39;&#38;</td>");
   expect(page).not.toContain("not-for-the-map");
+});
+
+describe("the page of the complete hybrid example", () => {
+  const map = clusterMap(parseSettings(completeText("hybrid"), "", undefined, root, features));
+  const page = mapPage(map);
+
+  it("counts the applications that are down", () => {
+    const tile = (id: string) =>
+      scenariosOf(map)
+        .find((one) => one.id === id)
+        ?.services.find(({ name }) => name === "Applications");
+    const { length } = map.settings.apps;
+    expect(tile("site-home")).toMatchObject({
+      state: "down",
+      reason: `${length - 1} of ${length} apps down`,
+    });
+    expect(tile("now")?.reason).toBe(`${length} of ${length} apps up`);
+  });
+
+  it("gives a volume only to the workloads of a chart that claim one", () => {
+    const withVolume = map.workloads.filter(
+      ({ section, pods }) => section === "harbor" && pods.some(({ hasVolume }) => hasVolume),
+    );
+    expect(withVolume.map(({ name }) => name)).toEqual(["harbor-registry", "harbor-redis"]);
+  });
+
+  it("names Harbor and Flux, and not their pods", () => {
+    expect(page).toMatch(/>Harbor <small>×\d/);
+    expect(page).not.toMatch(/harbor-core|kustomize-controller|gitea-db/);
+  });
+
+  it("links host names, but no wildcard", () => {
+    expect(page).toContain('<a href="https://git.example.org/" rel="noreferrer">');
+    const wildcard = mapPage(
+      clusterMap(stack("hybrid", { gateway: { hostnames: ["*.example.org"] } })),
+    );
+    expect(wildcard).toContain('<th scope="row">*.example.org</th>');
+  });
+
+  it("has the cost with new servers beside their held price", () => {
+    expect(map.eurosIfNew).toBeGreaterThan(2 * totalEuros(map.bill.lines));
+    expect(page).toContain("with new ones, the total is");
+    expect(clusterMap(stack("hybrid")).eurosIfNew).toBeUndefined();
+  });
 });
