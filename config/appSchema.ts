@@ -224,7 +224,9 @@ const entry = z.strictObject({
   site: z
     .enum(["vps", "home"])
     .optional()
-    .describe("Where it runs. Required without `use` and `access: home`."),
+    .describe(
+      "Where it runs. Required if both sites run workloads, unless it has `use` or `access: home`.",
+    ),
   port: port.optional().describe("Port on which the container serves HTTP. Default: none."),
   ports: z
     .array(

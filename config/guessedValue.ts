@@ -23,6 +23,9 @@ function sizes(schema: z.ZodType, text: string, key: string): readonly unknown[]
   return typeof size === "number" && /[KMGT]i$/.test(binary) ? [Math.ceil(size)] : [];
 }
 
+/** `nas:/volume1/media`, as `mount` takes it. */
+const nfsExport = /^([\w.-]+):(\/(?!\/).*)$/;
+
 /** Keys of hosts, for which people paste a URL. */
 const hostKeys = /^(host|egress$|registry|server$|gateway$|nameservers$)/;
 
@@ -30,6 +33,9 @@ function guessesForText(schema: z.ZodType, written: string, key: string): readon
   const text = written.replaceAll(/\p{Cf}/gu, "").trim();
   if (text === "") return [];
   if (key === "command" || key === "args") return commandLines(text, key);
+  const [, server, directory] = nfsExport.exec(text.replace(/^nfs:\/\/([^:/]+):?/, "$1:")) ?? [];
+  if (directory !== undefined && /^(server|path)$/.test(key))
+    return [key === "path" ? directory : server];
   const address = text.replace(/^[a-z][a-z0-9+.-]*:\/\//i, "");
   const isUrl = address !== text;
   return [
@@ -54,6 +60,9 @@ function guessesForText(schema: z.ZodType, written: string, key: string): readon
 function guessesFor(schema: z.ZodType, written: unknown, key: string): readonly unknown[] {
   if (typeof written === "string") return guessesForText(schema, written, key);
   if (written === undefined || written === null) return [];
+  // No node has a few MiB.
+  const meansGiB = key.endsWith("MiB") && !schema.safeParse(1_023).success;
+  if (typeof written === "number" && meansGiB && written <= 128) return [written * 1_024];
   if (typeof written === "number" && /(iB|^volumes)$/.test(key)) return [Math.ceil(written)];
   // An entry without its dash.
   if (!Array.isArray(written)) return [[written]];

@@ -5,12 +5,16 @@ import { allowedValues, expectedText, expectedValue } from "./expectedValue";
 import type { Features } from "./features/feature";
 import { stackSchemaOf } from "./features/stackSchema";
 import { unlistedFeature } from "./features/unlisted";
-import { editFix, type Fix, placeholder, settingFix } from "./fix";
+import { editFix, type Fix, placeholder, removalFix, settingFix } from "./fix";
 import { guessedValue } from "./guessedValue";
+import { ownValue } from "./json";
+import { secretAsKey, secretAsSwitch } from "./messages/misplacedSecrets";
+import { unknownUse } from "./messages/unknownUse";
 import { nearest, nearestKey } from "./nearest";
 import { formatValue, type Problem } from "./problem";
 import { knownKeys, schemaAt } from "./schemaTree";
 import { holdsAppSecrets } from "./secrets";
+import { booleans } from "./spellings";
 import { isRecord, valueAt, valueAtPath } from "./values";
 
 type Issue = z.core.$ZodIssue;
@@ -100,9 +104,20 @@ function exactFix(issue: Issue, { root, input }: Subject, path: string): Fix | u
   const guess = found === null && isVariable(issue.path) ? "" : guessFor(issue.path, schema, found);
   if (guess === undefined) return undefined;
   if (typeof guess === "string" && typeof found === "string") return settingFix(path, guess);
+  if (typeof guess === "number" && typeof found === "number") return settingFix(path, guess);
   const json = JSON.stringify(guess);
   // A shortened value would be wrong.
   return json.length > 200 ? undefined : editFix(`set hybrid:${path} to ${json}`);
+}
+
+/** A feature is on if it has a section, which may be empty. */
+function switchFix(issue: Issue, { input, features = {} }: Subject, path: string): Fix | undefined {
+  const feature = ownValue(features, path);
+  const found = valueAtPath(input, issue.path);
+  const isOn = found === null || (typeof found === "boolean" ? found : booleans.read(found));
+  if (feature === undefined || isOn === undefined) return undefined;
+  if (isOn === false) return removalFix(path);
+  return feature.schema.safeParse({}).success ? editFix(`set hybrid:${path} to {}`) : undefined;
 }
 
 /** The valid number that is nearest to one that is too small or too large. */
@@ -115,14 +130,16 @@ function limitOf(issue: Issue): number | undefined {
 function fixFor(issue: Issue, subject: Subject, path: string): Fix {
   const { root, input } = subject;
   const exact =
-    stopFix(issue.path, valueAtPath(input, issue.path)) ?? exactFix(issue, subject, path);
+    stopFix(issue.path, valueAtPath(input, issue.path)) ??
+    switchFix(issue, subject, path) ??
+    exactFix(issue, subject, path);
   if (exact !== undefined) return exact;
+  const found = valueAtPath(input, issue.path);
   const keys = knownKeys(root, input, issue.path);
   if (keys.length > 0) return editFix(`make hybrid:${path} a map of ${keys.join(", ")}`);
   if ("origin" in issue && issue.origin === "array") {
     return editFix(`give hybrid:${path} ${issue.message}`);
   }
-  const found = valueAtPath(input, issue.path);
   if (issue.code === "invalid_type") {
     if (/^(array|object|record)$/.test(issue.expected)) {
       return editFix(`make hybrid:${path} ${issue.message}`);
@@ -151,6 +168,7 @@ function fixFor(issue: Issue, subject: Subject, path: string): Fix {
 /** @param written the input before `cleanForm` */
 function problemsOf(issue: Issue, subject: Subject, written: unknown): Problem[] {
   const { root, input, features } = subject;
+  const { secrets, sections } = stackSchemaOf(features);
   if (issue.code === "unrecognized_keys") {
     const keys = knownKeys(root, input, issue.path);
     const present = Object.keys(valueAtPath(input, issue.path) ?? {});
@@ -158,13 +176,27 @@ function problemsOf(issue: Issue, subject: Subject, written: unknown): Problem[]
       if (issue.path.length === 0) return unknownOwnKey(key, present, features);
       const at = [...issue.path, key];
       const stops = stopFix(at, valueAtPath(input, at));
-      if (stops === undefined) return unknownKey(issue.path, key, keys, present);
-      return { path: z.core.toDotPath(at), message: "unknown key", cause: "unknownKey", ...stops };
+      if (stops !== undefined) {
+        return {
+          path: z.core.toDotPath(at),
+          message: "unknown key",
+          cause: "unknownKey",
+          ...stops,
+        };
+      }
+      const problem = unknownKey(issue.path, key, keys, present);
+      return (problem.meantPath === undefined ? secretAsKey(at, secrets) : undefined) ?? problem;
     });
   }
   if (issue.code === "invalid_key") return [invalidKey(issue, subject)];
   const path = z.core.toDotPath(issue.path);
   const found = valueAtPath(input, issue.path);
+  const misplaced = secretAsSwitch(path, found, secrets);
+  if (misplaced !== undefined) return [misplaced];
+  const [, app] = /^(apps\[\d+])\.use$/.exec(path) ?? [];
+  if (app !== undefined && typeof found === "string") {
+    return [unknownUse(app, found, Object.keys(sections.shape))];
+  }
   // A long list is shortened in the message, so name its wrong entries.
   const ofEntries =
     issue.code === "invalid_union" &&

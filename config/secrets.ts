@@ -15,6 +15,8 @@ export interface SecretSpec {
   readonly isGenerated?: true;
   /** Its value in offline previews and in the lab, if it must have a format. */
   readonly dummy?: string;
+  /** The path of the setting whose value `true` needs it. People write the secret itself there. */
+  readonly switchedOnBy?: string;
   /** It is needed only with a node at this site. */
   readonly site?: Site;
 }

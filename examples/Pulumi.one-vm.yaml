@@ -17,7 +17,7 @@ config:
       address: 192.168.1.10 # yours: a free address
       vmId: 2100
       cores: 4
-      memoryMiB: 8192
+      memoryMiB: 12288
       localPathGiB: 20
   hybrid:certificates:
     email: ops@example.org # yours

@@ -100,7 +100,7 @@ function bucketTasks({ findings }: Result): readonly string[] {
   if (findings.length === 0) return [];
   const keys = findings.map(({ subject }) => `hybrid:${subject}`).join(", ");
   return [
-    `The cluster's data has no backups. Set a bucket (docs/production.md#backups) in\n${keys}.`,
+    `The cluster's data has no backups. Set a bucket (docs/backups.md#set-a-bucket) in\n${keys}.`,
   ];
 }
 

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { appKeysOf } from "../../config/apps/featureKeys";
 import { type AppInCode, featureListOf, resolveInCode } from "../../config/apps/inCode";
-import { missingKeys } from "../../config/apps/resolve";
+import { missingKeys, withOnlySite } from "../../config/apps/resolve";
 import { appsIn } from "../../config/apps/resolved";
 import type { AppInput, AppSettings, WrittenApp } from "../../config/appSchema";
 import { apps as checkApps } from "../../config/checks/apps";
@@ -57,8 +57,9 @@ export function declareInCode(written: WrittenApp, settings: ClusterSettings): A
       message: "works only in the stack file; move the application to hybrid:apps",
     }));
   if (ofFeatures.length > 0) throw invalidApp(input, ofFeatures);
-  const { data: app } = schema.safeParse(input);
-  if (app === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }, features));
+  const { data } = schema.safeParse(input);
+  if (data === undefined) throw invalidApp(input, schemaProblems({ apps: [input] }, features));
+  const app = withOnlySite(data, settings);
   if (missingKeys(app).length > 0)
     throw invalidApp(input, checkApps({ apps: [{ ...app, calls: [] }] }));
   const unread = (["files", "templates"] as const).flatMap((key) =>

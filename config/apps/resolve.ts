@@ -28,12 +28,23 @@ const given = <T extends object>(settings: T): Given<T> =>
     Object.entries(settings).filter(([, value]) => value !== undefined),
   ) as Given<T>;
 
+const workloadSites = ({ nodes = [] }: ClusterFacts): readonly App["site"][] => [
+  ...new Set(
+    nodes.flatMap((node) => (node?.site !== undefined && isUntainted(node) ? node.site : [])),
+  ),
+];
+
 /** The preferred site of a ready-made application, or the other one if only that runs workloads. */
-function defaultSite({ nodes = [] }: ClusterFacts, preferred: App["site"]): App["site"] {
-  const sites = nodes.flatMap((node) =>
-    node?.site !== undefined && isUntainted(node) ? [node.site] : [],
-  );
+function defaultSite(cluster: ClusterFacts, preferred: App["site"]): App["site"] {
+  const sites = workloadSites(cluster);
   return sites.includes(preferred) ? preferred : (sites[0] ?? preferred);
+}
+
+/** An own application needs no `site` while only one runs workloads. With a second one, it must not move by itself. */
+export function withOnlySite(own: AppSettings, cluster: ClusterFacts): AppSettings {
+  if (own.use !== undefined || own.site !== undefined) return own;
+  const [site, other] = workloadSites(cluster);
+  return site === undefined || other !== undefined ? own : { ...own, site };
 }
 
 const clusterKeys: ReadonlySet<string> = new Set([
@@ -110,7 +121,10 @@ export function resolveApp(
   };
   const extensions = extend(app);
   return {
-    entry: use === undefined ? own : withClusterKeys({ ...own, ...(site && { site }) }, merged),
+    entry:
+      use === undefined
+        ? withOnlySite(own, cluster)
+        : withClusterKeys({ ...own, ...(site && { site }) }, merged),
     app: extended(app, extensions, cluster),
     extensions,
   };

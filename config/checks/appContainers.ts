@@ -1,7 +1,9 @@
+import type { ResolvedApp } from "../apps/app";
 import { type AppContainer, cachePort, containersOf, isSetupStep } from "../planning/appContainers";
 import { mountsOf, pathsOf } from "../planning/appPaths";
 import { portsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
+import { entryOf } from "../planning/readyMadeSettings";
 import { formatValue, type Problem } from "../problem";
 import { type AppEntry, appProblem, appWarning, completeAppsOf, keyIn } from "./appEntries";
 import type { Check } from "./check";
@@ -73,13 +75,13 @@ function containerProblems(
   return problems;
 }
 
-function podProblems({ path, app }: AppEntry<App>): readonly Problem[] {
+function podProblems({ path, app, entry }: ResolvedApp): readonly Problem[] {
   const problems: Problem[] = [];
   const { healthHost = false, health, hostnames, shmMiB = 0, memoryLimitMiB, cache } = app;
   if (healthHost !== false && health === undefined) {
     const message = "is missing, expected the path whose probe gets 'healthHost'";
     problems.push(appProblem(path, "health", message, "add 'health', or remove 'healthHost'"));
-  } else if (healthHost === true && hostnames.length === 0) {
+  } else if (healthHost === true && hostnames.length === 0 && !entryOf(entry)?.needsHostname) {
     const message = "expected a host name, got true; the application has no 'hostname'";
     problems.push(appProblem(path, "healthHost", message, "set 'healthHost: localhost'"));
   }

@@ -8,6 +8,15 @@ import { privateDomains } from "../specialNetworks";
 import { appProblem, appsOf } from "./appEntries";
 import type { Check } from "./check";
 
+/** Why Let's Encrypt certifies no such name; undefined for a name in a public domain. */
+export function privateNameMessage(name: string): string | undefined {
+  const domain = privateDomains.find((one) => isWithin(name, one));
+  return (
+    domain &&
+    `expected a name in a public domain, got ${formatValue(name)}; Let's Encrypt issues no certificates below .${domain}`
+  );
+}
+
 /** Checks that each host name has one user and can get a certificate. */
 export const appHostnames: Check = (settings) => {
   const { zones } = parseZones(settings.dns ?? {});
@@ -27,9 +36,8 @@ export const appHostnames: Check = (settings) => {
       return [problem(message, "choose another 'hostname'")];
     }
     users.set(hostname, user);
-    const domain = privateDomains.find((one) => isWithin(hostname, one));
-    if (domain === undefined || settings.certificates?.acme !== undefined) return [];
-    const message = `expected a name in a public domain, got ${formatValue(hostname)}; Let's Encrypt issues no certificates below .${domain}`;
+    const message = privateNameMessage(hostname);
+    if (message === undefined || settings.certificates?.acme !== undefined) return [];
     return [
       problem(
         message,

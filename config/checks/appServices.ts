@@ -2,13 +2,14 @@ import { registry } from "../../catalog/registry";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
 import { completeAppsOf } from "./appEntries";
-import type { Check } from "./check";
+import { type Check, runsWorkloadsAtHome } from "./check";
 
 /** Checks the ready-made registry, shared directories and volumes without backups. */
 export const appServices: Check = (settings) => {
   const problems: Problem[] = [];
   const entries = completeAppsOf(settings);
   const firstRegistry = entries.find(({ entry }) => entry.use === "registry");
+  const hasHome = runsWorkloadsAtHome(settings);
   for (const { path, entry: app, app: resolved } of entries) {
     const refuse = (key: string, message: string, fix: string): void => {
       problems.push({ path: `${path}.${key}`, message, ...editFix(fix) });
@@ -31,15 +32,21 @@ export const appServices: Check = (settings) => {
       const message = `expected paths of 'volumes', got ${formatValue(skipped)}`;
       refuse("skipBackup", message, `correct or remove the path ${at}`);
     }
-    const sharedPaths = Object.keys(shared);
-    if (sharedPaths.length > 0 && settings.sharedStorage === undefined) {
+    const [sharedPath] = Object.keys(shared);
+    if (sharedPath === undefined) continue;
+    if (hasHome && settings.sharedStorage === undefined) {
       const fix = "add hybrid:sharedStorage: {server: <address>, path: <exported directory>}";
       refuse("shared", "expected an NFS export in hybrid:sharedStorage, got none", fix);
     }
-    if (sharedPaths.length > 0 && site !== "home") {
-      const message = `expected "home", got ${formatValue(site)}; a VPS cannot reach shared directories`;
-      refuse("site", message, `set 'site' to home, or remove 'shared' ${at}`);
-    }
+    if (site === "home") continue;
+    // The owner cannot remove a key of a ready-made application.
+    const without =
+      app.shared === undefined
+        ? `give it a volume of its own with 'shared: {}' and 'volumes: {${sharedPath}: 20}'`
+        : "remove 'shared'";
+    const message = `expected "home", got ${formatValue(site)}; a VPS cannot reach shared directories`;
+    const move = hasHome ? "set 'site' to home" : "add a worker at home (docs/runbooks/grow.md)";
+    refuse("site", message, `${move}, or ${without} ${at}`);
   }
   return problems;
 };

@@ -1,4 +1,4 @@
-import { topologyOf } from "../planning/topology";
+import { isUntainted, topologyOf } from "../planning/topology";
 import type { Problem } from "../problem";
 import type {
   CoreSettings,
@@ -42,6 +42,10 @@ export function hasValidRoles({ nodes }: PartialSettings): boolean {
   if (nodes === undefined || nodes.length === 0) return false;
   return nodes.every((node) => node?.site !== undefined && node.role !== undefined);
 }
+
+/** False only if it is certain that no node at home runs workloads. */
+export const runsWorkloadsAtHome = (settings: PartialSettings): boolean =>
+  !hasValidRoles(settings) || homeNodesOf(settings).some(({ node }) => isUntainted(node));
 
 /** The nodes that run Galera and Vault; none if a setting that selects them is invalid. */
 export function quorumNodesOf(

@@ -62,6 +62,7 @@ export const dnsNameServers: Check = (settings) => {
       ...editFix("add {host: ns1.<zone>, node: <name of a VPS>} for each VPS"),
     });
   }
+  const unused = galeraNodes.filter((name) => nameServers.every((one) => one?.node !== name));
   const seen = new Map<string, string>();
   for (const [index, server] of nameServers.entries()) {
     for (const key of ["host", "node"] as const) {
@@ -74,8 +75,7 @@ export const dnsNameServers: Check = (settings) => {
         problems.push({ path, message, ...removalFix(`dns.nameServers[${index}]`) });
       } else if (key === "node" && galeraNodes.length > 0 && !galeraNodes.includes(value)) {
         const message = `expected a VPS with a Galera node (${galeraNodes.join(", ")}), got ${formatValue(value)}`;
-        const unused = galeraNodes.find((name) => nameServers.every((one) => one?.node !== name));
-        const fix = settingFix(path, unused ?? placeholder("name of a VPS"));
+        const fix = settingFix(path, unused.shift() ?? placeholder("name of a VPS"));
         problems.push({ path, message, ...fix });
       }
       seen.set(`${key} ${value}`, first ?? path);

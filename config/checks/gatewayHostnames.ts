@@ -1,4 +1,4 @@
-import { editFix, removalFix } from "../fix";
+import { changesFix, editFix, removalFix } from "../fix";
 import { featureHostnames, listenerHostnames } from "../planning/apps";
 import { publicHostnames } from "../planning/homeAccess";
 import { managedZones } from "../planning/zones/managedZones";
@@ -6,13 +6,26 @@ import { isWithin } from "../planning/zones/names";
 import { parseZones } from "../planning/zones/parseZones";
 import { formatValue, type Problem } from "../problem";
 import { appsOf } from "./appEntries";
-import type { Check } from "./check";
+import { privateNameMessage } from "./appHostnames";
+import type { Check, PartialSettings } from "./check";
 
 /** A Gateway has at most 64 listeners, one of which is for HTTP. */
 const maximumHostnames = 63;
 
 /** The name of a Secret has 253 characters, with the end `-tls` or `.0-wildcard-tls` in place of `*.`. */
 const maximumLengths = { host: 249, wildcard: 240 };
+
+/** The cluster runs without their certificates. `appHostnames` refuses such a name of a route. */
+function privateNames({ gateway, certificates }: PartialSettings): readonly Problem[] {
+  if (certificates?.acme !== undefined || gateway?.proxy?.tls === false) return [];
+  return (gateway?.hostnames ?? []).flatMap((name = "", index): readonly Problem[] => {
+    const message = privateNameMessage(name);
+    if (message === undefined) return [];
+    const path = `gateway.hostnames[${index}]`;
+    const fix = changesFix([{ path }], "choose a name below a domain that you own");
+    return [{ path, message, ...fix, isWarning: true }];
+  });
+}
 
 /** Checks that the shared Gateway can serve every host name and get a certificate for it. */
 export const gatewayHostnames: Check = (settings) => {
@@ -32,6 +45,7 @@ export const gatewayHostnames: Check = (settings) => {
     const message = `expected a host name without a wildcard, got ${formatValue(name)}; wildcard certificates need a zone in hybrid:dns`;
     return [{ path, message, ...removalFix(path) }];
   });
+  problems.push(...privateNames(settings));
   const routed = [
     ...appsOf(settings).flatMap(({ path, app }) =>
       publicHostnames([app]).map((hostname) => ({ path: `${path}.hostname`, hostname })),

@@ -4,13 +4,13 @@ import { contains, isNetwork, networkOf } from "../cidr";
 import { destinationsOf } from "../planning/destinations";
 import { changesFix, placeholder, removalFix, settingFix } from "../fix";
 import { homeCertificateNames, homeHostnames, isHomeOnly } from "../planning/homeAccess";
-import { isUntainted, topologyOf } from "../planning/topology";
+import { topologyOf } from "../planning/topology";
 import { managedZones } from "../planning/zones/managedZones";
 import { isWithin } from "../planning/zones/names";
 import { formatValue, type Problem } from "../problem";
 import { loopbackNetworks, privateNetworks } from "../specialNetworks";
 import { type AppEntry, appProblem, appsOf } from "./appEntries";
-import { type Check, hasValidRoles, homeNodesOf, type PartialSettings } from "./check";
+import { type Check, type PartialSettings, runsWorkloadsAtHome } from "./check";
 
 /** The limit of Let's Encrypt. */
 const maximumCertificateNames = 100;
@@ -35,7 +35,7 @@ function placeOf({ path, app }: AppEntry, settings: PartialSettings): readonly P
   const refuse = (reason: string, edit: string): readonly Problem[] => [
     appProblem(path, "access", `expected "public", got "home"; ${reason}`, edit),
   ];
-  if (hasValidRoles(settings) && !homeNodesOf(settings).some(({ node }) => isUntainted(node))) {
+  if (!runsWorkloadsAtHome(settings)) {
     return refuse(
       "no node at home runs workloads",
       "add a worker at home, or keep the application private by removing 'access', 'hostname' and each 'publish'",

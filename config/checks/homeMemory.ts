@@ -1,5 +1,5 @@
 import type { PlannedPods } from "../features/plan";
-import { editFix, settingFix } from "../fix";
+import { changesFix, editFix, settingFix } from "../fix";
 import { homeAccessPods } from "../planning/homeAccess";
 import { type InstalledPods, installedPods } from "../planning/memory";
 import { isUntainted, runsWorkloads, topologyOf } from "../planning/topology";
@@ -87,37 +87,62 @@ function podsAtHome(settings: PartialSettings) {
   return [...ofApps, ...ofFeatures].filter(({ requestsMiB }) => requestsMiB > 0);
 }
 
-/** Checks that the workers at home can run all applications and features of their site. */
+type Pod = ReturnType<typeof podsAtHome>[number];
+
+const totalOf = (pods: readonly Pod[]): number => sum(pods.map(({ requestsMiB }) => requestsMiB));
+
+/** A pod cannot span nodes. It needs a place of its size, as does each larger pod. */
+function unplacedPod(pods: readonly Pod[], freeByNode: readonly number[]): Pod | undefined {
+  const places = (sizeMiB: number): number =>
+    sum(freeByNode.map((free) => Math.floor(free / sizeMiB)));
+  return pods
+    .toSorted((left, right) => right.requestsMiB - left.requestsMiB)
+    .find((pod, larger) => places(pod.requestsMiB) <= larger);
+}
+
+const gibMiB = 1_024;
+const maximumNodeMiB = 4_194_304;
+
+/** The whole GiB that one node needs in addition, so that all pods fit. */
+function lackingMiB(pods: readonly Pod[], [own = 0, ...others]: readonly number[]): number {
+  let added = gibMiB * Math.max(0, Math.ceil((totalOf(pods) - own - sum(others)) / gibMiB));
+  while (unplacedPod(pods, [own + added, ...others]) !== undefined) added += gibMiB;
+  return added;
+}
+
+/** Checks that the nodes at home can run all applications and features of their site. */
 export const homeAppMemory: Check = (settings) => {
   const pods = podsAtHome(settings);
   const sections = [...new Set(pods.map(({ section }) => section))];
   const [first] = sections;
-  const { alwaysOn, sites } = topologyOf(settings);
-  // Other checks report a site without nodes for these pods.
-  if (first === undefined || alwaysOn.length === 0 || !sites.includes("home")) return [];
-  const requestsMiB = sum(pods.map((pod) => pod.requestsMiB));
-  const freeByNode = homeNodesOf(settings)
-    .filter(({ node }) => isUntainted(node))
-    .map(({ node }) => {
+  const workers = homeNodesOf(settings).filter(({ node }) => isUntainted(node));
+  // Other checks report a site without nodes for these pods, and a node that is too small for itself.
+  if (first === undefined || topologyOf(settings).alwaysOn.length === 0) return [];
+  if (workers.some(({ node }) => node.memoryMiB === undefined)) return [];
+  if (homeMemory(settings).length > 0) return [];
+  const nodes = workers
+    .map(({ path, node: { memoryMiB = 0, ...node } }) => {
       const usedMiB = systemMiBOf(node) + sum(boundPods(settings, node).map(requestOf));
-      return Math.max(0, (node.memoryMiB ?? 0) - usedMiB);
-    });
-  const freeMiB = sum(freeByNode);
-  const keys = sections.map((section) => `hybrid:${section}`).join(" or ");
-  const fix = sections.every((section) => section === "apps")
-    ? editFix("lower memoryMiB in hybrid:apps, or raise it for a home worker")
-    : editFix(`raise memoryMiB of a home worker, or lower the memory in ${keys}`);
-  if (requestsMiB > freeMiB) {
-    const message = `expected memory requests of at most ${freeMiB} MiB at home, got ${requestsMiB}`;
+      return { path, memoryMiB, freeMiB: memoryMiB - usedMiB };
+    })
+    .toSorted((left, right) => right.freeMiB - left.freeMiB);
+  const [largest] = nodes;
+  if (largest === undefined) return [];
+  const freeByNode = nodes.map(({ freeMiB }) => Math.max(0, freeMiB));
+  const unplaced = unplacedPod(pods, freeByNode);
+  const isTooMuch = totalOf(pods) > sum(freeByNode);
+  if (!isTooMuch && unplaced === undefined) return [];
+  const addedMiB = lackingMiB(pods, freeByNode.with(0, largest.freeMiB));
+  const lower = `lower the memory in ${sections.map((section) => `hybrid:${section}`).join(", ")}`;
+  const value = largest.memoryMiB + addedMiB;
+  const fix =
+    value > maximumNodeMiB
+      ? editFix(lower)
+      : changesFix([{ path: `${largest.path}.memoryMiB`, value }], lower);
+  if (isTooMuch || unplaced === undefined) {
+    const message = `expected memory requests of at most ${sum(freeByNode)} MiB at home, got ${totalOf(pods)}`;
     return [{ path: first === "helmValues" ? "nodes" : first, message, ...fix }];
   }
-  // A pod cannot span nodes. It needs a place of its size, as does each larger pod.
-  const places = (sizeMiB: number): number =>
-    sum(freeByNode.map((free) => Math.floor(free / sizeMiB)));
-  const unplaced = pods
-    .toSorted((left, right) => right.requestsMiB - left.requestsMiB)
-    .find((pod, larger) => places(pod.requestsMiB) <= larger);
-  if (unplaced === undefined) return [];
   const message = `expected a pod that fits on one home worker, got ${unplaced.requestsMiB} MiB; the workers have ${freeByNode.join(" and ")} MiB for all applications`;
   return [{ path: unplaced.path, message, ...fix }];
 };

@@ -4,7 +4,7 @@ import { entryOf, factsOf, loginModeOf } from "../planning/readyMadeSettings";
 import { formatValue, type Problem } from "../problem";
 import { valueAt } from "../values";
 import { type AppEntry, appProblem, appsOf } from "./appEntries";
-import type { Check, PartialSettings } from "./check";
+import { type Check, type PartialSettings, runsWorkloadsAtHome } from "./check";
 
 function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonly Problem[] {
   const entry = entryOf(app);
@@ -52,7 +52,9 @@ function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonl
     problems.push({
       path: `${path}.hostname`,
       message: `expected no public host name, got ${formatValue(facts.hostname)}; anyone could ${openToStrangers}`,
-      ...editFix(`add 'access: home' at hybrid:${path}, or ${other}`),
+      ...editFix(
+        runsWorkloadsAtHome(settings) ? `add 'access: home' at hybrid:${path}, or ${other}` : other,
+      ),
     });
   }
   return problems;

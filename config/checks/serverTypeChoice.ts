@@ -7,31 +7,38 @@ import type { PartialSettings } from "./check";
 export type TypeName = keyof typeof serverTypes;
 export type Size = Pick<ServerType, "cores" | "memoryGiB">;
 
+/** The types that a location sells, `hybrid:policy` allows, and that fit. The cheapest is first. */
+export function fittingTypes(
+  { policy }: PartialSettings,
+  location: string,
+  fits: (type: TypeName) => boolean,
+): readonly TypeName[] {
+  const region = regionOf(location);
+  const euros = (serverType: TypeName): number =>
+    serverPrice(hetznerPrices, { serverType, location })?.euros ?? Number.MAX_VALUE;
+  return (Object.entries(serverTypes) as [TypeName, ServerType][])
+    .filter(([, { soldIn }]) => region !== undefined && soldIn.includes(region))
+    .map(([name]) => name)
+    .filter((name) => (policy?.serverTypes?.includes(name) ?? true) && fits(name))
+    .toSorted((one, other) => euros(one) - euros(other));
+}
+
 /**
- * The type for a VPS that is closest to a size, among those that its location sells and `hybrid:policy`
- * allows. Of two types of one size, the cheaper one.
+ * The one of `fittingTypes` that is closest to a size. Of two types of one size, the cheaper one.
  *
  * @param fits whether the pods and the volume of the VPS fit on a type
  */
 export function closestType(
-  { policy }: PartialSettings,
+  settings: PartialSettings,
   location: string,
   size: Size,
   fits: (type: TypeName) => boolean,
 ): TypeName | undefined {
-  const region = regionOf(location);
-  const [best] = (Object.entries(serverTypes) as [TypeName, ServerType][])
-    .filter(([, { soldIn }]) => region !== undefined && soldIn.includes(region))
-    .filter(([name]) => (policy?.serverTypes?.includes(name) ?? true) && fits(name))
-    .map(([name, { memoryGiB, cores }]) => ({
-      name,
-      euros: serverPrice(hetznerPrices, { serverType: name, location })?.euros,
-      difference: Math.abs(memoryGiB - size.memoryGiB) * 100 + Math.abs(cores - size.cores),
-    }))
-    .toSorted(
-      (one, other) =>
-        one.difference - other.difference ||
-        (one.euros ?? Number.MAX_VALUE) - (other.euros ?? Number.MAX_VALUE),
-    );
-  return best?.name;
+  const difference = (name: TypeName): number => {
+    const { memoryGiB, cores } = serverTypes[name];
+    return Math.abs(memoryGiB - size.memoryGiB) * 100 + Math.abs(cores - size.cores);
+  };
+  return fittingTypes(settings, location, fits).toSorted(
+    (one, other) => difference(one) - difference(other),
+  )[0];
 }

@@ -8,7 +8,7 @@ import { serverTypes } from "../serverTypes";
 import type { ValidParts } from "../validParts";
 import { memoryOfApps, podsOfApps } from "./apps";
 import { type Check, type PartialSettings, vpsNodesOf } from "./check";
-import { closestType, type TypeName } from "./serverTypeChoice";
+import { fittingTypes, type TypeName } from "./serverTypeChoice";
 
 /**
  * Largest sums of all pods, as shares of a VPS. Talos, the API server and etcd use the memory that no pod
@@ -62,7 +62,7 @@ export const vpsMemory: Check = (settings) => {
     )
     .toSorted((left, right) => left.size.memoryGiB - right.size.memoryGiB);
   if (smallest === undefined) return [];
-  const { serverType, location, size } = smallest;
+  const { serverType, location } = smallest;
   // No pod of the model API runs on a VPS.
   const sections = [
     "apps",
@@ -71,7 +71,7 @@ export const vpsMemory: Check = (settings) => {
     .filter((section) => section !== "inference")
     .map((section) => `hybrid:${section}`);
   return shortages(settings, serverType).map((message): Problem => {
-    const larger = closestType(settings, location, size, (type) => fitsOnVps(settings, type));
+    const [larger] = fittingTypes(settings, location, (type) => fitsOnVps(settings, type));
     const choice = larger === undefined ? "" : `choose a larger serverType, such as ${larger}, or `;
     const fix = editFix(`${choice}lower the memory in ${sections.join(", ")} or hybrid:helmValues`);
     return { path: "nodes", message, ...fix };

@@ -1,5 +1,5 @@
 import type { App } from "../apps/app";
-import { type ClusterFacts, missingKeys, resolveApp } from "../apps/resolve";
+import { type ClusterFacts, missingKeys, resolveApp, withOnlySite } from "../apps/resolve";
 import { storedSecretKeys } from "../apps/storedSecrets";
 import type { AppSettings } from "../appSchema";
 import type { Settings } from "../schema";
@@ -13,7 +13,8 @@ export type { App };
 
 /** @throws RangeError without an image or a site, which the checks of the stack file refuse */
 export function completeAppIn(cluster: ClusterFacts, settings: AppSettings): App {
-  if (missingKeys(settings).length === 0) return resolveApp(settings, cluster).app;
+  if (missingKeys(withOnlySite(settings, cluster)).length === 0)
+    return resolveApp(settings, cluster).app;
   throw new RangeError(`apps: ${settings.name}: expected an image and a site`);
 }
 

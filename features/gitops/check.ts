@@ -1,5 +1,5 @@
 import { unreachableServer } from "../../config/checks/unreachableServer";
-import { editFix, removalFix, textFix } from "../../config/fix";
+import { editFix, removalFix, settingFix, textFix } from "../../config/fix";
 import { formatValue, type Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
@@ -90,6 +90,15 @@ export function accessProblems(
   });
 }
 
+/** `origin/main` is the name of a branch in a clone. @param section the path of the map with the key */
+export function branchProblems(branch: string | undefined, section = "gitops"): readonly Problem[] {
+  const [, meant] = /^(?:remotes\/)?(?:origin|upstream)\/(.+)/.exec(branch ?? "") ?? [];
+  if (meant === undefined) return [];
+  const path = `${section}.branch`;
+  const message = `expected the name of a branch on the server, got ${formatValue(branch)}, which begins with a remote of your clone`;
+  return [{ path, message, ...settingFix(path, meant), isWarning: true }];
+}
+
 export function checkGitops(
   own: ValidParts<Gitops>,
   core: ValidParts<CoreSettings>,
@@ -97,6 +106,7 @@ export function checkGitops(
   const host = own.url === undefined ? undefined : repositoryUrl(own.url)?.hostname;
   const problems = [
     ...accessProblems(own),
+    ...branchProblems(own.branch),
     ...unreachableServer("gitops.url", host, core, { name: "Flux" }),
   ];
   const version = core.cluster?.kubernetesVersion;

@@ -11,6 +11,7 @@ import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../confi
 import type { ValidParts } from "../../config/validParts";
 import { rootsVariable } from "./apps";
 import { appLoginsOf, type LoginOfApp } from "./clients";
+import { groupsInJson } from "./groupsInJson";
 import { kubectlProblems } from "./kubernetesCheck";
 import { clientPlaceholder, discoveryOf, endpointsOf, isAuthentik } from "./provider";
 import type { LoginSettings } from "./schema";
@@ -205,5 +206,6 @@ export const checkLogin = (own: Own, core: Core): readonly Problem[] => [
   ...providerProblems(own, core),
   ...rootProblems(own),
   ...kubectlProblems(own, core),
+  ...groupsInJson(own, core),
   ...appLoginsOf(core).flatMap((one) => appProblems(one, own, core)),
 ];

@@ -12,6 +12,7 @@ const inPlace = { kind: "in place" } as const;
 const urlSecret = (name: keyof typeof urlSecrets, what: string): FeatureSecret<Monitoring> => ({
   key: urlSecrets[name],
   description: `Required with \`monitoring.alerts.${name}\`. ${what}`,
+  switchedOnBy: `monitoring.alerts.${name}`,
   dummy: `https://${name}.invalid/dummy`,
   isNeeded: ({ alerts }) => alerts?.[name] === true,
 });

@@ -36,6 +36,7 @@ export const selfService: Feature<SelfService> = {
       key: keycloakSecretKey,
       description:
         "Required with `selfService.loginClient`. Secret of the client `hybrid-self-service` in Keycloak.",
+      switchedOnBy: "selfService.loginClient",
       isNeeded: ({ loginClient }) => loginClient === true,
     },
   ],

@@ -21,6 +21,7 @@ export const telemetry: Feature<Telemetry> = {
       key: authorizationKey,
       description:
         "Required with `telemetry.authorization`. The whole header, such as `Bearer <token>`.",
+      switchedOnBy: "telemetry.authorization",
       isNeeded: ({ authorization }) => authorization === true,
     },
   ],

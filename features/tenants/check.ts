@@ -1,15 +1,17 @@
 import { unreachableServer } from "../../config/checks/unreachableServer";
 import { checkSite } from "../../config/features/siteCheck";
-import { editFix, removalFix, textFix } from "../../config/fix";
+import { editFix, placeholder, removalFix, settingFix, textFix } from "../../config/fix";
 import { covers, terminatesTls } from "../../config/planning/gatewayListeners";
 import { topologyOf } from "../../config/planning/topology";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import { isWithin } from "../../config/planning/zones/names";
 import { formatValue, type Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
+import { serverTypes } from "../../config/serverTypes";
 import type { ValidParts } from "../../config/validParts";
+import { textOrEmpty, valueAt } from "../../config/values";
 import { minorDistance } from "../../config/versions";
-import { accessProblems } from "../gitops/check";
+import { accessProblems, branchProblems } from "../gitops/check";
 import { gitlabGroupOf } from "./gitlab";
 import type { Tenants, TenantSettings } from "./schema";
 
@@ -68,6 +70,8 @@ function domainProblems({ path, domain }: Entry, { dns = {}, gateway }: Core): r
   ];
 }
 
+const otherForges = /^https:\/\/(www\.)?(github\.com|bitbucket\.org|codeberg\.org|gitea\.com)$/;
+
 function gitlabProblems(
   { path, gitlab, gitlabAgentServer, site }: Entry,
   core: Core,
@@ -77,7 +81,13 @@ function gitlabProblems(
     if (gitlabAgentServer === undefined) return [];
     return [{ path: unused, message: "has no effect without gitlab", ...removalFix(unused) }];
   }
-  if (gitlabGroupOf(gitlab) !== undefined) {
+  const group = gitlabGroupOf(gitlab);
+  if (group !== undefined && otherForges.test(group.origin)) {
+    const message = `expected a group of GitLab, got ${formatValue(gitlab)}; no agent can connect there`;
+    const edit = "replace it by 'git: {url: <repository>}', which Flux applies (docs/tenants.md)";
+    return [{ ...problem(`${path}.gitlab`, message, edit), isWarning: true }];
+  }
+  if (group !== undefined) {
     const key = gitlabAgentServer === undefined ? "gitlab" : "gitlabAgentServer";
     const host = URL.parse(gitlabAgentServer ?? gitlab)?.hostname;
     const agent = { name: "the agent", site: site ?? topologyOf(core).bulkSite };
@@ -90,7 +100,9 @@ function gitlabProblems(
 
 function gitProblems({ path, git }: Entry, enabled: readonly string[]): readonly Problem[] {
   if (git === undefined) return [];
-  if (enabled.includes("gitops")) return accessProblems(git, `${path}.git`);
+  if (enabled.includes("gitops")) {
+    return [...accessProblems(git, `${path}.git`), ...branchProblems(git.branch, `${path}.git`)];
+  }
   const message = "needs Flux, which hybrid:gitops installs";
   return [
     problem(
@@ -99,6 +111,32 @@ function gitProblems({ path, git }: Entry, enabled: readonly string[]): readonly
       "add hybrid:gitops with a repository of your own (docs/gitops.md)",
     ),
   ];
+}
+
+/** Every person without `groups` is in the group of users. */
+function groupProblems({ path, name, group }: Entry, login: unknown): readonly Problem[] {
+  const everybody = textOrEmpty(valueAt(login, "userGroup")).trim() || "users";
+  if (login === undefined || group !== undefined || name !== everybody) return [];
+  const message = `is missing, so it is ${formatValue(name)}: all users of hybrid:login can use kubectl in this tenant`;
+  const edit = `add 'group' at hybrid:${path}: another group, or ${name} to confirm it`;
+  return [{ ...problem(`${path}.group`, message, edit), isWarning: true }];
+}
+
+/** A quota above the memory of all nodes limits nothing. It is often meant as MiB. */
+function memoryProblems({ path, memoryGiB = 0 }: Entry, { nodes = [] }: Core): readonly Problem[] {
+  const sizes = nodes.map((node) =>
+    node?.site === "home"
+      ? (node.memoryMiB ?? Infinity) / 1_024
+      : node?.site === "vps" && node.serverType !== undefined
+        ? serverTypes[node.serverType].memoryGiB
+        : Infinity,
+  );
+  const totalGiB = Math.floor(sizes.reduce((sum, size) => sum + size, 0));
+  if (nodes.length === 0 || memoryGiB <= totalGiB) return [];
+  const key = `${path}.memoryGiB`;
+  const message = `expected at most the ${totalGiB} GiB of all nodes, got ${memoryGiB}; this quota limits nothing`;
+  const value = memoryGiB >= 256 ? memoryGiB / 1_024 : placeholder("GiB that the tenant may use");
+  return [{ path: key, message, ...settingFix(key, value), isWarning: true }];
 }
 
 function versionProblems({ cluster }: Core): readonly Problem[] {
@@ -113,6 +151,7 @@ export function checkTenants(
   own: ValidParts<Tenants>,
   core: Core,
   enabled: readonly string[] = [],
+  written: Readonly<Record<string, unknown>> = {},
 ): readonly Problem[] {
   const entries = own.flatMap((one, index) => (one ? [{ ...one, path: `tenants[${index}]` }] : []));
   return [
@@ -124,6 +163,8 @@ export function checkTenants(
       ...checkSite(`${entry.path}.site`, entry.site, core),
       ...gitlabProblems(entry, core),
       ...gitProblems(entry, enabled),
+      ...groupProblems(entry, written["login"]),
+      ...memoryProblems(entry, core),
     ]),
   ];
 }

@@ -32,7 +32,9 @@ export const stackFiles = {
   hybrid: (read) => read("examples/complete/Pulumi.hybrid.yaml"),
   home: (read) => read("examples/complete/Pulumi.home.yaml"),
   // Its login is behind the router.
-  "one-vm": (read) => `${read("examples/Pulumi.one-vm.yaml").replace("8192", "16384")}
+  "one-vm": (
+    read,
+  ) => `${read("examples/Pulumi.one-vm.yaml").replace(/memoryMiB: \d+/, "memoryMiB: 16384")}
     address: 192.168.1.80
   hybrid:login:
     hostname: login.example.org

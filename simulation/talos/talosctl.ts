@@ -63,8 +63,11 @@ async function output(...parts: readonly (string | Input)[]): Promise<string> {
 }
 
 function succeeded({ code, stdout, stderr }: SyncResult): string {
-  if (code !== 0) throw new Error(stderr.trim());
-  return stdout;
+  if (code === 0) return stdout;
+  throw new Error(
+    stderr.trim() ||
+      `${program()} has exited with code ${code} and no message. Fix: rm -r .tools/bin && hybrid tools`,
+  );
 }
 
 /** Generates machine secrets as YAML. */

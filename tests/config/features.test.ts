@@ -84,7 +84,7 @@ describe("a faulty section", () => {
     ["ledger:\n  sizeGib: 7", /hybrid:ledger.sizeGib: .* "sizeGiB"\?\n.* line 3 /],
     ["ledgr: { sizeGiB: 3 }", /2 problems[^]*expected at least 5 for the journal, got 3/],
     ["hybird:ledger: { sizeGiB: 7 }", /expected the prefix "hybrid:", got "hybird:"/],
-    ["ledger: true", /make hybrid:ledger a map of sizeGiB, release, isExternal/],
+    ["ledger: true", /set hybrid:ledger to \{}/],
     ["ledger: { release: 1.10 }", /hybrid:ledger.release: .*1\.10[^]*line 2 /],
     ["ledger: { sizeGiB: 0 }", /1 problem[^]*set hybrid:ledger.sizeGiB to 5$/],
     ["ledger: { sizeGiB: 3, isExternal: maybe }", /2 problems[^]*isExternal[^]*for the journal/],

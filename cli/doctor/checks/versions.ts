@@ -26,11 +26,10 @@ interface Tool {
   readonly fix: string;
 }
 
-function pulumiVersion(): string {
-  const text = readFileSync(path.join(packageDirectory, "package.json"), "utf8");
-  const { devDependencies } = JSON.parse(text) as { devDependencies: Record<string, string> };
-  return devDependencies["@pulumi/pulumi"] ?? "";
-}
+const manifest = () =>
+  JSON.parse(readFileSync(path.join(packageDirectory, "package.json"), "utf8")) as Readonly<
+    Record<"devDependencies" | "engines", Readonly<Record<string, string>>>
+  >;
 
 const pathCommand = (directory: string): string =>
   `export PATH=${shellWord(path.join(projectDirectory(), directory))}:"$PATH"`;
@@ -47,18 +46,20 @@ const age: Tool = {
 function requiredTools({ settings }: CheckContext): readonly Tool[] {
   const { kubernetesVersion, etcd } = settings.cluster;
   const installTools = `hybrid tools && ${pathCommand(".tools/bin")}`;
+  const { devDependencies, engines } = manifest();
+  const node = `${engines["node"]?.replace(">=", "") ?? ""} or newer`;
   return [
     {
       name: "node",
       args: ["--version"],
-      required: "22.0 or newer",
+      required: node,
       isSupported: atLeast,
-      fix: `install Node.js 22 or newer, or: ${pathCommand("node_modules/.bin")}`,
+      fix: `install Node.js ${node}, or: ${pathCommand("node_modules/.bin")}`,
     },
     {
       name: "pulumi",
       args: ["version"],
-      required: `${pulumiVersion()} or newer`,
+      required: `${devDependencies["@pulumi/pulumi"] ?? ""} or newer`,
       isSupported: atLeast,
       fix: installTools,
     },

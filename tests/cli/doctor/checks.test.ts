@@ -8,6 +8,7 @@ import { requiredPrivileges } from "../../../cli/doctor/checks/proxmoxToken";
 import { UnavailableError } from "../../../cli/doctor/checkContext";
 import { formatText } from "../../../cli/doctor/report";
 import { exitCode, runChecks } from "../../../cli/doctor/runChecks";
+import { upCommand } from "../../../cli/up/definition";
 import { ownerPrivileges } from "../../../simulation/proxmox/permissions";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { checkContext, type ContextInput, outcomes, runCheck, secrets } from "./checkContext";
@@ -307,6 +308,20 @@ describe("the check of the tools", () => {
     [defaultVersions.talos, "ok"],
   ])("requires the talosctl that upgrades need: %s", async (output, outcome) => {
     expect((await check("versions", printing(output)))[2]?.outcome).toBe(outcome);
+  });
+
+  it.each([
+    ["v22.12.0", "problem"],
+    ["v22.13.0", "ok"],
+  ])("requires the Node.js of package.json: %s", async (output, outcome) => {
+    expect((await check("versions", printing(output)))[0]?.outcome).toBe(outcome);
+  });
+
+  it("requires no tool that 'hybrid up' leaves out", async () => {
+    const [, ...tools] = await check("versions", printing("v99.0.0"));
+    expect(upCommand.needs?.({} as never).tools).toEqual(
+      expect.arrayContaining(tools.map(({ subject }) => subject)),
+    );
   });
 
   it("reports missing tools", async () => {

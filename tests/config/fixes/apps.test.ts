@@ -30,7 +30,6 @@ it.each<[object, string, object]>([
   [{ user: 0 }, "add 'podSecurity: baseline'", { podSecurity: "baseline" }],
   [{ port: 80, schedule: "0 3 * * *" }, "remove 'schedule'", { schedule: undefined }],
   [{ memoryLimitMiB: 8 }, "set 'memoryLimitMiB' to 512", { memoryLimitMiB: 512 }],
-  [{ memoryMiB: 65_536 }, "lower memoryMiB", { memoryMiB: 512 }],
   [{ env: { A: "a" }, secrets: { A: { generate: 16 } } }, "remove A", { env: {} }],
   [{ calls: ["c"] }, "choose from a", { calls: ["a"] }],
   [{ volumes: { "/a-b": 1, "/a/b": 1 } }, "change the path", { volumes: { "/a-b": 1, "/c": 1 } }],

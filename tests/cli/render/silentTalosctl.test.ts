@@ -1,0 +1,13 @@
+import { validateMachineConfigs } from "../../../cli/render/machineConfigs";
+import { settings } from "../../support/settings";
+
+jest.mock("../../../config/processes", () => ({
+  ...jest.requireActual<object>("../../../config/processes"),
+  run: () => Promise.resolve({ code: 1, stdout: "", stderr: "" }),
+}));
+
+it("names a talosctl that fails without a message", async () => {
+  await expect(validateMachineConfigs(settings(), "main")).rejects.toThrow(
+    /talos.* has exited with code 1 and no message\. Fix: /,
+  );
+});
