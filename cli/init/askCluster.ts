@@ -1,3 +1,4 @@
+import { askDns } from "./dns";
 import { askHomeSite } from "./homeSite";
 import type { Interview } from "./interview";
 import { askNames, nameCluster } from "./names";
@@ -15,8 +16,8 @@ export async function askCluster(
     ...(document.hasSite("vps") && (await askVpsSite(interview, document))),
     ...(document.hasSite("home") && (await askHomeSite(interview, document, stack))),
   };
-  await askNames(interview, document, false);
-  return tokens;
+  const domain = await askNames(interview, document, false);
+  return { ...tokens, ...(await askDns(interview, document, domain, false)) };
 }
 
 /** Keeps the values of an example, except for those of the options. It contacts no vendor. */
@@ -27,5 +28,5 @@ export async function applyTrialOptions(
 ): Promise<void> {
   nameCluster(document, stack);
   if (document.hasSite("vps")) await askTrialVps(interview, document);
-  await askNames(interview, document, true);
+  await askDns(interview, document, await askNames(interview, document, true), true);
 }

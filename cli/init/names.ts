@@ -1,8 +1,8 @@
 import { certificatesSchema } from "../../config/certificatesSchema";
+import { privateNameMessage } from "../../config/checks/appHostnames";
 import { placeholderProblems } from "../../config/checks/placeholders";
 import { dnsName } from "../../config/formats";
-import { UsageError } from "../commandLine/exitCodes";
-import { parseAnswer, refuseProblems } from "./answers";
+import { InvalidAnswer, parseAnswer, refuseProblems } from "./answers";
 import type { Interview } from "./interview";
 import type { StackDocument } from "./stackDocument";
 
@@ -29,21 +29,27 @@ function domainIn(answer: string): string | undefined {
   return domain.replace(/^www\.(?=.*\.)/, "");
 }
 
-const dnsChoices = [
-  {
-    value: "provider",
-    label: "My DNS provider, as today",
-    hint: "you add a record for each host name",
-  },
-  { value: "cluster", label: "The cluster", hint: "you delegate the whole domain to it" },
-];
+/** A script keeps its domain, with the warning of the checks. */
+function publicDomainIn(answer: string): string | undefined {
+  const domain = domainIn(answer);
+  const message = privateNameMessage(domain ?? "");
+  if (message === undefined) return domain;
+  throw new InvalidAnswer(
+    message,
+    "give a domain that you own, which also works in the LAN only (docs/internet.md#only-the-lan), or none",
+  );
+}
 
-/** Asks for the e-mail address and the domain. A trial keeps those of the example, unless an option replaces them. */
+/**
+ * Asks for the e-mail address and the domain. A trial keeps those of the example, unless an option replaces them.
+ *
+ * @returns the domain
+ */
 export async function askNames(
   interview: Interview,
   document: StackDocument,
   isTrial: boolean,
-): Promise<void> {
+): Promise<string | undefined> {
   if (!isTrial || interview.has("email")) {
     const email = await interview.text("email", {}, (answer) => {
       const address = parseAnswer(
@@ -59,23 +65,8 @@ export async function askNames(
   const domain = await interview.text(
     "domain",
     { offered: isTrial ? "example.org" : "none" },
-    domainIn,
+    interview.setting.dialog.prompts === undefined ? domainIn : publicDomainIn,
   );
   document.set(["gateway", "hostnames"], domain === undefined ? [] : [`www.${domain}`]);
-
-  const canServe = domain !== undefined && document.has(["dns"]);
-  if (!canServe && interview.setting.options.dns === "cluster") {
-    throw new UsageError(
-      "--dns: expected provider, got cluster, which needs a domain and the shape vps or hybrid. Fix: --dns provider",
-    );
-  }
-  const offered = isTrial ? "cluster" : "provider";
-  if (!canServe || (await interview.choice("dns", dnsChoices, { offered })) === "provider") {
-    document.set(["dns"], undefined);
-    return;
-  }
-  document.set(["dns", "zones", 0, "name"], domain);
-  for (let index = 0; document.has(["dns", "nameServers", index]); index += 1) {
-    document.set(["dns", "nameServers", index, "host"], `ns${index + 1}.${domain}`);
-  }
+  return domain;
 }

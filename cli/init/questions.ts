@@ -180,10 +180,16 @@ const table = {
   },
   dns: {
     message: "Who answers DNS queries for the domain?",
-    description: "who serves the domain, in a shape with two VPS or more; by default your provider",
+    description: "who serves the domain; by default your provider; cluster needs two VPS or more",
     value: "who",
-    choices: ["provider", "cluster"],
+    choices: ["provider", "cluster", "cloudflare"],
     inTrial: true,
+  },
+  cloudflareTokenFile: {
+    message: "Cloudflare API token",
+    description: "file with a token for --dns cloudflare; or set CLOUDFLARE_API_TOKEN",
+    value: "file",
+    variable: "CLOUDFLARE_API_TOKEN",
   },
 } as const satisfies Readonly<Record<string, Question>>;
 

@@ -7,6 +7,7 @@ import { packageDirectory } from "../../config/root";
 import type { NodeSettings, Site } from "../../config/schema";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
+import { suggestedApps } from "./suggestions";
 
 type Path = readonly [section: string, ...keys: (string | number)[]];
 
@@ -15,8 +16,12 @@ const isPlain = (text: string): boolean =>
   /^([a-z][\w.@-]*|\d+(\.\d+){3}(\/\d+)?)$/i.test(text) &&
   !/^(y|n|yes|no|on|off|true|false|null)$/i.test(text);
 
+/** A setting as a comment below its explanation. It fits only the values of the example. */
+const suggestion = /^ *# .*:\n *# [\w:]+: [[{].*\n/gm;
+
 const sectionComments: Readonly<Record<string, string>> = {
-  network: "Only adminCidrs reach the APIs of Kubernetes and Talos on a VPS.",
+  network:
+    "Only adminCidrs reach the APIs of Kubernetes and Talos on a VPS. If your address changes, 'hybrid up' offers the new one.",
   nodes: "localPathGiB is a disk for Vault and other replicated data.",
   certificates:
     "Certificates are untrusted until you add 'environment: production'. Add it once they are issued.",
@@ -24,6 +29,9 @@ const sectionComments: Readonly<Record<string, string>> = {
   dns: "The cluster serves this zone once your registrar delegates it. First copy your records to 'records'.",
   policy: "Cost in euros a month, net. A preview fails above the budget, which is 155 by default.",
 };
+
+const providerComment =
+  "The cluster writes the records of its host names there. Your other records stay.";
 
 /** The example of a shape, which the answers turn into the owner's stack file. */
 export class StackDocument {
@@ -34,7 +42,7 @@ export class StackDocument {
       path.join(packageDirectory, "examples", `Pulumi.${shape}.yaml`),
       "utf8",
     );
-    this.#document = parseDocument(text.slice(text.search(/^config:/m)));
+    this.#document = parseDocument(text.slice(text.search(/^config:/m)).replaceAll(suggestion, ""));
   }
 
   /** The sections without their namespace. */
@@ -114,7 +122,11 @@ export class StackDocument {
     const config = document.get("config");
     for (const pair of isMap(config) ? config.items : []) {
       const key = isScalar(pair.key) ? pair.key : document.createNode(pair.key);
-      const comment = sectionComments[String(key).replace("hybrid:", "")];
+      const section = String(key).replace("hybrid:", "");
+      const comment =
+        section === "dns" && this.has(["dns", "provider"])
+          ? providerComment
+          : sectionComments[section];
       if (comment !== undefined) key.commentBefore = ` ${comment}`;
       pair.key = key;
     }
@@ -140,6 +152,7 @@ export class StackDocument {
       // Above `config`, so that a new section can be added at the end.
       ...(secrets ? [`encryptionsalt: ${secrets.cipher.encryptionSalt}`] : []),
       document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd(),
+      ...suggestedApps(this.sections),
       ...(secrets ? encryptedLines(secrets.values, secrets.cipher) : []),
       "",
     ].join("\n");

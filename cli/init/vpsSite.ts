@@ -173,5 +173,6 @@ export async function askVpsSite(
     return adminCidrs;
   });
   document.set(["network", "adminCidrs"], cidrs);
+  dialog.say("The address of a home connection can change. 'hybrid up' then offers the new one.");
   return { hcloudToken, hcloudCsiToken };
 }

@@ -87,7 +87,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
   await second.press("After the fix");
   await second.press("Free addresses");
   await second.type("Your e-mail address", "me@mine.test");
-  await second.type("Your domain", "mine.test");
+  await second.type("Your domain", "my-domain.net");
   await second.press("Who answers", keys.down + keys.enter);
   await second.see("hybrid up");
   expect((await second.ended).code).toBe(0);
@@ -108,7 +108,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
   const config = JSON.parse(stdout) as Record<string, { value: string } | undefined>;
   const value = (key: string): string => config[`hybrid:${key}`]?.value ?? "";
   expect(value("proxmoxApiToken")).toBe(`hybrid@pve!pulumi=${tokens.proxmox}`);
-  expect(value("dns")).toContain("ns2.mine.test");
+  expect(value("dns")).toContain("ns2.my-domain.net");
   const certificate = new X509Certificate(value("sealingCertificate"));
   expect(certificate.checkPrivateKey(createPrivateKey(value("sealingPrivateKey")))).toBe(true);
 

@@ -7,6 +7,8 @@ import { type Options, questions, shapes } from "../../../cli/init/questions";
 import { StackDocument } from "../../../cli/init/stackDocument";
 import { placeholderProblems } from "../../../config/checks/placeholders";
 import { parseSettings } from "../../../config/stackSettings";
+import { parseStackFile } from "../../../config/stackText";
+import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { soldOutSetting } from "../../../simulation/http/hetzner";
 import { hostNetworkSetting } from "../../../simulation/http/proxmox";
@@ -52,7 +54,7 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
   const secrets = await askCluster(interview, document, stack);
   const { directory } = world();
   const settings = parseSettings(document.text(directory), stack, dialog.warn, directory, features);
-  return { settings, sections: document.sections, secrets, warnings };
+  return { settings, sections: document.sections, secrets, warnings, document, said: dialog.say };
 }
 
 /** Without a terminal, with all values that have no default. */
@@ -98,7 +100,7 @@ it.each(Object.entries({ "one-vps": 3, vps: 3, "one-vm": 4, home: 4, entry: 5, h
       [questions.proxmox.message, world().proxmox],
       [questions.proxmoxTokenFile.message, tokens.proxmox],
       [questions.email.message, "me@mine.test"],
-      [questions.domain.message, "mine.test"],
+      [questions.domain.message, "my-domain.net"],
     ]);
     let typed = 0;
     const text = (message: string, offered?: string): Promise<string> => {
@@ -114,14 +116,70 @@ it.each(Object.entries({ "one-vps": 3, vps: 3, "one-vm": 4, home: 4, entry: 5, h
     };
     const { settings, warnings } = await ask(shape, { prompts });
     expect([typed, warnings, placeholderProblems(settings)]).toEqual([count, [], []]);
-    expect(settings.gateway.hostnames).toEqual(["www.mine.test"]);
+    expect(settings.gateway.hostnames).toEqual(["www.my-domain.net"]);
   },
 );
+
+describe("the suggestions in the stack file", () => {
+  const env = { CLOUDFLARE_API_TOKEN: "cloudflare-token" };
+  const domain = "my-domain.net";
+  const answers: readonly Options[] = [{}, { domain }, { domain, dns: "cloudflare" }];
+
+  async function uncommented(shape: string, options: Options) {
+    const { document } = await script(shape, options, { env });
+    const text = document
+      .text(world().directory)
+      .replaceAll(/^( +)# (?= *- |[\w:]+:( [[{].*)?$)/gm, "$1");
+    return parseStackFile(text, features).sections;
+  }
+
+  it.each(exampleNames)("of %s pass with each answer about DNS", async (shape) => {
+    for (const options of answers) {
+      const { settings, warnings } = validate(await uncommented(shape, options), features);
+      expect(settings?.apps.length).toBeGreaterThanOrEqual(2);
+      expect(warnings).toEqual([]);
+    }
+  });
+
+  it("have an application for the LAN if its name can get a certificate", async () => {
+    const sections = await uncommented("hybrid", { domain, dns: "cluster" });
+    expect(sections["apps"]).toMatchObject([
+      { hostname: `passwords.${domain}` },
+      { database: { site: "home" } },
+      { access: "home" },
+    ]);
+  });
+
+  it("stay within the default budget of a VPS", async () => {
+    await expectAccepted({ sections: await uncommented("one-vps", { domain }) });
+  });
+
+  it("follow the zone and the token of Cloudflare", async () => {
+    const { sections, secrets } = await script("one-vm", { domain, dns: "cloudflare" }, { env });
+    expect(sections["dns"]).toEqual({ provider: { name: "cloudflare", zones: [domain] } });
+    expect(secrets["dnsToken"]).toBe(env.CLOUDFLARE_API_TOKEN);
+  });
+});
+
+describe("a private domain", () => {
+  const warning = expect.stringContaining("no certificates below .lan") as unknown;
+
+  it("is a warning in a script", async () => {
+    expect((await script("one-vps", { domain: "home.lan" })).warnings).toEqual([warning]);
+  });
+
+  it("is asked for again on a terminal", async () => {
+    const prompts = { text: () => Promise.resolve("none") } as unknown as Prompts;
+    const { settings, warnings } = await script("one-vps", { domain: "home.lan" }, { prompts });
+    expect([settings.gateway.hostnames, warnings]).toEqual([[], [warning]]);
+  });
+});
 
 describe("Hetzner", () => {
   it("offers the cheapest fitting type that is not sold out, and this machine's address", async () => {
     changeSetting(world().store, soldOutSetting, ["cx33 in fsn1"]);
-    const { settings, secrets } = await script("one-vps");
+    const { settings, secrets, said } = await script("one-vps");
+    expect(said).toHaveBeenCalledWith(expect.stringMatching(/can change.*offers the new one/));
     expect(settings.nodes).toMatchObject([{ name: "main-vps-0", serverType: "cx43" }]);
     expect(settings.network.adminCidrs).toEqual([`${publicAddress}/32`]);
     expect(secrets).toEqual({ hcloudToken: tokens.hetzner, hcloudCsiToken: tokens.hetzner });
@@ -329,6 +387,13 @@ describe("typed text", () => {
     ["one-vm", { email: "a: {b}\n#" }, "--email: expected an e-mail address"],
     ["one-vm", { domain: "*.mine.test" }, "--domain: expected a domain"],
     ["one-vm", { domain: "mine.test", dns: "cluster" }, "--dns: expected provider"],
+    [
+      "one-vm",
+      { dns: "cloudflare" },
+      "--dns: expected provider, got cloudflare, which needs a domain",
+    ],
+    ["one-vm", { domain: "mine.test", dns: "cloudflare" }, "or set CLOUDFLARE_API_TOKEN"],
+    ["one-vm", { cloudflareTokenFile: "token.txt" }, "has no effect without --dns cloudflare"],
     ["one-vm", { gateway: "127.21.0.1" }, "--gateway: expected an address in the home LAN"],
     ["one-vm", { addresses: "127.20.1.255" }, "the broadcast address"],
     ["home", { addresses: "127.20.1.5,127.20.1.6" }, "--addresses: expected 4 different addresses"],
