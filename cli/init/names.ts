@@ -29,7 +29,7 @@ function domainIn(answer: string): string | undefined {
   return domain.replace(/^www\.(?=.*\.)/, "");
 }
 
-/** A script keeps its domain, with the warning of the checks. */
+/** For a typed answer. The option keeps its domain, with the warning of the checks. */
 function publicDomainIn(answer: string): string | undefined {
   const domain = domainIn(answer);
   const message = privateNameMessage(domain ?? "");
@@ -65,7 +65,7 @@ export async function askNames(
   const domain = await interview.text(
     "domain",
     { offered: isTrial ? "example.org" : "none" },
-    interview.setting.dialog.prompts === undefined ? domainIn : publicDomainIn,
+    interview.has("domain") ? domainIn : publicDomainIn,
   );
   document.set(["gateway", "hostnames"], domain === undefined ? [] : [`www.${domain}`]);
   return domain;

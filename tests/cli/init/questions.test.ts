@@ -164,13 +164,17 @@ describe("the suggestions in the stack file", () => {
 describe("a private domain", () => {
   const warning = expect.stringContaining("no certificates below .lan") as unknown;
 
-  it("is a warning in a script", async () => {
-    expect((await script("one-vps", { domain: "home.lan" })).warnings).toEqual([warning]);
+  const typed = ["home.lan", "none"];
+  const prompts = { text: () => Promise.resolve(typed.shift()) } as unknown as Prompts;
+
+  it("is a warning as an option, also on a terminal", async () => {
+    const { settings, warnings } = await script("one-vps", { domain: "home.lan" }, { prompts });
+    expect([settings.gateway.hostnames, warnings]).toEqual([["www.home.lan"], [warning]]);
   });
 
-  it("is asked for again on a terminal", async () => {
-    const prompts = { text: () => Promise.resolve("none") } as unknown as Prompts;
-    const { settings, warnings } = await script("one-vps", { domain: "home.lan" }, { prompts });
+  it("is asked for again if it is typed", async () => {
+    const answers = { location: "fsn1", serverType: "cx33", adminCidr: "5.6.7.8", defaults: false };
+    const { settings, warnings } = await script("one-vps", answers, { prompts });
     expect([settings.gateway.hostnames, warnings]).toEqual([[], [warning]]);
   });
 });
