@@ -1,11 +1,13 @@
-import { type Json, valueAt } from "../../config/json";
+import { isList, type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
 import { hetznerLocation } from "../../config/nodeSchema";
 import { hetznerPrices } from "../../config/prices/hetzner";
 import { serverPrice } from "../../config/prices/lookup";
 import { regionOf } from "../../config/prices/regions";
 import { type ServerType, serverTypes } from "../../config/serverTypes";
 import { HetznerCloud } from "../hetzner/cloud";
-import type { Named, PrimaryIp } from "../hetzner/objects";
+import { setFirewallRules } from "../hetzner/firewalls";
+import type { FirewallRule, Image, Named, PrimaryIp, Volume } from "../hetzner/objects";
+import { protectPrimaryIp } from "../hetzner/primaryIps";
 import { deleteServer, protectServer } from "../hetzner/servers";
 import { setting } from "../settings";
 import type { Store } from "../store";
@@ -83,11 +85,44 @@ const errorStatuses: Readonly<Record<string, number>> = {
   conflict: 409,
   locked: 423,
   protected: 423,
+  resource_in_use: 409,
 };
 
-const asPrimaryIp = (address: PrimaryIp): Named & { readonly auto_delete: boolean } => ({
+const asPrimaryIp = (address: PrimaryIp): Named & JsonObject => ({
   ...address,
   auto_delete: address.autoDelete,
+  assignee_id: address.assigneeId,
+});
+
+const asVolume = (volume: Volume): object => ({
+  protection: { delete: false },
+  ...volume,
+  size: volume.sizeGb,
+  server: volume.serverId,
+});
+
+const asImage = (image: Image): Named & JsonObject => ({
+  ...image,
+  description: image.name,
+  image_size: image.sizeGb,
+});
+
+const asRule = ({ sourceIps, destinationIps, ...rule }: FirewallRule): object => ({
+  ...rule,
+  source_ips: sourceIps,
+  destination_ips: destinationIps,
+});
+
+const textsIn = (value: Json | undefined): readonly string[] =>
+  isList(value) ? value.map(String) : [];
+
+const ruleOf = (sent: JsonObject): FirewallRule => ({
+  direction: textAt(sent, "direction") as FirewallRule["direction"],
+  protocol: textAt(sent, "protocol") as FirewallRule["protocol"],
+  port: textAt(sent, "port") || null,
+  sourceIps: textsIn(sent["source_ips"]),
+  destinationIps: textsIn(sent["destination_ips"]),
+  description: textAt(sent, "description") || null,
 });
 
 /** Answers a request for one object. @throws VendorError */
@@ -113,6 +148,25 @@ function objectReply(cloud: HetznerCloud, { method, url, body }: Request, id: nu
       const address = cloud.change("primary_ip", id, changes);
       return { status: 200, body: { primary_ip: asPrimaryIp(address) } };
     }
+    case "POST /v1/primary_ips/<id>/actions/change_protection":
+      protectPrimaryIp(cloud, id, valueAt(sent(), "delete") === true);
+      return { status: 201, body: { action: { command: "change_protection", status: "success" } } };
+    case "GET /v1/firewalls/<id>": {
+      const firewall = cloud.get("firewall", id);
+      return {
+        status: 200,
+        body: { firewall: { ...firewall, rules: firewall.rules.map(asRule) } },
+      };
+    }
+    case "POST /v1/firewalls/<id>/actions/set_rules":
+      setFirewallRules(cloud, id, objectsAt(sent(), "rules").map(ruleOf));
+      return {
+        status: 201,
+        body: { actions: [{ command: "set_firewall_rules", status: "success" }] },
+      };
+    case "DELETE /v1/volumes/<id>":
+      cloud.delete("volume", id);
+      return { status: 204, body: "" };
     case "DELETE /v1/ssh_keys/<id>":
       cloud.delete("ssh_key", id);
       return { status: 204, body: "" };
@@ -146,17 +200,15 @@ export function hetznerReply(store: Store, tokens: HetznerTokens, request: Reque
     case "GET /v1/firewalls":
       return list(url, cloud.all("firewall"));
     case "GET /v1/images":
-      return list(url, cloud.all("image"));
+      return list(url, cloud.all("image").map(asImage));
     case "GET /v1/placement_groups":
       return list(url, cloud.all("placement_group"));
     case "GET /v1/primary_ips":
       return list(url, cloud.all("primary_ip").map(asPrimaryIp));
     case "GET /v1/ssh_keys":
       return list(url, cloud.all("ssh_key"));
-    case "GET /v1/volumes": {
-      const volumes = cloud.all("volume").map((volume) => ({ ...volume, size: volume.sizeGb }));
-      return page(url, "volumes", volumes);
-    }
+    case "GET /v1/volumes":
+      return page(url, "volumes", cloud.all("volume").map(asVolume));
     case "GET /v1/server_types":
       return page(url, "server_types", listedTypes(store));
     case "GET /v1/pricing":

@@ -1,6 +1,13 @@
 import { prefixLengthOf } from "../../config/cidr";
 import { ProxmoxCluster } from "../proxmox/cluster";
-import { getHost, hosts, isHostDown, type ProxmoxHost } from "../proxmox/home";
+import {
+  canAccess,
+  getHost,
+  hosts,
+  isHostDown,
+  proxmoxError,
+  type ProxmoxHost,
+} from "../proxmox/home";
 import { checkPrivileges, hasPrivilege, privilegesAt } from "../proxmox/permissions";
 import { setting } from "../settings";
 import type { Store } from "../store";
@@ -68,7 +75,7 @@ function ofHost(cluster: ProxmoxCluster, host: ProxmoxHost, path: string): unkno
   if (datastore !== undefined) {
     return cluster
       .all("volume")
-      .filter(({ datastoreId }) => datastoreId === datastore)
+      .filter((one) => one.datastoreId === datastore && canAccess(cluster.store, host.name, one))
       .map(({ id, sizeGiB }) => ({ volid: id, size: sizeGiB * 2 ** 30 }));
   }
   const [, vmId] = /^qemu\/(\d+)\/config$/.exec(path) ?? [];
@@ -84,7 +91,8 @@ function resources(cluster: ProxmoxCluster): readonly object[] {
       type: "qemu",
       vmid: vmId,
       node,
-      status,
+      // Only its host knows them.
+      ...(isHostDown(store, node) ? { status: "unknown" } : { status, name: config.name }),
       maxmem: config.memoryMiB * mib,
     })),
     ...hosts(store).map(({ name, memoryMiB, cores = defaultCores }) => ({
@@ -123,13 +131,31 @@ function dataAt(cluster: ProxmoxCluster, path: string): unknown {
   }
 }
 
+/** Deletes a disk, and returns null, as with the parameter `delay`; undefined for another path. */
+function deleteAt(cluster: ProxmoxCluster, path: string): null | undefined {
+  const [, host = "", datastore, volume] =
+    /^nodes\/([^/]+)\/storage\/([^/]+)\/content\/([^/]+)$/.exec(path) ?? [];
+  if (volume === undefined) return undefined;
+  getHost(cluster.store, host);
+  checkPrivileges(cluster, `/storage/${datastore}`, "Datastore.Allocate");
+  cluster.request("delete_volume", () => {
+    const { id, attachedTo } = cluster.get("volume", decodeURIComponent(volume));
+    if (attachedTo !== null)
+      throw proxmoxError(500, `zfs error: cannot destroy '${id}': dataset is busy`);
+    cluster.objects("volume").remove(id);
+  });
+  return null;
+}
+
+const handlers: Readonly<Record<string, typeof dataAt>> = { GET: dataAt, DELETE: deleteAt };
+
 const failure = (status: number, phrase: string): Reply => ({
   status,
   phrase,
   body: { data: null },
 });
 
-/** Answers the reading requests of `hybrid init` and `hybrid doctor`. @param tokens `user@realm!token=uuid` */
+/** Answers the requests of the commands. @param tokens `user@realm!token=uuid` */
 export function proxmoxReply(
   store: Store,
   tokens: readonly string[],
@@ -140,7 +166,7 @@ export function proxmoxReply(
   const cluster = new ProxmoxCluster(store, { account: token.split("=")[0] ?? "" });
   const path = url.pathname.replace("/api2/json/", "");
   try {
-    const data = method === "GET" ? dataAt(cluster, path) : undefined;
+    const data = handlers[method]?.(cluster, path);
     if (data !== undefined) return { status: 200, body: { data } };
     return failure(501, `Method '${method} /${path}' not implemented`);
   } catch (error) {

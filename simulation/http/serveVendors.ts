@@ -67,11 +67,10 @@ export async function serveVendors(store: Store, accounts: VendorAccounts): Prom
       };
       void text(incoming).then(answer, () => response.destroy());
     };
-  const { publicAddress } = accounts;
   const hetzner = createServer(
     listener((request) =>
-      request.url.pathname === "/ip" && publicAddress !== undefined
-        ? { status: 200, body: `${publicAddress}\n` }
+      request.url.pathname === "/ip" && accounts.publicAddress !== undefined
+        ? { status: 200, body: `${accounts.publicAddress}\n` }
         : hetznerReply(store, accounts.hetznerTokens, request),
     ),
   );
