@@ -70,5 +70,9 @@ export async function invoke(
   interruption.throwIfAborted();
   if (labProgram !== undefined) return startLabProgram(...labProgram);
   if (stopsAtOnce) stopAtOnce();
-  return (await load()).run(invocation);
+  const [{ run }, { withAddressNote }] = await Promise.all([
+    load(),
+    import("../adminAddress/note"),
+  ]);
+  return withAddressNote(invocation, () => run(invocation));
 }

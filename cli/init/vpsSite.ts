@@ -2,13 +2,13 @@ import { adminNetworks } from "../../config/checks/adminNetworks";
 import { hostBits } from "../../config/checks/networks";
 import { placeholderProblems } from "../../config/checks/placeholders";
 import { createBill, totalEuros } from "../../config/cost/bill";
-import { hostOrNetwork, ipv4 } from "../../config/formats";
+import { hostOrNetwork } from "../../config/formats";
 import { hetznerPrices } from "../../config/prices/hetzner";
 import { serverPrice } from "../../config/prices/lookup";
 import { type ServerType, serverTypes } from "../../config/serverTypes";
 import { costThresholds } from "../../policies/engine/costSettings";
+import { publicAddress } from "../adminAddress/publicAddress";
 import { UnavailableError } from "../doctor/checkContext";
-import { sendRequest } from "../doctor/http";
 import {
   type HetznerAccess,
   hetznerEndpoint,
@@ -17,7 +17,7 @@ import {
   tokenPermissions,
 } from "../doctor/vendors/hetzner";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "./answers";
-import type { Interview, Setting } from "./interview";
+import type { Interview } from "./interview";
 import type { StackDocument } from "./stackDocument";
 
 const locations: Readonly<Record<string, string>> = {
@@ -112,14 +112,6 @@ async function askServers(
   setCost(document, fitting.find((offer) => offer.type === type) ?? offered);
 }
 
-/** The IPv4 address from which Hetzner sees this machine; undefined if it does not answer soon. */
-async function publicAddress({ env, interruption }: Setting): Promise<string | undefined> {
-  const url = env["HYBRID_PUBLIC_ADDRESS_URL"] ?? "https://ip.hetzner.com/";
-  const signal = AbortSignal.any([interruption, AbortSignal.timeout(5_000)]);
-  const response = await sendRequest(url, { family: 4, signal }).catch(() => undefined);
-  return ipv4.safeParse(response?.body.trim()).data;
-}
-
 function adminCidrsIn(answer: string): readonly string[] {
   const entries = listIn(answer);
   const adminCidrs = (entries.length === 0 ? [answer] : entries).map((one) =>
@@ -166,7 +158,7 @@ export async function askVpsSite(
     );
   });
   await askServers(interview, document, offers);
-  const offered = interview.has("adminCidr") ? undefined : await publicAddress(interview.setting);
+  const offered = interview.has("adminCidr") ? undefined : await publicAddress(env, interruption);
   const cidrs = await interview.text("adminCidr", { offered, kind: "guessed" }, (answer) => {
     const adminCidrs = adminCidrsIn(answer);
     refuseProblems(placeholderProblems({ network: { adminCidrs } }));

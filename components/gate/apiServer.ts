@@ -1,5 +1,6 @@
 import * as https from "node:https";
 import type { ClientCredentials } from "../certificates/clientCertificate";
+import { noteFailedConnection } from "./failedConnections";
 
 /** Health of one API server. */
 export interface ApiServerStatus {
@@ -49,7 +50,10 @@ export function get(
       },
     );
     request.on("timeout", () => request.destroy(new Error("no response within 5 s")));
-    request.on("error", reject);
+    request.on("error", (error) => {
+      noteFailedConnection(address, apiPort);
+      reject(error);
+    });
   });
 }
 

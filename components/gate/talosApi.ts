@@ -1,5 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
 import type { ClientCredentials } from "../certificates/clientCertificate";
+import { noteFailedConnection } from "./failedConnections";
 
 const apiPort = 50_000;
 const timeoutSeconds = 5;
@@ -52,6 +53,7 @@ export function callTalos(
       .on("error", ({ code, details }: grpc.ServiceError) => {
         const isTimeout = code === grpc.status.DEADLINE_EXCEEDED;
         const detail = isTimeout ? `no response within ${timeoutSeconds} s` : causeOf(details);
+        if (!isClusterNode) noteFailedConnection(address, apiPort);
         resolve({ detail, isClusterNode, isTimeout });
       })
       .on("end", () => {

@@ -4,6 +4,7 @@ import * as https from "node:https";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, textAt } from "../../config/json";
+import { noteFailedConnection } from "../gate/failedConnections";
 import { accessOfFiles, accessOfText, type ClientCredentials } from "./clusterAccess";
 import { ExecCredentials, type IssuedCredentials } from "./execPlugin";
 
@@ -191,6 +192,7 @@ export class Connection {
     };
     return new Promise((resolve, reject) => {
       const fail = (error: Error): void => {
+        noteFailedConnection(url.hostname, Number(url.port));
         reject(new UnreachableError(this.server, error.message));
       };
       const request = https.request(

@@ -1,6 +1,7 @@
 import { connect } from "node:net";
 import { parse } from "yaml";
 import { z } from "zod";
+import { noteFailedConnection } from "../../../components/gate/failedConnections";
 import { machineStage } from "../../../components/gate/machineState";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
@@ -26,11 +27,12 @@ const apisOf = (role: string): readonly Api[] => [
 ];
 
 /** @returns the reason if the connection fails */
-const connectionError = (host: string, port: number): Promise<string | undefined> =>
+export const connectionError = (host: string, port: number): Promise<string | undefined> =>
   new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMilliseconds });
     const finish = (reason?: string): void => {
       socket.destroy();
+      if (reason !== undefined) noteFailedConnection(host, port);
       resolve(reason);
     };
     socket.on("connect", () => {
