@@ -18,6 +18,7 @@ import {
 } from "../backup/definition";
 import { completionCommand } from "../completion/definition";
 import { credentialsCommand } from "../credentials/definition";
+import { destroyCommand } from "../destroy/definition";
 import { doctorCommand } from "../doctor/definition";
 import { featureCommand } from "../feature/definition";
 import { featureCommands } from "../feature/shortNames";
@@ -67,6 +68,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   upgradeCommand,
   replaceNodeCommand,
   recoverCommand,
+  destroyCommand,
   importCommand,
   renderCommand,
   planGuardCommand,

@@ -1,12 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, objectsAt, textAt, numberAt } from "../../config/json";
+import { numberAt, objectsAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
-import { jsonBody, sendRequest } from "../doctor/http";
+import { type HetznerProject, hetznerRequest as request } from "../shared/hetznerRequest";
 
-export interface HetznerProject {
-  readonly endpoint: string;
-  readonly token: string;
-}
+export type { HetznerProject };
 
 /** A server that costs money may still exist. The message must reach the owner, also after Ctrl-C. */
 export class LeftoverError extends Error {}
@@ -14,21 +11,6 @@ export class LeftoverError extends Error {}
 /** Hetzner locks a server during an action. The longest one is the creation of the snapshot. */
 const lockedMinutes = 20;
 const pollMilliseconds = 3_000;
-
-/** @param accepted error codes that are no failure */
-async function request(
-  { endpoint, token }: HetznerProject,
-  method: "GET" | "DELETE",
-  path: string,
-  accepted: readonly string[] = [],
-): Promise<Json> {
-  const address = `${endpoint}/${path}`;
-  const response = await sendRequest(address, { method, authorization: `Bearer ${token}` });
-  const body = response.status === 204 ? null : (jsonBody(address, response) as Json);
-  const code = textAt(body, "error", "code");
-  if (response.status < 400 || accepted.includes(code)) return body;
-  throw new Error(`Hetzner rejects ${method} /${path.split("?")[0]}: ${code || response.status}`);
-}
 
 /** The ids of the first 25 objects that match a query. */
 export async function idsOf(
@@ -58,7 +40,9 @@ export async function removeTemporaryServers(
   const remove = async (kind: "servers" | "ssh_keys"): Promise<number> => {
     const ids = await idsOf(project, kind, { label_selector: labels });
     for (const id of ids) {
-      await request(project, "DELETE", `${kind}/${id}`, ["conflict", "locked", "not_found"]);
+      await request(project, "DELETE", `${kind}/${id}`, {
+        accepted: ["conflict", "locked", "not_found"],
+      });
     }
     return ids.length;
   };

@@ -76,12 +76,13 @@ const metaSchema = z.object({
     .optional(),
 });
 
-/** The entries of all pages. */
-async function list<T>(
+/** The entries of all pages. @param filter such as `&type=snapshot` */
+export async function list<T>(
   access: HetznerAccess,
   token: string,
-  key: "primary_ips" | "server_types" | "volumes",
+  key: "images" | "primary_ips" | "server_types" | "servers" | "volumes",
   entry: z.ZodType<T>,
+  filter = "",
 ): Promise<readonly T[]> {
   const schema = z.preprocess(
     (body) => (isRecord(body) ? { meta: body["meta"], entries: body[key] } : body),
@@ -90,7 +91,7 @@ async function list<T>(
   const command = `hcloud ${key.slice(0, -1).replace("_", "-")} list`;
   const entries: T[] = [];
   for (let page: number | null | undefined = 1; page;) {
-    const path = `${key}?per_page=50&page=${page}`;
+    const path = `${key}?per_page=50&page=${page}${filter}`;
     const body: z.infer<typeof schema> = await get(access, token, path, schema, [
       key.replace("_", " "),
       command,

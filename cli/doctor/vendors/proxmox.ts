@@ -169,6 +169,8 @@ const resourceSchema = z.object({
   node: z.string().default(""),
   status: z.string().default(""),
   vmid: z.number().optional(),
+  /** Of a guest whose host reports it. */
+  name: z.string().optional(),
   maxcpu: z.number().optional(),
   /** In bytes. */
   maxmem: z.number().optional(),
@@ -222,6 +224,20 @@ const diskSchema = z.object({ volid: z.string(), size: z.number().default(0) });
 /** `host` is set in a stack with several hosts. */
 export type ProxmoxDisk = z.infer<typeof diskSchema> & { readonly host?: string };
 
+export const disksOn = (
+  context: ProxmoxAccess,
+  token: string,
+  host: string,
+  datastore: string,
+): Promise<readonly ProxmoxDisk[]> =>
+  list(
+    context,
+    token,
+    `nodes/${host}/storage/${datastore}/content?content=images`,
+    z.array(diskSchema),
+    [`the disks of ${datastore}`, `pvesm list ${datastore}`],
+  );
+
 /** All disks of the datastores that hold Kubernetes volumes, each once. @throws UnavailableError */
 export async function proxmoxDisks(
   context: CheckContext,
@@ -232,9 +248,7 @@ export async function proxmoxDisks(
   const disks = new Map<string, ProxmoxDisk>();
   for (const host of hosts) {
     for (const datastore of new Set([volumeDatastore, ...Object.values(moreVolumeDatastores)])) {
-      const path = `nodes/${host}/storage/${datastore}/content?content=images`;
-      const what = [`the disks of ${datastore}`, `pvesm list ${datastore}`] as const;
-      for (const disk of await list(context, token, path, z.array(diskSchema), what)) {
+      for (const disk of await disksOn(context, token, host, datastore)) {
         disks.set(disk.volid, { ...disk, ...(hosts.length > 1 && { host }) });
       }
     }
