@@ -2,17 +2,12 @@ import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { placeholderProblems } from "../../config/checks/placeholders";
 import { ConfigError } from "../../config/configError";
-import { stateReader } from "../../config/deployedDatabases";
-import { decryptSettings } from "../../config/encryptedSettings";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { type PulumiError, withFix } from "../../config/pulumi/error";
 import type { ExportedState } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
-import { refuseMisreadValues } from "../../config/rewriteGuard";
-import type { Settings } from "../../config/schema";
-import { readStackFile } from "../../config/stackFile";
-import { parseSettings } from "../../config/stackSettings";
-import { features } from "../../features";
+import { recoverAccess, silentServers } from "../adminAddress/recover";
+import { refuseDuringDestruction } from "../destroy/record";
 import { createContext } from "../doctor/createContext";
 import type { CheckResult } from "../doctor/runChecks";
 import { requireSecret } from "../doctor/secrets";
@@ -26,8 +21,11 @@ import { refreshIncomplete } from "./incomplete";
 import { changedInputs, type Inputs, projectInputs } from "./inputs";
 import { livePreview, refreshMovedVms } from "./preview";
 import { isMissingBucket } from "./result";
+import { settingsOf } from "./settings";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
 import { isFirstDeployment } from "./verification";
+
+export { settingsOf };
 
 /* The steps before a deployment. They change no node and nothing in the cluster. */
 
@@ -41,15 +39,6 @@ const explain = (error: PulumiError): Error =>
 
 const exportedState = (stack: string): Promise<ExportedState> =>
   new PulumiCli({ stack, explain }).state();
-
-/** The settings of a stack. The preview reports their warnings. @throws ConfigError */
-export function settingsOf(directory: string, stack: string): Settings {
-  const written = readStackFile(directory, stack);
-  const ignore = (): void => undefined;
-  refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
-  const text = decryptSettings(directory, stack, written, features);
-  return parseSettings(text, stack, ignore, directory, features, stateReader(stack, directory));
-}
 
 /** The program refuses them too, but only after the snapshot was created. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
@@ -100,21 +89,30 @@ export interface Prepared {
 /**
  * Checks the requirements, creates the snapshot, shows the preview and asks.
  *
+ * @param isReopened whether this run has already opened the firewall to this machine
  * @throws Error unless the stack has no changes, or the owner has agreed to them
  */
-export async function prepare(context: UpContext, skipped: readonly string[]): Promise<Prepared> {
+export async function prepare(
+  context: UpContext,
+  skipped: readonly string[],
+  isReopened = false,
+): Promise<Prepared> {
   const { directory, stack, settings, progress, interruption } = context;
   mkdirSync(path.dirname(context.logFile), { recursive: true });
   const inputs = projectInputs(directory, stack);
   const doctor = createContext(directory, stack, settings);
   let state: ExportedState = { deployment: { resources: [] } };
-  const findings = await progress.phase("checking", async () => {
+  const [findings, silent] = await progress.phase("checking", async () => {
     state = await exportedState(stack);
+    refuseDuringDestruction(state, stack);
     refusePlaceholders(context, state);
     const note = await validateMachineConfigs(settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
-    return checkRequirements(doctor, skipped, interruption);
+    return Promise.all([checkRequirements(doctor, skipped, interruption), silentServers(state)]);
   });
+  if (!isReopened && (await recoverAccess(context, doctor, state, silent))) {
+    return prepare({ ...context, settings: settingsOf(directory, stack) }, skipped, true);
+  }
   if (needsSnapshot(settings)) {
     const token = await requireSecret(doctor, "hcloudToken");
     await ensureSnapshot(context, { endpoint: doctor.endpoints.hetzner, token });
