@@ -1,4 +1,6 @@
 import { nearest } from "../../config/nearest";
+import { destroyAll, destroyDrills } from "../destroy/drill";
+import { adminAddress } from "../firstCluster/adminAddress";
 import { firstCluster } from "../firstCluster/drill";
 import { mapDrill } from "../map/drill";
 import { packageDrill } from "../package/drill";
@@ -33,6 +35,7 @@ import { serviceDrills } from "./services";
 /** Every drill, in the order of the list that `make drill` prints. */
 export const drills: readonly Drill[] = [
   firstCluster,
+  adminAddress,
   again,
   updates,
   ...releases,
@@ -58,6 +61,8 @@ export const drills: readonly Drill[] = [
   charts,
   rotateSecrets,
   leave,
+  destroyAll,
+  ...destroyDrills,
   grow,
   growHome,
   shrink,

@@ -41,7 +41,12 @@ interface FirstCluster {
   readonly tokens: Record<string, "read" | "read and write">;
 }
 
-function checkEnd(context: DrillContext, end: Finished, code: number, ...texts: string[]): void {
+export function checkEnd(
+  context: DrillContext,
+  end: Finished,
+  code: number,
+  ...texts: string[]
+): void {
   const isExpected = end.code === code && texts.every((text) => end.output.includes(text));
   context.check(`exit code ${code}, "${texts.join('", "')}"`, isExpected || end, true);
 }
@@ -97,6 +102,10 @@ async function init(first: FirstCluster): Promise<void> {
   await refusals(first, command, ["Hetzner does not know the token", "the token is read-only"], 2);
   checkEnd(context, await command({ "Going on with": ctrlC }), 130, "Interrupted");
   checkEnd(context, await command(), 0, "hybrid up");
+  prepareForLab(context, owner);
+}
+
+export function prepareForLab(context: DrillContext, owner: Owner): void {
   // The simulated public network is on loopback, and simulated nodes do not reboot.
   const privateCidrs = [`${context.stage.lab.networks.homePrefix}.0/24`];
   owner.edit((file) => {

@@ -21,6 +21,8 @@ const entryPoints = {
 export interface Conversation {
   /** Variables beside those of the owner's shell. */
   readonly env?: NodeJS.ProcessEnv;
+  /** Runs the command in a pseudo-terminal. */
+  readonly isTerminal?: boolean;
   /** What the owner does, once, when the output contains a text. Without it, the input is empty. */
   readonly at?: Readonly<Record<string, (command: ChildProcess) => unknown>>;
 }
@@ -67,12 +69,26 @@ export class Owner {
   }
 
   /** Runs `hybrid` in the project. */
-  public async hybrid(args: readonly string[], { env, at }: Conversation = {}): Promise<Finished> {
+  public async hybrid(
+    args: readonly string[],
+    { env, at, isTerminal }: Conversation = {},
+  ): Promise<Finished> {
     const waiting = new Map(Object.entries(at ?? {}));
     let [command, printed]: [ChildProcess | undefined, string] = [undefined, ""];
-    const { code, output } = await run(process.execPath, [...program("cli/main.ts"), ...args], {
+    const words = [process.execPath, ...program("cli/main.ts"), ...args];
+    const inTerminal = [
+      "script",
+      "--quiet",
+      "--return",
+      "--command",
+      words.map(shellWord).join(" "),
+      "/dev/null",
+    ];
+    const [file = "", ...rest] = isTerminal ? inTerminal : words;
+    const { code, output } = await run(file, rest, {
       cwd: this.project,
-      env: { ...this.#env, ...env },
+      // Without a status line, which would fill the transcript.
+      env: { ...this.#env, TERM: "dumb", ...env },
       stdio: [at === undefined ? "ignore" : "pipe", "pipe", "pipe"],
       signal: this.stage.signal,
       onStart: (child) => (command = child),

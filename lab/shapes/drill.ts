@@ -6,8 +6,8 @@ import { runHaManager } from "../../simulation/proxmox/haManager";
 import { changeSetting, setting } from "../../simulation/settings";
 import { exampleNames, exampleText } from "../../tests/support/examples";
 import type { Cluster } from "../drills/cluster";
-import { type Drill, type DrillContext, problemsOf, runDrill } from "../drills/drill";
-import { Stage } from "../drills/stage";
+import type { Drill, DrillContext } from "../drills/drill";
+import { onOwnLabs } from "../drills/ownLabs";
 import { isUnchanged } from "../lab";
 import { type ClusterView, clusterView } from "../summary/clusterView";
 import { supervisorStatus } from "../supervisor/control";
@@ -72,7 +72,7 @@ async function takeAway(context: DrillContext, loss: Loss, printed = "no line"):
 }
 
 /** An example shows its applications as a comment. */
-const withApps = (text: string): string => text.replace(/^ {2}# (?=hybrid:apps:)/m, "  ");
+export const withApps = (text: string): string => text.replace(/^ {2}# (?=hybrid:apps:)/m, "  ");
 
 /** Makes the application of an example public, and then takes it back. */
 async function switchAccess(context: DrillContext, text: string): Promise<void> {
@@ -139,21 +139,5 @@ export const shapeDrills: readonly Drill[] = exampleNames.map((name) => ({
 export const shapes: Drill = {
   name: "shapes",
   description: "every drill shape-…, each on a lab of its own",
-  run: async (context) => {
-    const { options } = context.stage;
-    for (const drill of shapeDrills) {
-      const stage = await Stage.open({
-        ...options,
-        directory: `${options.directory}-${drill.name}`,
-      });
-      try {
-        const result = await runDrill(drill, stage, (text) => {
-          context.measure(drill.name, text.trim());
-        });
-        context.check(drill.name, problemsOf(result), []);
-      } finally {
-        await stage.close();
-      }
-    }
-  },
+  run: (context) => onOwnLabs(context, shapeDrills),
 };

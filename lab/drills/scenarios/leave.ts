@@ -1,19 +1,16 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
-import { leftovers } from "../../leftovers";
 import type { Drill } from "../drill";
 import { Terminal } from "../terminal";
 
 export const leave: Drill = {
   name: "leave",
-  description: "everything is exported, then destroyed: no vendor has anything left",
+  description: "everything is exported, and only the expected files have secrets in clear",
   run: async (context) => {
     const { lab } = context.stage;
     const cluster = await context.step("every pod is ready", () => context.stage.cluster());
-    const vps = cluster.named(({ site }) => site === "vps");
-    const [NODE = ""] = vps;
+    const [NODE = ""] = cluster.named(({ site }) => site === "vps");
     const terminal = await Terminal.open(context, {
-      NODE,
       ADDRESS: cluster.addressOf(NODE),
       ZONE: "example.org",
     });
@@ -39,16 +36,6 @@ export const leave: Drill = {
       const unsaved = textOf("kinds").trim().split("\n");
       const kinds = unsaved.filter((kind) => !readdirSync(directory).includes(`${kind}.yaml`));
       context.check("every kind of object has its file", kinds, []);
-    });
-    await context.step("everything is destroyed", async () => {
-      for (const node of vps) await terminal.run("leave#lift-hetzner", { NODE: node });
-      await terminal.run("leave#unprotect");
-      await terminal.run("leave#destroy");
-      const listed = await terminal.run("leave#nothing-left");
-      context.check("the stack has no server", listed.includes("Server::"), false);
-      const left = leftovers(lab.world).filter(({ isRetained }) => !isRetained);
-      context.check("only retained disks are left", left, []);
-      await terminal.run("leave#forget");
     });
   },
 };

@@ -6,6 +6,7 @@ import { drillNamed, drillNames, drills } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";
 import { Stage } from "../../drills/stage";
 import { shapeDrills } from "../../shapes/drill";
+import { destroyDrills } from "../../destroy/drill";
 import { labProcesses } from "../../supervisor/labProcesses";
 import { describeWithControlPlane } from "../supervisor/testLab";
 import { labDirectory } from "./describeDrills";
@@ -107,6 +108,7 @@ describe("the list of drills", () => {
     const tested = [
       ...Object.values(sequences).flat().map(drillNamed),
       ...shapeDrills,
+      ...destroyDrills,
       ...featureDrills,
       ...serviceDrills,
     ];

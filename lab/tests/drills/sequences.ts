@@ -21,12 +21,13 @@ export const sequences = {
   growthAtHome: ["grow-home"],
   interrupted: ["interrupted"],
   charts: ["charts"],
-  // `leave` is the last, because it destroys the cluster.
   secrets: ["rotate-secrets", "leave"],
   // `upgrade` is the first, because it deploys older versions. `upgrade-faults` leaves newer ones.
   upgrade: ["upgrade", "upgrade-extensions", "replace-switches", "upgrade-faults"],
   // Each of these deploys a stack file of its own.
   firstCluster: ["first-cluster"],
+  adminAddress: ["admin-address"],
+  destroy: ["destroy"],
   map: ["map"],
   updates: ["updates"],
   upgradeOneNode: ["upgrade-one-node"],
