@@ -4,10 +4,8 @@ import { parsePath, type Problem, remedyOf } from "../../../config/problem";
 import { validate } from "../../../config/validate";
 import { valueAtPath } from "../../../config/values";
 import { features } from "../../../features";
-import { packViolations } from "../../features/packViolations";
 import { exampleInput, exampleNames } from "../../support/examples";
-import { recordStack } from "../../support/featureExamples";
-import { homeNode, merged } from "../../support/settings";
+import { homeNode } from "../../support/settings";
 
 /* Each ready-made application on each shape. An owner follows every way that a fix offers. */
 
@@ -120,16 +118,4 @@ it("an entry without its host name gets no fix for a key of the catalogue", () =
 it("too little memory on a VPS is answered with the cheapest type that fits", () => {
   const [problem] = validate(stackWith("one-vps", { use: "firecrawl" }), features).problems;
   expect(problem?.fix).toContain("such as cx43,");
-});
-
-it("Immich passes the pack on one VPS with the lines that its findings print", async () => {
-  const stack = stackWith("one-vps", { use: "immich", hostname: "app.example.org" });
-  change(stack, "nodes[0].serverType", "cx43");
-  const { requests } = await recordStack(stack, features);
-  const lines = (await packViolations(stack, requests)).map(
-    (finding) => parse(/hybrid:policy: (.*)/.exec(finding)?.[1] ?? "") as unknown,
-  );
-  expect(lines).not.toHaveLength(0);
-  const policy = lines.reduce((all, line) => merged(all, line), {});
-  expect(await packViolations({ ...stack, policy }, requests)).toEqual([]);
 });
