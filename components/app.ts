@@ -117,10 +117,10 @@ export class App extends pulumi.ComponentResource {
           },
         },
       },
-      // With the namespace, Kubernetes would delete the volumes of an application that was removed.
+      // Kubernetes would delete every claim with the namespace, also one that only an earlier entry had.
       {
         ...child,
-        retainOnDelete: hasVolumes || isExternal(app),
+        retainOnDelete: true,
         dependsOn: accepted.then<pulumi.Resource[]>(() => []),
       },
     );

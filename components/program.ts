@@ -13,6 +13,7 @@ import { fullKey } from "../config/stackKeys";
 import { generatorContract } from "../config/planning/talosLibrary";
 import { App, type AppArgs } from "./app";
 import { guardApps, reportVolumeProblems } from "./apps/guard";
+import { keepRemovedNamespaces } from "./apps/keptNamespaces";
 import { registryCredentials } from "./apps/registry";
 import { type CustomContext, runCustom } from "./custom";
 import { EtcdSnapshots } from "./etcdSnapshots";
@@ -167,6 +168,7 @@ export function createProgram(features: Features): StackOutputs {
     createApp,
   });
   guardApps(settings, custom);
+  void keepRemovedNamespaces(settings, inCluster);
 
   const { nodes, endpoints, kubeconfig, talosconfig, mtu } = hybrid;
   const outputs: StackOutputs = {

@@ -29,13 +29,16 @@ let state: Promise<JsonObject> | undefined;
 /** Type and outputs of each resource in the state of this stack, by URN. Secrets are in clear. Reads the backend once. */
 export const deployedResources = (): Promise<JsonObject> => (state ??= readState());
 
-/**
- * URNs of the protected resources in the state of this stack. The engine returns no options of resources, so
- * this asks the CLI. If that fails, the result is empty, and the engine still enforces each protection.
- */
-export function protectedUrns(): ReadonlySet<string> {
+/** The engine returns no options of resources, so this asks the CLI. If that fails, the result is empty. */
+function urnsWith(option: "protect" | "retainOnDelete"): ReadonlySet<string> {
   const stack = qualifiedStackName();
   if (stack === undefined || pulumi.runtime.getEngine() === undefined) return new Set();
   const resources = resourcesSync({ stack }) ?? [];
-  return new Set(resources.filter(({ protect }) => protect).map(({ urn }) => urn));
+  return new Set(resources.filter((resource) => resource[option]).map(({ urn }) => urn));
 }
+
+/** URNs of the protected resources in the state of this stack. The engine also enforces each protection itself. */
+export const protectedUrns = (): ReadonlySet<string> => urnsWith("protect");
+
+/** URNs of the resources that are known to stay when the program no longer declares them. */
+export const retainedUrns = (): ReadonlySet<string> => urnsWith("retainOnDelete");

@@ -49,6 +49,8 @@ interface Change {
   readonly kind: string;
   /** Paths of the changed properties. */
   readonly properties: readonly string[];
+  /** A deletion that only removes it from the state. */
+  readonly isRetained: boolean;
 }
 
 interface Finding {
@@ -135,6 +137,7 @@ function readPreview(log: string): Preview {
         name: lastPart(urn, ":"),
         kind: lastPart(type, ":"),
         properties: Object.keys(objectAt(step, "detailedDiff")),
+        isRetained: operation === "delete" && objectAt(step, "old")["retainOnDelete"] === true,
       },
     ];
   });
@@ -193,7 +196,8 @@ function readPreview(log: string): Preview {
 
 const maxProperties = 3;
 
-function changeLine({ operation, name, kind, properties }: Change): readonly string[] {
+function changeLine({ operation, name, kind, properties, isRetained }: Change): readonly string[] {
+  if (isRetained) return [signs[operation], name, kind, "stays; only leaves the state"];
   const shown = properties.slice(0, maxProperties).join(", ");
   const more =
     properties.length > maxProperties ? ` and ${properties.length - maxProperties} more` : "";

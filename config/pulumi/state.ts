@@ -11,6 +11,7 @@ export interface StateResource {
   /** URN and ID. */
   readonly provider?: string;
   readonly protect?: boolean;
+  readonly retainOnDelete?: boolean;
   /** Errors of a creation or update that has failed halfway. The next deployment updates such a resource. */
   readonly initErrors?: readonly string[];
   readonly inputs?: Readonly<Record<string, unknown>>;
