@@ -1,4 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
+import { featureListOf } from "./apps/inCode";
+import { backupWarnings } from "./backups/changes";
 import { ConfigError } from "./configError";
 import { switchedOffNotes } from "./features/deployedFeatures";
 import { deployedStackOf } from "./planning/deployedSettings";
@@ -52,10 +54,16 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
     ...namespaceHandovers(settings, await deployedResources()),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
   ]);
+  const resources = await deployedResources();
   const warnings = [
     ...fixedSettingWarnings(settings, stack),
     ...shapeWarnings(settings, stack),
-    ...switchedOffNotes(settings, await deployedResources()),
+    ...switchedOffNotes(settings, resources),
+    ...backupWarnings(settings, resources),
+    ...(settings.features ?? []).flatMap(
+      ({ key, own }) =>
+        featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
+    ),
   ];
   for (const warning of warnings) await pulumi.log.warn(warning);
   return fixedSettingsOf(settings);

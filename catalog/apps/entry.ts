@@ -109,6 +109,8 @@ export interface ReadyMade {
   readonly login?: "oidc" | "proxy" | Values<unknown>;
   /** Its key `metrics`. It applies with `hybrid:monitoring`. */
   readonly metrics?: unknown;
+  /** Variables whose value it stores in its data, each with the consequence of a change, as a sentence. */
+  readonly identity?: Values<string>;
   /** Whether it needs its own URL. */
   readonly needsHostname?: boolean;
   /** Completes "anyone could …". A public host name is then refused, unless the proxy of the login is in front. */

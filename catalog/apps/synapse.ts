@@ -63,6 +63,10 @@ export const synapse: ReadyMade = {
   tested: "1.163.2: message, PostgreSQL, login",
   database: { locale: "C" },
   login: { mode: "oidc", redirects: ["/_synapse/client/oidc/callback"] },
+  identity: {
+    SERVER_NAME:
+      "Every user ID has the server name, and Synapse refuses to start on a database of another one.",
+  },
   needsHostname: true,
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", note: "Log in with a Matrix client." },
   settings: (facts) => ({

@@ -1,8 +1,10 @@
 import { variablesSecret } from "../../config/apps/external";
+import { loginObjectOf, servicesBySecrets } from "../../config/apps/services";
 import { claimedGib } from "../../config/cost/quantity";
-import { type JsonObject, objectAt, textAt } from "../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import type { DeployedApp, DeployedVolume } from "../../config/planning/appChanges";
 import { deployedResources } from "../../config/stackState";
+import { toStrings } from "../../config/values";
 import { homeAccessLabel } from "../home/names";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
 import { datastoreAnnotation, datastoreOf } from "./claims";
@@ -31,14 +33,35 @@ export const secretsInState = (resources: JsonObject, name: string): readonly st
     .filter(({ object }) => textAt(object, "metadata", "namespace") === name)
     .map(({ object }) => textAt(object, "metadata", "name"));
 
+const nameOf = (object: JsonObject): string => textAt(object, "metadata", "name");
+
+/** An application can be named `backup` itself, but its pod has no container `restic`. */
+const backedUpClaims = (cronJobs: readonly JsonObject[]): readonly string[] =>
+  cronJobs
+    .filter((job) => nameOf(job) === "backup")
+    .map((job) => objectAt(job, "spec", "jobTemplate", "spec", "template", "spec"))
+    .filter((pod) => objectsAt(pod, "containers").some(({ name }) => name === "restic"))
+    .flatMap((pod) => objectsAt(pod, "volumes"))
+    .flatMap((volume) => textAt(volume, "persistentVolumeClaim", "claimName") || []);
+
 /** @param resources type and outputs of each resource of a state, by URN */
 export function appsInState(resources: JsonObject): readonly DeployedApp[] {
   const children = (type: string) => childrenOfApps(resources, type);
   const claims = children("kubernetes:core/v1:PersistentVolumeClaim");
   const passwords = children("random:index/randomPassword:RandomPassword");
-  const external = children("kubernetes:core/v1:Secret")
-    .filter(({ object }) => textAt(object, "metadata", "name") === variablesSecret)
-    .map(({ object }) => textAt(object, "metadata", "namespace"));
+  const byNamespace = (type: string) => {
+    const objects = children(type).map(({ object }) => object);
+    return (namespace: string): readonly JsonObject[] =>
+      objects.filter((object) => textAt(object, "metadata", "namespace") === namespace);
+  };
+  const secretsIn = byNamespace("kubernetes:core/v1:Secret");
+  const configMapsIn = byNamespace("kubernetes:core/v1:ConfigMap");
+  const cronJobsIn = byNamespace("kubernetes:batch/v1:CronJob");
+  const urls = new Map(
+    Object.entries(resources)
+      .filter(([urn]) => urn.includes("hybrid:app:App::"))
+      .map(([urn, app]) => [urn.split("hybrid:app:App::")[1], objectAt(app, "outputs")["urls"]]),
+  );
   return children("kubernetes:core/v1:Namespace").map((namespace) => {
     const name = textAt(namespace.object, "metadata", "name");
     const volumes = claims.flatMap(({ object }): readonly DeployedVolume[] => {
@@ -62,11 +85,18 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
     });
     const { key, value } = homeAccessLabel;
     const isHomeOnly = textAt(namespace.object, "metadata", "labels", key) === value;
-    const hasExternalPods = external.includes(name);
+    const secrets = secretsIn(name).map(nameOf);
+    const hasExternalPods = secrets.includes(variablesSecret);
+    const hasProxy = configMapsIn(name).map(nameOf).includes(loginObjectOf(name));
     return {
       name,
       volumes,
       generatedSecrets,
+      services: servicesBySecrets(name, secrets, hasProxy),
+      backedUp: backedUpClaims(cronJobsIn(name)),
+      hostnames: toStrings(urls.get(namespace.resourceName)).map((url) =>
+        url.replace("https://", ""),
+      ),
       ...(isHomeOnly && { isHomeOnly }),
       ...(hasExternalPods && { hasExternalPods }),
     };

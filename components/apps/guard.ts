@@ -25,6 +25,7 @@ import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { deployedApps, textsInState } from "./deployedApps";
 import { dollarWarnings } from "./expansion";
 import { lackProblems, lackText } from "./lacks";
+import { identityWarnings, skippedBackupWarnings } from "./lastingEdits";
 
 /** Only the stack file opens the firewall, because the policy pack compares the two. */
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {
@@ -116,7 +117,14 @@ async function checkApps(settings: Settings): Promise<void> {
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),
-    ...apps.flatMap((app) => dollarWarnings(app, textsInState(resources, app.name))),
+    ...entries.flatMap(({ entry, app }) => {
+      const texts = textsInState(resources, app.name);
+      return [
+        ...identityWarnings({ entry, app }, texts),
+        ...skippedBackupWarnings(deployed, app),
+        ...dollarWarnings(app, texts),
+      ];
+    }),
   ];
   for (const warning of warnings) await pulumi.log.warn(warning);
   if (problems.length === 0) return;

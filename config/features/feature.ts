@@ -3,6 +3,7 @@ import type { InstalledChart } from "../../catalog";
 import type { EntryFacts, ReadyMade } from "../../catalog/apps/entry";
 import type { App } from "../apps/app";
 import type { ChangeRule } from "../changeRules";
+import type { JsonObject } from "../json";
 import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
 import type { SecretSpec } from "../secrets";
@@ -113,6 +114,12 @@ export interface Feature<Own = unknown, AppKeys = unknown> extends FormerFeature
     requests: readonly FeatureRequest[],
     enabled?: readonly EnabledSection[],
   ): Plan;
+  /**
+   * Warnings about the consequences of an edit, while the feature is on.
+   *
+   * @param resources type and outputs of each resource of the state, by URN
+   */
+  consequences?(own: Own, core: CoreSettings, resources: JsonObject): readonly string[];
   /** Called once for each application, before the checks and the plans. Undefined adds nothing. */
   extendApp?(app: App & AppKeys, own: Own, core: CoreSettings): AppExtension | undefined;
 }

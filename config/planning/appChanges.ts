@@ -1,10 +1,12 @@
 import { isExternal } from "../apps/external";
+import { type AppService, servicesOf } from "../apps/services";
 import type { AppEntry } from "../checks/appEntries";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
 import { volumeName } from "./appNames";
 import { publishedPortsOf, portText } from "./appPorts";
 import type { App } from "./apps";
+import { secretsOf } from "./appSecrets";
 
 /** An application as the last `pulumi up` left it. */
 export interface DeployedApp {
@@ -16,6 +18,10 @@ export interface DeployedApp {
   readonly isHomeOnly?: true;
   /** Set if it has `workloads: external`. */
   readonly hasExternalPods?: true;
+  readonly services?: readonly AppService[];
+  /** The claims that have backups. */
+  readonly backedUp?: readonly string[];
+  readonly hostnames?: readonly string[];
 }
 
 export interface DeployedVolume {
@@ -100,36 +106,95 @@ export const takeoverProblems = (
 
 const claimsOf = ({ volumes }: App): readonly string[] => Object.keys(volumes).map(volumeName);
 
-function retention(volumes: readonly DeployedVolume[]): string {
-  const cost = volumes.some(({ site }) => site === "vps") ? ", and Hetzner bills them" : "";
-  return `These volumes keep their data${cost}, until you delete them (docs/apps.md#delete-data): ${listed(volumes)}. They get no further backups.`;
+/** How each warning about an application begins. The plan guard quotes these warnings. */
+export const aboutApp = (name: string): string => `Application '${name}'`;
+
+const billing = (volumes: readonly DeployedVolume[]): string =>
+  volumes.some(({ site }) => site === "vps") ? ", and Hetzner bills them" : "";
+
+const storesOf = (services: readonly AppService[] = []): readonly AppService[] =>
+  services.filter((service) => service === "database" || service === "bucket");
+
+/** The kinds of its data that another application has too. */
+const sharedKinds = ({ volumes, services }: DeployedApp, other: App): readonly string[] => [
+  ...(volumes.some(({ name }) => claimsOf(other).includes(name)) ? ["volumes"] : []),
+  ...storesOf(services).filter((store) => servicesOf(other).includes(store)),
+];
+
+function whatStays(app: DeployedApp): readonly string[] {
+  const { name, volumes, services, backedUp = [], hasExternalPods } = app;
+  const kept = [
+    ...(volumes.length > 0 ? [`volumes ${listed(volumes)}${billing(volumes)}`] : []),
+    ...storesOf(services).map((store) => `its ${store}`),
+    ...(backedUp.length > 0 ? ["the backups of its volumes, without new ones"] : []),
+    ...(hasExternalPods
+      ? ["the pods and volumes from Git or Helm, without network policy and login"]
+      : []),
+  ];
+  const when = hasExternalPods ? "remove the pods there, then run" : "run";
+  return [
+    `What stays: ${kept.join("; ") || "its namespace, with any data of earlier settings"}.`,
+    `To delete that too, ${when}: hybrid app purge ${name}`,
+  ];
 }
 
-function removal(
-  { name, volumes, generatedSecrets, hasExternalPods }: DeployedApp,
-  added: readonly App[],
-): string {
-  const rest = hasExternalPods
-    ? `Its namespace stays with the pods and volumes from Git or Helm, and without its network policy. Remove them there, then run: kubectl delete namespace ${name}`
-    : "It has no volumes.";
-  const lines = [
-    `Application '${name}' is removed.`,
-    volumes.length > 0 ? retention(volumes) : rest,
-  ];
-  const successor = added.find((app) =>
-    volumes.some((volume) => claimsOf(app).includes(volume.name)),
-  );
+const deletedSecrets = (app: string, variables: readonly string[]): string =>
+  `${variables.join(", ")}. If its data needs them, save them first: kubectl -n ${app} get secret program -o yaml`;
+
+function removal(app: DeployedApp, added: readonly App[]): string {
+  const { name, generatedSecrets } = app;
+  const lines = [`${aboutApp(name)} is removed.`, ...whatStays(app)];
+  const [successor] = added
+    .map((other) => ({ name: other.name, kinds: sharedKinds(app, other) }))
+    .filter(({ kinds }) => kinds.length > 0)
+    .toSorted((one, other) => other.kinds.length - one.kinds.length);
   if (successor !== undefined) {
+    const empty = successor.kinds.map((kind) =>
+      kind === "volumes" ? "empty volumes" : `an empty ${kind}`,
+    );
     lines.push(
-      `If '${successor.name}' is its new name: it starts with empty volumes. Keep 'name: ${name}' to use the data.`,
+      `If '${successor.name}' is its new name: it starts with ${empty.join(" and ")}. Keep 'name: ${name}' to use the data.`,
     );
   }
   if (generatedSecrets.length > 0) {
-    lines.push(
-      `Its generated secrets are deleted: ${generatedSecrets.join(", ")}. If the data needs them, save them first: kubectl -n ${name} get secret program -o yaml`,
-    );
+    lines.push(`Its generated secrets are deleted: ${deletedSecrets(name, generatedSecrets)}`);
   }
   return lines.join("\n  ");
+}
+
+const lostService: Readonly<Record<AppService, string>> = {
+  database:
+    "loses its database, and starts without that data. The database stays: set 'database' again to use it.",
+  bucket:
+    "loses its bucket, and starts without those files. The bucket stays: set 'bucket: true' again to use it.",
+  login:
+    "loses its client of the login. People cannot log in to the accounts that the login has created in it.",
+  proxy:
+    "loses the login in front of it. Everybody who reaches it gets in, unless it asks for a login itself.",
+};
+
+/** The consequences of the edits of an entry that stays. Each completes a sentence about the application. */
+function editConsequences(before: DeployedApp, app: App): readonly string[] {
+  const { volumes, services = [], generatedSecrets, hostnames = [] } = before;
+  const wanted = servicesOf(app);
+  const unused = volumes.filter(({ name }) => !claimsOf(app).includes(name));
+  const generated = secretsOf(app).flatMap((one) => ("generate" in one.source ? one.variable : []));
+  const secrets = generatedSecrets.filter((variable) => !generated.includes(variable));
+  const names = hostnames.filter((hostname) => !app.hostnames.includes(hostname));
+  const hasData = volumes.length + storesOf(services).length > 0;
+  const getsDatabase = wanted.includes("database") && !services.includes("database");
+  return [
+    unused.length > 0 &&
+      `no longer mounts all of its volumes. A new path starts empty.\n  These volumes keep their data${billing(unused)}, until you delete them (docs/apps.md#delete-data): ${listed(unused)}. They get no further backups.`,
+    ...services.filter((one) => !wanted.includes(one)).map((one) => lostService[one]),
+    getsDatabase &&
+      volumes.length > 0 &&
+      "gets a database. Nothing moves data from its volumes, such as SQLite, into it.",
+    secrets.length > 0 && `loses generated secrets: ${deletedSecrets(app.name, secrets)}`,
+    hasData &&
+      names.length > 0 &&
+      `is no longer served at ${names.join(", ")}. Its clients need another address, and passkeys for that name stop working.`,
+  ].filter((text) => text !== false);
 }
 
 /** The applications that only the LAN reaches, and that become public. They may have no login. */
@@ -142,11 +207,11 @@ export const accessWarnings = (
     const wasHomeOnly = deployed.some(({ name, isHomeOnly }) => name === app.name && isHomeOnly);
     if (!wasHomeOnly || app.access === "home" || opened.length === 0) return [];
     return [
-      `Application '${app.name}' becomes public: ${opened.join(", ")}. Only the LAN has reached it so far. To keep that, set 'access: home'.`,
+      `${aboutApp(app.name)} becomes public: ${opened.join(", ")}. Only the LAN has reached it so far. To keep that, set 'access: home'.`,
     ];
   });
 
-/** What happens to the data of the applications and volumes that the program no longer has. */
+/** The consequences of each removed or edited entry for the data and the logins of its application. */
 export function dataWarnings(
   deployed: readonly DeployedApp[],
   apps: readonly App[],
@@ -155,10 +220,6 @@ export function dataWarnings(
   return deployed.flatMap((before) => {
     const app = apps.find(({ name }) => name === before.name);
     if (app === undefined) return [removal(before, added)];
-    const unused = before.volumes.filter(({ name }) => !claimsOf(app).includes(name));
-    if (unused.length === 0) return [];
-    return [
-      `Application '${app.name}' no longer mounts all of its volumes. A new path starts empty.\n  ${retention(unused)}`,
-    ];
+    return editConsequences(before, app).map((text) => `${aboutApp(app.name)} ${text}`);
   });
 }

@@ -8,6 +8,7 @@ import { postgres } from "../postgres";
 import { extendApp } from "./apps";
 import { authentik } from "./authentik/chart";
 import { checkLogin } from "./check";
+import { loginConsequences } from "./consequences";
 import { planLogin } from "./plan";
 import { appLoginSchema, type LoginKey, loginSchema, type LoginSettings } from "./schema";
 
@@ -69,5 +70,6 @@ export const login: Feature<LoginSettings, LoginKey> = {
   },
   check: lazy(() => checkLogin),
   plan: lazy(() => planLogin),
+  consequences: lazy(() => loginConsequences),
   extendApp: lazy(() => extendApp),
 };

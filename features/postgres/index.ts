@@ -3,6 +3,7 @@ import type { Feature } from "../../config/features/feature";
 import { lazy } from "../../config/features/lazy";
 import { barmanCloud, cloudNativePg } from "./chart";
 import { checkPostgres } from "./check";
+import { postgresConsequences } from "./consequences";
 import { connectApp, planPostgres } from "./plan";
 import { databaseKeyOf } from "./readyMade";
 import {
@@ -48,5 +49,6 @@ export const postgres: Feature<Postgres, DatabaseKey> = {
   },
   check: lazy(() => checkPostgres),
   plan: lazy(() => planPostgres),
+  consequences: lazy(() => postgresConsequences),
   extendApp: lazy(() => connectApp),
 };

@@ -3,6 +3,7 @@ import type { Feature } from "../../config/features/feature";
 import { lazy } from "../../config/features/lazy";
 import { admission } from "../admission";
 import { checkTenants } from "./check";
+import { tenantConsequences } from "./consequences";
 import { planTenants } from "./plan";
 import { type Tenants, tenantsSchema } from "./schema";
 
@@ -38,4 +39,5 @@ export const tenants: Feature<Tenants> = {
   },
   check: lazy(() => checkTenants),
   plan: lazy(() => planTenants),
+  consequences: lazy(() => tenantConsequences),
 };

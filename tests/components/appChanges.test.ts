@@ -17,6 +17,8 @@ const api = (changes: Partial<AppSettings>) =>
     name: "api",
     image: "a:1",
     site: "home",
+    hostname: "api.example.org",
+    secrets: { KEY: { generate: 32 } },
     volumes: { "/var/lib/api": 20 },
     ...changes,
   });
@@ -39,7 +41,7 @@ describe("a deployed application with a volume and a generated secret", () => {
 
   it("names what stays and what is deleted when it is removed", () => {
     const [warning] = dataWarnings(deployed, []);
-    expect(warning).toMatch(/keep their data, until .*: var-lib-api \(20 GiB\)/);
+    expect(warning).toMatch(/What stays: volumes var-lib-api \(20 GiB\)/);
     expect(warning).toContain("generated secrets are deleted: KEY.");
   });
 

@@ -111,6 +111,17 @@ describe("applications that 3ec78f5 deployed", () => {
     expect(steps.filter(({ urn }) => urn.includes("hybrid:app:App$kubernetes"))).toEqual([]);
   });
 
+  it("keep the namespace of a removed one, which their state does not retain", async () => {
+    const { stdout, steps } = await previewWith(["name: www", "name: web"]);
+    const namespaces = steps.filter(({ type }) => type.endsWith(":Namespace"));
+    expect(namespaces.filter(({ op }) => !["same", "update", "create"].includes(op))).toEqual([]);
+    const kept = namespaces.filter(({ urn }) => urn.endsWith("-kept-namespace"));
+    expect(kept).toMatchObject([
+      { old: { urn: expect.stringMatching(/-app-www$/) as string }, new: { retainOnDelete: true } },
+    ]);
+    expect(stdout).toContain("hybrid app purge www");
+  });
+
   it("get all problems of a stack file in one preview", async () => {
     const { code, stdout } = await previewWith(
       ["replicas: 2", "replicas: 2, volumes: { /data: 100 }"],

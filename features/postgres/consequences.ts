@@ -1,0 +1,20 @@
+import { backupChange } from "../../config/backups/changes";
+import type { JsonObject } from "../../config/json";
+import type { CoreSettings } from "../../config/schema";
+import type { Postgres } from "./schema";
+
+/** Warns of backups that end, or that are kept for a shorter time. */
+export const postgresConsequences = (
+  { backup }: Postgres,
+  _core: CoreSettings,
+  resources: JsonObject,
+): readonly string[] =>
+  backupChange(
+    {
+      path: "postgres.backup",
+      wanted: backup,
+      jobs: /:feature:postgres\$.*:ObjectStore::/,
+      retention: /"retentionPolicy":"(\d+)(d)/,
+    },
+    resources,
+  );
