@@ -1,7 +1,7 @@
 # Overrides of the plan guard. Each entry accepts the violation of one rule by one resource. See docs/plan-guard.md.
 #
 # - `resource` is the URN of the resource, or the end of its URN from the type on.
-# - `expires` is the last valid day. Choose a near one. An expired entry refuses every plan until you remove it.
+# - `expires` is the last valid day. Choose a near one. An expired entry accepts nothing.
 #
 # The summary of a refused plan ends with the entries that would accept it. An example:
 #

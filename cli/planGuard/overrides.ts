@@ -46,7 +46,7 @@ const matches = (urn: string, { resource }: Override): boolean =>
 export interface Verdict {
   readonly refused: readonly Violation[];
   readonly overridden: readonly { readonly violation: Violation; readonly by: Override }[];
-  /** Expired overrides have no effect. The plan is refused until they are removed. */
+  /** Expired overrides have no effect. */
   readonly expired: readonly Override[];
   /** Valid overrides that this plan does not need. */
   readonly unused: readonly Override[];
@@ -62,17 +62,22 @@ export function applyOverrides(
   const valid = overrides.filter((override) => !isExpired(override));
   const overrideOf = ({ rule, resource }: Violation): Override | undefined =>
     valid.find((override) => override.rule === rule && matches(resource, override));
-  const overridden = violations.flatMap((violation) => {
-    const by = overrideOf(violation);
-    return by === undefined ? [] : [{ violation, by }];
-  });
+  const overridesOf = (violation: Violation): readonly Override[] => {
+    const own = overrideOf(violation);
+    if (own !== undefined) return [own];
+    const ofParts = violation.parts?.map(overrideOf) ?? [];
+    return ofParts.every((one) => one !== undefined) ? ofParts : [];
+  };
+  const used = new Set(violations.flatMap(overridesOf));
   return {
-    refused: violations.filter((violation) => overrideOf(violation) === undefined),
-    overridden,
+    refused: violations.filter((violation) => overridesOf(violation).length === 0),
+    overridden: violations.flatMap((violation) => {
+      const [by] = overridesOf(violation);
+      return by === undefined ? [] : [{ violation, by }];
+    }),
     expired: overrides.filter(isExpired),
-    unused: valid.filter((override) => overridden.every(({ by }) => by !== override)),
+    unused: valid.filter((override) => !used.has(override)),
   };
 }
 
-export const isRefused = ({ refused, expired }: Verdict): boolean =>
-  refused.length + expired.length > 0;
+export const isRefused = ({ refused }: Verdict): boolean => refused.length > 0;

@@ -71,6 +71,8 @@ export interface PlannedResource {
 export interface Plan {
   readonly stack: string;
   readonly resources: readonly PlannedResource[];
+  /** Of the program. */
+  readonly warnings?: readonly string[];
 }
 
 /** The new state of a resource, or the old one if the plan deletes it. */

@@ -32,9 +32,13 @@ const protectedTypes: readonly (readonly [type: RegExp, description: string])[] 
 export const isVolume = ({ type }: PlannedResource): boolean =>
   volumeTypes.some((pattern) => pattern.test(type));
 
+export const isSharedAccess = (resource: PlannedResource): boolean =>
+  isVolume(resource) &&
+  valueAt(resource.before?.inputs, "spec", "storageClassName") === sharedStorageClass;
+
 /** Describes a volume that the plan replaces or deletes. */
-export const volumeLoss = ({ before }: PlannedResource): string =>
-  valueAt(before?.inputs, "spec", "storageClassName") === sharedStorageClass
+export const volumeLoss = (resource: PlannedResource): string =>
+  isSharedAccess(resource)
     ? "the access to an NFS export, whose files stay"
     : "a volume and its data";
 

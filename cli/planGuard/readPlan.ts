@@ -208,5 +208,10 @@ export function readPlan(text: string): Plan {
   return {
     stack: first?.urn.split("::")[0]?.replace("urn:pulumi:", "") ?? "",
     resources: [...byUrn.values()].map(plannedResource),
+    warnings: (data.diagnostics ?? [])
+      .filter(({ severity }) => severity === "warning")
+      .map(({ message = "" }) => message.replace(/^warning: /, "").trim())
+      // The output `custom` is undefined if an asynchronous function returns nothing.
+      .filter((message) => !message.startsWith("Undefined value (")),
   };
 }

@@ -3,7 +3,7 @@ import type { Verdict } from "./overrides";
 import { isRefused } from "./overrides";
 import type { Action, Plan } from "./plan";
 import { outdatedOrderDates, type PlanCost } from "./prices";
-import type { ClusterOutages } from "./violations";
+import { changedEntries, type ClusterOutages } from "./violations";
 
 interface SummaryInput {
   readonly plan: Plan;
@@ -16,6 +16,15 @@ interface SummaryInput {
 
 /** A Markdown code span. Characters that would end it or the table cell are replaced. */
 const code = (text: string): string => `\`${text.replaceAll(/[`|\r\n]/g, "'")}\``;
+
+/** A text as one line of a list. */
+const oneLine = (text: string): string => text.replaceAll(/\s*\n\s*/g, " ");
+
+/** The warnings of the program that no violation quotes. */
+function otherWarnings(plan: Plan): readonly string[] {
+  const quoted = changedEntries(plan).flatMap((one) => (one.isHarmless ? [] : one.warnings));
+  return (plan.warnings ?? []).filter((warning) => !quoted.includes(warning));
+}
 
 /** The most severe first. */
 const actions: readonly Action[] = ["delete", "replace", "update", "create", "same"];
@@ -124,7 +133,7 @@ export function summary({ plan, verdict, cost, clusters, today }: SummaryInput):
     `## Plan of stack ${code(plan.stack)}: ${isRefused(verdict) ? "refused" : "accepted"}`,
     ...section(
       "Refused",
-      refused.map(({ rule, name, message }) => `- **${rule}** ${code(name)}: ${message}`),
+      refused.map(({ rule, name, message }) => `- **${rule}** ${code(name)}: ${oneLine(message)}`),
     ),
     ...section(
       "Expired overrides: remove or renew them",
@@ -137,8 +146,12 @@ export function summary({ plan, verdict, cost, clusters, today }: SummaryInput):
       "Overridden",
       overridden.map(
         ({ violation: { rule, name, message }, by }) =>
-          `- **${rule}** ${code(name)}: ${message}; accepted until ${by.expires}, because ${code(by.reason)}`,
+          `- **${rule}** ${code(name)}: ${oneLine(message)}; accepted until ${by.expires}, because ${code(by.reason)}`,
       ),
+    ),
+    ...section(
+      "Warnings",
+      otherWarnings(plan).map((warning) => `- ${code(oneLine(warning))}`),
     ),
     "",
     ...countTable(plan),

@@ -2,7 +2,9 @@ import { majorityOf } from "../../config/planning/topology";
 import { resourceType } from "../../config/resourceTypes";
 import { isFailedCreation } from "../shared/failedCreation";
 import { type ControlPlane, controlPlanes, outagesOf } from "./controlPlanes";
+import { consequencesOf, type EntryChange, entryChanges } from "./entries";
 import { fixedInputChanges } from "./fixedInputs";
+import { isHarmless } from "./harmless";
 import { largestOverlap, type Outage } from "./outages";
 import { isReplacedOrDeleted, isRetained, type Plan } from "./plan";
 import { priceLoss } from "./prices";
@@ -19,6 +21,8 @@ export const overridableRules = [
   "protected",
   "fixed-setting",
   "held-price",
+  "removal",
+  "partial-removal",
 ] as const;
 
 const rules = ["address", ...overridableRules] as const;
@@ -31,6 +35,8 @@ export interface Violation {
   readonly resource: string;
   readonly name: string;
   readonly message: string;
+  /** Of an entry: the violations of its resources. Overrides for all of them accept it too. */
+  readonly parts?: readonly Violation[];
 }
 
 function losses({ resources }: Plan): readonly Violation[] {
@@ -51,6 +57,38 @@ function losses({ resources }: Plan): readonly Violation[] {
     if (loss === undefined) return [];
     return [{ rule: "protected", resource: urn, name, message: describe(loss) }];
   });
+}
+
+/** The applications, features and tenants that a plan removes, or takes a part from. */
+export function changedEntries(plan: Plan): readonly EntryChange[] {
+  const urns = new Set(losses(plan).map(({ resource }) => resource));
+  return entryChanges(
+    plan,
+    plan.resources.filter(({ urn }) => urns.has(urn)),
+  );
+}
+
+/** One violation for each entry in place of those of its resources, and none for a harmless deletion. */
+function lossesByEntry(plan: Plan): readonly Violation[] {
+  const all = losses(plan);
+  const entries = changedEntries(plan);
+  const covered = new Set(
+    [...entries.flatMap(({ deletions }) => deletions), ...plan.resources.filter(isHarmless)].map(
+      ({ urn }) => urn,
+    ),
+  );
+  return [
+    ...all.filter(({ resource }) => !covered.has(resource)),
+    ...entries
+      .filter((entry) => !entry.isHarmless)
+      .map((entry) => ({
+        rule: entry.rule,
+        resource: entry.resource,
+        name: entry.name,
+        message: consequencesOf(entry),
+        parts: all.filter(({ resource }) => entry.deletions.some(({ urn }) => urn === resource)),
+      })),
+  ];
 }
 
 /** The input by which an update takes the address from a server, by type. */
@@ -211,7 +249,7 @@ export function violations(planned: Plan, today: string): readonly Violation[] {
   return [
     ...addressChanges(plan),
     ...ofClusters,
-    ...losses(plan),
+    ...lossesByEntry(plan),
     ...fixedSettings(plan),
     ...priceLosses(plan, today),
   ].toSorted((one, other) => rules.indexOf(one.rule) - rules.indexOf(other.rule));

@@ -11,6 +11,8 @@ export interface UpContext {
   readonly interruption: AbortSignal;
   /** Receives the output of Pulumi and of the uploader. */
   readonly logFile: string;
+  /** Whether a person answers: on a terminal, and without `--yes`. */
+  readonly canAsk?: boolean;
   /** @throws Error unless the owner agrees */
   readonly requireConsent: (question: string) => Promise<void>;
 }

@@ -16,7 +16,7 @@ import { validateMachineConfigs } from "../render/machineConfigs";
 import { checkCharts } from "./charts";
 import { checkRequirements } from "./checks";
 import type { UpContext } from "./context";
-import { guardPlan } from "./guard";
+import { guardPlan, withoutWarnings } from "./guard";
 import { refreshIncomplete } from "./incomplete";
 import { changedInputs, type Inputs, projectInputs } from "./inputs";
 import { livePreview, refreshMovedVms } from "./preview";
@@ -137,18 +137,21 @@ export async function prepare(
     progress.say([...doctorLines, ...warnings, `${stack}: no changes`].join("\n"));
     return { hasChanges: false, isFirst: false, report, plan, findings };
   }
-  const guard = guardPlan(directory, plan, new Date().toISOString());
+  const guard = guardPlan(directory, plan, new Date().toISOString(), context.canAsk);
   const outputs = changesResources
     ? []
     : [`These stack outputs change: ${changedOutputs.join(", ")}`];
-  progress.say(["", report, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
+  const shown = withoutWarnings(report, guard.quoted);
+  progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
   if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
   if (!skipped.includes("charts")) {
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }
   // The report can be longer than the screen.
   const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];
-  await context.requireConsent(`Deploy this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`);
+  await context.requireConsent(
+    `${guard.question} this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`,
+  );
   await requireSameInputs(context, inputs, state);
   interruption.throwIfAborted();
   return { hasChanges: true, isFirst: isFirstDeployment(directory, state), report, plan, findings };

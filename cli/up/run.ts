@@ -33,6 +33,7 @@ function contextOf({ directory, stack, options, interruption }: UpInvocation): U
     progress,
     interruption,
     logFile: path.join(directory, ".tools", "log", `up-${stack}.log`),
+    canAsk: process.stdin.isTTY && !options.yes,
     requireConsent: async (question) => {
       if (options.yes) progress.say(`${question} yes`);
       else if (!(await confirm(question, interruption))) {
@@ -92,7 +93,6 @@ export async function run(invocation: UpInvocation): Promise<number> {
   if (prepared.hasChanges) await deploy(context, prepared);
   const code = await finish(context, prepared);
   if (!prepared.isFirst) return code;
-  const canAsk = process.stdin.isTTY && !options.yes;
-  const verified = await offerVerification(context, canAsk ? confirm : undefined);
+  const verified = await offerVerification(context, context.canAsk ? confirm : undefined);
   return code === exitCodes.success ? verified : code;
 }

@@ -53,7 +53,7 @@ describe("the plan guard", () => {
     expect(isRefused).toBe(true);
     const entry = text.slice(text.indexOf("  - resource"));
     write("plan-guard.yaml", entry.replace('""', "nobody needs the data"));
-    expect(guardPlan(directory, plan, today)).toEqual({
+    expect(guardPlan(directory, plan, today)).toMatchObject({
       isRefused: false,
       text: expect.stringContaining("volume, overridden until 2027-01-01: data") as string,
     });

@@ -48,12 +48,12 @@ describe("an override", () => {
     expect(result.unused).toHaveLength(1);
   });
 
-  it("is valid on its last day, and refuses every plan afterwards", () => {
+  it("is valid on its last day, and afterwards refuses only a plan that needs it", () => {
     expect(isRefused(verdict(entry(), "2026-12-01T23:59:59Z"))).toBe(false);
     const expired = verdict(entry(), "2026-12-02T00:00:00Z");
     expect(expired.refused).toEqual([violation]);
     expect(expired.expired).toHaveLength(1);
-    expect(isRefused(applyOverrides([], read(entry()), "2026-12-02"))).toBe(true);
+    expect(isRefused(applyOverrides([], read(entry()), "2026-12-02"))).toBe(false);
   });
 
   it("reports all problems with line, value and fix", () => {
