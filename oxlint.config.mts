@@ -22,6 +22,7 @@ const featureFiles: Readonly<Record<string, readonly string[]>> = {
   rules: ["policies"],
   doctor: ["cli"],
   command: ["cli"],
+  purge: ["cli"],
 };
 
 interface Pattern {

@@ -29,6 +29,7 @@ import { mapCommand } from "../map/definition";
 import { outdatedCommand } from "../outdated/definition";
 import { planGuardCommand } from "../planGuard/definition";
 import { previewCommand } from "../preview/definition";
+import { appPurgeCommand } from "../purge/definition";
 import { recoverCommand } from "../recover/definition";
 import { renderCommand } from "../render/definition";
 import { replaceNodeCommand } from "../replaceNode/definition";
@@ -84,6 +85,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   appBackupCommand,
   appBackupsCommand,
   appRestoreCommand,
+  appPurgeCommand,
   ...featureCommands,
   featureCommand,
   toolsCommand,

@@ -4,7 +4,8 @@ import path from "node:path";
 import { codeDirectory } from "../root";
 
 /** The optional files of a feature. Each belongs to one layer, and no other layer loads it. */
-export type FeatureFileName = "component" | "rules" | "doctor" | "command" | "lab" | "drill";
+export type FeatureFileName =
+  "component" | "rules" | "doctor" | "command" | "purge" | "lab" | "drill";
 
 /**
  * Loads `features/<key>/<name>.ts`.

@@ -7,6 +7,7 @@ interface Kinds {
   LimitRange: types.input.core.v1.LimitRange;
   PersistentVolume: types.input.core.v1.PersistentVolume;
   PersistentVolumeClaim: types.input.core.v1.PersistentVolumeClaim;
+  Pod: types.input.core.v1.Pod;
   ResourceQuota: types.input.core.v1.ResourceQuota;
   Service: types.input.core.v1.Service;
   ServiceAccount: types.input.core.v1.ServiceAccount;

@@ -18,7 +18,7 @@ const serverSize = (memoryMiB: number): ContainerSize => size(50, memoryMiB, 4 *
 
 const { labels, port } = serverPods;
 
-const serverFlags = [
+const storageFlags = [
   "-dir=/data",
   // Master, volume server and filer have no login.
   "-ip=127.0.0.1",
@@ -29,6 +29,10 @@ const serverFlags = [
   "-volume.max=100000",
   "-volume.minFreeSpace=512MiB",
   "-volume.preStopSeconds=0",
+];
+
+const serverFlags = [
+  ...storageFlags,
   "-s3",
   "-s3.ip.bind=0.0.0.0",
   `-s3.port=${port}`,
@@ -39,13 +43,18 @@ const serverFlags = [
   "-s3.iam.config=/etc/s3/iam.json",
 ];
 
+const weedShell = "timeout 60 weed shell -master=127.0.0.1:9333 -filer=127.0.0.1:8888";
+
+/** @param commands of `weed shell`, without quotes */
+export const shellScript = (commands: string): string => `echo '${commands}' | ${weedShell}`;
+
 /**
  * Makes the server sync data and metadata before it acknowledges an upload; the rules of the quotas inherit that.
  * Creates the buckets in `BUCKETS`. Then it applies `QUOTAS`, a list of `<prefix>=<GiB>`, every 30 seconds:
  * SeaweedFS has quotas only for single buckets.
  */
 const keeperScript = String.raw`trap exit TERM
-shell() { timeout 60 weed shell -master=127.0.0.1:9333 -filer=127.0.0.1:8888; }
+shell() { ${weedShell}; }
 until echo "fs.configure -apply -locationPrefix=/buckets/ -fsync" | shell; do sleep 2; done
 for bucket in $BUCKETS; do
   until echo s3.bucket.list | shell | grep -q "^  $bucket[[:space:]]"; do
@@ -93,6 +102,19 @@ const container = (name: string, used: ContainerSize, env: Readonly<Record<strin
   securityContext: containerSecurity(),
 });
 
+const podSecurity = {
+  runAsNonRoot: true,
+  runAsUser: 1_000,
+  fsGroup: 1_000,
+  fsGroupChangePolicy: "OnRootMismatch",
+  seccompProfile: { type: "RuntimeDefault" },
+};
+
+const dataVolumes = [
+  { name: "tmp", emptyDir: { sizeLimit: "256Mi" } },
+  { name: "data", persistentVolumeClaim: { claimName: serverName } },
+];
+
 function podOf({ site, memoryMiB, buckets, quotas }: Server) {
   const tmp = { name: "tmp", mountPath: "/tmp" };
   const health = { httpGet: { path: "/healthz", port } };
@@ -129,19 +151,9 @@ function podOf({ site, memoryMiB, buckets, quotas }: Server) {
     nodeSelector: onSite(site),
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 1_000,
-      fsGroup: 1_000,
-      fsGroupChangePolicy: "OnRootMismatch",
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: podSecurity,
     containers: [server, keeper],
-    volumes: [
-      { name: "tmp", emptyDir: { sizeLimit: "256Mi" } },
-      { name: "data", persistentVolumeClaim: { claimName: serverName } },
-      { name: "config", secret: { secretName: configSecret } },
-    ],
+    volumes: [...dataVolumes, { name: "config", secret: { secretName: configSecret } }],
   };
 }
 
@@ -178,4 +190,48 @@ export function serverObjects(server: Server): readonly PlannedObject[] {
       spec: { selector: labels, ports: [{ name: "s3", protocol: "TCP", port }] },
     }),
   ];
+}
+
+/** The master deletes the files of a bucket only on a volume server that has reported to it. */
+export const maintenanceScript = (commands: string): string => `
+weed -logtostderr=true server ${storageFlags.join(" ")} -filer >/tmp/log 2>&1 &
+server=$!
+until ${shellScript("s3.bucket.list; volume.list")} >/tmp/out 2>&1 &&
+  grep -q 'volume:[0-9]*/[1-9]' /tmp/out && ! grep -q 'error:' /tmp/out; do
+  kill -0 $server || { tail -n 3 /tmp/log; exit 1; }
+  sleep 2
+done
+${shellScript(commands)}
+code=$?
+kill $server; wait
+exit $code`;
+
+/** Runs commands of `weed shell` on the volume, while the server is uninstalled. It serves no client. */
+export function maintenancePod(commands: string): PlannedObject {
+  return kubernetesObject({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "maintenance", namespace },
+    spec: {
+      restartPolicy: "Never",
+      activeDeadlineSeconds: 280,
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      securityContext: podSecurity,
+      containers: [
+        {
+          name: "server",
+          image,
+          command: ["sh", "-c", maintenanceScript(commands)],
+          resources: resourcesOf(serverSize(192)),
+          securityContext: containerSecurity(),
+          volumeMounts: [
+            { name: "tmp", mountPath: "/tmp" },
+            { name: "data", mountPath: "/data" },
+          ],
+        },
+      ],
+      volumes: dataVolumes,
+    },
+  });
 }

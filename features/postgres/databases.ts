@@ -30,6 +30,11 @@ export interface Database extends Omit<DatabaseRequest, "namespace" | "site"> {
   readonly cluster: string;
 }
 
+export const databaseNameOf = (app: string): string => `app_${app.replaceAll("-", "_")}`;
+
+/** The operator appends `-1`, `-rw` and so on, which must not give a name of another cluster's objects. */
+export const ownClusterOf = (app: string): string => `${app}-db`;
+
 const databaseOf = (
   app: string,
   path: string,
@@ -39,9 +44,8 @@ const databaseOf = (
   ...(site === "home" && { site }),
   app,
   path,
-  name: `app_${app.replaceAll("-", "_")}`,
-  // The operator appends `-1`, `-rw` and so on, which must not give a name of another cluster's objects.
-  cluster: site === "home" ? `${app}-db` : sharedCluster,
+  name: databaseNameOf(app),
+  cluster: site === "home" ? ownClusterOf(app) : sharedCluster,
 });
 
 /** @param path of the application in the stack file */

@@ -1,0 +1,60 @@
+import { bucketFolder, bucketVariables } from "../../components/platform/bucketUpload";
+import type { BucketSettings } from "../../config/bucketSchema";
+import { rcloneCodes } from "../backup/rclone";
+import { maskSecrets } from "../doctor/report";
+import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
+
+/** The bucket of a setting for backups, below its prefix. */
+export class BackupFolders {
+  public constructor(
+    private readonly context: PurgeContext,
+    private readonly bucket: BucketSettings,
+  ) {}
+
+  /** The names in a folder. Those of folders end with a slash. */
+  public async names(folder = ""): Promise<readonly string[]> {
+    return (await this.#rclone("lsf", folder)).split("\n").filter((name) => name !== "");
+  }
+
+  /** Some S3 services list a folder after its last file was deleted. */
+  public async hasFiles(folder: string): Promise<boolean> {
+    return (await this.#rclone("lsf", folder, "--recursive", "--files-only")) !== "";
+  }
+
+  public leftover(folder: string): Leftover {
+    const { bucket, prefix, endpoint } = this.bucket;
+    return {
+      what: `backups in ${bucket}/${prefix}/${folder} at ${endpoint}`,
+      isBackup: true,
+      delete: async () => {
+        // The file by which the next run recognizes a restic repository is the last.
+        await this.#rclone("delete", folder, "--exclude=/config");
+        await this.#rclone("delete", folder, "--rmdirs");
+      },
+    };
+  }
+
+  async #rclone(verb: string, folder: string, ...options: readonly string[]): Promise<string> {
+    const { backupAccessKeyId = "", backupSecretKey = "" } = await this.context.secrets();
+    const keys = { accessKeyId: backupAccessKeyId, secretKey: backupSecretKey };
+    const quiet = ["--retries=1", "--low-level-retries=2", "--log-level=ERROR"];
+    const args = [verb, `${bucketFolder(this.bucket)}/${folder}`, ...options, ...quiet];
+    const result = await this.context.run("rclone", args, bucketVariables(this.bucket, keys));
+    this.context.interruption.throwIfAborted();
+    if (result.code === 0 || result.code === rcloneCodes.directoryNotFound) return result.stdout;
+    throw new Error(
+      maskSecrets(result.stderr.trim().split("\n").at(-1) ?? "", Object.values(keys)),
+    );
+  }
+}
+
+export const backups: LeftoverSearch = {
+  kind: "backups of volumes",
+  find: async (context) => {
+    const { name, settings } = context;
+    if (settings.appBackups === undefined) return [];
+    const folders = new BackupFolders(context, settings.appBackups);
+    // Another setting can have the same prefix.
+    return (await folders.names(name)).includes("config") ? [folders.leftover(name)] : [];
+  },
+};

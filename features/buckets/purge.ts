@@ -1,0 +1,75 @@
+import {
+  type Leftover,
+  type LeftoverSearch,
+  type PurgeContext,
+  read,
+  remove,
+  waitUntil,
+  waitUntilGone,
+} from "../../cli/purge/leftover";
+import { type Json, textAt } from "../../config/json";
+import { bucketOf } from "./access";
+import { namespace, serverName } from "./requests";
+import { maintenancePod, shellScript } from "./server";
+
+/** Runs commands of `weed shell`, whose exit code does not show their errors. @returns its output */
+type Shell = (context: PurgeContext, command: string) => Promise<string>;
+
+const inNamespace = `/api/v1/namespaces/${namespace}`;
+
+const inServer: Shell = async ({ run, kubeconfig }, command) => {
+  const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
+  const { code, stdout, stderr } = await run(
+    "kubectl",
+    [...exec, "sh", "-c", shellScript(command)],
+    {
+      KUBECONFIG: kubeconfig,
+    },
+  );
+  if (code !== 0 || stderr.includes("error:")) throw new Error(`SeaweedFS: ${stderr.trim()}`);
+  return stdout;
+};
+
+const inTemporaryPod: Shell = async (context, command) => {
+  const pod = maintenancePod(command);
+  const path = `${inNamespace}/pods/${pod.metadata.name}`;
+  const reason = "SeaweedFS needs the node of its volume";
+  // A killed run leaves it.
+  await remove(context, path);
+  await waitUntilGone(context, path, reason);
+  try {
+    const body = pod as unknown as Json;
+    await context.cluster.ask({ method: "POST", path: `${inNamespace}/pods`, body });
+    const phase = async (): Promise<string> => textAt(await read(context, path), "status", "phase");
+    await waitUntil(context, async () => ["Succeeded", "Failed"].includes(await phase()), reason);
+    const log = await context.cluster.askText({ method: "GET", path: `${path}/log` });
+    if ((await phase()) === "Failed" || log.includes("error:"))
+      throw new Error(`SeaweedFS: ${log.trim()}`);
+    return log;
+  } finally {
+    await remove(context, path);
+  }
+};
+
+/** SeaweedFS is uninstalled with the last application that has a bucket, and its volume stays. */
+async function findBucket(context: PurgeContext): Promise<readonly Leftover[]> {
+  const claim = await read(context, `${inNamespace}/persistentvolumeclaims/${serverName}`);
+  if (claim === undefined) return [];
+  const server = await read(
+    context,
+    `/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`,
+  );
+  const shell = server === undefined ? inTemporaryPod : inServer;
+  const bucket = bucketOf(context.name);
+  const isListed = (output: string): boolean => new RegExp(`\\s${bucket}\\s+size:`).test(output);
+  if (!isListed(await shell(context, "s3.bucket.list"))) return [];
+  const deleteBucket = async (): Promise<void> => {
+    const output = await shell(context, `s3.bucket.delete -name ${bucket}; s3.bucket.list`);
+    if (isListed(output)) throw new Error("SeaweedFS still lists it");
+  };
+  return [{ what: `bucket ${bucket}`, delete: deleteBucket }];
+}
+
+const searches: readonly LeftoverSearch[] = [{ kind: "bucket", find: findBucket }];
+
+export default searches;

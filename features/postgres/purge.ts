@@ -1,0 +1,77 @@
+import { BackupFolders } from "../../cli/purge/backups";
+import {
+  type Leftover,
+  type LeftoverSearch,
+  type PurgeContext,
+  read,
+  remove,
+} from "../../cli/purge/leftover";
+import { volumesOf } from "../../cli/purge/volumes";
+import { cnpgApi, databaseNameOf, namespace, ownClusterOf, sharedCluster } from "./databases";
+import type { Postgres } from "./schema";
+import { Session } from "./session";
+
+const clusterPath = (name: string): string =>
+  `/apis/${cnpgApi}/namespaces/${namespace}/clusters/${name}`;
+
+/** Its user, with the database and the former ones that restores have left. */
+async function inSharedCluster(context: PurgeContext): Promise<readonly Leftover[]> {
+  if ((await read(context, clusterPath(sharedCluster))) === undefined) return [];
+  const session = new Session(context.kubeconfig, context.interruption);
+  const sql = (statement: string) => session.sql(sharedCluster, [statement]);
+  const dropping = (what: string, statement: string): Leftover => ({
+    what,
+    delete: async () => {
+      await sql(statement);
+    },
+  });
+  const user = databaseNameOf(context.name);
+  const [role] = await sql(`SELECT oid FROM pg_roles WHERE rolname = '${user}'`);
+  if (role === undefined) return [];
+  const rows = await sql(
+    `SELECT pg_size_pretty(pg_database_size(oid)) || ' ' || quote_ident(datname) FROM pg_database WHERE datdba = ${role} ORDER BY datname`,
+  );
+  return [
+    ...rows.map((row) => {
+      const [, size = "", name = ""] = /^(\S+ \S+) (.*)$/.exec(row) ?? [];
+      return dropping(`database ${name} (${size})`, `DROP DATABASE IF EXISTS ${name} WITH (FORCE)`);
+    }),
+    dropping(`database user ${user}`, `DROP ROLE IF EXISTS ${user}`),
+  ];
+}
+
+/** The instance of `database: {site: home}`. Kubernetes deletes its pods and claims with it. */
+async function ownCluster(context: PurgeContext): Promise<readonly Leftover[]> {
+  const name = ownClusterOf(context.name);
+  const instance: Leftover = {
+    what: `PostgreSQL instance ${name}`,
+    delete: async () => {
+      await remove(context, clusterPath(name));
+      const policies = `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`;
+      await remove(context, `${policies}/${name}`);
+    },
+  };
+  const exists = (await read(context, clusterPath(name))) !== undefined;
+  const isOwn = (claim: string): boolean => new RegExp(`^(data-)?${name}-\\d+$`).test(claim);
+  return [...(exists ? [instance] : []), ...(await volumesOf(context, namespace, isOwn))];
+}
+
+/** Those of the shared cluster also have the other databases, and expire. */
+async function ownBackups(context: PurgeContext): Promise<readonly Leftover[]> {
+  const section = context.settings.features?.find(({ key }) => key === "postgres")?.own;
+  const backup = (section as Postgres | undefined)?.backup;
+  if (backup === undefined) return [];
+  const folders = new BackupFolders(context, backup);
+  const pattern = new RegExp(`^(${ownClusterOf(context.name)}-pg\\d+)/$`);
+  const own = (await folders.names()).flatMap((name) => pattern.exec(name)?.[1] ?? []);
+  const used = await Promise.all(own.map((folder) => folders.hasFiles(folder)));
+  return own.filter((_, index) => used[index]).map((folder) => folders.leftover(folder));
+}
+
+const searches: readonly LeftoverSearch[] = [
+  { kind: "database", find: inSharedCluster },
+  { kind: "PostgreSQL instance", find: ownCluster },
+  { kind: "backups of PostgreSQL", find: ownBackups },
+];
+
+export default searches;

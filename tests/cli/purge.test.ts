@@ -1,0 +1,171 @@
+import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/purge/leftover";
+import { purge, searches } from "../../cli/purge/purge";
+import {
+  requireAbsentFromStackFile,
+  requireAbsentFromState,
+  requireUnusedNamespace,
+} from "../../cli/purge/refusals";
+import { ApiError, type Call } from "../../components/kubernetes/connection";
+import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
+import type { Json } from "../../config/json";
+import { parseState } from "../../config/pulumi/state";
+import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
+import { recordedText } from "../support/recordedState";
+
+/* `make drill NAME=remove-app` runs the whole command. */
+
+const state = parseState(recordedText("f328bef9", "state.json"));
+const settings = parseSettings(
+  recordedText("f328bef9", "Pulumi.prod.yaml"),
+  "prod",
+  () => undefined,
+  undefined,
+  features,
+  () => [],
+);
+
+/** @param objects the responses to GET, by path @param output of a program, by its arguments */
+function contextWith(
+  objects: Readonly<Record<string, Json>> = {},
+  output: (args: string) => string = () => "",
+): PurgeContext {
+  const ask = ({ path }: Call): Promise<Json> =>
+    path in objects
+      ? Promise.resolve(objects[path] ?? null)
+      : Promise.reject(new ApiError(404, "NotFound", path));
+  return {
+    name: "wiki",
+    stack: "prod",
+    settings,
+    kubeconfig: "",
+    interruption: new AbortController().signal,
+    cluster: { ask, askText: () => Promise.resolve("") },
+    secrets: () => Promise.resolve({}),
+    run: (_, args) => Promise.resolve({ code: 0, stdout: output(args.join(" ")), stderr: "" }),
+  };
+}
+
+describe("it refuses", () => {
+  it.each([
+    ["git", "is in Pulumi.prod.yaml"],
+    ["kube-system", "a namespace of the platform"],
+    ["tenant-alice", "a namespace of the platform"],
+    ["", "no valid name"],
+    ["../wiki", "no valid name"],
+  ])("the name '%s'", (name, reason) => {
+    expect(() => {
+      requireAbsentFromStackFile(name, settings, "prod");
+    }).toThrow(reason);
+  });
+
+  it("an application or a namespace that the state has, and a stack with an active run", () => {
+    const check =
+      (name: string, more = {}) =>
+      (): void => {
+        requireAbsentFromState(name, { deployment: { ...state.deployment, ...more } }, "prod");
+      };
+    expect(check("git")).toThrow("is still deployed");
+    expect(check("harbor")).toThrow("is still deployed");
+    expect(check("wiki")).not.toThrow();
+    const pending = [{ type: "creating", resource: { urn: "a" } }];
+    expect(check("wiki", { pending_operations: pending })).toThrow("hybrid recover");
+  });
+
+  it("a namespace of another origin, or with a workload", async () => {
+    const namespace = "/api/v1/namespaces/wiki";
+    const own = { [namespace]: { metadata: { labels: readsSecretsLabel } } };
+    const items = [{ metadata: { name: "server" } }];
+    const check = (objects: Record<string, Json>) => requireUnusedNamespace(contextWith(objects));
+    await expect(check(own)).resolves.toBeUndefined();
+    await expect(check({ [namespace]: {} })).rejects.toThrow("no application has created");
+    await expect(
+      check({ ...own, "/apis/apps/v1/namespaces/wiki/statefulsets": { items } }),
+    ).rejects.toThrow("the StatefulSet server");
+  });
+});
+
+it("finds only what belongs to the application", async () => {
+  const volume = (claim: string, isProvisioned = true): Json => {
+    const [namespace = "", name = ""] = claim.split("/");
+    const annotations = isProvisioned ? { "pv.kubernetes.io/provisioned-by": "csi" } : {};
+    return {
+      metadata: { name: claim, annotations },
+      spec: { claimRef: { namespace, name }, capacity: { storage: "5Gi" }, storageClassName: "a" },
+    };
+  };
+  const claims = ["wiki/data", "wiki-2/data", "databases/wiki-db-1", "databases/my-wiki-db-1"];
+  const objects = {
+    "/api/v1/persistentvolumes": {
+      items: [...claims.map((claim) => volume(claim)), volume("wiki/nfs", false)],
+    },
+    "/api/v1/namespaces/seaweedfs/persistentvolumeclaims/seaweedfs": {},
+    "/apis/apps/v1/namespaces/seaweedfs/deployments/seaweedfs": {},
+  };
+  const found = async (output: (args: string) => string): Promise<readonly string[]> => {
+    const all = await Promise.all(searches().map(({ find }) => find(contextWith(objects, output))));
+    return all.flat().map(({ what }) => what.replace(/ at http.*/, ""));
+  };
+  const volumes = ["volume data (5 GiB, a)", "volume wiki-db-1 (5 GiB, a)"];
+  const others = "  app-wiki-2\tsize:0\nwiki-db-db-pg18/\npostgres-pg18/\n";
+  expect((await found(() => others)).toSorted()).toEqual(volumes);
+  expect(
+    (await found(() => `${others}  app-wiki\tsize:0\nwiki-db-pg18/\nconfig\n`)).toSorted(),
+  ).toEqual([
+    expect.stringMatching(/^backups in .*\/apps\/wiki$/),
+    expect.stringMatching(/^backups in .*\/postgres\/wiki-db-pg18$/),
+    "bucket app-wiki",
+    ...volumes,
+  ]);
+});
+
+describe("a purge", () => {
+  let events: string[];
+  beforeEach(() => {
+    events = [];
+  });
+  const leftover = (what: string, error?: Error): Leftover => ({
+    what,
+    ...(what === "backups" && { isBackup: true }),
+    delete: () => {
+      events.push(what);
+      return error ? Promise.reject(error) : Promise.resolve();
+    },
+  });
+  const finding = (...all: readonly Leftover[]): LeftoverSearch => ({
+    kind: "data",
+    find: () => Promise.resolve(all),
+  });
+  const run = (all: readonly LeftoverSearch[], keepsBackups = false): Promise<number> =>
+    purge(contextWith(), {
+      searches: all,
+      keepsBackups,
+      progress: { phase: (_, work) => work(), say: () => undefined },
+      requireConsent: () => {
+        events.push("question");
+        return Promise.resolve();
+      },
+    });
+
+  it.each([
+    [false, ["question", "volume", "backups"]],
+    [true, ["question", "volume"]],
+  ])("with --keep-backups=%s does %p", async (keepsBackups, expected) => {
+    expect(await run([finding(leftover("backups"), leftover("volume"))], keepsBackups)).toBe(0);
+    expect(events).toEqual(expected);
+  });
+
+  it("keeps the backups after a failure, and names the command that continues", async () => {
+    const all = finding(leftover("backups"), leftover("volume", new Error("home is away")));
+    await expect(run([all])).rejects.toThrow(
+      "volume: home is away. Fix: 'hybrid app purge wiki --stack prod' deletes the rest",
+    );
+    expect(events).not.toContain("backups");
+  });
+
+  it("does not report success if a search fails", async () => {
+    const failing = { kind: "bucket", find: () => Promise.reject(new Error("no route")) };
+    expect(await run([failing, finding(leftover("volume"))])).toBe(3);
+    expect(events).toEqual(["question", "volume"]);
+  });
+});
