@@ -2,6 +2,7 @@ import { nearest } from "../../config/nearest";
 import { destroyAll, destroyDrills } from "../destroy/drill";
 import { adminAddress } from "../firstCluster/adminAddress";
 import { firstCluster } from "../firstCluster/drill";
+import { removeApp } from "../firstCluster/removeApp";
 import { mapDrill } from "../map/drill";
 import { packageDrill } from "../package/drill";
 import { replaceSwitches } from "../replaceNode/drill";
@@ -42,6 +43,7 @@ export const drills: readonly Drill[] = [
   packageDrill,
   changeRules,
   loginRollout,
+  removeApp,
   ...losses,
   shapes,
   ...shapeDrills,

@@ -307,10 +307,11 @@ async function changes({ context, owner, cloud }: FirstCluster): Promise<void> {
   );
   checkEnd(
     context,
-    await owner.hybrid(["up", "--yes"]),
+    await owner.hybrid(["up"]),
     1,
-    "Plan guard: REFUSED",
-    "Nothing was deployed",
+    "Plan guard: accepted",
+    "expired after 2026-01-01",
+    "nothing was deployed",
   );
   rmSync(overrides);
   undo();
@@ -365,7 +366,7 @@ async function run(context: DrillContext): Promise<void> {
     await context.step("it stops waiting for a wrong image", () => wrongImage(first));
     await context.step("it deploys, then finds no change", () => deployment(first));
     await context.step(
-      "it obeys the plan guard, follows a moved VM, and leaves a new Talos to 'hybrid upgrade'",
+      "it warns of an expired override, follows a moved VM, and leaves a new Talos to 'hybrid upgrade'",
       () => changes(first),
     );
     const passphrase = readFileSync(passphraseFile(owner.project, stack), "utf8").trim();

@@ -8,6 +8,7 @@ import type { Controller } from "./controllers";
 const storageApi = "storage.k8s.io/v1";
 const options = { manager: "lab", takesOver: true };
 
+const provisionedBy = "pv.kubernetes.io/provisioned-by";
 const zoneKey = "topology.kubernetes.io/zone";
 
 /**
@@ -49,7 +50,10 @@ function volumeFor(
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
-    metadata: { name: `pvc-${uid}` },
+    metadata: {
+      name: `pvc-${uid}`,
+      annotations: { [provisionedBy]: textAt(storageClass, "provisioner") },
+    },
     spec: {
       capacity: objectAt(claim, "spec", "resources", "requests"),
       accessModes: valueAt(claim, "spec", "accessModes") ?? [],
@@ -76,6 +80,17 @@ async function provision(
   if (textAt(claim, "status", "phase") !== "Pending") return;
   const node = await client.get({ apiVersion: "v1", kind: "Node", name });
   if (node !== undefined) await client.apply(volumeFor(claim, storageClass, node, world), options);
+}
+
+/** A driver deletes its released volumes that have the policy `Delete`. */
+async function deleteReleased(client: ApiClient): Promise<void> {
+  for (const volume of await client.list("v1", "PersistentVolume")) {
+    if (annotationOf(volume, provisionedBy) === "") continue;
+    if (textAt(volume, "spec", "persistentVolumeReclaimPolicy") !== "Delete") continue;
+    // Kubernetes takes a local volume for its own, and cannot delete it.
+    if (!["Released", "Failed"].includes(textAt(volume, "status", "phase"))) continue;
+    await client.delete({ apiVersion: "v1", kind: "PersistentVolume", name: volume.metadata.name });
+  }
 }
 
 /** The scheduler considers a class without a published capacity full. */
@@ -111,5 +126,6 @@ export const volumes = (world?: Store): Controller => ({
     for (const claim of await client.list("v1", "PersistentVolumeClaim")) {
       await provision(client, claim, storageClasses, world);
     }
+    await deleteReleased(client);
   },
 });

@@ -35,6 +35,7 @@ export const sequences = {
   olderRelease: ["older-release"],
   package: ["package"],
   changeRules: ["change-rules"],
+  removeApp: ["remove-app"],
   loginRollout: ["login-rollout"],
   completeHybrid: ["complete-hybrid"],
   completeHome: ["complete-home"],
