@@ -105,10 +105,11 @@ function withImpliedFeatures(
   );
   const providersOf = (change: EntryChange): readonly EntryChange[] => {
     if (change.isHarmless || implied.includes(change)) return [];
-    const used = [
-      ...change.deletions.map(({ urn }) => urn),
-      ...(resources.find(({ urn }) => urn === change.resource)?.before?.dependencies ?? []),
-    ];
+    // In release 0.3.0, an application depends on all features.
+    const used =
+      featureKeyOf(change.resource) === undefined
+        ? change.deletions.map(({ urn }) => urn)
+        : (resources.find(({ urn }) => urn === change.resource)?.before?.dependencies ?? []);
     return implied.filter(({ resource }) =>
       used.some((urn) => urn.includes(`${featureType(featureKeyOf(resource) ?? "")}$`)),
     );

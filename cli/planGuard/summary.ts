@@ -17,8 +17,8 @@ interface SummaryInput {
 /** A Markdown code span. Characters that would end it or the table cell are replaced. */
 const code = (text: string): string => `\`${text.replaceAll(/[`|\r\n]/g, "'")}\``;
 
-/** A text as one line of a list. */
-const oneLine = (text: string): string => text.replaceAll(/\s*\n\s*/g, " ");
+/** The further lines of an item as a list below it. */
+const nested = (text: string): string => text.replaceAll(/\s*\n\s*/g, "\n  - ");
 
 /** The warnings of the program that no violation quotes. */
 function otherWarnings(plan: Plan): readonly string[] {
@@ -133,7 +133,7 @@ export function summary({ plan, verdict, cost, clusters, today }: SummaryInput):
     `## Plan of stack ${code(plan.stack)}: ${isRefused(verdict) ? "refused" : "accepted"}`,
     ...section(
       "Refused",
-      refused.map(({ rule, name, message }) => `- **${rule}** ${code(name)}: ${oneLine(message)}`),
+      refused.map(({ rule, name, message }) => `- **${rule}** ${code(name)}: ${nested(message)}`),
     ),
     ...section(
       "Expired overrides: remove or renew them",
@@ -146,12 +146,12 @@ export function summary({ plan, verdict, cost, clusters, today }: SummaryInput):
       "Overridden",
       overridden.map(
         ({ violation: { rule, name, message }, by }) =>
-          `- **${rule}** ${code(name)}: ${oneLine(message)}; accepted until ${by.expires}, because ${code(by.reason)}`,
+          `- **${rule}** ${code(name)}: ${nested(message)}; accepted until ${by.expires}, because ${code(by.reason)}`,
       ),
     ),
     ...section(
       "Warnings",
-      otherWarnings(plan).map((warning) => `- ${code(oneLine(warning))}`),
+      otherWarnings(plan).map((warning) => `- ${nested(warning)}`),
     ),
     "",
     ...countTable(plan),

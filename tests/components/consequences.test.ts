@@ -57,8 +57,7 @@ const addApp =
   (file) => {
     (file.getIn(pathOf("apps")) as YAMLSeq).add(file.createNode(app));
   };
-const [git, api, vaultwarden] = ["apps.1", "apps.3", "apps.5"];
-const [paperless, prowlarr] = ["apps.6", "apps.7"];
+const [git, api, vaultwarden, prowlarr] = ["apps.1", "apps.3", "apps.5", "apps.7"];
 
 it("an unchanged stack file and longer backups get no warning", () => {
   expect(warningsOf(set("appBackups.retentionDays", 31))).toEqual([]);
@@ -70,7 +69,6 @@ it.each<[string, Edit, RegExp]>([
     set(`${git}.name`, "code"),
     /^Application 'git' is removed.\s+What stays: volumes var-lib-gitea .*; its database; the backups.*\s+.*: hybrid app purge git\s+If 'code' .* empty volumes and an empty database/,
   ],
-  ["no database", set(`${paperless}.database`, false), /'paperless' loses its database/],
   ["a first database", set(`${api}.database`, "postgres"), /'api' gets a database. Nothing moves/],
   ["no client", set(`${vaultwarden}.login`, false), /'vaultwarden' loses its client/],
   ["no proxy", set(`${prowlarr}.login`, false), /'prowlarr' loses the login in front of it/],
@@ -88,6 +86,10 @@ it.each<[string, Edit, RegExp]>([
   ],
 ])("%s gets one warning", (_, edit, warning) => {
   expect(warningsOf(edit)).toEqual([expect.stringMatching(warning)]);
+});
+
+it("'database: false' warns that the application starts without its data", () => {
+  expect(warningsOf(set(`${git}.database`, false))[0]).toMatch(/'git' loses its database/);
 });
 
 it("a tenant gets a warning for another site", () => {

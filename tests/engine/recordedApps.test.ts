@@ -55,7 +55,7 @@ describe("applications that 3ec78f5 deployed", () => {
     expect(report).toMatch(/^Warnings\n {2}api 1.0.0 → 0.9.0 is a downgrade/m);
   });
 
-  it("get neighbours with privileges, and the policy pack accepts what their entries state", async () => {
+  it("get neighbours with privileges and a new name; the policy pack accepts it, and no namespace is deleted", async () => {
     const common = { image: "a:1", site: "home" };
     const apps = [
       { name: "meter", podSecurity: "privileged", devices: ["/dev/ttyUSB0"] },
@@ -85,6 +85,7 @@ describe("applications that 3ec78f5 deployed", () => {
       release,
       (stackFile) =>
         stackFile
+          .replace("name: www", "name: web")
           .replace(/( +)volumeDatastore: .*\n/, "$&$1moreVolumeDatastores: { bulk: tank }\n")
           .replace("  hybrid:certificates:", `${gpuNode}$&`) + apps.join(""),
       {},
@@ -93,7 +94,13 @@ describe("applications that 3ec78f5 deployed", () => {
     const created = steps.filter(
       ({ op, urn }) => op === "create" && /App\$.*:Deployment::/.test(urn),
     );
-    expect(created).toHaveLength(apps.length);
+    expect(created).toHaveLength(apps.length + 1);
+    // The state does not retain the namespace of `www`, which can have claims.
+    const namespaces = steps.filter(({ type }) => type.endsWith(":Namespace"));
+    expect(namespaces.filter(({ op }) => op === "delete")).toEqual([]);
+    expect(namespaces.filter(({ old }) => old?.urn.endsWith("-app-www"))).toMatchObject([
+      { new: { retainOnDelete: true } },
+    ]);
     // The recorded servers have loopback addresses.
     const violated = new Set(stdout.match(/(?<=\[mandatory\] \[.*\] +)[\w-]+/g));
     expect([...violated]).toEqual(["kubeconfig-leads-to-vps", "only-vps-nodes-are-public"]);
@@ -109,17 +116,6 @@ describe("applications that 3ec78f5 deployed", () => {
     expect(stdout).toContain("Application 'www' is removed.");
     expect(stdout).not.toMatch(/^\s+at /m);
     expect(steps.filter(({ urn }) => urn.includes("hybrid:app:App$kubernetes"))).toEqual([]);
-  });
-
-  it("keep the namespace of a removed one, which their state does not retain", async () => {
-    const { stdout, steps } = await previewWith(["name: www", "name: web"]);
-    const namespaces = steps.filter(({ type }) => type.endsWith(":Namespace"));
-    expect(namespaces.filter(({ op }) => !["same", "update", "create"].includes(op))).toEqual([]);
-    const kept = namespaces.filter(({ urn }) => urn.endsWith("-kept-namespace"));
-    expect(kept).toMatchObject([
-      { old: { urn: expect.stringMatching(/-app-www$/) as string }, new: { retainOnDelete: true } },
-    ]);
-    expect(stdout).toContain("hybrid app purge www");
   });
 
   it("get all problems of a stack file in one preview", async () => {

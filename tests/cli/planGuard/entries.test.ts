@@ -50,6 +50,11 @@ it.each<[string, RegExp, readonly string[]]>([
   ["a feature", /^hybrid-(harbor|postgres-harbor|login-client-harbor)/, ["removal hybrid:harbor"]],
   ["a tenant", /^hybrid-(tenants|buckets-\w+)-tenant-alice/, ["removal tenant-alice"]],
   ["the last user of PostgreSQL", /^hybrid-(app-git|postgres)/, ["removal git"]],
+  [
+    "an application and a provider that it does not use",
+    /^hybrid-(app-jellyfin|buckets)/,
+    ["removal jellyfin", "removal hybrid:buckets"],
+  ],
   ["a volume", /^hybrid-app-git-etc-gitea$/, ["partial-removal git"]],
   ["a generated secret", /^hybrid-app-git-SECRET_KEY$/, ["partial-removal git"]],
   ["a database", /^hybrid-(app-git-database-credentials|postgres-git)$/, ["partial-removal git"]],
