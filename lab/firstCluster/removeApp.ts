@@ -91,9 +91,14 @@ async function droppedVolume(home: Home): Promise<void> {
   const override = /^ {2}- resource[^]*expires: .*/m.exec(refused.output)?.[0] ?? "";
   context.check("lines of the override", override.split("\n").length, 4);
   const overrides = path.join(owner.project, "plan-guard.yaml");
-  writeFileSync(overrides, override.replace('""', "the notes are elsewhere"));
+  const acceptUntil = (day: string): void => {
+    const text = override.replace('""', "the notes are elsewhere");
+    writeFileSync(overrides, text.replace(/\d{4}-\d\d-\d\d/, day));
+  };
+  // The printed day ends at midnight.
+  acceptUntil("2999-01-01");
   checkEnd(context, await owner.hybrid(up(true)), 0, "partial-removal, overridden");
-  writeFileSync(overrides, readFileSync(overrides, "utf8").replace(/\d{4}-/, "2020-"));
+  acceptUntil("2020-01-01");
   await forgetRetention(home);
 }
 
