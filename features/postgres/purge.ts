@@ -2,11 +2,13 @@ import { BackupFolders } from "../../cli/purge/backups";
 import {
   type Leftover,
   type LeftoverSearch,
+  list,
   type PurgeContext,
   read,
   remove,
 } from "../../cli/purge/leftover";
 import { volumesOf } from "../../cli/purge/volumes";
+import { textAt } from "../../config/json";
 import { cnpgApi, databaseNameOf, namespace, ownClusterOf, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";
 import { Session } from "./session";
@@ -52,7 +54,12 @@ async function ownCluster(context: PurgeContext): Promise<readonly Leftover[]> {
     },
   };
   const exists = (await read(context, clusterPath(name))) !== undefined;
-  const isOwn = (claim: string): boolean => new RegExp(`^(data-)?${name}-\\d+$`).test(claim);
+  const labelled = (await list(context, `/api/v1/namespaces/${namespace}/persistentvolumeclaims`))
+    .filter((claim) => textAt(claim, "metadata", "labels", "cnpg.io/cluster") === name)
+    .map((claim) => textAt(claim, "metadata", "name"));
+  // The volume of a deleted claim has only its name.
+  const isOwn = (claim: string): boolean =>
+    labelled.includes(claim) || new RegExp(`^${name}-\\d+$`).test(claim);
   return [...(exists ? [instance] : []), ...(await volumesOf(context, namespace, isOwn))];
 }
 

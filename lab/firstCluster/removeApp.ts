@@ -107,7 +107,7 @@ async function removal({ context, owner, setApps }: Home): Promise<void> {
   setApps(neighbour);
   checkEnd(context, await owner.hybrid(["app", "purge", "wiki"]), 2, "is still deployed");
   const end = await owner.hybrid(up(false), { isTerminal: true, at: answering("yes") });
-  context.measure("its output", `\n${end.output}`);
+  context.measure("its question", `\n${/Plan guard[^]*\[yes\/no\]/.exec(end.output)?.[0] ?? ""}`);
   checkEnd(context, end, 0, "volumes data (1 GiB); its database", "hybrid app purge wiki");
   checkEnd(context, end, 0, "hybrid app purge notes", "expired after 2020-", `${stack}: deployed`);
   context.check("questions", end.output.match(/\? \[yes\/no\]/g)?.length, 1);

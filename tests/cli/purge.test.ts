@@ -94,7 +94,7 @@ it("finds only what belongs to the application", async () => {
       spec: { claimRef: { namespace, name }, capacity: { storage: "5Gi" }, storageClassName: "a" },
     };
   };
-  const claims = ["wiki/data", "wiki-2/data", "databases/wiki-db-1", "databases/my-wiki-db-1"];
+  const claims = ["wiki/data", "wiki-2/data", "databases/wiki-db-1", "databases/data-wiki-db-1"];
   const objects = {
     "/api/v1/persistentvolumes": {
       items: [...claims.map((claim) => volume(claim)), volume("wiki/nfs", false)],

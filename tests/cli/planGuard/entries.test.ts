@@ -53,7 +53,7 @@ it.each<[string, RegExp, readonly string[]]>([
   [
     "an application and a provider that it does not use",
     /^hybrid-(app-jellyfin|buckets)/,
-    ["removal jellyfin", "removal hybrid:buckets"],
+    ["removal hybrid:buckets", "removal jellyfin"],
   ],
   ["a volume", /^hybrid-app-git-etc-gitea$/, ["partial-removal git"]],
   ["a generated secret", /^hybrid-app-git-SECRET_KEY$/, ["partial-removal git"]],
