@@ -7,7 +7,7 @@ import type { Invocation } from "../commandLine/definition";
 import { createContext } from "../doctor/createContext";
 import { confirm } from "../maintenance/confirm";
 import { Progress } from "../shared/progress";
-import { settingsOf } from "../up/prepare";
+import { settingsOf } from "../up/settings";
 import { purge, searches } from "./purge";
 import {
   requireAbsentFromStackFile,
