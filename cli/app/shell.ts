@@ -53,7 +53,7 @@ export async function run(
     const bestShell = async (): Promise<string> => {
       const probe = ["--", "sh", "-c", "command -v bash"];
       const found = await runProgram("kubectl", [...exec, ...probe], { env, signal });
-      if (!/executable file not found|no such file or directory/.test(found.stderr))
+      if (!found.stderr.includes('"sh": executable file not found'))
         return found.code === 0 ? "bash" : "sh";
       throw new Error(
         `${name}: the image of the container ${container.name} has no shell. Fix: name one of its programs: hybrid app shell ${name} -- <program>`,
