@@ -18,7 +18,7 @@ const pages: SampleApp = {
   setup: [
     {
       name: "migrate",
-      script: "echo migrated; test ! -e /data/broken || { echo broken >&2; exit 4; }",
+      script: "echo migrated; test ! -e /data/broken || { echo broken; exit 4; }",
     },
   ],
   containers: [{ name: "worker", command: ["sh", "-c", counter] }],
