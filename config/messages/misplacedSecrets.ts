@@ -29,7 +29,7 @@ const named: readonly (readonly [path: RegExp, step: string])[] = [
     /^login\.provider\./,
     "and run for each client that 'hybrid secret list' names: hybrid secret set apps:login-<client>",
   ],
-  [/^login\.people/, "and let the person choose one: hybrid feature login link <username>"],
+  [/^login\.people/, "and let the person choose one: hybrid login link <username>"],
 ];
 
 function meantSecret(path: string, secrets: readonly SecretSpec[]): SecretSpec | undefined {
