@@ -51,8 +51,16 @@ function serverDetails(server: Resource): string {
   return `${order.serverType} in ${order.location}${prices}`;
 }
 
+const kindNames: Readonly<Record<string, string>> = {
+  [resourceType.pciMapping]: "PCI mapping",
+  [resourceType.homeImage]: "Talos image in Proxmox",
+  [resourceType.haResource]: "HA resource",
+  [resourceType.haRule]: "HA rule",
+};
+
 /** `firewall` for `hcloud:index/firewall:Firewall`. */
 const kindOf = ({ type }: Resource): string =>
+  kindNames[type] ??
   (type.split(":").at(-1) ?? type)
     .replace(/Legacy$/, "")
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ")

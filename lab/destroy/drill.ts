@@ -103,7 +103,10 @@ async function runExample(
     );
   const unknown =
     name === unreachableExample ? [...claimed.keys()].filter((claim) => !inState(claim)) : [];
-  const staying = [...foreign, ...unknown.map((claim) => claimed.get(claim) ?? "")];
+  const adopted = (lab.adopted?.nodes ?? []).flatMap((node) =>
+    node.site === "vps" && node.primaryIpv4 ? `primary_ip-${node.primaryIpv4.id}` : [],
+  );
+  const staying = [...foreign, ...adopted, ...unknown.map((claim) => claimed.get(claim) ?? "")];
   if (name === unreachableExample) {
     new Outages(lab.world).begin({ kind: "operatorCutOff" });
     await context.eventually("the Kubernetes API responds", false, () =>
