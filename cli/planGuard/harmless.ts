@@ -5,7 +5,7 @@ import { isSharedAccess } from "./protectedTypes";
 
 /** Generated values on which no data depends, by URN. A later run creates a new one for both of its users. */
 const renewable: readonly RegExp[] = [
-  /:RandomPassword::.*-digest-salt$/,
+  /hybrid:(app:App|feature:\w+)\$[^$]*:RandomPassword::.*-digest-salt$/,
   /:feature:(buckets|postgres)\$.*:RandomPassword::/,
   /:feature:login\$.*:RandomPassword::.*-login-(client|cookie)-/,
   /:feature:tenants\$.*:RandomBytes::.*-deploy-key$/,

@@ -77,6 +77,15 @@ it("an application without data and secrets needs no override, unless it leaves 
   ]);
 });
 
+it("a password of the owner's code is not harmless because of its name", () => {
+  const type = "random:index/randomPassword:RandomPassword";
+  const urn = `urn:pulumi:prod::hybrid::${type}::users-digest-salt`;
+  const steps = [{ op: "delete", urn, oldState: { urn, type, custom: true, inputs: {} } }];
+  expect(rulesOf(readPlan(JSON.stringify({ steps, changeSummary: {} })))).toEqual([
+    "protected users-digest-salt",
+  ]);
+});
+
 it("a claim that is really deleted needs an override of its own", () => {
   expect(rulesOf(planOf(git, [], { retainOnDelete: false }))).toEqual([
     "volume hybrid-app-git-var-lib-gitea",
