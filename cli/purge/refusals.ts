@@ -1,14 +1,20 @@
 import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
 import { isKeptNamespace } from "../../config/apps/keptNamespace";
 import { dnsLabel } from "../../config/formats";
-import { textAt } from "../../config/json";
+import { objectsAt, textAt } from "../../config/json";
 import { coreNamespaces, namespaceOwners } from "../../config/planning/installedParts";
 import { formatValue } from "../../config/problem";
 import { type ExportedState, pendingOperations } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
-import { valueAt } from "../../config/values";
+import { readStackFile } from "../../config/stackFile";
+import { stackNames } from "../../config/stackNames";
+import { parseStackFile } from "../../config/stackText";
+import { textOrEmpty, valueAt } from "../../config/values";
+import { features } from "../../features";
 import { UsageError } from "../commandLine/exitCodes";
+import { labStack } from "../commandLine/selectStack";
+import { namesIn } from "../commandLine/stackEntries";
 import { list, type PurgeContext, read } from "./leftover";
 
 /* Only what a removed application has left may be deleted. Each function throws a UsageError otherwise. */
@@ -28,6 +34,34 @@ export function requireAbsentFromStackFile(name: string, settings: Settings, sta
   }
   if (coreNamespaces.includes(name) || namespaceOwners(settings).has(name)) {
     throw refusal(name, "which is a namespace of the platform", otherName);
+  }
+}
+
+/** The settings whose folder has the backups of applications, with their default prefixes. */
+const backupSettings = [
+  [["appBackups"], "apps"],
+  [["postgres", "backup"], "postgres"],
+] as const;
+
+/** Reads the file without its schema: that of another stack can be invalid. */
+function backupFoldersOf(directory: string, stack: string): readonly string[] {
+  const { sections } = parseStackFile(readStackFile(directory, stack), features);
+  return backupSettings.flatMap(([keys, prefix]) => {
+    const text = (key: string): string => textOrEmpty(valueAt(sections, ...keys, key));
+    return text("bucket") === "" ? [] : `${text("bucket")}/${text("prefix") || prefix}`;
+  });
+}
+
+/** A copy of a stack file names the same folder, in which only the application's name tells backups apart. */
+export function requireOwnBackups(name: string, directory: string, stack: string): void {
+  const own = backupFoldersOf(directory, stack);
+  for (const other of stackNames(directory)) {
+    if ([stack, labStack].includes(other) || !namesIn(directory, "apps", other).includes(name))
+      continue;
+    const folder = backupFoldersOf(directory, other).find((one) => own.includes(one));
+    if (folder === undefined) continue;
+    const what = `which is in Pulumi.${other}.yaml, with its backups in the same folder, ${folder}`;
+    throw refusal(name, what, "add --keep-backups, and give each stack its own 'prefix'");
   }
 }
 
@@ -59,6 +93,9 @@ const workloads = [
   ["Pod", "api/v1", "pods"],
 ] as const;
 
+/** Their pods are judged by their workload, or end by themselves. Any other owner is an object of an operator. */
+const podOwners = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job"];
+
 export async function requireUnusedNamespace(context: PurgeContext): Promise<void> {
   const { name } = context;
   const namespace = await read(context, `/api/v1/namespaces/${name}`);
@@ -71,7 +108,9 @@ export async function requireUnusedNamespace(context: PurgeContext): Promise<voi
     const running = (await list(context, `/${api}/namespaces/${name}/${resource}`)).find(
       (one) =>
         textAt(one, "metadata", "deletionTimestamp") === "" &&
-        valueAt(one, "metadata", "ownerReferences") === undefined &&
+        !objectsAt(one, "metadata", "ownerReferences").some((owner) =>
+          podOwners.includes(textAt(owner, "kind")),
+        ) &&
         !["Succeeded", "Failed"].includes(textAt(one, "status", "phase")),
     );
     if (running === undefined) continue;

@@ -12,6 +12,7 @@ import { purge, searches } from "./purge";
 import {
   requireAbsentFromStackFile,
   requireAbsentFromState,
+  requireOwnBackups,
   requireUnusedNamespace,
 } from "./refusals";
 
@@ -22,6 +23,7 @@ export async function run(
   const [name = ""] = args;
   const settings = settingsOf(directory, stack);
   requireAbsentFromStackFile(name, settings, stack);
+  if (!options.keepBackups) requireOwnBackups(name, directory, stack);
   const pulumi = new PulumiCli({ stack });
   const [state, outputs] = await Promise.all([pulumi.state(), pulumi.outputs()]);
   requireAbsentFromState(name, state, stack);

@@ -1,8 +1,12 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/purge/leftover";
 import { purge, searches } from "../../cli/purge/purge";
 import {
   requireAbsentFromStackFile,
   requireAbsentFromState,
+  requireOwnBackups,
   requireUnusedNamespace,
 } from "../../cli/purge/refusals";
 import { ApiError, type Call } from "../../components/kubernetes/connection";
@@ -30,10 +34,10 @@ function contextWith(
   objects: Readonly<Record<string, Json>> = {},
   output: (args: string) => string = () => "",
 ): PurgeContext {
-  const ask = ({ path }: Call): Promise<Json> =>
-    path in objects
-      ? Promise.resolve(objects[path] ?? null)
-      : Promise.reject(new ApiError(404, "NotFound", path));
+  const ask = ({ path: key }: Call): Promise<Json> =>
+    key in objects
+      ? Promise.resolve(objects[key] ?? null)
+      : Promise.reject(new ApiError(404, "NotFound", key));
   return {
     name: "wiki",
     stack: "prod",
@@ -82,6 +86,51 @@ describe("it refuses", () => {
     await expect(
       check({ ...own, "/apis/apps/v1/namespaces/wiki/statefulsets": { items } }),
     ).rejects.toThrow("the StatefulSet server");
+  });
+
+  it("a namespace with the workload of an operator, but not with the last pods of the entry", async () => {
+    const check = (list: string, kind: string): Promise<void> =>
+      requireUnusedNamespace(
+        contextWith({
+          "/api/v1/namespaces/wiki": { metadata: { labels: readsSecretsLabel } },
+          [list]: { items: [{ metadata: { name: "db", ownerReferences: [{ kind }] } }] },
+        }),
+      );
+    const pods = "/api/v1/namespaces/wiki/pods";
+    await expect(check(pods, "Cluster")).rejects.toThrow("the Pod db");
+    await expect(check("/apis/apps/v1/namespaces/wiki/statefulsets", "Redis")).rejects.toThrow(
+      "the StatefulSet db",
+    );
+    await expect(check(pods, "ReplicaSet")).resolves.toBeUndefined();
+    await expect(check(pods, "Job")).resolves.toBeUndefined();
+  });
+
+  it("the backups of an application that another stack has in the same folder", () => {
+    const directory = mkdtempSync(path.join(tmpdir(), "hybrid-purge-test-"));
+    const write = (stack: string, config: object): void => {
+      writeFileSync(path.join(directory, `Pulumi.${stack}.yaml`), JSON.stringify({ config }));
+    };
+    const check = (name: string, own: object) => (): void => {
+      write("test", own);
+      requireOwnBackups(name, directory, "test");
+    };
+    const bucket = { bucket: "backups", endpoint: "https://s3.example.org" };
+    const settingsOf = (prefix?: string, other?: string): readonly object[] => [
+      { "hybrid:appBackups": { ...bucket, prefix } },
+      { "hybrid:postgres": { backup: { ...bucket, prefix: other } } },
+    ];
+    try {
+      const [ofVolumes, ofDatabases] = settingsOf();
+      write("main", { "hybrid:apps": [{ use: "gitea" }], ...ofVolumes, ...ofDatabases });
+      for (const own of [...settingsOf(), ...settingsOf("apps", "postgres")]) {
+        expect(check("gitea", own)).toThrow(/Pulumi\.main\.yaml.*--keep-backups/);
+        expect(check("wiki", own)).not.toThrow();
+      }
+      for (const own of [{}, ...settingsOf("test", "test")])
+        expect(check("gitea", own)).not.toThrow();
+    } finally {
+      rmSync(directory, { recursive: true });
+    }
   });
 });
 
