@@ -1,12 +1,12 @@
 import type { App, ResolvedApp } from "../../config/apps/app";
 import { externalProxy, isExternal, podLabelsOf } from "../../config/apps/external";
-import { isStopped } from "../../config/apps/stopped";
+import { isStopped, stoppedAnnotation } from "../../config/apps/stopped";
 import { imageVersion, versionOf } from "../../config/apps/version";
 import { type Json, textAt, valueAt } from "../../config/json";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { knativeServiceName, scalesToZero } from "../../config/planning/scaleToZero";
 import { controllerOf, nameOf } from "../maintenance/objects";
-import { conditionOf, deployOr, recreate, type StatusContext } from "./context";
+import { conditionOf, deployOr, recreate, type StatusContext, up } from "./context";
 import { certificateProblems, hostnamesIn, routeProblems, urlsOf } from "./hostnames";
 import { imageCause, podCause } from "./podCause";
 import type { Problem, ServiceStatus, State } from "./report";
@@ -54,10 +54,17 @@ function unfinishedRestore(context: StatusContext, app: App): Problem | undefine
   };
 }
 
-function scaleProblem(context: StatusContext, app: App, { wanted }: Workload): Problem | undefined {
+function scaleProblem(
+  context: StatusContext,
+  app: App,
+  { wanted, object }: Workload,
+): Problem | undefined {
   const stated = isStopped(app) ? 0 : app.replicas;
   const scale = `kubectl -n ${app.name} scale deployment ${app.name} --replicas=${stated}`;
-  const next = wanted === 0 ? `hybrid app restart ${app.name}` : deployOr(context, scale);
+  // A restart refuses an application that the last deployment has stopped.
+  const wasStopped = textAt(object, "metadata", "annotations", stoppedAnnotation) === "true";
+  const start = wasStopped ? up(context) : `hybrid app restart ${app.name}`;
+  const next = wanted === 0 ? start : deployOr(context, scale);
   if (wanted >= stated) return stated === 0 && wanted > 0 ? stillRuns(next) : undefined;
   const cause = `it is scaled down to ${wanted}, and the stack file states ${stated}`;
   return (

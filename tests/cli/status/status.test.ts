@@ -12,6 +12,7 @@ import { exitCodeOfReport, hasFailedDeployment, subjectsOf } from "../../../cli/
 import { statusScreen } from "../../../cli/status/screen";
 import { wantedOf } from "../../../cli/status/settings";
 import { listPaths } from "../../../cli/status/snapshot";
+import { stoppedAnnotation } from "../../../config/apps/stopped";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { siteLabelKey } from "../../../config/siteLabel";
@@ -323,6 +324,18 @@ describe("an application", () => {
       scaledDown,
       "scaled down to 0, and the stack file states 1",
       "hybrid app restart wiki",
+      fails,
+    ],
+    [
+      "down",
+      all(
+        scaledDown,
+        setting("deployments", wiki, {
+          metadata: { annotations: { [stoppedAnnotation]: "true" } },
+        }),
+      ),
+      "scaled down to 0",
+      "hybrid up --stack main",
       fails,
     ],
     [
