@@ -1,5 +1,8 @@
 const stop = "add 'stopped: true' to its entry in hybrid:apps, and run 'hybrid up'";
 const start = "remove 'stopped: true' from its entry in hybrid:apps, and run 'hybrid up'";
+const update =
+  "'hybrid outdated' lists the versions. Set 'version' or 'image', and run 'hybrid up'";
+const remove = "delete its entry from hybrid:apps, and run 'hybrid up'";
 const list = "hybrid status";
 
 /** What users of Docker type after `hybrid` or `hybrid app`, with the way to do it here. */
@@ -10,6 +13,10 @@ export const otherNames: ReadonlyMap<string, string> = new Map([
   ["restart", "hybrid app restart <app>"],
   ["stop", stop],
   ["start", start],
+  ["update", update],
+  ["pull", update],
+  ["remove", remove],
+  ["rm", remove],
   ["list", list],
   ["ls", list],
   ["ps", list],

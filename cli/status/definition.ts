@@ -9,6 +9,7 @@ export const statusCommand = defineCommand({
     "The exit code is 1 if something is down, degraded or missing, and 3 if something is only starting or pending.",
   stack: true,
   options: { json: jsonOption },
+  needs: () => ({ tools: [], passphrase: "stored" }),
   onLab: ({ options }) => ["lab/makeStatus.ts", ...(options.json ? ["--json"] : [])],
   stopsAtOnce: true,
   examples: ["hybrid status", "hybrid status --json"],

@@ -8,7 +8,7 @@ import { type LoginRequest, loginOf } from "../login/requests";
 import { collectionPlan } from "./collection/collection";
 import { collector } from "./collection/collectors";
 import { appName } from "./collection/targets";
-import { grafana, grafanaName, grafanaPort } from "./grafana";
+import { adminSecret, grafana, grafanaName, grafanaPort } from "./grafana";
 import { metricsServer } from "./images";
 import { loki, lokiUrl } from "./loki";
 import { ownTargets, prometheus, prometheusName, watcher, watcherSite } from "./prometheus";
@@ -85,6 +85,11 @@ export const planMonitoring = (
     followsBulkSite: own.site === undefined,
     fixedSettings: fixedSettings(own, site),
     outputs: url === undefined ? {} : { url },
+    firstLogin: {
+      address: `${url ?? `http://localhost:${grafanaPort}`}/login${login ? "?disableAutoLogin=true" : ""}`,
+      user: "admin",
+      secret: { namespace, ...adminSecret },
+    },
     summary: summaryOf(own, watchesFrom !== undefined),
     kept: "No alert is sent any more. The volumes keep metrics, logs and Grafana's settings.",
   };

@@ -19,6 +19,7 @@ function loginWith(own: object, env: readonly Json[], name = "git", sections: ob
       spec: { template: { spec: { containers } } },
     },
     "/api/v1/namespaces/git/secrets/git": { data: { admin: btoa("first") } },
+    "/api/v1/namespaces/monitoring/secrets/grafana-admin": { data: { password: btoa("third") } },
     "/api/v1/namespaces/harbor/secrets/harbor-generated": {
       data: { HARBOR_ADMIN_PASSWORD: btoa("second") },
     },
@@ -64,6 +65,22 @@ it("reads the password of Harbor", async () => {
     address: "https://harbor.example.org",
     user: "admin",
     password: "second",
+  });
+});
+
+it.each([
+  [{}, "https://grafana.example.org/login"],
+  [
+    { login: { hostname: "login.example.org" } },
+    "https://grafana.example.org/login?disableAutoLogin=true",
+  ],
+  [{ monitoring: {} }, "http://localhost:3000/login"],
+])("reads the password of Grafana with %j", async (more, address) => {
+  const sections = { monitoring: { hostname: "grafana.example.org" }, ...more };
+  expect(await loginWith({}, [], "monitoring", sections)).toEqual({
+    address,
+    user: "admin",
+    password: "third",
   });
 });
 

@@ -2,7 +2,7 @@ import { globSync, readdirSync } from "node:fs";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
-import { isCommand } from "../../../cli/commandLine/parser";
+import { isCommand, type ParsedCommand } from "../../../cli/commandLine/parser";
 import { featureWords } from "../../../cli/feature/shortNames";
 import { commandPage, commandReference } from "../../../cli/schema/commandReference";
 import { root } from "../../../config/root";
@@ -64,6 +64,14 @@ it("gives a feature the words of its short name", () => {
   );
 });
 
+it.each(["status", "outdated", "app password wiki"])(
+  "'hybrid %s' gets the stored passphrase, for encrypted settings",
+  (line) => {
+    const { definition } = parseWords(line.split(" ")).parsed as ParsedCommand;
+    expect(definition.needs?.({} as never)).toEqual({ tools: [], passphrase: "stored" });
+  },
+);
+
 it("names the folder of the manual in its help", () => {
   const [, folder = ""] = /messages name are in (.+)\n$/.exec(parse("hybrid --help").stdout) ?? [];
   expect(readdirSync(folder)).toContain("commands.md");
@@ -74,6 +82,8 @@ it.each([
   ["hybrid secrt", "Did you mean secret?"],
   ["hybrid logs wiki", "For an application: hybrid app logs <app>"],
   ["hybrid app stop wiki", "add 'stopped: true' to its entry"],
+  ["hybrid app remove wiki", "delete its entry"],
+  ["hybrid app update wiki", "'hybrid outdated'"],
   ["hybrid secret", "Commands:"],
   ["hybrid lab dwon", "too many arguments"],
   ["hybrid upgrade prod", "too many arguments"],
