@@ -22,9 +22,14 @@ export const keyOf = ({ urn, id = "" }: Resource): string => `${urn}::${id}`;
 
 export const isProvider = ({ type }: Resource): boolean => type.startsWith("pulumi:providers:");
 
-/** Whether the program has created it. The others are those of the owner's code. */
+/**
+ * Whether the program has created it, of the resources outside of Kubernetes. The others are those of the owner's
+ * code, which can have a parent of the program, or one whose type also begins with `hybrid:`.
+ */
 export const isOfProgram = ({ urn, type }: Resource): boolean =>
-  /(^|\$)hybrid:/.test(urn.split("::")[2] ?? "") && type !== resourceType.volume;
+  /(^|\$)hybrid:(cluster|secrets):/.test(urn.split("::")[2] ?? "") &&
+  /^(hcloud|proxmoxve|talos|pulumi:providers):/.test(type) &&
+  type !== resourceType.volume;
 
 /** Whether its deletion from the state deletes something at a vendor. */
 export const isReal = (resource: Resource): boolean =>

@@ -117,6 +117,17 @@ describe("the owner's resources", () => {
     });
   });
 
+  it.each([
+    "hybrid:index:Backups$aws:s3/bucket:Bucket",
+    `hybrid:index:Mail$${resourceType.server}`,
+    `${resourceType.app}$${resourceType.server}`,
+    `${resourceType.hybridCluster}$aws:s3/bucket:Bucket`,
+  ])("stay if they are protected, also as %s", (types) => {
+    expect(names(fatesOf([server, resource(types, "own", { protect: true })]).kept)).toEqual([
+      "own",
+    ]);
+  });
+
   it("are really deleted in another cluster", () => {
     const inClusterOf = (name: string, authority: string): readonly Resource[] => {
       const inputs = { kubeconfig: `certificate-authority-data: ${authority}` };
