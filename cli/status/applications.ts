@@ -6,7 +6,7 @@ import { type Json, textAt, valueAt } from "../../config/json";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { knativeServiceName, scalesToZero } from "../../config/planning/scaleToZero";
 import { controllerOf, nameOf } from "../maintenance/objects";
-import { conditionOf, deployOr, recreate, type StatusContext, up } from "./context";
+import { conditionOf, recreate, type StatusContext, up } from "./context";
 import { certificateProblems, hostnamesIn, routeProblems, urlsOf } from "./hostnames";
 import { imageCause, podCause } from "./podCause";
 import type { Problem, ServiceStatus, State } from "./report";
@@ -60,11 +60,10 @@ function scaleProblem(
   { wanted, object }: Workload,
 ): Problem | undefined {
   const stated = isStopped(app) ? 0 : app.replicas;
-  const scale = `kubectl -n ${app.name} scale deployment ${app.name} --replicas=${stated}`;
   // A restart refuses an application that the last deployment has stopped.
   const wasStopped = textAt(object, "metadata", "annotations", stoppedAnnotation) === "true";
   const start = wasStopped ? up(context) : `hybrid app restart ${app.name}`;
-  const next = wanted === 0 ? start : deployOr(context, scale);
+  const next = wanted === 0 ? start : recreate(context);
   if (wanted >= stated) return stated === 0 && wanted > 0 ? stillRuns(next) : undefined;
   const cause = `it is scaled down to ${wanted}, and the stack file states ${stated}`;
   return (
@@ -140,8 +139,7 @@ function findJob(context: StatusContext, app: App): Found {
   const cronJob = named(context, app, "cronJobs");
   if (cronJob === undefined) return absent(context, "CronJob");
   const suspend = isStopped(app);
-  const patch = `kubectl -n ${app.name} patch cronjob ${app.name} -p '${JSON.stringify({ spec: { suspend } })}'`;
-  const next = deployOr(context, patch);
+  const next = recreate(context);
   const isSuspended = valueAt(cronJob, "spec", "suspend") === true;
   const problemOf = (): Problem | undefined => {
     if (suspend) return isSuspended ? undefined : stillRuns(next);

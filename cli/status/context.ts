@@ -28,9 +28,8 @@ export const up = ({ stack }: Wanted): string => `hybrid up --stack ${stack}`;
 export const deployOr = (wanted: Wanted, command: string): string =>
   wanted.isDeployed ? command : `${up(wanted)}. If it finds no change: ${command}`;
 
-/** The next step for an object that the cluster lacks. */
-export const recreate = (wanted: Wanted): string =>
-  deployOr(wanted, `pulumi refresh --stack ${wanted.stack}, then ${up(wanted)}`);
+/** The next step for an object of the program that the cluster lacks, or that was changed by hand. */
+export const recreate = (wanted: Wanted): string => `${up(wanted)} --refresh`;
 
 export const conditionOf = (object: Json | undefined, type: string): JsonObject | undefined =>
   objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);

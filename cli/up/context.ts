@@ -13,6 +13,8 @@ export interface UpContext {
   readonly logFile: string;
   /** Whether a person answers: on a terminal, and without `--yes`. */
   readonly canAsk?: boolean;
+  /** Whether the plan compares the Kubernetes objects with the cluster, and not only with the state. */
+  readonly refreshes?: boolean;
   /** @throws Error unless the owner agrees */
   readonly requireConsent: (question: string) => Promise<void>;
 }

@@ -13,6 +13,9 @@ export const upCommand = defineCommand({
   stack: true,
   options: {
     yes: yesOption,
+    refresh: {
+      description: "also restore Kubernetes objects that were changed or deleted by hand",
+    },
     skipCheck: {
       value: "check",
       repeats: true,

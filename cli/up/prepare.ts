@@ -20,6 +20,7 @@ import { guardPlan, withoutWarnings } from "./guard";
 import { refreshIncomplete } from "./incomplete";
 import { changedInputs, type Inputs, projectInputs } from "./inputs";
 import { livePreview, refreshMovedVms } from "./preview";
+import { refreshObjects } from "./refresh";
 import { isMissingBucket } from "./result";
 import { settingsOf } from "./settings";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
@@ -119,6 +120,8 @@ export async function prepare(
   }
 
   if (await refreshIncomplete(context, state)) state = await exportedState(stack);
+  if (context.refreshes && (await refreshObjects(context, state)))
+    state = await exportedState(stack);
   let preview = await livePreview(context);
   if (await refreshMovedVms(context, preview)) {
     state = await exportedState(stack);

@@ -20,6 +20,7 @@ import { offerVerification } from "./verification";
 
 type UpInvocation = Invocation<{
   readonly yes: boolean;
+  readonly refresh: boolean;
   readonly skipCheck: readonly string[];
   readonly verbose: boolean;
 }>;
@@ -34,6 +35,7 @@ function contextOf({ directory, stack, options, interruption }: UpInvocation): U
     interruption,
     logFile: path.join(directory, ".tools", "log", `up-${stack}.log`),
     canAsk: process.stdin.isTTY && !options.yes,
+    refreshes: options.refresh,
     requireConsent: async (question) => {
       if (options.yes) progress.say(`${question} yes`);
       else if (!(await confirm(question, interruption))) {

@@ -16,6 +16,7 @@ import { migrateVm } from "../../simulation/proxmox/migration";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
 import { changeSetting } from "../../simulation/settings";
 import type { Drill, DrillContext } from "../drills/drill";
+import { ApiClient } from "../kubernetes/apiClient";
 import type { Finished } from "../lab";
 import { startSupervisor } from "../supervisor/control";
 import { enginesOf } from "../supervisor/labProcesses";
@@ -296,6 +297,24 @@ async function deployment({ context, owner, cloud }: FirstCluster): Promise<void
   context.check("it adds no backup", (await backups(owner)).length, before.length);
 }
 
+async function changedByHand({ context, owner }: FirstCluster): Promise<void> {
+  const kubeconfig = readFileSync(path.join(owner.project, "kubeconfig"), "utf8");
+  const client = ApiClient.fromKubeconfig(kubeconfig);
+  const deploymentOf = (name: string) =>
+    ({ apiVersion: "apps/v1", kind: "Deployment", namespace: name, name }) as const;
+  try {
+    await client.delete(deploymentOf("blog"), { isForced: true });
+    await client.patch(deploymentOf("wiki"), { spec: { replicas: 0 } });
+  } finally {
+    client.close();
+  }
+  const refresh = `hybrid up --stack ${stack} --refresh`;
+  checkEnd(context, await owner.hybrid(["status"]), 1, "MISSING", "scaled down to 0", refresh);
+  const end = await owner.hybrid([...refresh.split(" ").slice(1), "--yes"]);
+  checkEnd(context, end, 0, "reading the objects of the cluster");
+  context.check("ready applications", end.output.match(/ (blog|wiki) +ready /g)?.length, 2);
+}
+
 async function changes({ context, owner, cloud }: FirstCluster): Promise<void> {
   const undo = owner.edit((file) => {
     file.setIn(["config", "hybrid:nodes", 3, "cores"], 6);
@@ -365,6 +384,7 @@ async function run(context: DrillContext): Promise<void> {
     await context.step("it is interrupted, fails, and is killed", () => incompleteRuns(first));
     await context.step("it stops waiting for a wrong image", () => wrongImage(first));
     await context.step("it deploys, then finds no change", () => deployment(first));
+    await context.step("it restores what was changed by hand", () => changedByHand(first));
     await context.step(
       "it warns of an expired override, follows a moved VM, and leaves a new Talos to 'hybrid upgrade'",
       () => changes(first),

@@ -285,7 +285,7 @@ describe("an application", () => {
       "down",
       all(volumeOn(home), unscheduled(""), deleting("wiki/data", "claims")),
       "claim data does not exist",
-      "pulumi refresh",
+      "--refresh",
       fails,
     ],
     [
@@ -306,7 +306,7 @@ describe("an application", () => {
       "down",
       failing(waiting("CreateContainerConfigError", "couldn't find key A in Secret wiki/program")),
       "the Secret program has no key A",
-      "pulumi refresh",
+      "--refresh",
       failsLater,
     ],
     [
@@ -349,7 +349,7 @@ describe("an application", () => {
       "missing",
       deleting(wiki, "deployments", "pods", "routes"),
       "has no Deployment",
-      "hybrid up --stack main. If it finds no change: pulumi refresh",
+      "hybrid up --stack main --refresh",
       fails,
     ],
     ["down", deleting(wiki, "routes"), "wiki.example.net has no route", "hybrid up", fails],
@@ -423,9 +423,9 @@ describe("an application", () => {
     );
   });
 
-  it("is not sent to 'hybrid up' by 'hybrid up'", async () => {
+  it("is not sent to a plain 'hybrid up' by 'hybrid up'", async () => {
     const { screen } = await judged(deleting(wiki, "routes"), undefined, true);
-    expect(screen).toContain("Next: pulumi refresh --stack main, then");
+    expect(screen).toContain("Next: hybrid up --stack main --refresh");
   });
 
   const job = { name: "wiki", image, site: "home", schedule: "0 3 * * *" };
