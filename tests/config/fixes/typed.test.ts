@@ -76,8 +76,8 @@ it.each(["<b>", "pulumi config rm --path hybrid:nodes"])("keeps the value %j as 
 
 it("finds no fix in the product that is stated as text and parsed back", () => {
   const untyped = /\b(?:setCommand|removeCommand|changesOf|withStack)\(|["`]in the stack file, /;
-  const sources = globSync("{config,components,features}/**/*.ts", { cwd: root }).filter((name) =>
-    untyped.test(readFileSync(path.join(root, name), "utf8")),
-  );
+  const sources = globSync("{config,components,features}/**/*.ts", { cwd: root })
+    .filter((name) => !name.endsWith(".test.ts"))
+    .filter((name) => untyped.test(readFileSync(path.join(root, name), "utf8")));
   expect(sources.toSorted()).toEqual(["config/fix.ts", "config/untypedFix.ts"]);
 });
