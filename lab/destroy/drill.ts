@@ -109,12 +109,7 @@ async function runExample(
   const staying = [...foreign, ...adopted, ...unknown.map((claim) => claimed.get(claim) ?? "")];
   if (name === unreachableExample) {
     new Outages(lab.world).begin({ kind: "operatorCutOff" });
-    await context.eventually("the Kubernetes API responds", false, () =>
-      cluster
-        .client()
-        .list("v1", "Node")
-        .then(Boolean, () => false),
-    );
+    await context.eventually("control planes that accept writes", [], () => cluster.writableOn());
     context.check("the state has claims", unknown.length < claimed.size, true);
   }
 
