@@ -23,6 +23,7 @@ const featureFiles: Readonly<Record<string, readonly string[]>> = {
   doctor: ["cli"],
   command: ["cli"],
   purge: ["cli"],
+  backup: ["cli"],
 };
 
 interface Pattern {
