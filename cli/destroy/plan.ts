@@ -89,7 +89,8 @@ function atHome({ fates, claims, accounts, inventory: { home } }: Input) {
   const gone: Resource[] = [];
   const hosts = new Map<string, string>();
   if (home === undefined) return { gone, hosts, disks: [], staying: undefined };
-  for (const vm of deletedWith(fates, resourceType.homeVm, accounts.home?.provider)) {
+  const vms = deletedWith(fates, resourceType.homeVm, accounts.home?.provider);
+  for (const vm of vms) {
     const guest = home.guests.find(({ vmid }) => `${vmid}` === vm.id);
     if (
       guest !== undefined &&
@@ -109,9 +110,11 @@ function atHome({ fates, claims, accounts, inventory: { home } }: Input) {
       one.parent === vm.parent && isOfProgram(one) && one.type.startsWith("proxmoxve:index/ha");
     gone.push(vm, ...fates.deleted.filter(isEntry));
   }
+  const isOurs = (guest: string): boolean =>
+    vms.some((vm) => vm.id === guest && !gone.includes(vm));
   const disks = home.disks.flatMap((disk) => {
     const claim = claimOfDisk(claims, disk.volid)?.name;
-    return claim === undefined ? [] : [{ ...disk, claim }];
+    return claim === undefined || !disk.usedBy.every(isOurs) ? [] : [{ ...disk, claim }];
   });
   const others = home.disks.filter(({ volid }) => !disks.some((disk) => disk.volid === volid));
   return { gone, hosts, disks, staying: { ...home, disks: others } };

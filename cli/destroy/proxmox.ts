@@ -4,6 +4,7 @@ import {
   clusterResources,
   datastoresOn,
   disksOn,
+  guestVolumes,
   tokenPrivileges,
 } from "../doctor/vendors/proxmox";
 import type { ProxmoxAccount } from "./accounts";
@@ -14,6 +15,8 @@ export interface Disk {
   readonly size: number;
   readonly host: string;
   readonly datastore: string;
+  /** The IDs of the guests that have it in their settings. */
+  readonly usedBy: readonly string[];
 }
 
 export interface ProxmoxObjects {
@@ -51,18 +54,28 @@ export async function proxmoxObjects(
   const [access, { token }] = [{ ...account, signal }, account];
   const resources = await clusterResources(access, token);
   const hosts = resources.filter(({ type }) => type === "node");
+  const online = hosts.filter(({ status }) => status === "online").map(({ node }) => node);
+  const guests = resources.filter(({ vmid }) => vmid !== undefined);
+  const uses: (ClusterResource & { readonly volid: string })[] = [];
+  for (const guest of guests.filter(({ node }) => online.includes(node))) {
+    for (const volid of await guestVolumes(access, token, guest)) uses.push({ ...guest, volid });
+  }
   const disks = new Map<string, Disk>();
-  for (const { node: host } of hosts.filter(({ status }) => status === "online")) {
+  for (const host of online) {
     for (const { storage, content, active, shared } of await datastoresOn(access, token, host)) {
       if (!active || !content.includes("images")) continue;
       for (const disk of await disksOn(access, token, host, storage)) {
         if (!/[:/]vm-\d+-pvc-/.test(disk.volid)) continue;
-        disks.set(`${shared ? "" : host} ${disk.volid}`, { ...disk, host, datastore: storage });
+        const usedBy = uses
+          .filter(({ volid, node }) => volid === disk.volid && (shared || node === host))
+          .map(({ vmid }) => `${vmid}`);
+        const key = `${shared ? "" : host} ${disk.volid}`;
+        disks.set(key, { ...disk, host, datastore: storage, usedBy });
       }
     }
   }
   return {
-    guests: resources.filter(({ vmid }) => vmid !== undefined),
+    guests,
     disks: [...disks.values()],
     offlineHosts: hosts.filter(({ status }) => status !== "online").map(({ node }) => node),
   };

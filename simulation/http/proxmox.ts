@@ -9,6 +9,7 @@ import {
   type ProxmoxHost,
 } from "../proxmox/home";
 import { checkPrivileges, hasPrivilege, privilegesAt } from "../proxmox/permissions";
+import { disksOf } from "../proxmox/volumes";
 import { setting } from "../settings";
 import type { Store } from "../store";
 import { VendorError } from "../vendorError";
@@ -81,7 +82,12 @@ function ofHost(cluster: ProxmoxCluster, host: ProxmoxHost, path: string): unkno
   const [, vmId] = /^qemu\/(\d+)\/config$/.exec(path) ?? [];
   if (vmId === undefined) return undefined;
   const { addresses } = cluster.get("vm", vmId).config;
-  return Object.fromEntries(addresses.map((one, index) => [`ipconfig${index}`, `ip=${one}/24`]));
+  return Object.fromEntries([
+    ...addresses.map((one, index) => [`ipconfig${index}`, `ip=${one}/24`] as const),
+    ...disksOf(cluster, Number(vmId)).map(
+      ({ id, sizeGiB }, index) => [`scsi${index}`, `${id},size=${sizeGiB}G`] as const,
+    ),
+  ]);
 }
 
 function resources(cluster: ProxmoxCluster): readonly object[] {

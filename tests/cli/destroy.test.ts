@@ -317,6 +317,18 @@ describe("at the vendors", () => {
     ).toEqual([`local-zfs:vm-9999-${pvc(7)}`]);
   });
 
+  it("keeps the disk of a claim that another guest has attached", async () => {
+    const claims = [2_100, 2_101].map((vmId, index) => {
+      addVm(vmId, index === 0 ? "home-0" : "nas");
+      const place = { node: "atlas", datastoreId: "local-zfs", sizeGiB: 1, ownerVmId: 9_999 };
+      allocate(proxmox(), { ...place, name: pvc(index), attachedTo: { vmId, slot: "scsi1" } });
+      return { name: `a/${index}`, volume: pvc(index) };
+    });
+    const plan = await planFor([vmOf(2_100, "home-0"), vmOf(2_101, "home-1")], claims);
+    expect(plan.disks.map(({ claim }) => claim)).toEqual(["a/0"]);
+    expect(plan.staying.home?.disks.map(({ usedBy }) => usedBy)).toEqual([["2101"]]);
+  });
+
   it("refuses a token that cannot delete, or does not see every VM", async () => {
     await expect(requireTokens(accounts(tokens.readOnly), signal)).rejects.toThrow(
       "hybrid:hcloudToken: the token is read-only",

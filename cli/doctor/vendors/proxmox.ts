@@ -185,15 +185,32 @@ export const clusterResources = (
 ): Promise<readonly ClusterResource[]> =>
   list(context, token, "cluster/resources", z.array(resourceSchema), ["its guests"]);
 
+const guestSettings = (
+  context: ProxmoxAccess,
+  token: string,
+  { type, node, vmid = 0 }: ClusterResource,
+): Promise<z.infer<typeof textsSchema>> =>
+  list(context, token, `nodes/${node}/${type}/${vmid}/config`, textsSchema, [
+    `the settings of guest ${vmid}`,
+  ]);
+
+/** The IDs of the volumes in the settings of a guest, also of those that it has detached. */
+export const guestVolumes = async (
+  context: ProxmoxAccess,
+  token: string,
+  guest: ClusterResource,
+): Promise<readonly string[]> =>
+  textsAt(await guestSettings(context, token, guest), /^(scsi|virtio|sata|ide|mp|unused)\d+$/).map(
+    (text) => text.replace(/,.*/, ""),
+  );
+
 /** The static IPv4 addresses of a container, or those that cloud-init gives a VM. */
 export async function guestAddresses(
   context: ProxmoxAccess,
   token: string,
-  { type, node, vmid = 0 }: ClusterResource,
+  guest: ClusterResource,
 ): Promise<readonly string[]> {
-  const path = `nodes/${node}/${type}/${vmid}/config`;
-  const config = await list(context, token, path, textsSchema, [`the settings of guest ${vmid}`]);
-  return textsAt(config, /^(ipconfig|net)\d+$/).flatMap(
+  return textsAt(await guestSettings(context, token, guest), /^(ipconfig|net)\d+$/).flatMap(
     (text) => /(?:^|,)ip=([\d.]+)\//.exec(text)?.[1] ?? [],
   );
 }
