@@ -36,13 +36,17 @@ function match(expected: readonly Expected[], rest: Set<Workload>): Map<Expected
 
 function differences(
   context: StatusContext,
-  { kind, namespace, name, replicas = 1 }: Expected,
+  { kind, namespace, name, release, replicas = 1 }: Expected,
   workload: Workload | undefined,
 ): readonly Problem[] {
   if (workload === undefined) {
     if (kind === "Cluster" && context.cluster.unread.databases !== undefined) return [];
     const cause = `the cluster lacks the ${kind} ${namespace}/${name}`;
-    return [{ kind: "missing", state: "missing", cause, next: recreate(context) }];
+    // A refresh reads a release, but not its objects.
+    const helm = `helm -n ${namespace}`;
+    const reapply = `${helm} rollback ${release} <the last revision of '${helm} history ${release}'>`;
+    const next = release === undefined ? recreate(context) : deployOr(context, reapply);
+    return [{ kind: "missing", state: "missing", cause, next }];
   }
   if (workload.wanted > 0 || replicas === 0 || kind === "DaemonSet") return [];
   const scale = `kubectl -n ${namespace} scale ${kind.toLowerCase()} ${workload.name} --replicas=${replicas}`;

@@ -512,6 +512,7 @@ describe("the platform", () => {
 
   it.each<[Change, string]>([
     [deleting(webhook, "deployments", "pods"), `the cluster lacks the Deployment ${webhook}`],
+    [deleting(webhook, "deployments", "pods"), "helm -n cert-manager rollback cert-manager <"],
     [
       all(deleting(webhook, "pods"), setting("deployments", webhook, { spec: { replicas: 0 } })),
       "scaled down to 0",
