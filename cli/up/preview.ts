@@ -10,8 +10,9 @@ import { policyKey } from "../../policies/engine/stackFileLine";
 import type { Plan } from "../planGuard/plan";
 import { readPlan } from "../planGuard/readPlan";
 import { previewReport } from "../preview/report";
-import { engineFailure, policyPack, runEngine } from "../shared/runEngine";
+import { policyPack, runEngine } from "../shared/runEngine";
 import type { UpContext } from "./context";
+import { refresh } from "./refresh";
 
 export interface Preview {
   /** As `hybrid preview --live` prints it. */
@@ -102,20 +103,17 @@ export function livePreview(context: UpContext): Promise<Preview> {
  * @returns whether the state has changed
  */
 export async function refreshMovedVms(context: UpContext, { report }: Preview): Promise<boolean> {
-  const { stack, settings, progress, logFile } = context;
+  const { stack, settings, progress } = context;
   const moved = settings.nodes
     .map(({ name }) => name)
     .filter((name) => report.includes(refreshCommand(name, stack)));
   if (moved.length === 0) return false;
-  const targets = moved.flatMap((name) => ["--target", `**:VmLegacy::${name}`]);
-  const result = await progress.phase("refreshing the VMs that have moved", () =>
-    runEngine(["refresh", "--yes", "--skip-preview", ...targets], { stack, logFile, progress }),
+  await refresh(
+    context,
+    "refreshing the VMs that have moved",
+    moved.map((name) => `**:VmLegacy::${name}`),
+    "docs/runbooks/proxmox-hosts.md#a-vm-has-moved",
   );
-  if (result.code !== 0) {
-    throw new Error(
-      `${engineFailure("refresh", result, context)}. Fix: docs/runbooks/proxmox-hosts.md#a-vm-has-moved`,
-    );
-  }
   progress.say(`stored the new Proxmox host of ${moved.join(", ")}`);
   return true;
 }
