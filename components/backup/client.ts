@@ -1,0 +1,70 @@
+import {
+  backupNamespace,
+  repositoryUrl,
+  serverName,
+  serverPort,
+} from "../../config/backups/server";
+import { dns, podsOf, tcp } from "../../config/networkRules";
+import type { Site } from "../../config/schema";
+import { backupLabel, clientSecret, serverLabels } from "./names";
+
+/* What a pod needs to read its own repository and add to it. */
+
+/** Labels of the pod of one site's server. */
+export const serverLabelsAt = (site: Site) => ({
+  ...serverLabels,
+  "app.kubernetes.io/instance": serverName(site),
+});
+
+/** The variables of restic. `secretName` has the keys of `clientSecret`. */
+export function clientVariables(name: string, site: Site, secretName: string = clientSecret.name) {
+  const fromSecret = (variable: string, key: string) => ({
+    name: variable,
+    valueFrom: { secretKeyRef: { name: secretName, key } },
+  });
+  return [
+    { name: "RESTIC_REPOSITORY", value: repositoryUrl(name, site) },
+    { name: "RESTIC_REST_USERNAME", value: name },
+    fromSecret("RESTIC_REST_PASSWORD", clientSecret.login),
+    fromSecret("RESTIC_PASSWORD", clientSecret.password),
+  ];
+}
+
+/** The egress rule to the server of a site; without a site, to all. */
+export const clientRule = (site?: Site) => ({
+  toEndpoints: [podsOf(backupNamespace, site ? serverLabelsAt(site) : serverLabels)],
+  toPorts: [tcp(serverPort)],
+});
+
+/** Lets the pods with `backupLabel` reach the server, whatever else their namespace may connect to. */
+export const clientPolicy = (site?: Site) => ({
+  endpointSelector: { matchLabels: backupLabel },
+  egress: [dns, clientRule(site)],
+});
+
+/**
+ * Defines `has_repository`, which ends the script if the server does not answer. restic itself would retry for 15
+ * minutes, but not after a refused login, which a server learns with the delay of the kubelet.
+ */
+export const hasRepository = `
+has_repository() {
+  for attempt in $(seq 36); do
+    answer=$(timeout 60 restic cat config --no-lock 2>&1 >/dev/null) && return 0
+    [ $? != 10 ] || return 1
+    case $answer in *"(401)"*) sleep 5 ;; *) break ;; esac
+  done
+  echo "$answer" | tail -n 3
+  server=\${RESTIC_REPOSITORY#*//}
+  echo "The backup server does not open the repository. Fix: kubectl -n ${backupNamespace} logs deployment/\${server%%.*}"
+  exit 1
+}
+`;
+
+/** The start of a script that writes: creates the repository, and removes the locks of interrupted runs. */
+export const openRepository = `${hasRepository}
+has_repository || restic init --quiet || has_repository
+restic unlock
+`;
+
+/** The maintenance locks a repository while it deletes from it. */
+export const retryLock = "--retry-lock 2h";

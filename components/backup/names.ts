@@ -1,0 +1,24 @@
+/** Label of the pods that may connect to a backup server. */
+export const backupLabel = { "hybrid.cluster/volume-backup": "true" } as const;
+
+/** Labels of the pods of all backup servers. */
+export const serverLabels = { "app.kubernetes.io/name": "backup-server" } as const;
+
+/** The Secret of a client, and its keys. */
+export const clientSecret = {
+  name: "hybrid-backup",
+  login: "login",
+  password: "password",
+} as const;
+
+/** The Secret beside the servers. It also has the keys of `bucketSecretKeys`. */
+export const platformSecret = {
+  name: "backup",
+  /** All logins and passwords of repositories follow from it. */
+  key: "key",
+  /** Decrypts the repositories of 0.2.0 and 0.3.0. */
+  oldPassword: "old-password",
+} as const;
+
+/** The ConfigMap for the logins of names that the program does not know: an `htpasswdLine` by name. */
+export const admittedConfigMap = "admitted";
