@@ -1,8 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
+import type { KeyNumbers } from "../config/keys/keyNumbers";
 import { programCredentials } from "./certificates/credentials";
 import type { DatabaseAccount, DnsCredentials } from "./dns/credentials";
+import { DerivedKeys } from "./keys/derivedKeys";
 
 export interface PersistentAuthArgs {
   /** Talos release that sets the format of new machine secrets. */
@@ -15,6 +17,8 @@ export interface PersistentAuthArgs {
    * snapshot can only be unsealed with the key that was current at its creation.
    */
   readonly unsealKeyCount: number;
+  /** As `hybrid:keyNumbers`. */
+  readonly keyNumbers?: KeyNumbers;
 }
 
 /**
@@ -35,6 +39,9 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
   public readonly appBackupPassword: pulumi.Output<string>;
   /** Grants write access to all DNS records. */
   public readonly dnsApiKey: pulumi.Output<string>;
+  /** The source of `keys`: 32 random bytes in base64. It must never enter the cluster. */
+  public readonly seed: pulumi.Output<string>;
+  public readonly keys: DerivedKeys;
 
   public constructor(
     name: string,
@@ -87,6 +94,9 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     };
     this.dnsApiKey = password("dns-api-key");
     this.appBackupPassword = password("app-backups");
+    const seed = new random.RandomBytes(`${name}-seed`, { length: 32 }, persistent);
+    this.seed = pulumi.secret(seed.base64);
+    this.keys = new DerivedKeys(this.seed, args.keyNumbers);
     this.registerOutputs({});
   }
 }

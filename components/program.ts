@@ -50,6 +50,7 @@ export function createProgram(features: Features): StackOutputs {
     sealingCertificate: secrets.sealingCertificate,
     sealingPrivateKey: secrets.sealingPrivateKey,
     unsealKeyCount: settings.vault.unseal.keyNumber,
+    keyNumbers: settings.keyNumbers,
   });
 
   const hybrid = new HybridCluster(
@@ -102,7 +103,7 @@ export function createProgram(features: Features): StackOutputs {
   );
 
   const enabled = createFeatures(
-    { settings, secrets, seed: auth.unsealKeys[0], namespaceOwners: { dns } },
+    { settings, secrets, seed: auth.unsealKeys[0], keys: auth.keys, namespaceOwners: { dns } },
     { ...inCluster, dependsOn: [...platform, vault] },
   );
   const featureSecrets = enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets);

@@ -293,6 +293,10 @@ const rules = {
     note: "Some fields reboot the node, without a drain. The encryption of a volume has the rule of `nodes[].diskEncryption`.",
   },
   helmValues: { ...inPlace, note: "The chart decides which pods restart." },
+  keyNumbers: {
+    ...inPlace,
+    note: "Pods restart with the new value. Data that needs the old one is unreadable.",
+  },
 
   "dns.provider.name": recordsStay,
   "dns.provider.zones": recordsStay,

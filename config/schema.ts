@@ -24,6 +24,7 @@ import {
   releaseVersion,
 } from "./formats";
 import { inferenceSchema } from "./inferenceSchema";
+import { keyNumbersSchema } from "./keys/keyNumbers";
 import { hetznerLocation, nodeSchema } from "./nodeSchema";
 import { policySchema } from "./policySettings";
 import { sharedStorageSchema } from "./sharedStorageSchema";
@@ -401,6 +402,7 @@ export const settingsSchema = z.strictObject({
   smtp: smtpSchema
     .optional()
     .describe("The relay for the mail of the login, alerts and applications. Default: none."),
+  keyNumbers: keyNumbersSchema,
   policy: policySchema.optional().describe("What the policy pack accepts in this stack."),
 });
 

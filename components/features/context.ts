@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { FeatureRequest } from "../../config/features/plan";
 import type { Settings } from "../../config/schema";
+import type { DerivedKeys } from "../keys/derivedKeys";
 
 /** The argument of the function in a feature's `component.ts`. */
 export interface FeatureContext<Own = unknown, Request = unknown> {
@@ -13,8 +14,10 @@ export interface FeatureContext<Own = unknown, Request = unknown> {
   readonly requests: readonly FeatureRequest<Request>[];
   /** The secrets that enabled features declare, by key. */
   readonly secrets: Readonly<Record<string, pulumi.Output<string>>>;
-  /** A secret from which it can derive others. It stays the same when the feature is switched off and on again. */
+  /** Harbor derives its keys from it. Its own source is in the cluster, so new keys come from `keys`. */
   readonly seed?: pulumi.Output<string> | undefined;
+  /** They stay the same when the feature is switched off and on again. Its key is their purpose. */
+  readonly keys?: DerivedKeys | undefined;
   /** Options of a resource of the feature: it is created after the namespaces of the plan. */
   readonly opts: { readonly parent: pulumi.Resource; readonly dependsOn: pulumi.Resource[] };
 }

@@ -13,6 +13,7 @@ export interface FeaturesArgs {
   readonly secrets: { readonly features?: FeatureContext["secrets"] };
   /** A secret that outlives every feature. Each gets another one that is derived from it. */
   readonly seed?: pulumi.Output<string> | undefined;
+  readonly keys?: FeatureContext["keys"];
   /** The folder that contains `features`. If it has none, as in a project that installs the package, hybrid's own. */
   readonly directory?: string;
   /** Components by their namespace. A feature with objects there is created after them. */
@@ -27,7 +28,7 @@ export interface EnabledFeatures {
 
 /** Creates the component of each enabled feature, after those of the features that it needs. */
 export function createFeatures(
-  { settings, secrets, seed: root, directory, namespaceOwners = {} }: FeaturesArgs,
+  { settings, secrets, seed: root, keys, directory, namespaceOwners = {} }: FeaturesArgs,
   opts: {
     readonly provider: pulumi.ProviderResource;
     readonly dependsOn: readonly pulumi.Resource[];
@@ -50,7 +51,7 @@ export function createFeatures(
       key,
       new FeatureResources(
         `${settings.cluster.name}-${key}`,
-        { feature, component, settings, secrets: secrets.features ?? {}, seed, offered },
+        { feature, component, settings, secrets: secrets.features ?? {}, seed, keys, offered },
         { ...opts, dependsOn: [...opts.dependsOn, ...needed, ...owners] },
       ),
     );

@@ -12,7 +12,7 @@ import { PlannedResource } from "./plannedResource";
 
 export interface FeatureResourcesArgs extends Pick<
   FeatureContext,
-  "settings" | "secrets" | "seed"
+  "settings" | "secrets" | "seed" | "keys"
 > {
   readonly feature: PlannedFeature;
   /** The default export of the feature's `component.ts`, if it has one. */
@@ -58,7 +58,7 @@ export class FeatureResources extends pulumi.ComponentResource {
 
   public constructor(
     name: string,
-    { feature, component, settings, secrets, seed, offered = [] }: FeatureResourcesArgs,
+    { feature, component, settings, secrets, seed, keys, offered = [] }: FeatureResourcesArgs,
     opts: Omit<pulumi.ComponentResourceOptions, "dependsOn"> & {
       readonly dependsOn: pulumi.Resource[];
     },
@@ -77,7 +77,16 @@ export class FeatureResources extends pulumi.ComponentResource {
     };
 
     createInOrder(namespacesOf(plan));
-    const context: FeatureContext = { name, own, settings, requests, secrets, seed, opts: child() };
+    const context: FeatureContext = {
+      name,
+      own,
+      settings,
+      requests,
+      secrets,
+      seed,
+      keys,
+      opts: child(),
+    };
     const {
       dependencies = [],
       outputs,

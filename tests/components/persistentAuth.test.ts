@@ -33,6 +33,7 @@ describe("PersistentAuth", () => {
       ...databaseAccounts.map((account) => [`auth-database-${account}`, true]),
       ["auth-dns-api-key", true],
       ["auth-app-backups", true],
+      ["auth-seed", true],
     ]);
   });
 
@@ -53,6 +54,9 @@ describe("PersistentAuth", () => {
         ...auth.unsealKeys,
         ...Object.values(auth.databasePasswords),
         auth.dnsApiKey,
+        auth.seed,
+        auth.keys.hex("purpose", "name"),
+        auth.keys.text("purpose", "name", 20),
       );
       return auth;
     });

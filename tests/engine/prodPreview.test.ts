@@ -80,7 +80,7 @@ const expectedCounts = {
   "talos:imageFactory/schematic:Schematic": 3,
   "talos:machine/configurationApply:ConfigurationApply": 5,
   "talos:machine/bootstrap:Bootstrap": 1,
-  "random:index/randomBytes:RandomBytes": 1,
+  "random:index/randomBytes:RandomBytes": 2,
   "random:index/randomPassword:RandomPassword": 5,
   "kubernetes:core/v1:Namespace": 10,
   "kubernetes:core/v1:Secret": 11,

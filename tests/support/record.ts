@@ -65,7 +65,8 @@ export async function record(
     newResource: (args) => {
       const inputs = args.inputs as Record<string, unknown>;
       received.set(key(args), { inputs, custom: args.custom === true });
-      return { id: `${args.name}-id`, state: { ...inputs, ...outputs?.(args) } };
+      const seed = args.name.endsWith("auth-seed") && { base64: "c2VlZA==" };
+      return { id: `${args.name}-id`, state: { ...inputs, ...seed, ...outputs?.(args) } };
     },
     // An error thrown here would lose its message and end the test run.
     call: (args) => {
