@@ -315,7 +315,7 @@ const entry = z.strictObject({
   skipBackup: z
     .array(directoryPath)
     .optional()
-    .describe("Paths of `volumes` that `hybrid:appBackups` leaves out, such as caches."),
+    .describe("Paths of `volumes` that backups leave out, such as caches."),
   shared: z
     .record(directoryPath, sharedDirectory)
     .optional()

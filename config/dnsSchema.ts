@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defaultVersions } from "../catalog/images";
+import { backupSchedules } from "./backups/schema";
 import { bucket } from "./bucketSchema";
 import { dnsLabel, dnsName, imageRelease, imageVersion, ipv4 } from "./formats";
 import { hostNames, spelt } from "./spellings";
@@ -99,7 +100,7 @@ const galera = z.strictObject({
     .describe("Length of a node's write queue above which the other nodes wait for it."),
 });
 
-const backup = bucket({ prefix: "galera", cron: "17 3 * * *" });
+const backup = bucket({ prefix: "galera", cron: backupSchedules.dns });
 
 const addressOrName = spelt(
   z
@@ -198,7 +199,7 @@ export const dnsSchema = z.strictObject({
   backup: backup
     .optional()
     .describe(
-      "Nightly backups of the DNS database in a bucket. Default: none. Without a backup, the keys of signed zones can be lost; everything else is in this file.",
+      "Nightly backups of the DNS database in a bucket. Default: that of `hybrid:backup`. Without a backup, the keys of signed zones can be lost; everything else is in this file.",
     ),
   databaseMemoryMiB: z.int().min(512).default(768).describe("Memory of one Galera node."),
   databaseGiB: z

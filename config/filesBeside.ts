@@ -1,5 +1,6 @@
 import path from "node:path";
 import { z } from "zod";
+import { bucketPaths } from "./backups/schema";
 import { removalFix, textFix } from "./fix";
 import { isValid, parseZoneName } from "./planning/zones/names";
 import { parseZoneFile } from "./planning/zones/zoneFile";
@@ -20,6 +21,8 @@ const maximumRootBytes = 65_536;
 const maximumZoneBytes = 4 * 1_048_576;
 /** Each name and type is a resource. */
 const maximumZoneRecords = 10_000;
+
+const serversWithRoots = ["certificates.acme", "vault.external", ...bucketPaths];
 
 /** The `file` of an entry, in each form that the schema accepts; empty without one. */
 function fileOf(entry: unknown): string {
@@ -105,13 +108,18 @@ export function withFilesBeside(directory: string, written: Entries): Resolved {
     return server;
   };
 
-  const sections = { ...written };
-  const { apps, dns } = written;
-  for (const [name, key] of Object.entries({ certificates: "acme", vault: "external" })) {
-    const section = written[name];
-    if (!isRecord(section) || !isRecord(section[key])) continue;
-    sections[name] = { ...section, [key]: withRoots(section[key], [name, key]) };
-  }
+  /** @param keys lead from `parent` to a server */
+  const withRootsAt = (parent: Entries, keys: readonly string[], depth = 0): Entries => {
+    const key = keys[depth];
+    if (key === undefined) return withRoots(parent, keys);
+    const below = parent[key];
+    return isRecord(below) ? { ...parent, [key]: withRootsAt(below, keys, depth + 1) } : parent;
+  };
+
+  const sections = {
+    ...serversWithRoots.reduce((all, server) => withRootsAt(all, server.split(".")), written),
+  };
+  const { apps, dns } = sections;
   if (Array.isArray(apps))
     sections["apps"] = apps.map(withTexts("files")).map(withTexts("templates"));
   if (isRecord(dns) && Array.isArray(dns["zones"])) {

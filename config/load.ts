@@ -41,7 +41,7 @@ import { validParts } from "./validParts";
 
 /** The secrets of the stack file. The type rejects plain strings. Reading a token that is not set throws. */
 export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {
-  /** Set if `cluster.etcd.snapshots`, `dns.backup` or `vault.snapshots` is. */
+  /** Set if the stack file names a bucket for backups. */
   readonly backup?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>>;
   /** Set if `dns.provider` is. */
   readonly dnsToken?: pulumi.Output<string>;

@@ -2,7 +2,8 @@ import { z } from "zod";
 import { charts } from "../catalog";
 import { defaultVersions } from "../catalog/images";
 import { appSchema } from "./appSchema";
-import { bucket } from "./bucketSchema";
+import { backupSchedules, backupSchema } from "./backups/schema";
+import { bucket, verifyRuns } from "./bucketSchema";
 import { certificatesSchema } from "./certificatesSchema";
 import { dnsSchema } from "./dnsSchema";
 import type { PlannedFeature } from "./features/plan";
@@ -91,7 +92,7 @@ const cluster = z.strictObject({
         .lt(50_000)
         .default(2_500)
         .describe("Election timeout, at least ten heartbeats."),
-      snapshots: bucket({ prefix: "etcd", cron: "23 */6 * * *" })
+      snapshots: bucket({ prefix: "etcd", cron: backupSchedules.etcd })
         .extend({
           recipients: z
             .array(ageRecipient)
@@ -102,7 +103,7 @@ const cluster = z.strictObject({
             ),
         })
         .optional()
-        .describe("Encrypted etcd snapshots in a bucket. Default: none."),
+        .describe("Encrypted etcd snapshots in a bucket. Default: that of `hybrid:backup`."),
     })
     .prefault({})
     .describe(
@@ -383,19 +384,15 @@ export const settingsSchema = z.strictObject({
     .prefault({})
     .describe("Language models on a GPU node. Off without `hostname`."),
   apps: appsSchema(appSchema),
-  appBackups: bucket({ prefix: "apps", cron: "13 3 * * *" })
-    .extend({
-      verifyRuns: z
-        .int()
-        .min(0)
-        .max(256)
-        .optional()
-        .describe(
-          "Number of runs that together download and verify all stored data. With 0, a run checks only the index. Default: 7.",
-        ),
-    })
+  backup: backupSchema
     .optional()
-    .describe("Encrypted backups of the volumes of applications in a bucket. Default: none."),
+    .describe("One bucket for the backups of everything (docs/backups.md). Default: none."),
+  appBackups: bucket({ prefix: "apps", cron: backupSchedules.volumes })
+    .extend({ verifyRuns })
+    .optional()
+    .describe(
+      "Encrypted backups of the volumes of applications in a bucket. Default: that of `hybrid:backup`.",
+    ),
   sharedStorage: sharedStorageSchema
     .optional()
     .describe("NFS export for volumes with several writers, such as media. Default: none."),

@@ -183,6 +183,7 @@ interface SecretConsumers {
   readonly nodes?: TopologySettings["nodes"];
   readonly cluster?: { readonly etcd?: { readonly snapshots?: unknown } | undefined } | undefined;
   readonly dns?: { readonly backup?: unknown; readonly provider?: unknown } | undefined;
+  readonly backup?: unknown;
   readonly appBackups?: unknown;
   readonly smtp?: { readonly username?: unknown } | undefined;
   readonly features?: Settings["features"] | undefined;
@@ -204,6 +205,7 @@ export function requiredSecrets({
   cluster,
   dns,
   vault,
+  backup,
   appBackups,
   features = [],
 }: SecretConsumers): {
@@ -216,6 +218,7 @@ export function requiredSecrets({
       cluster?.etcd?.snapshots,
       dns?.backup,
       vault?.snapshots,
+      backup,
       appBackups,
       ...ofFeatures,
     ].some((bucket) => bucket !== undefined),

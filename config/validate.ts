@@ -4,6 +4,7 @@ import { rememberFeatures } from "./apps/inCode";
 import { extendBy, inOrderOfFeatures, resolveApps } from "./apps/resolve";
 import { resolvedAppsOf, withResolvedApps } from "./apps/resolved";
 import { withValidApps } from "./apps/validEntries";
+import { withBackupSettings } from "./backups/destination";
 import { checks } from "./checks";
 import { modelProviderProblems } from "./checks/inference";
 import type { PartialSettings } from "./checks/check";
@@ -85,7 +86,7 @@ function evaluate(
       resolveApps(valid, (app) => attempt(() => extend(app))),
     );
   };
-  const core = parsed && resolved(withShapeDefaults(parsed, ofCore));
+  const core = parsed && resolved(withBackupSettings(withShapeDefaults(parsed, ofCore)));
   const parts = core ?? withValidApps(validParts(schema, ofCore), features);
   const ofTypes = unknownServerTypes(parts, input);
   const ofSchema = schemaProblems(withRequestedSections(input, features), features);

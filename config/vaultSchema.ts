@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { dnsLabel, httpsUrl } from "./formats";
+import { backupSchedules } from "./backups/schema";
 import { bucket } from "./bucketSchema";
 
 /** Vault policies for users. `components/vault/policies.ts` defines them. */
@@ -182,9 +183,9 @@ export const vaultSchema = z.strictObject({
   oidc: oidc
     .optional()
     .describe("Login through an identity provider. Default: that of `hybrid:login`."),
-  snapshots: bucket({ prefix: "vault", cron: "47 2 * * *" })
+  snapshots: bucket({ prefix: "vault", cron: backupSchedules.vault })
     .optional()
-    .describe("Nightly Raft snapshots in a bucket. Default: none."),
+    .describe("Nightly Raft snapshots in a bucket. Default: that of `hybrid:backup`."),
   csi: z
     .boolean()
     .optional()

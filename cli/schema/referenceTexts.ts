@@ -51,6 +51,9 @@ export const sectionExamples: Readonly<Record<keyof CoreSettings, string>> = {
     - { name: "qwen3:14b", weightsMiB: 8871, cacheKiBPerToken: 160 }`,
   apps: `
   - { name: blog, image: "ghcr.io/me/blog:1.4.2", site: vps, port: 8080, hostname: blog.example.org }`,
+  backup: `
+  bucket: hybrid-backups
+  endpoint: https://s3.example.net/`,
   appBackups: `
   bucket: hybrid-backups
   endpoint: https://s3.example.net/`,

@@ -1,6 +1,7 @@
 import { images } from "../../catalog/images";
 import type * as k8s from "@pulumi/kubernetes";
 import type { BucketSettings } from "../../config/bucketSchema";
+import { canonicalRoots } from "../../config/certificates/roots";
 import type { ContainerResources } from "../../catalog/values";
 import { unprivileged } from "./unprivileged";
 
@@ -58,6 +59,18 @@ export const bucketVariables = (
   [secretVariables.secretKey]: keys.secretKey,
 });
 
+const rootsVariable = "BUCKET_ROOTS";
+
+/** The variables of a container for `trustScript`. */
+export const trustVariables = ({ ca }: Pick<BucketSettings, "ca">) =>
+  ca ? [{ name: rootsVariable, value: canonicalRoots(ca) ?? "" }] : [];
+
+/** The first lines of a script whose rclone must trust the private roots of a bucket. `HOME` is writable. */
+export const trustScript = ({ ca }: Pick<BucketSettings, "ca">): string =>
+  ca
+    ? `export RCLONE_CA_CERT="$HOME/bucket-ca.pem"\nprintf %s "$${rootsVariable}" >"$RCLONE_CA_CERT"\n`
+    : "";
+
 export interface BucketUpload {
   readonly settings: BucketSettings;
   /** Mount path of the volume `work`, which contains the backup. */
@@ -81,10 +94,11 @@ export function bucketUpload({
   return {
     name: "upload",
     image: images.rclone,
-    command: ["/bin/sh", "-c", script],
+    command: ["/bin/sh", "-c", trustScript(settings) + script],
     env: [
       { name: "HOME", value: directory },
       ...Object.entries(publicVariables(settings)).map(([name, value]) => ({ name, value })),
+      ...trustVariables(settings),
       ...(["accessKeyId", "secretKey"] as const).map((key) => ({
         name: secretVariables[key],
         valueFrom: { secretKeyRef: { name: secretName, key: bucketSecretKeys[key] } },

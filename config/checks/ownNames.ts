@@ -1,4 +1,5 @@
 import ipaddr from "ipaddr.js";
+import { settingOf } from "../backups/destination";
 import { contains } from "../cidr";
 import { editFix, placeholder, settingFix } from "../fix";
 import { featureHostnames } from "../planning/apps";
@@ -46,8 +47,9 @@ const namesAtHome = (settings: PartialSettings): readonly (string | undefined)[]
 function sharedNames(settings: PartialSettings): readonly Problem[] {
   const { appBackups, smtp } = settings;
   const names = namesAtHome(settings);
-  const buckets = [...bucketEndpoints(settings), ["appBackups", appBackups?.endpoint] as const];
-  const servers = buckets.flatMap(([key, endpoint]) => {
+  const buckets = new Map(bucketEndpoints(settings));
+  if (appBackups) buckets.set(settingOf(appBackups, "appBackups"), appBackups.endpoint);
+  const servers = [...buckets].flatMap(([key, endpoint]) => {
     const url = URL.parse(endpoint ?? "");
     return url?.port ? [[`${key}.endpoint`, url.hostname] as const] : [];
   });

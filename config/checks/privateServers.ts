@@ -1,3 +1,4 @@
+import { settingOf } from "../backups/destination";
 import { hasSite } from "../planning/topology";
 import type { Problem } from "../problem";
 import type { Site } from "../schema";
@@ -12,14 +13,14 @@ export const bucketEndpoints = ({
   dns,
   features = [],
 }: PartialSettings): ReadonlyMap<string, string | undefined> =>
-  new Map([
-    ["cluster.etcd.snapshots", cluster?.etcd?.snapshots?.endpoint],
-    ["vault.snapshots", vault?.snapshots?.endpoint],
-    ["dns.backup", dns?.backup?.endpoint],
-    ...features
-      .flatMap(({ plan }) => plan.backups ?? [])
-      .map(({ path, bucket }) => [path, bucket?.endpoint] as const),
-  ]);
+  new Map(
+    [
+      { path: "cluster.etcd.snapshots", bucket: cluster?.etcd?.snapshots },
+      { path: "vault.snapshots", bucket: vault?.snapshots },
+      { path: "dns.backup", bucket: dns?.backup },
+      ...features.flatMap(({ plan }) => plan.backups ?? []),
+    ].flatMap(({ path, bucket }) => (bucket ? [[settingOf(bucket, path), bucket.endpoint]] : [])),
+  );
 
 /** Warns of buckets and of a discovery service that their clients on a VPS do not reach. */
 export const privateServers: Check = (settings) => {
@@ -34,6 +35,7 @@ export const privateServers: Check = (settings) => {
     unreachableServer(path, URL.parse(url ?? "")?.hostname, settings, { name, site });
   const onVps =
     appBackups &&
+    !bucketEndpoints(settings).has(settingOf(appBackups, "appBackups")) &&
     completeAppsOf(settings).find(
       ({ app }) =>
         app.site === "vps" &&
@@ -45,7 +47,12 @@ export const privateServers: Check = (settings) => {
       check(`${path}.endpoint`, url, "the backup"),
     ),
     ...(onVps
-      ? check("appBackups.endpoint", appBackups.endpoint, `the backup of ${onVps.app.name}`, "vps")
+      ? check(
+          `${settingOf(appBackups, "appBackups")}.endpoint`,
+          appBackups.endpoint,
+          `the backup of ${onVps.app.name}`,
+          "vps",
+        )
       : []),
   ];
 };

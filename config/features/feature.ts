@@ -104,6 +104,8 @@ export interface Feature<Own = unknown, AppKeys = unknown> extends FormerFeature
     enabled?: readonly string[],
     written?: Readonly<Record<string, unknown>>,
   ): readonly Problem[];
+  /** The section with the defaults that follow from the core. Its plan and its commands get the result. */
+  withDefaults?(own: Own, core: CoreSettings): Own;
   /**
    * @param requests what the plans of the enabled features ask of this one. Declare it as `Received<"key">`
    * @param enabled for the functions in the `requests.ts` of other features

@@ -1,6 +1,7 @@
 import type { InstalledChart, Placement } from "../../catalog";
 import type { ContainerSize } from "../../catalog/chart";
 import type { ChartValues } from "../../catalog/values";
+import type { DataEntry } from "../backups/dataEntry";
 import type { BucketSettings } from "../bucketSchema";
 import type { JsonObject } from "../json";
 import type { CoreLogins } from "./coreLogin";
@@ -173,6 +174,8 @@ export interface Plan {
   readonly ciliumValues?: ChartValues;
   /** By upstream registry, a mirror that the nodes try after those of the stack file. */
   readonly mirrors?: Readonly<Record<string, string>>;
+  /** What holds data, with its backup or the reason for none. */
+  readonly data?: readonly DataEntry[];
   readonly backups?: readonly PlannedBackup[];
   /** Its pods that connect to the relay of `hybrid:smtp`. The checks warn if they cannot reach it. */
   readonly mailSenders?: readonly { readonly name: string; readonly site: "vps" | "home" }[];

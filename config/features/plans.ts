@@ -58,7 +58,10 @@ export function plansOf(
   core: CoreSettings,
   features: Features = {},
 ): readonly PlannedFeature[] {
-  const sections = withSections(enabled);
+  const sections = withSections(enabled).map((one) => ({
+    ...one,
+    own: one.feature.withDefaults?.(one.own, core) ?? one.own,
+  }));
   const apps = knownAppsOf(core) ?? resolveApps(core, extendBy(sections, core));
   const planOf = (
     { feature, own }: { readonly feature: Feature; readonly own: unknown },

@@ -1,4 +1,5 @@
 import { resourcesOf } from "../../catalog/values";
+import { backupFolder, settingOf } from "../../config/backups/destination";
 import type { BucketSettings } from "../../config/bucketSchema";
 import {
   keepAnnotation,
@@ -6,8 +7,10 @@ import {
   type PlannedObject,
   type PlannedSecret,
 } from "../../config/features/plan";
+import type { CoreSettings } from "../../config/schema";
 import { archiverSize } from "./chart";
 import { cnpgApi, majorVersionOf, namespace } from "./databases";
+import type { Postgres } from "./schema";
 
 export const barmanApi = "barmancloud.cnpg.io/v1";
 export const pluginName = "barman-cloud.cloudnative-pg.io";
@@ -18,6 +21,12 @@ export const bucketSecret: PlannedSecret = {
   namespace,
   keys: { accessKeyId: "backupAccessKeyId", secretKey: "backupSecretKey" },
 };
+
+/** The section, with the folder of `hybrid:backup` unless it names a bucket. */
+export function withBackup(own: Postgres, core: CoreSettings): Postgres {
+  const backup = own.backup ?? backupFolder(core, "postgres");
+  return backup === undefined ? own : { ...own, backup };
+}
 
 interface Archived {
   readonly name: string;
@@ -92,7 +101,7 @@ export const baseBackup = (cluster: string, name: string): PlannedObject => ({
 
 export const plannedBackup = (cluster: Archived, bucket?: BucketSettings): PlannedBackup => ({
   name: `base backups of ${cluster.name}`,
-  path: "postgres.backup",
+  path: bucket === undefined ? "postgres.backup" : settingOf(bucket, "postgres.backup"),
   bucket,
   pattern: `/${folderOf(cluster)}/base/*/data.tar.gz`,
   command: "hybrid postgres backup",

@@ -1,6 +1,7 @@
 // @lazyImports
 import type { Feature } from "../../config/features/feature";
 import { lazy } from "../../config/features/lazy";
+import { withBackup } from "./backups";
 import { barmanCloud, cloudNativePg } from "./chart";
 import { checkPostgres } from "./check";
 import { postgresConsequences } from "./consequences";
@@ -36,6 +37,8 @@ export const postgres: Feature<Postgres, DatabaseKey> = {
     "postgres.backup.endpoint": newArchive,
     "postgres.backup.prefix": newArchive,
     "postgres.backup.region": restarts,
+    "postgres.backup.caFile": inPlace,
+    "postgres.backup.ca": inPlace,
     "postgres.backup.cron": inPlace,
     "postgres.backup.retentionDays": inPlace,
     "apps[].database.extensions": { kind: "in place", note: "A removed extension stays." },
@@ -48,6 +51,7 @@ export const postgres: Feature<Postgres, DatabaseKey> = {
     "apps[].database.sizeGiB": { kind: "in place", refusal: refusals.sizeGiB },
   },
   check: lazy(() => checkPostgres),
+  withDefaults: lazy(() => withBackup),
   plan: lazy(() => planPostgres),
   consequences: lazy(() => postgresConsequences),
   extendApp: lazy(() => connectApp),

@@ -1,4 +1,5 @@
 import type { InstalledChart } from "../../catalog/chart";
+import { type DataEntry, savedIn } from "../../config/backups/dataEntry";
 import type { EnabledSection } from "../../config/features/feature";
 import type {
   AppExtension,
@@ -143,6 +144,20 @@ const podsOf = ({ name, memoryMiB }: Cluster, { backup }: Postgres): PlannedPods
   },
 });
 
+const dataOf = ({ name, databases, storage }: Cluster, own: Postgres): readonly DataEntry[] =>
+  databases.map(({ app }) => ({
+    name: `database of ${app}`,
+    kind: "database",
+    namespace: app,
+    // The volumes of the shared cluster have no limit.
+    ...(name !== sharedCluster && { sizeGiB: storage.sizeGiB }),
+    backup: savedIn(own.backup, "postgres.backup", {
+      by: "barman",
+      restore: "hybrid postgres restore",
+      isReadable: true,
+    }),
+  }));
+
 function summaryOf({ name, databases }: Cluster, settings: CoreSettings): readonly string[] {
   const apps = databases.map(({ app }) => app);
   if (name !== sharedCluster) return [`${apps.join(", ")}: one instance of its own, at home`];
@@ -191,6 +206,7 @@ export function planPostgres(
         ...(backup ? [scheduledBackup(cluster.name, backup)] : []),
       ]),
     ],
+    data: clusters.flatMap((cluster) => dataOf(cluster, own)),
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
     asks: monitored(monitoringOf(own, core, clusters), enabled),
     operatorPods: clusters.map((cluster) => podsOf(cluster, own)),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { backupSchedules } from "../../config/backups/schema";
 import { bucket } from "../../config/bucketSchema";
 import { imageReference } from "../../config/formats";
 import { type Spelling, spelt, words } from "../../config/spellings";
@@ -25,9 +26,11 @@ export const postgresSchema = z
       .describe(
         "`true` allows an image with another major version (docs/postgres.md#major-upgrade).",
       ),
-    backup: bucket({ prefix: "postgres", cron: "41 2 * * *" })
+    backup: bucket({ prefix: "postgres", cron: backupSchedules.postgres })
       .optional()
-      .describe("Continuous backup of all clusters. `cron` schedules the base backups."),
+      .describe(
+        "Continuous backup of all clusters. `cron` schedules the base backups. Default: that of `hybrid:backup`.",
+      ),
   })
   .describe("PostgreSQL for applications (docs/postgres.md).");
 

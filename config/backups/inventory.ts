@@ -1,0 +1,107 @@
+import type { App } from "../apps/app";
+import { appsIn } from "../apps/resolved";
+import type { Settings } from "../schema";
+import { type DataEntry, notSaved, savedIn } from "./dataEntry";
+import { backupFolder, hasRaftStorage } from "./destination";
+
+export * from "./dataEntry";
+
+const stateData = (settings: Settings): DataEntry => ({
+  name: "state and project",
+  kind: "state",
+  backup:
+    settings.backup === undefined
+      ? notSaved("only where backup.yaml says, by default on this machine")
+      : savedIn(backupFolder(settings, "state"), "backup", {
+          by: "age",
+          restore: "hybrid state restore",
+        }),
+});
+
+const etcdData = ({ cluster }: Settings): DataEntry => ({
+  name: "etcd",
+  kind: "etcd",
+  backup: savedIn(cluster.etcd.snapshots, "cluster.etcd.snapshots", {
+    by: "age",
+    restore: "docs/runbooks/etcd.md#restore-etcd",
+  }),
+});
+
+function vaultData(settings: Settings): DataEntry {
+  const { storage, snapshots } = settings.vault;
+  const entry = { name: "Vault", kind: "vault" } as const;
+  if (!hasRaftStorage(settings)) return { ...entry, backup: notSaved("outside the cluster") };
+  return {
+    ...entry,
+    ...(storage.backend === "raft" && { sizeGiB: storage.sizeGiB }),
+    backup: savedIn(snapshots, "vault.snapshots", {
+      by: "snapshot",
+      restore: "docs/runbooks/vault.md#restore-a-snapshot",
+    }),
+  };
+}
+
+const dnsData = ({ dns }: Settings): DataEntry => ({
+  name: "DNS database",
+  kind: "dns",
+  sizeGiB: dns.databaseGiB,
+  backup: savedIn(dns.backup, "dns.backup", {
+    by: "age",
+    restore: "docs/runbooks/dns-database.md#restore-a-backup",
+  }),
+});
+
+function appData(app: App, { appBackups }: Settings): readonly DataEntry[] {
+  const { name, skipBackup = [] } = app;
+  const volumes = Object.entries(app.volumes);
+  const saved = volumes.filter(([path]) => !skipBackup.includes(path));
+  const own = { kind: "volume", namespace: name } as const;
+  const ofSaved: DataEntry = {
+    ...own,
+    name: `volumes of ${name}`,
+    sizeGiB: saved.reduce((sum, [, sizeGiB]) => sum + sizeGiB, 0),
+    backup: savedIn(appBackups, "appBackups", {
+      by: "restic",
+      restore: `hybrid app restore ${name}`,
+    }),
+  };
+  return [
+    ...(saved.length > 0 ? [ofSaved] : []),
+    ...volumes
+      .filter(([path]) => skipBackup.includes(path))
+      .map(([path, sizeGiB]) => ({
+        ...own,
+        name: `${path} of ${name}`,
+        sizeGiB,
+        backup: notSaved("in skipBackup"),
+      })),
+  ];
+}
+
+const sharedData: DataEntry = {
+  name: "shared directories",
+  kind: "directory",
+  backup: notSaved("outside the cluster"),
+};
+
+const modelData: DataEntry = {
+  name: "language models",
+  kind: "volume",
+  backup: notSaved("downloaded again"),
+};
+
+const coreData = (settings: Settings): readonly DataEntry[] => [
+  stateData(settings),
+  etcdData(settings),
+  vaultData(settings),
+  ...(settings.dns.zones.length > 0 ? [dnsData(settings)] : []),
+  ...appsIn(settings).flatMap((app) => appData(app, settings)),
+  ...(settings.sharedStorage === undefined ? [] : [sharedData]),
+  ...(settings.inference.hostname === undefined ? [] : [modelData]),
+];
+
+/** Everything that holds data, with its backup or the reason for none. Features state theirs in `Plan.data`. */
+export const inventoryOf = (settings: Settings): readonly DataEntry[] => [
+  ...coreData(settings),
+  ...(settings.features ?? []).flatMap(({ plan }) => plan.data ?? []),
+];
