@@ -25,7 +25,7 @@ export const pathOf = (api: string, app: string, resource: string): string =>
 
 /** @returns null if it does not exist, or has one of the other statuses */
 export const readObject = (
-  cluster: Cluster,
+  cluster: Pick<Cluster, "ask">,
   path: string,
   statuses: readonly number[] = [],
 ): Promise<Json> =>

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isReady } from "../../components/kubernetes/readiness";
+import { restoringAnnotation } from "../../config/apps/stopped";
 import {
   type Json,
   type JsonObject,
@@ -73,7 +74,8 @@ async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement>
   const { cluster, name } = app;
   const starts = isScaledDown(app);
   const backup = starts && (await readObject(cluster, pathOf("batch/v1", name, "cronjobs/backup")));
-  if (valueAt(backup, "spec", "suspend") === true) {
+  const isMarked = starts && textAt(app.workload, "metadata", "annotations", restoringAnnotation);
+  if (valueAt(backup, "spec", "suspend") === true || isMarked) {
     throw new Error(
       `${name}: its restore is running or was interrupted, so its files may be incomplete. Fix: hybrid app restore ${name}`,
     );

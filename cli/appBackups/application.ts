@@ -7,11 +7,13 @@ import { kubeconfigFiles } from "../shared/kubeconfigFiles";
 
 export const pollMilliseconds = 500;
 
+type Requests = Pick<Connection, "ask" | "askText">;
+
 /** The objects of an application with volume backups. */
-export class Application {
+export class Application<Api extends Requests = Requests> {
   public constructor(
     public readonly name: string,
-    public readonly connection: Connection,
+    public readonly connection: Api,
     public readonly interruption: AbortSignal,
     /** Receives the progress of jobs. */
     public readonly log: (line: string) => void = console.log,
@@ -27,7 +29,7 @@ export class Application {
     return this.connection.ask({ method: "GET", path }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
       throw new Error(
-        `${this.name}: has no volume backup. Fix: name an application with volumes, and set hybrid:appBackups`,
+        `${this.name}: has no volume backup. Fix: name an application with volumes, and set hybrid:backup`,
       );
     });
   }
@@ -110,7 +112,7 @@ export type AppInvocation<Options> = Pick<Invocation<Options>, "args" | "options
 /** Runs a command on an application in the cluster of the kubeconfig. */
 export async function withApplication(
   { args: [name = ""], interruption }: AppInvocation<unknown>,
-  work: (app: Application) => Promise<void>,
+  work: (app: Application<Connection>) => Promise<void>,
   log?: (line: string) => void,
 ): Promise<number> {
   const files = kubeconfigFiles();

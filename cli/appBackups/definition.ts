@@ -1,5 +1,5 @@
 import { defineCommand, type GroupDefinition } from "../commandLine/definition";
-import { jsonOption } from "../commandLine/options";
+import { jsonOption, stackOption } from "../commandLine/options";
 
 const app = [{ name: "<app>", description: "its name in hybrid:apps" }];
 const details = "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.";
@@ -31,14 +31,36 @@ export const appBackupsCommand = defineCommand({
 
 export const appRestoreCommand = defineCommand({
   name: "app restore",
-  summary: "restore the volumes of an application, which is stopped meanwhile",
-  details: `${details} It saves the current files first, and asks before it replaces one.`,
-  arguments: app,
+  summary: "restore the volumes, the database and the bucket of an application",
+  details:
+    `${details} It stops the application meanwhile, saves the current data first, and asks before it replaces a file. ` +
+    "On a terminal it offers the database and the bucket; a script needs --all for them.",
+  arguments: [
+    {
+      name: "<app>",
+      description: "its name in hybrid:apps, or another name from 'hybrid backups'",
+    },
+  ],
   options: {
-    at: { value: "backup", description: "the id or the day of a backup; by default the newest" },
+    // The volumes need no stack, so a missing one is no error.
+    stack: stackOption,
+    at: {
+      value: "backup",
+      description: "the id, the day or the time of a backup; by default the newest",
+    },
+    all: { description: "also restore the database and the bucket, without a question" },
+    only: {
+      value: "part",
+      repeats: true,
+      description: "restore only volumes, database, bucket, or one of them by its name",
+    },
     volume: { value: "path", description: "restore only this volume" },
     replace: { description: "replace files that differ from the backup without a question" },
   },
-  examples: ["hybrid app restore wiki", "hybrid app restore wiki --at 2026-11-21 --volume /data"],
-  load: () => import("./restoreVolumes"),
+  examples: [
+    "hybrid app restore wiki",
+    "hybrid app restore wiki --at 2026-11-21 --all --replace",
+    "hybrid app restore wiki --at 2026-11-21 --volume /data",
+  ],
+  load: () => import("./restoreApp"),
 });

@@ -67,6 +67,8 @@ export interface Holder {
   readonly list: (log: Log) => Promise<readonly Backup[]>;
   /** Returns when the backup is in the bucket. It must work while the owner's pods do not run. */
   readonly backUp: (log: Log) => Promise<void>;
+  /** Of a continuous holder: makes the present moment restorable, with less work than `backUp`. */
+  readonly flush?: (log: Log) => Promise<void>;
   /** Restores a backup beside the data, verifies it, and deletes the copy, also after Ctrl-C. */
   readonly test?: (backup: Backup, log: Log) => Promise<void>;
   /** Verifies the backup while the users still run, and changes no data. Absent if a runbook restores it. */

@@ -16,6 +16,7 @@ import {
   stateGroup,
   stateRestoreCommand,
 } from "../backup/definition";
+import { backupCommand, backupsCommand } from "../backups/definition";
 import { completionCommand } from "../completion/definition";
 import { credentialsCommand } from "../credentials/definition";
 import { destroyCommand } from "../destroy/definition";
@@ -60,6 +61,8 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   mapCommand,
   doctorCommand,
   verifyCommand,
+  backupCommand,
+  backupsCommand,
   secretGroup,
   secretListCommand,
   secretSetCommand,

@@ -63,6 +63,9 @@ function read(table: Table, words: readonly string[]) {
 function valuesOf({ noun, choices }: Slot, directory: string, stack?: string): readonly string[] {
   if (choices !== undefined) return choices;
   if (noun === "app") return namesIn(directory, "apps", stack);
+  if (noun === "data")
+    return [...namesIn(directory, "apps", stack), "state", "etcd", "vault", "dns"];
+  if (noun === "part") return ["volumes", "database", "bucket"];
   if (noun === "node") return namesIn(directory, "nodes", stack);
   if (noun === "stack") return stackNames(directory).filter(isPlainName);
   return noun === "shell" ? [...scripts.keys()] : [];

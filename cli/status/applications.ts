@@ -1,6 +1,6 @@
 import type { App, ResolvedApp } from "../../config/apps/app";
 import { externalProxy, isExternal, podLabelsOf } from "../../config/apps/external";
-import { isStopped, stoppedAnnotation } from "../../config/apps/stopped";
+import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../config/apps/stopped";
 import { imageVersion, versionOf } from "../../config/apps/version";
 import { type Json, textAt, valueAt } from "../../config/json";
 import { isHomeOnly } from "../../config/planning/homeAccess";
@@ -44,7 +44,10 @@ const stillRuns = (next: string): Problem => ({
 
 /** `hybrid app restore` stops an application, and suspends its backups. */
 function unfinishedRestore(context: StatusContext, app: App): Problem | undefined {
-  if (valueAt(named(context, app, "cronJobs", "backup"), "spec", "suspend") !== true)
+  const isMarked = (["deployments", "cronJobs"] as const).some((list) =>
+    textAt(named(context, app, list), "metadata", "annotations", restoringAnnotation),
+  );
+  if (valueAt(named(context, app, "cronJobs", "backup"), "spec", "suspend") !== true && !isMarked)
     return undefined;
   return {
     kind: "scaled",

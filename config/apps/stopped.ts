@@ -9,6 +9,9 @@ export const isStopped = (app: unknown): boolean => valueAt(app, "stopped") === 
 /** On the workload and the backup's CronJob of a stopped application, so that no command starts it. */
 export const stoppedAnnotation = "hybrid.cluster/stopped";
 
+/** On a workload that a restore has stopped, unless the suspended CronJob of its backup shows that. */
+export const restoringAnnotation = "hybrid.cluster/restoring";
+
 /** Keys of other tools, with the value that stops. */
 const otherKeys: ReadonlyMap<string, boolean | number> = new Map<string, boolean | number>([
   ["active", false],

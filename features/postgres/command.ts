@@ -7,7 +7,8 @@ import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";
 import { messageOf } from "../../config/messageOf";
 import { formatValue } from "../../config/problem";
-import { baseBackup, storeName, storeSpec } from "./backups";
+import { storeName, storeSpec } from "./backups";
+import { backUp } from "./baseBackup";
 import { type Cluster, clustersOf } from "./clusters";
 import { majorVersionOf } from "./databases";
 import { archiveNow } from "./recovery";
@@ -78,21 +79,6 @@ function restoreRequest(
     source: { bucket: { ...bucket, prefix }, time: momentOf(moment), image },
     chosen: selected(clusters, apps),
   };
-}
-
-async function backUp(session: Session, { name }: Cluster): Promise<void> {
-  const object = `${name}-${String(Date.now())}`;
-  console.log(`backing up ${name} …`);
-  await session.create(baseBackup(name, object));
-  await session.waitFor(`the backup ${object}`, async () => {
-    const get = ["get", `backups.postgresql.cnpg.io/${object}`];
-    const status = await session.kubectl([...get, "-o=jsonpath={.status.phase} {.status.error}"]);
-    if (!/^(failed|walArchivingFailing)/.test(status)) return status === "completed";
-    throw new Error(
-      `${name}: the backup ${status}. Fix: run 'hybrid doctor', which checks the bucket`,
-    );
-  });
-  console.log(`${name} is backed up`);
 }
 
 /** KUBECONFIG may be that of another stack, whose databases would get the data of this one. @throws UsageError */

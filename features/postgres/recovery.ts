@@ -49,13 +49,17 @@ function recoveryObjects(
   ];
 }
 
-/** PostgreSQL reaches a moment only if the archive has a later commit. */
-export async function archiveNow(session: Session, { name }: Pick<Cluster, "name">): Promise<void> {
+/** PostgreSQL reaches a moment only if the archive has a later commit. @returns whether it has one now */
+export async function archiveNow(
+  session: Session,
+  { name }: Pick<Cluster, "name">,
+): Promise<boolean> {
   const segment = (await session.sql(name, closeSegment)).at(-1) ?? "";
   const query = `SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name = '${segment}.ready'`;
   const isArchived = async () => (await session.sql(name, [query])).join() === "0";
-  if (await session.waitFor("the upload of the newest WAL", isArchived, 120)) return;
-  console.log(`  warning: the bucket lacks the newest WAL of ${name}; see 'hybrid doctor'`);
+  if (await session.waitFor("the upload of the newest WAL", isArchived, 120)) return true;
+  session.log(`  warning: the bucket lacks the newest WAL of ${name}; see 'hybrid doctor'`);
+  return false;
 }
 
 /** The errors in the JSON logs of a pod. */

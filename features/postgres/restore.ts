@@ -97,31 +97,70 @@ async function swap(session: Session, database: Database): Promise<string | unde
   return former;
 }
 
+/** Runs `work` while the temporary cluster exists. */
+export async function withRecovery(
+  session: Session,
+  cluster: Cluster,
+  own: Postgres,
+  source: Source,
+  work: () => Promise<void>,
+): Promise<void> {
+  // A killed run leaves it.
+  await removeRecovery(session.uninterrupted, cluster);
+  try {
+    session.log(`recovering ${cluster.name} in the temporary cluster ${recoveryName(cluster)} …`);
+    await recover(session, cluster, own, source);
+    await work();
+  } finally {
+    session.log(`deleting ${recoveryName(cluster)} …`);
+    await removeRecovery(session.uninterrupted, cluster);
+  }
+}
+
+export async function dropCopies(session: Session, { name, databases }: Cluster): Promise<void> {
+  await session.uninterrupted.sql(name, databases.flatMap(dropCopy));
+}
+
+/** Loads a copy of each database that `cluster` lists. A failure or Ctrl-C leaves none. */
+export async function createCopies(
+  session: Session,
+  cluster: Cluster,
+  own: Postgres,
+  source: Source,
+): Promise<void> {
+  // A killed run leaves them.
+  await dropCopies(session, cluster);
+  try {
+    await withRecovery(session, cluster, own, source, async () => {
+      for (const database of cluster.databases) {
+        session.log(`copying the database of ${database.app} …`);
+        await copy(session, cluster, database);
+      }
+    });
+  } catch (error) {
+    await dropCopies(session, cluster);
+    throw error;
+  }
+}
+
+/** Puts the copies in the place of their databases, also after Ctrl-C. */
+export async function swapCopies(session: Session, { name, databases }: Cluster): Promise<void> {
+  for (const database of databases) {
+    const former = await swap(session.uninterrupted, database);
+    session.log(`the database of ${database.app} is restored`);
+    if (former === undefined) continue;
+    session.log(`  Its former database is ${former} now. To drop it:`);
+    session.log(`  kubectl ${inPrimary(name, "dropdb", former).join(" ")}`);
+  }
+}
+
 /** Restores the databases that `cluster` lists. Before the exchange, a failure or Ctrl-C changes none. */
 export async function restore(session: Session, cluster: Cluster, own: Postgres, source: Source) {
-  const { name, databases } = cluster;
-  const cleanUp = async (): Promise<void> => {
-    await removeRecovery(session.uninterrupted, cluster);
-    await session.uninterrupted.sql(name, databases.flatMap(dropCopy));
-  };
-  // A killed run leaves both.
-  await cleanUp();
+  await createCopies(session, cluster, own, source);
   try {
-    console.log(`recovering ${name} in the temporary cluster ${recoveryName(cluster)} …`);
-    await recover(session, cluster, own, source);
-    for (const database of databases) {
-      console.log(`copying the database of ${database.app} …`);
-      await copy(session, cluster, database);
-    }
-    for (const database of databases) {
-      const former = await swap(session.uninterrupted, database);
-      console.log(`${database.app} is restored`);
-      if (former === undefined) continue;
-      console.log(`  Its former database is ${former} now. To drop it:`);
-      console.log(`  kubectl ${inPrimary(name, "dropdb", former).join(" ")}`);
-    }
+    session.signal?.throwIfAborted();
+    await swapCopies(session, cluster);
   } finally {
-    console.log(`deleting ${recoveryName(cluster)} …`);
-    await cleanUp();
+    await dropCopies(session, cluster);
   }
 }

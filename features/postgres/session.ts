@@ -10,15 +10,19 @@ const progressSeconds = 30;
 
 /** kubectl for the objects and the instances of the clusters. */
 export class Session {
-  /** @param signal ends every call and wait */
+  /**
+   * @param signal ends every call and wait
+   * @param log receives the progress
+   */
   public constructor(
     private readonly kubeconfig: string,
-    private readonly signal?: AbortSignal,
+    public readonly signal?: AbortSignal,
+    public readonly log: (line: string) => void = console.log,
   ) {}
 
   /** For the steps that must complete after Ctrl-C too. */
   public get uninterrupted(): Session {
-    return new Session(this.kubeconfig);
+    return new Session(this.kubeconfig, undefined, this.log);
   }
 
   /** @param input standard input, which can contain secrets @throws Error with the message of kubectl */
@@ -61,7 +65,7 @@ export class Session {
       if (seconds > limitSeconds) return false;
       if (seconds - reported >= progressSeconds) {
         reported = seconds;
-        console.log(`  waiting for ${what}, ${seconds.toFixed(0)} s`);
+        this.log(`  waiting for ${what}, ${seconds.toFixed(0)} s`);
       }
       await sleep(pollMilliseconds, undefined, { signal: this.signal });
     }

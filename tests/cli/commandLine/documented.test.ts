@@ -61,7 +61,7 @@ it("every hybrid command in the docs and in messages parses", () => {
 });
 
 it.each([
-  ["a.md", "Run `hybrid backup`."],
+  ["a.md", "Run `hybrid snapshot`."],
   ["a.md", "```sh\nhybrid doctor --stak mine # check\n```"],
   ["a.ts", "`Fix: hybrid recover STACK=${stack}`"],
   ["a.ts", "`Fix: run 'hybrid app restore ${app} --force', then wait`"],

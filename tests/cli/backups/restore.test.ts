@@ -1,0 +1,391 @@
+import { Application } from "../../../cli/appBackups/application";
+import { type Options, restoreApp, type Terminal } from "../../../cli/appBackups/restoreApp";
+import { appVolumes } from "../../../cli/appBackups/volumes";
+import type { Backup, Holder } from "../../../cli/backups/holder";
+import { scratchClaim } from "../../../cli/backups/scratchVolume";
+import { selectBackup } from "../../../cli/backups/selection";
+import { Workloads } from "../../../cli/backups/workloads";
+import * as scripts from "../../../components/apps/backupScripts";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { backupAt, BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
+
+/* `make drill NAME=pods`, `volumes` and `postgres` run the real programs. */
+
+jest.mock("node:timers/promises", () => ({
+  setTimeout: (_: number, __: unknown, { signal }: { readonly signal?: AbortSignal } = {}) =>
+    Promise.resolve().then(() => signal?.throwIfAborted()),
+}));
+
+beforeEach(() => jest.spyOn(console, "log").mockImplementation());
+afterEach(() => jest.restoreAllMocks());
+
+const settings = stackWith({
+  appBackups: bucket,
+  apps: [wiki, { ...wiki, name: "blog", volumes: {}, replicas: 3 }],
+});
+const deployment = (name: string): string => `/apis/apps/v1/namespaces/${name}/deployments/${name}`;
+const volumes = [
+  backupAt("a1", "01T03:13:20"),
+  backupAt("a2", "02T03:13:20"),
+  backupAt("b3", "02T09:00", true),
+];
+
+describe("--at", () => {
+  const backups = [...volumes, { id: "c4", originalId: "f4", time: "2999-01-01T00:00:00.000Z" }];
+
+  it.each([
+    ["latest", "a2"],
+    ["2024-12-01", "a1"],
+    ["2024-12-02", "a2"],
+    ["2024-12-02T03:13Z", "a2"],
+    ["2024-12-02T03:13:19Z", "a1"],
+    ["2024-12-02T04:12+01:00", "a1"],
+    ["b", "b3"],
+    ["f4", "c4"],
+  ])("selects for %s the backup %s", (at, id) => {
+    expect(selectBackup(backups, at).id).toBe(id);
+  });
+
+  it.each(["a", "2024-12-03", "2024-12-0", "2020-01-01T00:00Z"])(
+    "rejects %s with the list",
+    (at) => {
+      expect(() => selectBackup(backups, at)).toThrow(/--at: expected[^]*a1 +2024-12-01 03:13/);
+    },
+  );
+
+  it.each(["2024-12-02T03:13", "2024-12-02 03:13", "2024-02-30T03:13Z"])(
+    "rejects the time %s",
+    (at) => {
+      expect(() => selectBackup(backups, at)).toThrow("expected a time with its zone");
+    },
+  );
+});
+
+interface Case {
+  readonly name?: string;
+  readonly options?: Partial<Options>;
+  /** The answers to the offers. Without them, there is no terminal. */
+  readonly answers?: readonly boolean[];
+  /** The step that fails. */
+  readonly failing?: string;
+  readonly failures?: readonly string[];
+  readonly cluster?: BackupCluster;
+}
+
+/** Restores an application that has a database and a bucket. Each step records the replicas that it sees. */
+async function restored({ name = "wiki", answers, failing, failures = [], ...given }: Case = {}) {
+  const { cluster = new BackupCluster(settings) } = given;
+  const [steps, lines, questions]: [string[], string[], string[]] = [[], [], []];
+  const replicas = () => valueAt(cluster.objects.get(deployment(name)), "spec", "replicas");
+  const step = (what: string): Promise<void> => {
+    steps.push(`${what}${replicas() === 0 ? ", stopped" : ""}`);
+    return what === failing ? Promise.reject(new Error("broken")) : Promise.resolve();
+  };
+  const part = (
+    kind: Holder["kind"],
+    backups: readonly Backup[],
+    own: Partial<Holder> = {},
+  ): Holder =>
+    holder(name, kind, {
+      ...own,
+      list: () => Promise.resolve(backups),
+      prepareRestore: async ({ backup }) => {
+        await step(`verify ${kind} ${backup.id}`);
+        return {
+          save: () => step(`save ${kind}`).then(() => `saved-${kind}`),
+          write: () => step(`write ${kind}`),
+          cleanUp: () => step(`clean ${kind}`),
+        };
+      },
+    });
+  const snapshots = volumes.map(({ id, time, isBeforeRestore }) => ({
+    id,
+    time,
+    hostname: scripts.snapshotHosts[isBeforeRestore ? "beforeRestore" : "backup"],
+  }));
+  cluster.run = (pod) => {
+    const variables = objectsAt(objectsAt(pod, "containers")[0], "env");
+    const variable = (key: string): string =>
+      textAt(
+        variables.find((one) => one["name"] === key),
+        "value",
+      );
+    const script = scriptOf(pod);
+    if (script === scripts.listScript) return JSON.stringify(snapshots);
+    if (script === scripts.compareScript) return "differs 1 data\nupdated /a with size 1";
+    if (script === scripts.verifyScript) void step(`verify volumes ${variable("SNAPSHOT")}`);
+    if (script === scripts.restoreScript) void step(`write volumes ${variable("OVERWRITE")}`);
+    if (script === scripts.saveScript) void step("save volumes");
+    return script === scripts.saveScript ? "snapshot 5aved000 saved" : "";
+  };
+  const holders = [
+    part("database", [backupAt("base", "02T02:00")], { isContinuous: true }),
+    part("bucket", [
+      backupAt("k1", "01T03:20"),
+      backupAt("k2", "02T03:20"),
+      backupAt("k3", "02T08:59"),
+      backupAt("k4", "02T09:30", true),
+    ]),
+  ];
+  const terminal: Terminal | undefined = answers && {
+    confirm: (question) => Promise.resolve(answers[questions.push(question) - 1] === true),
+    confirmsReplacement: () => Promise.resolve(true),
+  };
+  const app = new Application(name, cluster, cluster.interruption.signal, (line) =>
+    lines.push(line),
+  );
+  const options = {
+    at: undefined,
+    all: false,
+    only: [],
+    volume: undefined,
+    replace: false,
+    stack: undefined,
+  };
+  const error = await restoreApp(
+    app,
+    { ...options, ...given.options },
+    () => Promise.resolve({ holders, failures }),
+    terminal,
+  ).then(
+    () => "",
+    (cause: unknown) => (cause as Error).message,
+  );
+  return { cluster, steps, questions, error, output: lines.join("\n"), replicas: replicas() };
+}
+
+describe("hybrid app restore", () => {
+  const all = { all: true, replace: true };
+  const verified = (steps: readonly string[]) => steps.filter((one) => one.startsWith("verify"));
+
+  it("verifies all parts while the application runs, and writes them during one stop", async () => {
+    const { steps, output, replicas, cluster } = await restored({
+      options: { ...all, at: "2024-12-01" },
+    });
+    expect(steps).toEqual([
+      "verify volumes a1",
+      "verify bucket k1",
+      "verify database 2024-12-01T03:13:20.000Z",
+      "save volumes, stopped",
+      "save bucket, stopped",
+      "save database, stopped",
+      "write volumes always, stopped",
+      "write bucket, stopped",
+      "write database, stopped",
+      "clean bucket",
+      "clean database",
+    ]);
+    expect(cluster.changes.filter((one) => one === "PATCH deployments/wiki")).toHaveLength(2);
+    expect(output).toContain(
+      "To undo the restore: hybrid app restore wiki --at 5aved000 --replace --all\n",
+    );
+    expect(replicas).toBe(1);
+  });
+
+  it("undoes a restore with the bucket that it has saved, and not with a nearer one", async () => {
+    expect(verified((await restored({ options: { ...all, at: "b3" } })).steps)).toEqual([
+      "verify volumes b3",
+      "verify bucket k4",
+      "verify database 2024-12-02T09:00:00.000Z",
+    ]);
+  });
+
+  it("restores for a script only the missing files, and names the rest", async () => {
+    const { steps, output, error } = await restored();
+    expect([error, ...steps]).toEqual([
+      "",
+      "verify volumes a2",
+      "save volumes, stopped",
+      "write volumes never, stopped",
+    ]);
+    expect(output).toMatch(
+      /\nnot restored: its bucket and its database\. .* wiki --at a2 --replace --all$/,
+    );
+  });
+
+  it("offers each part on a terminal, and its undo has those that were taken", async () => {
+    const { steps, questions, output } = await restored({ answers: [false, true] });
+    expect(questions).toEqual([
+      "Also set the bucket back to its backup k2 of 2024-12-02 03:20 UTC, 7 min later?",
+      "Also set the database back to 2024-12-02 03:13 UTC?",
+    ]);
+    expect(steps.filter((one) => one.startsWith("write"))).toEqual([
+      "write volumes always, stopped",
+      "write database, stopped",
+    ]);
+    expect(output).toContain("--at 5aved000 --replace --only volumes --only database\n");
+  });
+
+  it.each<[Partial<Options>, string]>([
+    [{ volume: "/data" }, "verify volumes a2"],
+    [{ only: ["bucket"], at: "k1" }, "verify bucket k1"],
+    [{ only: ["database"] }, "verify database 2024-12-02T02:00:00.000Z"],
+    [
+      { only: ["database"], at: "2024-12-02T14:30+01:00" },
+      "verify database 2024-12-02T13:30:00.000Z",
+    ],
+  ])("asks nothing with %j", async (options, expected) => {
+    const { steps, questions } = await restored({ options, answers: [] });
+    expect([verified(steps), questions]).toEqual([[expected], []]);
+  });
+
+  it.each<[Case, string]>([
+    [{ options: { all: true, volume: "/data" } }, "--all, --volume: exclude each other"],
+    [{ options: { only: ["files"] } }, "got 'files'. Fix: choose from volumes, bucket, database"],
+    [{ options: { only: ["database"], at: "2999-01-01T00:00Z" } }, "expected a time in the past"],
+    [
+      { options: all, failures: ["buckets: forbidden"] },
+      "cannot look for all its data: buckets: forbidden",
+    ],
+    [{ options: all, failing: "verify bucket k2" }, "broken\nNothing has changed."],
+    [{ name: "blog" }, "for its bucket and database, run: hybrid app restore blog --all"],
+    [{ name: "blog", answers: [false, false] }, "cancelled; nothing was changed"],
+  ])("stops nothing in the case %j", async (given, message) => {
+    const { error, cluster } = await restored(given);
+    expect(error).toContain(message);
+    expect(cluster.changes.filter((one) => one.startsWith("PATCH"))).toEqual([]);
+  });
+
+  it.each([
+    ["wiki", 1, "a2"],
+    ["blog", 3, "k3"],
+  ])("keeps %s stopped after a failed write, until all parts are back", async (name, count, id) => {
+    expect((await restored({ name, options: all, failing: "save database" })).replicas).toBe(count);
+    const { cluster, replicas, output, steps } = await restored({
+      name,
+      options: all,
+      failing: "write database",
+    });
+    expect([replicas, steps.at(-1)]).toEqual([0, "clean database, stopped"]);
+    expect(output).toContain(`Fix: hybrid app restore ${name} --at ${id} --replace --all`);
+    expect(
+      (await restored({ name, cluster, options: all, failing: "save database" })).replicas,
+    ).toBe(0);
+    expect((await restored({ name, cluster, options: all })).replicas).toBe(count);
+  });
+});
+
+it("stops only the workloads of a claim, pauses Flux for them, and leaves them as they were", async () => {
+  const cluster = new BackupCluster(settings);
+  const template = { spec: { volumes: [{ persistentVolumeClaim: { claimName: "data-db-1" } }] } };
+  const metadata = { labels: { "kustomize.toolkit.fluxcd.io/name": "apps" }, annotations: {} };
+  const at = (api: string, resource: string): string =>
+    `/apis/${api}/v1/namespaces/shop/${resource}`;
+  const objects: Readonly<Record<string, JsonObject>> = {
+    [at("apps", "statefulsets/db")]: {
+      metadata,
+      spec: { replicas: 2, volumeClaimTemplates: [{ metadata: { name: "data" } }] },
+    },
+    [at("batch", "cronjobs/dump")]: {
+      metadata: { annotations: {} },
+      spec: { suspend: false, jobTemplate: { spec: { template } } },
+    },
+    [at("apps", "deployments/web")]: { spec: { replicas: 1 } },
+    [at("apps", "deployments/off")]: { spec: { replicas: 0, template } },
+  };
+  for (const [path, object] of Object.entries(objects)) cluster.set(path, object);
+  const before = new Map(cluster.objects);
+  const pod = "/api/v1/namespaces/shop/pods/db-1";
+  cluster.set(pod, { spec: { ...template.spec, nodeName: "home-0" } });
+  const waits: string[] = [];
+  const users = new Workloads(
+    cluster.context,
+    { namespace: "shop", claims: ["data-db-1"] },
+    (line) => {
+      if (line.includes("waiting") && cluster.objects.delete(pod)) waits.push(line);
+    },
+  );
+  await users.stop();
+  expect([cluster.changes, waits]).toEqual([
+    ["PATCH statefulsets/db", "PATCH cronjobs/dump"],
+    ["  waiting for the end of db-1"],
+  ]);
+  expect(cluster.objects.get(at("apps", "statefulsets/db"))).toMatchObject({
+    metadata: { annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } },
+    spec: { replicas: 0 },
+  });
+  await users.start();
+  expect(cluster.objects).toEqual(before);
+});
+
+describe("the volumes of an application", () => {
+  const volumesIn = async (cluster: BackupCluster): Promise<Holder> => {
+    const [found] = await appVolumes.find(cluster.context);
+    return found ?? Promise.reject(new Error("no holder"));
+  };
+  const ignore = (): void => undefined;
+
+  it.each([
+    ["home-0", true],
+    ["", false],
+  ])(
+    "with a pod on the node '%s', the backup waits for that pod: %s",
+    async (nodeName, isBeside) => {
+      const cluster = new BackupCluster(settings);
+      cluster.set("/api/v1/namespaces/wiki/pods/wiki", { spec: { nodeName } });
+      cluster.run = (pod) =>
+        (valueAt(pod, "affinity", "podAffinity") !== undefined) === isBeside ? "" : new Error();
+      await expect((await volumesIn(cluster)).backUp(ignore)).resolves.toBeUndefined();
+    },
+  );
+
+  it("gives up a backup whose pod does not start, and deletes its Job", async () => {
+    const cluster = new BackupCluster(settings);
+    cluster.run = () => undefined;
+    let now = 0;
+    jest.spyOn(Date, "now").mockImplementation(() => (now += 60_000));
+    await expect((await volumesIn(cluster)).backUp(ignore)).rejects.toThrow(
+      "has not started after 300 s",
+    );
+    expect(cluster.changes).toEqual(["POST jobs/backup-0", "DELETE jobs/backup-0"]);
+  });
+
+  it("takes no backup of a restore that is not complete", async () => {
+    const { cluster } = await restored({ options: { all: true }, failing: "write bucket" });
+    await expect((await volumesIn(cluster)).backUp(ignore)).rejects.toThrow(
+      "Fix: hybrid app restore wiki",
+    );
+  });
+
+  it.each([
+    ["differs 0 data", ""],
+    ["differs 1 data", "the restored files differ"],
+    [undefined, "aborted"],
+  ])("leaves no claim and no disk after a test with the result %s", async (result, message) => {
+    const cluster = new BackupCluster(settings);
+    const claims = "/api/v1/namespaces/wiki/persistentvolumeclaims";
+    const spec = { storageClassName: "proxmox", resources: { requests: { storage: "5Gi" } } };
+    cluster.set(`${claims}/data`, { spec });
+    const disk = (name: string): JsonObject => ({
+      metadata: { annotations: { "pv.kubernetes.io/provisioned-by": "csi" } },
+      spec: { claimRef: { namespace: "wiki", name }, persistentVolumeReclaimPolicy: "Retain" },
+    });
+    cluster.set("/api/v1/persistentvolumes/own", disk("data"));
+    const before = [...cluster.objects.keys()];
+    cluster.set("/api/v1/persistentvolumes/of-a-killed-run", disk(scratchClaim));
+    cluster.afterChange = ({ path, body }) => {
+      if (textAt(body, "spec", "persistentVolumeReclaimPolicy") === "Delete")
+        cluster.objects.delete(path);
+    };
+    const seen: unknown[] = [];
+    cluster.run = (pod) => {
+      seen.push(
+        objectsAt(pod, "volumes").flatMap(
+          (one) => textAt(one, "persistentVolumeClaim", "claimName") || [],
+        ),
+      );
+      seen.push(valueAt(cluster.objects.get(`${claims}/${scratchClaim}`), "spec"));
+      cluster.set("/api/v1/persistentvolumes/scratch", disk(scratchClaim));
+      if (result === undefined) cluster.interruption.abort();
+      return result;
+    };
+    const { test } = await volumesIn(cluster);
+    const outcome = await test?.(backupAt("a1", "01T03:13"), ignore).then(() => "", String);
+    expect(outcome).toEqual(message && expect.stringContaining(message));
+    expect(seen).toMatchObject([
+      [scratchClaim],
+      { ...spec, resources: { requests: { storage: "2Gi" } } },
+    ]);
+    expect([...cluster.objects.keys()]).toEqual(before);
+  });
+});
