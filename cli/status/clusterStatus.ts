@@ -1,4 +1,5 @@
 import type { ClusterReader } from "../up/podReport";
+import { withBackups } from "./backups";
 import { connect } from "./connect";
 import type { Wanted } from "./context";
 import { judge } from "./judge";
@@ -16,7 +17,8 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const cluster = await readSnapshot(api);
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
-  return { cluster, report: await withQuotes(api, judge({ ...wanted, settings, cluster })) };
+  const context = { ...wanted, settings, cluster };
+  return { cluster, report: await withQuotes(api, withBackups(context, judge(context))) };
 }
 
 /**

@@ -37,6 +37,7 @@ export type ProblemKind =
   | "scaled"
   | "undeployed"
   | "job"
+  | "backup"
   | "route"
   | "certificate"
   | "dns"
@@ -71,6 +72,15 @@ export interface NodeStatus extends Judged {
   readonly version: string;
 }
 
+export interface BackupStatus {
+  readonly kind: string;
+  /** `ok` without a time: none has run yet. `continuous`: the changes since the last one are saved too. */
+  readonly state: "ok" | "continuous" | "overdue" | "failed";
+  /** The end of the last one that has succeeded. */
+  readonly time?: string;
+  readonly ageSeconds?: number;
+}
+
 /** A part of the platform, an application, or the workloads of another namespace. */
 export interface ServiceStatus extends Judged {
   /** `external`: an entry with `workloads: external`. `cluster`: from `custom/`, Git or Helm, without an entry. */
@@ -79,6 +89,7 @@ export interface ServiceStatus extends Judged {
   readonly urls: readonly string[];
   readonly readyPods: number;
   readonly wantedPods: number;
+  readonly backups?: readonly BackupStatus[];
 }
 
 export interface FluxStatus extends Judged {
@@ -118,13 +129,14 @@ export function exitCodeOfReport(report: Report): number {
 
 /**
  * Whether something that `hybrid up` deploys has failed. What follows a deployment does not count: entries in Vault,
- * the unsealing of Vault, the next run of a job, and the pods of Git or Helm.
+ * the unsealing of Vault, the next run of a job or a backup, and the pods of Git or Helm.
  */
 export const hasFailedDeployment = (report: Report): boolean =>
   subjectsOf(report).some(
     (subject) =>
       (!("source" in subject) || subject.source === "stack") &&
       subject.problems.some(
-        ({ kind, state }) => outcomeOf(state) === "failure" && !["secret", "job"].includes(kind),
+        ({ kind, state }) =>
+          outcomeOf(state) === "failure" && !["secret", "job", "backup"].includes(kind),
       ),
   );

@@ -1,3 +1,4 @@
+import { ageText } from "../backups/text";
 import { table } from "../shared/table";
 import {
   isOfOwner,
@@ -25,12 +26,24 @@ const nodeRow = ({ name, state, role, site, address, version }: NodeStatus): rea
 
 const origins = { stack: "", external: "", cluster: "(no entry)", tenant: "(tenant)" } as const;
 
+/** The worst of its parts, which is otherwise the oldest. */
+function backupText({ backups = [] }: ServiceStatus): string {
+  const has = (state: string): boolean => backups.some((one) => one.state === state);
+  if (has("failed")) return "backup FAILED";
+  if (has("overdue")) return "backup OVERDUE";
+  if (!has("ok")) return has("continuous") ? "backup continuous" : "";
+  const ages = backups
+    .filter(({ state }) => state === "ok")
+    .map((one) => one.ageSeconds ?? Infinity);
+  return ages.includes(Infinity) ? "no backup yet" : `backup ${ageText(Math.max(...ages))}`;
+}
+
 function serviceRow(service: ServiceStatus): readonly string[] {
   const { name, state, readyPods, wantedPods, version, urls, source } = service;
   const pods = wantedPods > 0 ? `${readyPods}/${wantedPods}` : "";
   const more = urls.length > 2 ? `and ${urls.length - 2} more` : "";
   const notes = [...urls.slice(0, 2), more, origins[source]].filter(Boolean).join(" ");
-  return [name, stateText(state), pods, version, notes];
+  return [name, stateText(state), pods, version, notes, backupText(service)];
 }
 
 /** The platform and the applications share their columns. */
