@@ -32,7 +32,10 @@ interface Step {
 type Images = ReadonlyMap<string, string>;
 
 /** The images of each application by container. Its workload is a Deployment, a CronJob or a Knative Service. */
-function imagesOf(steps: readonly Step[], side: "before" | "after"): ReadonlyMap<string, Images> {
+export function imagesOf(
+  steps: readonly Step[],
+  side: "before" | "after",
+): ReadonlyMap<string, Images> {
   const workloads = steps
     .filter(({ urn }) => urn.includes(`${resourceType.app}$kubernetes:`))
     .flatMap((step) => {

@@ -15,6 +15,8 @@ export interface UpContext {
   readonly canAsk?: boolean;
   /** Whether the plan compares the Kubernetes objects with the cluster, and not only with the state. */
   readonly refreshes?: boolean;
+  /** The applications that get a new version without a backup. */
+  readonly skipsBackupOf?: readonly string[];
   /** @throws Error unless the owner agrees */
   readonly requireConsent: (question: string) => Promise<void>;
 }

@@ -9,7 +9,7 @@ export const upCommand = defineCommand({
   summary: "check, preview and deploy the stack, then write its credentials and back up its state",
   details:
     "It creates a missing Talos snapshot at Hetzner, and asks before each step that costs money or changes the cluster. " +
-    "The policy pack and the plan guard check the preview, and Helm renders its charts. It ends with the steps that are left to you.",
+    "The policy pack and the plan guard check the preview, and Helm renders its charts. It backs an application up before it changes its version. It ends with the steps that are left to you.",
   stack: true,
   options: {
     yes: yesOption,
@@ -21,6 +21,11 @@ export const upCommand = defineCommand({
       repeats: true,
       choices: skippable,
       description: "deploy although this check fails",
+    },
+    skipBackup: {
+      value: "app",
+      repeats: true,
+      description: "change the version of this application without a backup",
     },
     verbose: verboseOption,
   },

@@ -24,11 +24,12 @@ import { refreshObjects } from "./refresh";
 import { isMissingBucket } from "./result";
 import { settingsOf } from "./settings";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
+import { backUpUpdated, updateNotes } from "./updateBackups";
 import { isFirstDeployment } from "./verification";
 
 export { settingsOf };
 
-/* The steps before a deployment. They change no node and nothing in the cluster. */
+/* The steps before a deployment. They change no node, and in the cluster they only take backups. */
 
 const explain = (error: PulumiError): Error =>
   withFix(
@@ -85,6 +86,8 @@ export interface Prepared {
   readonly plan: Plan;
   /** The doctor's findings that do not stop a deployment. */
   readonly findings: readonly CheckResult[];
+  /** For each application that was backed up before its new version, how to go back. */
+  readonly waysBack?: readonly string[];
 }
 
 /**
@@ -150,12 +153,15 @@ export async function prepare(
   if (!skipped.includes("charts")) {
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }
+  for (const note of updateNotes(context, plan)) progress.say(note);
   // The report can be longer than the screen.
   const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];
   await context.requireConsent(
     `${guard.question} this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`,
   );
+  const waysBack = await backUpUpdated(context, plan);
   await requireSameInputs(context, inputs, state);
   interruption.throwIfAborted();
-  return { hasChanges: true, isFirst: isFirstDeployment(directory, state), report, plan, findings };
+  const isFirst = isFirstDeployment(directory, state);
+  return { hasChanges: true, isFirst, report, plan, findings, waysBack };
 }

@@ -22,6 +22,7 @@ type UpInvocation = Invocation<{
   readonly yes: boolean;
   readonly refresh: boolean;
   readonly skipCheck: readonly string[];
+  readonly skipBackup: readonly string[];
   readonly verbose: boolean;
 }>;
 
@@ -36,6 +37,7 @@ function contextOf({ directory, stack, options, interruption }: UpInvocation): U
     logFile: path.join(directory, ".tools", "log", `up-${stack}.log`),
     canAsk: process.stdin.isTTY && !options.yes,
     refreshes: options.refresh,
+    skipsBackupOf: options.skipBackup,
     requireConsent: async (question) => {
       if (options.yes) progress.say(`${question} yes`);
       else if (!(await confirm(question, interruption))) {
@@ -92,8 +94,13 @@ export async function run(invocation: UpInvocation): Promise<number> {
   };
   const context = contextOf(invocation);
   const prepared = await prepare(context, options.skipCheck).catch(beforeDeployment);
-  if (prepared.hasChanges) await deploy(context, prepared);
-  const code = await finish(context, prepared);
+  let code: number;
+  try {
+    if (prepared.hasChanges) await deploy(context, prepared);
+    code = await finish(context, prepared);
+  } finally {
+    for (const text of prepared.waysBack ?? []) context.progress.say(`\n${text}`);
+  }
   if (!prepared.isFirst) return code;
   const verified = await offerVerification(context, context.canAsk ? confirm : undefined);
   return code === exitCodes.success ? verified : code;

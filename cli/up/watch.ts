@@ -18,17 +18,21 @@ const idleSeconds = 4;
 type Reader = ClusterReader & Pick<Connection, "close">;
 
 /** Connects as the provider does. The stack has no outputs before its first deployment ends. */
-export async function providerConnection(
+export async function providerKubeconfig(
   stack: string,
   cluster: string,
   signal: AbortSignal,
-): Promise<Reader> {
+): Promise<string> {
   const { deployment } = await new PulumiCli({ stack, signal }).decryptedState();
   const provider = deployment.resources.find(({ urn }) =>
     urn.endsWith(`$pulumi:providers:kubernetes::${cluster}`),
   );
-  return Connection.fromKubeconfig(textAt(unwrapSecrets(provider?.inputs) as Json, "kubeconfig"));
+  return textAt(unwrapSecrets(provider?.inputs) as Json, "kubeconfig");
 }
+
+export const providerConnection = async (
+  ...of: Parameters<typeof providerKubeconfig>
+): Promise<Reader> => Connection.fromKubeconfig(await providerKubeconfig(...of));
 
 export interface WatchOptions {
   readonly plan: Plan;

@@ -1,0 +1,354 @@
+import { backUpScope, listScope, testScope } from "../../../cli/backups/commands";
+import type { Holder, HolderSearch } from "../../../cli/backups/holder";
+import { scopeOf } from "../../../cli/backups/scope";
+import { findHolders } from "../../../cli/backups/searches";
+import type { Plan } from "../../../cli/planGuard/plan";
+import { statusThrough } from "../../../cli/status/clusterStatus";
+import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/status/report";
+import { statusScreen } from "../../../cli/status/screen";
+import type { UpContext } from "../../../cli/up/context";
+import { backUpFound, backUpUpdated, updateNotes, updatesOf } from "../../../cli/up/updateBackups";
+import { deploymentSpec } from "../../../components/apps/pod";
+import { appsIn } from "../../../config/apps/resolved";
+import type { JsonObject } from "../../../config/json";
+import type { Settings } from "../../../config/schema";
+import { storeSpec } from "../../../features/postgres/backups";
+import type { Postgres } from "../../../features/postgres/schema";
+import { ago, conditions, StatusCluster } from "../../support/statusCluster";
+import {
+  backupAt,
+  BackupCluster,
+  bucket,
+  holder,
+  recordedProgress,
+  stackWith,
+  wiki,
+} from "./cluster";
+
+jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
+
+const withDatabase = { ...wiki, database: "postgres" };
+const cache = { ...wiki, name: "cache", skipBackup: ["/data"] };
+const settings = stackWith({ backup: bucket, apps: [withDatabase, cache] });
+const { signal: interruption } = new AbortController();
+const failing = (): Promise<never> =>
+  Promise.reject(new Error("the bucket is full. Fix: enlarge it"));
+
+const searchOf = (...holders: readonly Holder[]): HolderSearch => ({
+  what: "all",
+  find: () => Promise.resolve(holders),
+});
+const parts = ["state", "etcd", "vault", "dns"].map((owner) => holder(owner, "snapshot"));
+
+async function commandWith(searches: readonly HolderSearch[], ...names: readonly string[]) {
+  const { progress, printed } = recordedProgress();
+  const scope = await scopeOf(new BackupCluster(settings).context, names, searches);
+  return { printed, args: [scope, { names, progress, interruption }] as const };
+}
+
+describe("hybrid backup", () => {
+  it("goes on after a failure, takes a shared backup once, and the databases first", async () => {
+    const taken: string[] = [];
+    const taking = (what: string, own: Partial<Holder> = {}): Partial<Holder> => ({
+      ...own,
+      backUp: () => Promise.resolve(void taken.push(what)),
+    });
+    const shared = taking("postgres", { sharedAs: "postgres", isContinuous: true });
+    const { args, printed } = await commandWith([
+      searchOf(
+        holder("etcd", "snapshot", { backUp: (log) => (log("no \u001b[2Jspace"), failing()) }),
+        holder("wiki", "volumes", taking("volumes")),
+        holder("wiki", "database", shared),
+        holder("blog", "database", shared),
+      ),
+    ]);
+    expect([await backUpScope(...args), taken]).toEqual([1, ["postgres", "volumes"]]);
+    expect(printed()).toContain("  database of wiki, blog: backed up\n");
+    expect(printed()).toContain("  etcd: FAILED\n    | no space\n    the bucket is full");
+    expect(printed()).toContain("\n  /data of cache: in skipBackup\n");
+    expect(printed()).toMatch(/\n3 of 4 backed up\. Fix: .*hybrid backup etcd\n$/);
+  });
+
+  const volumes = holder("wiki", "volumes");
+  const complete = searchOf(...parts, volumes, holder("wiki", "database"));
+
+  it.each<[readonly HolderSearch[], readonly string[], number, string]>([
+    [[complete], [], 0, "6 of 6 backed up"],
+    [[complete], ["wiki", "etcd"], 0, "3 of 3 backed up"],
+    [[complete], ["wiki", "cache"], 1, "/data of cache: in skipBackup"],
+    [[searchOf(volumes)], ["wiki"], 3, "database of wiki: its backup is not deployed yet"],
+    [
+      [complete, { what: "buckets", find: failing }],
+      [],
+      1,
+      "cannot look for buckets: the bucket is full",
+    ],
+  ])("ends with the code and the line of case %#", async (searches, names, code, line) => {
+    const { args, printed } = await commandWith(searches, ...names);
+    expect([await backUpScope(...args), printed()]).toEqual([code, expect.stringContaining(line)]);
+  });
+
+  it("corrects a misspelt name", async () => {
+    await expect(commandWith([complete], "wikki")).rejects.toThrow("Fix: write wiki");
+  });
+
+  it("tests the chosen backup, and names what has no test or no backup", async () => {
+    const test = jest.fn(() => Promise.resolve());
+    const backups = [backupAt("a1", "01T03:13"), backupAt("a2", "02T03:13")];
+    const tested = holder("wiki", "volumes", { test, list: () => Promise.resolve(backups) });
+    const { args, printed } = await commandWith([
+      searchOf(tested, holder("blog", "volumes", { test }), ...parts),
+    ]);
+    expect(await testScope(...args, "2024-12-01")).toBe(1);
+    expect(test.mock.calls).toEqual([[backups[0], expect.any(Function)]]);
+    expect(printed()).toMatch(
+      /wiki: restored and verified \(a1, [^]*no backup yet[^]*no test exists for state, etcd/,
+    );
+  });
+
+  it("finds what the cluster backs up, and refuses the databases of another stack", async () => {
+    const cluster = new BackupCluster(settings);
+    const own = settings.features?.find(({ key }) => key === "postgres")?.own;
+    const { backup } = own as Postgres;
+    const store = "/apis/barmancloud.cnpg.io/v1/namespaces/databases/objectstores/backups";
+    cluster.set(store, {
+      spec: backup === undefined ? {} : (storeSpec(backup) as unknown as JsonObject),
+    });
+    cluster.set("/apis/postgresql.cnpg.io/v1/namespaces/databases/clusters/postgres", {});
+    cluster.set("/apis/batch/v1/namespaces/etcd-backup/cronjobs/etcd-snapshot", {});
+    cluster.set("/apis/batch/v1/namespaces/chart/cronjobs/backup", {});
+    const found = async (name: string) => {
+      const { holders, failures } = await findHolders(cluster.context, [name]);
+      return [...holders.map(({ kind }) => kind), ...failures];
+    };
+    expect(await Promise.all(["wiki", "etcd", "vault", "chart"].map(found))).toEqual([
+      ["volumes", "database"],
+      ["snapshot"],
+      [],
+      [],
+    ]);
+    cluster.set(store, { spec: { configuration: { destinationPath: "s3://other" } } });
+    expect(await found("wiki")).toEqual([
+      "volumes",
+      expect.stringContaining("got one that uses s3://other"),
+    ]);
+  });
+});
+
+describe("hybrid backups", () => {
+  const backups = [
+    { id: "a1", time: ago(3 * 86_400), sizeBytes: 1 },
+    { id: "a2", time: ago(5 * 3_600), sizeBytes: 3 * 2 ** 30 },
+    { id: "b3", time: ago(60), isBeforeRestore: true },
+  ];
+  const searches = [
+    searchOf(
+      holder("wiki", "volumes", { list: () => Promise.resolve(backups) }),
+      holder("etcd", "snapshot", { list: failing }),
+      holder("vault", "snapshot"),
+    ),
+  ];
+
+  it("shows the newest of each with age and size, and what has none", async () => {
+    const { text, code } = await listScope(...(await commandWith(searches)).args, false);
+    expect(text).toMatch(
+      /\n {2}etcd +unknown\n {2}vault +none yet\n {2}wiki +volumes +5 h ago +3.0 GiB +3 +3 days ago\n\nNo backup\n/,
+    );
+    expect(code).toBe(3);
+  });
+
+  it("shows each backup of a name, also as JSON", async () => {
+    const { args } = await commandWith(searches, "wiki");
+    expect((await listScope(...args, false)).text).toMatch(
+      /^volumes of wiki\n {2}a1 [^]* b3 .*before a restore\n/,
+    );
+    expect(JSON.parse((await listScope(...args, true)).text)).toEqual({
+      data: [{ owner: "wiki", kind: "volumes", isContinuous: false, backups }],
+      withoutBackup: [
+        { owner: "wiki", name: "database of wiki", reason: "its backup is not deployed yet" },
+      ],
+      unread: [],
+    });
+  });
+});
+
+describe("hybrid status", () => {
+  const job = (type: string, seconds: number): readonly JsonObject[] => [
+    { metadata: { ownerReferences: [{ name: "backup", controller: true }] } },
+    conditions(type, "True", { lastTransitionTime: ago(seconds) }),
+  ];
+  const hours = 3_600;
+
+  async function statusOf(change: (api: StatusCluster) => void, stack = settings) {
+    const api = new StatusCluster(stack);
+    for (const [path, object] of new BackupCluster(stack).objects) {
+      if (path.includes("cronjobs"))
+        api.set("cronJobs", path.replace(/.*namespaces\/(\w+)\/cronjobs/, "$1"), object);
+    }
+    change(api);
+    const { report } = await statusThrough(api, { stack: "main", settings: stack });
+    const screen = statusScreen(report);
+    const row = /\n {2}wiki .*/.exec(screen)?.[0].trim().split(/ {2,}/) ?? [];
+    return {
+      api,
+      screen,
+      seen: [row[1], row.at(-1), exitCodeOfReport(report), hasFailedDeployment(report)],
+    };
+  }
+
+  const archiver = { spec: { plugins: [{ isWALArchiver: true }] } };
+  const succeeded = (seconds: number): JsonObject => ({
+    status: { lastSuccessfulTime: ago(seconds) },
+  });
+
+  it.each<[string, readonly JsonObject[], JsonObject, readonly JsonObject[]]>([
+    ["no backup yet", [], {}, []],
+    ["backup 5 h ago", [], succeeded(5 * hours), []],
+    ["backup 2 min ago", job("Complete", 120), succeeded(5 * hours), []],
+    ["backup 5 h ago", job("Failed", 9 * hours), succeeded(5 * hours), []],
+    ["backup FAILED", job("Failed", 120), succeeded(5 * hours), []],
+    ["backup OVERDUE", [], succeeded(50 * hours), []],
+    [
+      "backup 5 h ago",
+      [],
+      succeeded(5 * hours),
+      [archiver, conditions("LastBackupSucceeded", "False", { reason: "BackupStarted" })],
+    ],
+    [
+      "backup FAILED",
+      [],
+      succeeded(hours),
+      [archiver, conditions("LastBackupSucceeded", "False", { reason: "LastBackupFailed" })],
+    ],
+    ["backup FAILED", [], succeeded(hours), [archiver, conditions("ContinuousArchiving", "False")]],
+  ])("case %#: shows '%s'", async (text, ofJob, ofCronJob, ofDatabase) => {
+    const { seen, screen } = await statusOf((api) => {
+      api.set("jobs", "wiki/backup-1", ...ofJob);
+      api.set("cronJobs", "wiki/backup", ofCronJob);
+      api.set("databases", "databases/postgres", ...ofDatabase);
+    });
+    const isProblem = /[A-Z]/.test(text);
+    expect(seen).toEqual([isProblem ? "DEGRADED" : "ready", text, Number(isProblem), false]);
+    expect(screen.includes("Next: hybrid backup wiki")).toBe(isProblem);
+  });
+
+  it("sends no more requests for more applications whose backups have failed", async () => {
+    const requestsFor = async (...names: readonly string[]): Promise<number> => {
+      const stack = stackWith({ backup: bucket, apps: names.map((name) => ({ ...wiki, name })) });
+      const { api, screen } = await statusOf((own) => {
+        for (const name of names) own.set("jobs", `${name}/backup-1`, ...job("Failed", 60));
+      }, stack);
+      expect(screen.match(/backup FAILED/g)).toHaveLength(names.length);
+      return api.requests.length;
+    };
+    expect(await requestsFor("a", "b", "c")).toBe(await requestsFor("a"));
+  });
+});
+
+describe("hybrid up", () => {
+  const urn = "urn:pulumi:prod::hybrid::hybrid:app:App$kubernetes:apps/v1:Deployment::server";
+  const stateOf = (stack: Settings) => {
+    const [app] = appsIn(stack);
+    return (
+      app && {
+        inputs: {
+          metadata: { name: app.name, namespace: app.name },
+          spec: deploymentSpec(app, {}),
+        },
+      }
+    );
+  };
+
+  function updating(
+    before: object,
+    after: object,
+    own: Partial<UpContext> = {},
+    sections: object = { backup: bucket },
+  ) {
+    const [old, next] = [stackWith({ apps: [before] }), stackWith({ ...sections, apps: [after] })];
+    const plan = {
+      resources: [{ urn, before: stateOf(old), after: stateOf(next) }],
+    } as unknown as Plan;
+    const { progress, printed } = recordedProgress();
+    const requireConsent = jest.fn<Promise<void>, [string]>().mockResolvedValue();
+    const context = {
+      directory: "",
+      logFile: "",
+      stack: "main",
+      settings: next,
+      progress,
+      interruption,
+      requireConsent,
+      ...own,
+    };
+    const backUp = (...holders: readonly Holder[]) =>
+      backUpFound(context, updatesOf(plan), { holders, failures: [] });
+    return { context, plan, printed, requireConsent, backUp };
+  }
+
+  const old = { ...wiki, image: "ghcr.io/me/wiki:1" };
+  const volumes = holder("wiki", "volumes", {
+    list: () => Promise.resolve([backupAt("a1", "01T03:13"), backupAt("a2", "02T03:13")]),
+  });
+  const broken = holder("wiki", "volumes", { backUp: failing });
+
+  it("backs up all parts, and names the way back with the application stopped", async () => {
+    const { context, plan, backUp } = updating(old, withDatabase);
+    expect(updateNotes(context, plan)).toEqual([
+      "Backed up before the new version starts: volumes of wiki, database of wiki",
+    ]);
+    const flush = jest.fn(() => Promise.resolve());
+    const texts = await backUp(
+      volumes,
+      holder("wiki", "database", { isContinuous: true, flush, backUp: failing }),
+    );
+    expect(texts.join().split("\n").slice(1)).toEqual([
+      "  1. In its entry, set 'image: ghcr.io/me/wiki:1' and 'stopped: true'. Then: hybrid up --stack main",
+      "  2. hybrid app restore wiki --stack main --at a2 --replace --all",
+      "  3. Remove 'stopped: true'. Then: hybrid up --stack main",
+    ]);
+    expect(flush).toHaveBeenCalledTimes(1);
+  });
+
+  it("names `version` for a ready-made application, and a time if no list has the backup", async () => {
+    const entry = { name: "wiki", use: "vaultwarden", hostname: "wiki.example.org" };
+    const [text] = await updating({ ...entry, version: "1.0.0" }, entry).backUp({
+      ...volumes,
+      list: failing,
+    });
+    expect(text).toMatch(/set 'version: "1.0.0"' and[^]* --at \d{4}-\S+Z --replace/);
+  });
+
+  it("deploys nothing after a failed backup, unless the owner agrees", async () => {
+    await expect(updating(old, wiki).backUp(broken)).rejects.toThrow(
+      /Nothing was deployed.* --skip-backup wiki$/,
+    );
+    const { backUp, requireConsent } = updating(old, wiki, { canAsk: true });
+    expect(await backUp(broken)).toEqual([]);
+    expect(requireConsent.mock.calls).toEqual([[expect.stringContaining("Deploy without it?")]]);
+  });
+
+  it("warns of a part whose backup is not deployed yet, and leaves it out of the restore", async () => {
+    const { backUp, printed } = updating(old, withDatabase);
+    expect((await backUp(volumes)).join()).toContain("--replace --only volumes\n");
+    expect(printed()).toContain("warning: database of wiki: its backup is not deployed yet");
+  });
+
+  it.each<[string, Parameters<typeof updating>, string]>([
+    ["without a bucket", [old, wiki, {}, {}], "warning: a new version can migrate data"],
+    ["with --skip-backup", [old, wiki, { skipsBackupOf: ["wiki"] }], ""],
+    [
+      "without data",
+      [
+        { ...old, volumes: {} },
+        { ...wiki, volumes: {} },
+      ],
+      "",
+    ],
+    ["with the same version", [wiki, { ...wiki, memoryMiB: 512 }], ""],
+  ])("needs no cluster %s", async (_, given, note) => {
+    const { context, plan } = updating(...given);
+    expect(await backUpUpdated(context, plan)).toEqual([]);
+    expect(updateNotes(context, plan).join().replace(/,.*/, "")).toBe(note);
+  });
+});
