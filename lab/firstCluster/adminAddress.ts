@@ -20,6 +20,7 @@ const domain = "admin-address.test";
 const [first, second, third] = ["5.6.7.8", "5.6.7.9", "5.6.7.10"];
 
 const token = "AdminAddressDrill".padEnd(64, "0");
+const healthy = `Cluster ${stack}: healthy`;
 
 const types =
   (text: string) =>
@@ -60,7 +61,7 @@ async function changedAddress({ context, owner, moveTo, admitted }: Home): Promi
 
   const at = { [question]: types("yes"), "[yes/no]": types("no") };
   const end = await owner.hybrid(["up"], { isTerminal: true, at });
-  checkEnd(context, end, 0, `Replace ${first}/32 by ${second}/32`, `${stack}: no changes`, "Ready");
+  checkEnd(context, end, 0, `Replace ${first}/32 by ${second}/32`, `${stack}: no changes`, healthy);
   context.check(
     "it asks nothing else, and ends without the note",
     /\[yes\/no\]|offers to replace/.test(end.output),
@@ -106,7 +107,7 @@ async function destroyedAndCreated({ context, owner }: Home): Promise<void> {
   checkEnd(context, await owner.hybrid(["up", "--yes"]), 1, "its destruction has not ended");
 
   checkEnd(context, await owner.hybrid(["state", "restore", "--replace"]), 0);
-  checkEnd(context, await owner.hybrid(["up", "--yes"]), 0, "Ready");
+  checkEnd(context, await owner.hybrid(["up", "--yes"]), 0, healthy);
 
   const end = await owner.hybrid(["destroy"], {
     isTerminal: true,
