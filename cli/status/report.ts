@@ -74,6 +74,8 @@ export interface NodeStatus extends Judged {
 
 export interface BackupStatus {
   readonly kind: string;
+  /** Of a claim or a database, if the row can have several. */
+  readonly name?: string;
   /** `ok` without a time: none has run yet. `continuous`: the changes since the last one are saved too. */
   readonly state: "ok" | "continuous" | "overdue" | "failed";
   /** The end of the last one that has succeeded. */

@@ -1,4 +1,5 @@
 import { ApiError, isNotFound } from "../../components/kubernetes/connection";
+import { backupNamespace } from "../../config/backups/server";
 import { type JsonObject, objectsAt } from "../../config/json";
 import { namespaceOf } from "../maintenance/objects";
 import type { ClusterReader } from "../up/podReport";
@@ -22,6 +23,7 @@ const fluxSources = "/apis/source.toolkit.fluxcd.io/v1";
 /** A kind that the cluster lacks has no objects. */
 const optional = {
   warnings: "/api/v1/events",
+  backupReports: `/api/v1/namespaces/${backupNamespace}/configmaps`,
   routes: "/apis/gateway.networking.k8s.io/v1/httproutes",
   certificates: "/apis/cert-manager.io/v1/certificates",
   challenges: "/apis/acme.cert-manager.io/v1/challenges",

@@ -12,6 +12,7 @@ import { deploymentSpec } from "../../../components/apps/pod";
 import { appsIn } from "../../../config/apps/resolved";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
+import { tenantLabel } from "../../../config/tenantLabel";
 import { storeSpec } from "../../../features/postgres/backups";
 import type { Postgres } from "../../../features/postgres/schema";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
@@ -230,6 +231,43 @@ describe("hybrid status", () => {
     const isProblem = /[A-Z]/.test(text);
     expect(seen).toEqual([isProblem ? "DEGRADED" : "ready", text, Number(isProblem), false]);
     expect(screen.includes("Next: hybrid backup wiki")).toBe(isProblem);
+  });
+
+  it("shows a failed bucket and a failed claim, and believes no tenant", async () => {
+    const report = (namespace: string, more: object): string =>
+      JSON.stringify({
+        kind: "volumes",
+        namespace,
+        name: "files",
+        lastSuccess: ago(hours),
+        ...more,
+      });
+    const { screen } = await statusOf((api) => {
+      for (const [namespace, owner] of [
+        ["seaweedfs", "wiki"],
+        ["tenant-eve", "cache"],
+      ] as const) {
+        const labels = {
+          "hybrid.cluster/backup-of": owner,
+          "hybrid.cluster/backup-kind": "bucket",
+        };
+        api.set("cronJobs", `${namespace}/backup`, { metadata: { labels } });
+        api.set("jobs", `${namespace}/backup-1`, ...job("Failed", 60));
+      }
+      api.set("namespaces", "tenant-eve", { metadata: { labels: { [tenantLabel]: "eve" } } });
+      for (const name of ["blog", "shop"]) api.run(`${name}/${name}`, "ghcr.io/me/web:1", "");
+      const data = {
+        a: report("blog", { error: "full" }),
+        b: report("shop", {}),
+        c: report("shop", { error: "gone", isGone: true }),
+      };
+      api.set("backupReports", "hybrid-backup/reports", { data });
+    });
+    expect(screen.match(/\S+: the last backup of .*/g)).toEqual([
+      "wiki: the last backup of the bucket of wiki has failed",
+      "blog: the last backup of the volumes files of blog has failed; the last good one ended 60 min ago",
+    ]);
+    expect(screen).toMatch(/\n {2}shop .* backup 60 min ago\n/);
   });
 
   it("sends no more requests for more applications whose backups have failed", async () => {
