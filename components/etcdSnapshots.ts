@@ -5,15 +5,19 @@ import type { Settings } from "../config/schema";
 import type { BackupSecretKey } from "../config/secrets";
 import { topologyOf } from "../config/planning/topology";
 import { etcdBackupNamespace, etcdBackupRole } from "./etcd/names";
-import { snapshotNames, snapshotSpec, snapshotStatement } from "./etcd/snapshots";
+import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "./etcd/snapshots";
+import type { DerivedKeys } from "./keys/derivedKeys";
 import { bucketSecretKeys } from "./platform/bucketUpload";
 import { operatorObject } from "./platform/operatorObject";
+import { createRecipient } from "./platform/sealBackup";
 
 export interface EtcdSnapshotsArgs extends Dependencies {
   /** A validated stack file. */
   readonly settings: Pick<Settings, "cluster"> & Partial<Pick<Settings, "nodes">>;
   /** Credentials of the backup bucket, if the stack file configures one. */
   readonly backupKeys?: Readonly<Record<BackupSecretKey, pulumi.Output<string>>> | undefined;
+  /** `auth.keys`. Required with `hybrid:backup`. */
+  readonly keys?: DerivedKeys | undefined;
 }
 
 /**
@@ -77,13 +81,24 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
         },
         inNamespace,
       );
+      const recipients: pulumi.Resource[] = [];
+      if (usesDerivedKey(etcd.snapshots)) {
+        if (args.keys === undefined) {
+          throw new pulumi.ResourceError(
+            "hybrid:backup: expected the keys that encrypt the etcd snapshots, got none. Fix: in index.ts, add 'keys: auth.keys' to the arguments of EtcdSnapshots",
+            this,
+            true,
+          );
+        }
+        recipients.push(createRecipient(name, etcdBackupNamespace, args.keys, inNamespace));
+      }
       new k8s.batch.v1.CronJob(
         `${name}-job`,
         {
           metadata: { name: snapshotNames.job, namespace: etcdBackupNamespace },
           spec: snapshotSpec(talosVersion, etcd.snapshots, settings.nodes && topologyOf(settings)),
         },
-        { ...child, dependsOn: [account, keys] },
+        { ...child, dependsOn: [account, keys, ...recipients] },
       );
     }
     const controlPlanes = settings.nodes?.filter(({ role }) => role === "controlplane");

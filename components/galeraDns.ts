@@ -20,7 +20,7 @@ import { openDigest } from "./platform/storageSecrets";
 export interface GaleraDnsArgs extends Dependencies {
   /** A validated stack file with at least one zone. */
   readonly settings: Pick<Settings, "dns" | "nodes" | "network"> &
-    Partial<Pick<Settings, "cluster">>;
+    Partial<Pick<Settings, "cluster" | "backup">>;
   readonly credentials: DnsCredentials;
   /** Required if the stack file configures backups. */
   readonly backupKeys?: BackupKeys | undefined;

@@ -25,6 +25,7 @@ import { homeAccess } from "./homeAccess";
 import { HybridCluster } from "./hybridCluster";
 import { PersistentAuth } from "./persistentAuth";
 import { withHelmValues } from "./platform/charts";
+import { backupIdentity } from "./platform/sealBackup";
 import { sharedGateway } from "./platform/sharedGateway";
 import { ProviderDns } from "./providerDns";
 import { Vault } from "./vault";
@@ -98,7 +99,7 @@ export function createProgram(features: Features): StackOutputs {
   );
   const etcd = new EtcdSnapshots(
     `${cluster.name}-etcd`,
-    { settings, backupKeys, dependsOn: platform },
+    { settings, backupKeys, keys: auth.keys, dependsOn: platform },
     inCluster,
   );
 
@@ -183,6 +184,7 @@ export function createProgram(features: Features): StackOutputs {
     nameServers: dns?.nameServers,
     dsCommands: dns?.dsCommands,
     backups: { dns: dns?.backups, secrets: vault.backups, etcd: etcd.backups },
+    backupIdentity: (settings.backup ?? settings.dns.backup) && backupIdentity(auth.keys),
     vaultSetup: vault.setup,
     inferenceUrl: inference?.url,
     registryPassword: registry?.password,

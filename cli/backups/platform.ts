@@ -1,14 +1,12 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { dnsNamespace, galeraName } from "../../components/dns/names";
+import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/dns/names";
 import { etcdBackupNamespace, snapshotPattern } from "../../components/etcd/names";
 import type { BucketSettings } from "../../config/bucketSchema";
-import { type Json, objectAt, textAt } from "../../config/json";
+import type { Json } from "../../config/json";
 import type { Settings } from "../../config/schema";
 import { readObject } from "../app/deployedApp";
 import { Application } from "../appBackups/application";
 import { runStep } from "../appBackups/job";
 import { namespaceOf } from "../maintenance/objects";
-import { conditionOf } from "../status/context";
 import { bucketFiles } from "./bucketFiles";
 import type { BackupContext, Holder, HolderSearch, Log } from "./holder";
 
@@ -18,9 +16,8 @@ interface Part {
   readonly owner: string;
   readonly bucketOf: (settings: Settings) => BucketSettings | undefined;
   readonly pattern: string;
-  /** Of the object that schedules its backups. */
+  /** Of its CronJob. */
   readonly path: string;
-  readonly start: (context: BackupContext, schedule: Json, log: Log) => Promise<void>;
 }
 
 const fix = "'hybrid doctor --only copies' checks the bucket";
@@ -34,38 +31,6 @@ async function runJob(
   await runStep(namespace, { title: "taking a snapshot", template, fix, givesUp: true });
 }
 
-const physicalBackups = `/apis/k8s.mariadb.com/v1alpha1/namespaces/${dnsNamespace}/physicalbackups`;
-
-/** Without a schedule, the operator takes one backup, and ends it after the `timeout` of the object. */
-async function runPhysicalBackup(
-  { cluster, interruption }: BackupContext,
-  scheduled: Json,
-): Promise<void> {
-  const { schedule: _, ...spec } = objectAt(scheduled, "spec");
-  const metadata = { generateName: "now-" };
-  const body = {
-    apiVersion: textAt(scheduled, "apiVersion"),
-    kind: "PhysicalBackup",
-    metadata,
-    spec,
-  };
-  const created = await cluster.ask({ method: "POST", path: physicalBackups, body });
-  const path = `${physicalBackups}/${textAt(created, "metadata", "name")}`;
-  const deadline = Date.now() + 3_600_000;
-  try {
-    for (;;) {
-      await sleep(1_000, undefined, { signal: interruption });
-      const end = conditionOf(await cluster.ask({ method: "GET", path }), "Complete");
-      // A Job that has failed is complete too.
-      if (textAt(end, "reason") === "JobFailed" || Date.now() > deadline)
-        throw new Error(`the operator's Job has not succeeded. Fix: ${fix}`);
-      if (textAt(end, "status") === "True") return;
-    }
-  } finally {
-    await cluster.ask({ method: "DELETE", path });
-  }
-}
-
 const cronJob = (namespace: string, name: string): string =>
   `/apis/batch/v1/namespaces/${namespace}/cronjobs/${name}`;
 
@@ -75,21 +40,18 @@ const parts: readonly Part[] = [
     bucketOf: ({ cluster }) => cluster.etcd.snapshots,
     pattern: snapshotPattern,
     path: cronJob(etcdBackupNamespace, "etcd-snapshot"),
-    start: runJob,
   },
   {
     owner: "vault",
     bucketOf: ({ vault }) => vault.snapshots,
     pattern: "*.snap",
     path: cronJob("vault", "vault-snapshot"),
-    start: runJob,
   },
   {
     owner: "dns",
     bucketOf: ({ dns }) => dns.backup,
-    pattern: "*",
-    path: `${physicalBackups}/${galeraName}`,
-    start: runPhysicalBackup,
+    pattern: dnsBackupPattern,
+    path: cronJob(dnsNamespace, dnsBackupJob),
   },
 ];
 
@@ -102,7 +64,7 @@ async function holderOf(context: BackupContext, part: Part): Promise<readonly Ho
       owner: part.owner,
       kind: "snapshot",
       list: () => bucketFiles(context, bucket, part.pattern),
-      backUp: (log) => part.start(context, schedule, log),
+      backUp: (log) => runJob(context, schedule, log),
     },
   ];
 }

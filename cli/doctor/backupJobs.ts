@@ -1,3 +1,4 @@
+import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/dns/names";
 import { snapshotPattern } from "../../components/etcd/names";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { Settings } from "../../config/schema";
@@ -27,9 +28,8 @@ export function backupJobs({ cluster, dns, vault, features = [] }: Settings): re
     {
       name: "database",
       settings: dns.backup,
-      // The operator alone writes to this folder, and chooses the names.
-      pattern: "*",
-      command: "kubectl -n dns describe physicalbackup galera",
+      pattern: dnsBackupPattern,
+      command: runNow(dnsNamespace, dnsBackupJob),
     },
     {
       name: "secrets",

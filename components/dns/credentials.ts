@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { DerivedKeys } from "../keys/derivedKeys";
 
 /** Accounts of the DNS database. */
 export const databaseAccounts = ["root", "pdns-writer", "pdns-reader"] as const;
@@ -8,4 +9,6 @@ export type DatabaseAccount = (typeof databaseAccounts)[number];
 export interface DnsCredentials {
   readonly databasePasswords: Readonly<Record<DatabaseAccount, pulumi.Output<string>>>;
   readonly dnsApiKey: pulumi.Output<string>;
+  /** Without them, backups are not encrypted. */
+  readonly keys?: DerivedKeys;
 }

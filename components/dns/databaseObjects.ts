@@ -106,7 +106,7 @@ export const backupSecret = {
 
 type BackupSettings = NonNullable<Settings["dns"]["backup"]>;
 
-/** Scheduled backups of one Galera node to an S3 bucket. */
+/** Unencrypted backups of one Galera node, for a program whose credentials have no derived keys. */
 export function physicalBackup(settings: BackupSettings): DatabaseObject {
   const { bucket, endpoint, region, prefix, cron, retentionDays } = settings;
   const { host } = new URL(endpoint);

@@ -4,6 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/schema";
 import { placementOf } from "../../config/planning/placement";
 import { installChart } from "../platform/charts";
+import { createRecipient } from "../platform/sealBackup";
+import { dnsBackupSpec } from "./backupJob";
 import { databaseAccounts, type DnsCredentials } from "./credentials";
 import {
   backupSecret,
@@ -17,6 +19,7 @@ import {
 import { mariaDbSpec } from "./mariaDb";
 import { mariaDbOperatorValues } from "./chartValues";
 import {
+  dnsBackupJob,
   dnsNamespace,
   galeraLabels,
   galeraLocal,
@@ -36,8 +39,8 @@ export interface BackupKeys {
 
 export interface GaleraDatabaseArgs {
   readonly settings: Pick<Settings, "dns" | "nodes" | "network"> &
-    Partial<Pick<Settings, "cluster">>;
-  readonly credentials: Pick<DnsCredentials, "databasePasswords">;
+    Partial<Pick<Settings, "cluster" | "backup">>;
+  readonly credentials: Pick<DnsCredentials, "databasePasswords" | "keys">;
   /** Required if the stack file configures backups. */
   readonly backupKeys?: BackupKeys | undefined;
   readonly namespace: pulumi.Resource;
@@ -171,7 +174,27 @@ export function createGaleraDatabase(
       },
       { ...child, dependsOn: [namespace] },
     );
-    createObject(physicalBackup(backup), [keys], replaceOnChange);
+    if (credentials.keys === undefined) {
+      createObject(physicalBackup(backup), [keys], replaceOnChange);
+    } else {
+      const recipient = createRecipient(`${name}-backup`, dnsNamespace, credentials.keys, {
+        ...child,
+        dependsOn: [namespace],
+      });
+      new k8s.batch.v1.CronJob(
+        `${name}-backup-job`,
+        {
+          metadata: { name: dnsBackupJob, namespace: dnsNamespace },
+          spec: dnsBackupSpec({
+            bucket: backup,
+            recipients: settings.backup?.recipients,
+            image: spec.image,
+            site: placementOf(settings).core,
+          }),
+        },
+        { ...child, dependsOn: [keys, recipient, tables, ...privileges] },
+      );
+    }
   }
   const localService = new k8s.core.v1.Service(
     `${name}-galera-local`,

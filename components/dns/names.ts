@@ -24,6 +24,13 @@ export const galeraLocal = `${galeraName}-local`;
 /** Label of pods that may connect to the database. */
 export const databaseClientLabel = { "hybrid.cluster/database-client": "true" } as const;
 
+/** The CronJob of the database's backups. */
+export const dnsBackupJob = `${galeraName}-backup`;
+/** Follows the time in the name of a backup. */
+export const dumpSuffix = ".sql.gz.age";
+/** A filter of rclone. It includes the unencrypted backups of release 0.3.0, which expire like the others. */
+export const dnsBackupPattern = `{*${dumpSuffix},physicalbackup-*}`;
+
 /** Secret with the API key of PowerDNS. powerdns-operator loads all its keys as environment variables. */
 export const apiKeySecret = { name: "pdns-api-key", key: "PDNS_API_KEY" } as const;
 export const passwordKey = "password";

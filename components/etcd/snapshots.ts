@@ -5,6 +5,7 @@ import { bucketUpload } from "../platform/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { controlPlaneToleration } from "../platform/placement";
+import { derivedRecipient, recipientVariable, sealScript } from "../platform/sealBackup";
 import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { onSite } from "../../config/siteLabel";
@@ -29,14 +30,16 @@ const plainFile = "etcd.snapshot";
 const talosctl = (version: string): string => `ghcr.io/siderolabs/talosctl:${version}`;
 
 /** Encrypts the snapshot. The file gets its final name, the current time, when it is complete. */
-export const encryptionScript = (directory: string, recipients: readonly string[]): string => `
-set -eu
-umask 077
-cd ${directory}
-age --encrypt ${recipients.map((recipient) => `-r ${recipient}`).join(" ")} -o sealed.part ${plainFile}
-rm ${plainFile}
-mv sealed.part "$(date -u +%Y-%m-%dT%H-%M-%SZ)${snapshotPattern.slice(1)}"
-`;
+export const encryptionScript = (directory: string, recipients: readonly string[]): string =>
+  sealScript(directory, recipients, plainFile, snapshotPattern.slice(1));
+
+/** With `hybrid:backup`, the identity that follows from the seed decrypts the snapshots too. */
+export const usesDerivedKey = (settings: SnapshotSettings): boolean => "isFilled" in settings;
+
+const recipientsOf = (settings: SnapshotSettings): readonly string[] => [
+  ...(usesDerivedKey(settings) ? [derivedRecipient] : []),
+  ...settings.recipients,
+];
 
 /** The CronJob that creates an etcd snapshot, encrypts it and uploads it. */
 export function snapshotSpec(
@@ -83,8 +86,11 @@ export function snapshotSpec(
       {
         name: "seal",
         image: images.age,
-        command: ["/bin/sh", "-c", encryptionScript(work, settings.recipients)],
-        env: [{ name: "HOME", value: work }],
+        command: ["/bin/sh", "-c", encryptionScript(work, recipientsOf(settings))],
+        env: [
+          { name: "HOME", value: work },
+          ...(usesDerivedKey(settings) ? [recipientVariable] : []),
+        ],
         ...common,
         volumeMounts: [mounted],
       },
@@ -118,6 +124,6 @@ export function snapshotStatement(
         : "two control planes lose their disks";
     return `etcd: NONE; if ${loss}, all Kubernetes objects are lost`;
   }
-  const { bucket, prefix, cron, retentionDays, recipients } = snapshots;
-  return `etcd: to ${bucket}/${prefix} at '${cron}' UTC, kept ${String(retentionDays)} days, encrypted for ${String(recipients.length)} age recipients`;
+  const { bucket, prefix, cron, retentionDays } = snapshots;
+  return `etcd: to ${bucket}/${prefix} at '${cron}' UTC, kept ${String(retentionDays)} days, encrypted for ${String(recipientsOf(snapshots).length)} age recipients`;
 }

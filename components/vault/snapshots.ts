@@ -88,7 +88,7 @@ export function snapshotSummary(
   if (snapshots === undefined) {
     const loss =
       serverCount === 1 ? "its only volume is lost" : "two of its three volumes are lost";
-    return `secrets: NONE. All secrets in Vault are lost if ${loss}. Fix: set hybrid:vault.snapshots`;
+    return `secrets: NONE. All secrets in Vault are lost if ${loss}. Fix: set hybrid:backup`;
   }
   const { bucket, prefix, cron, retentionDays } = snapshots;
   return `secrets: to ${bucket}/${prefix} at '${cron}' UTC, kept ${String(retentionDays)} days. A restore needs the unseal key of that time`;

@@ -161,9 +161,7 @@ function quorumAlerts(core: CoreSettings): readonly Alert[] {
 const lastSuccess = (selector: string): string =>
   `max by (namespace) (kube_cronjob_status_last_successful_time{${selector}} or kube_cronjob_created{${selector}})`;
 
-const lastGaleraBackup = `max(kube_job_status_completion_time{namespace="dns"}
-  and on (job_name) kube_job_owner{namespace="dns",owner_kind="PhysicalBackup"})
-  or max(kube_statefulset_created{namespace="dns"})`;
+const lastGaleraBackup = lastSuccess('namespace="dns",cronjob="galera-backup"');
 
 function backupAlerts(core: CoreSettings): readonly Alert[] {
   const apps = core.apps.map(({ name }) => name).join("|");

@@ -36,7 +36,7 @@ const rows: Partial<Record<ExampleName, readonly Row[]>> = {
     ...ofBoth,
     [galera, galera, 3_306, 4_444, 4_567, 4_568, 5_555],
     [/^mariadb-operator\/mariadb-operator$/, galera, 3_306, 5_555, 5_566],
-    [/^dns\/(sqljob|physicalbackup)$/, galera, 3_306],
+    [/^dns\/(sqljob|galera-backup)$/, galera, 3_306],
     [/^dns\/pdns-vps/, galeraLocalAddress("10.96.0.0/12"), 3_306],
     [vault, vault, 8_200, 8_201],
     [/^vault\/vault-/, vault, 8_200],

@@ -159,7 +159,7 @@ export const faults: readonly GaleraDrill[] = [
   loseTwoNodes,
 ];
 
-/** Ends the writer, and therefore comes last. */
+/** A physical backup, as release 0.3.0 took them. Ends the writer, and therefore follows the faults. */
 export const fromBackup: GaleraDrill = {
   name: "restore",
   description: "a backup that was taken during writes becomes a new cluster",

@@ -2,6 +2,7 @@ import { runInside } from "../daemons/inside";
 import { dnsNeeds, missingPrerequisites } from "../daemons/prerequisites";
 import { runDrills, keepLogs, options } from "../daemons/run";
 import { faults, fromBackup } from "./drills";
+import { fromDump } from "./dump";
 import { galeraDirectory, openStage } from "./stage";
 
 /*
@@ -14,10 +15,14 @@ const rounds = Array.from({ length: options.soak ? 40 : 1 }, () => faults);
 
 runInside(
   __filename,
-  () => missingPrerequisites(dnsNeeds),
+  () =>
+    missingPrerequisites({
+      ...dnsNeeds,
+      commands: { ...dnsNeeds.commands, age: "age", rclone: "rclone" },
+    }),
   async () => {
     try {
-      return await runDrills(await openStage(), [...rounds.flat(), fromBackup]);
+      return await runDrills(await openStage(), [...rounds.flat(), fromBackup, fromDump]);
     } finally {
       keepLogs(galeraDirectory);
     }

@@ -74,7 +74,8 @@ export const galeraNodeLost = {
   look: galera("status"),
   decide: galera("continue-alone"),
 };
-/** All disks are lost: what mariadb-operator does with a backup. */
+export const galeraDump = { download: galera("download"), load: galera("load") };
+/** All disks are lost: what mariadb-operator does with a backup of release 0.3.0. */
 export const galeraRestore = {
   backUp: `mariadb-backup --defaults-file="$MEMBER/my.cnf" --backup --galera-info \
     --socket="$MEMBER/socket" --user=root --password="$MYSQL_PWD" --target-dir="$BACKUP"`,

@@ -535,26 +535,30 @@ describe("zones", () => {
 });
 
 test("backups exist only if the stack file configures a bucket", async () => {
-  expect(ofKind("PhysicalBackup")).toEqual([]);
+  expect(ofKind("CronJob")).toEqual([]);
   const backup = { bucket: "backups", endpoint: "https://s3.example.org" };
   const resources = await recordDns({ dns: { backup } });
-  expect(specOf(only("PhysicalBackup", resources))).toMatchObject({
-    target: "PreferReplica",
-    compression: "gzip",
-    maxRetention: "720h",
-    schedule: { cron: "17 3 * * *" },
-    storage: { s3: { bucket: "backups", endpoint: "s3.example.org", prefix: "galera" } },
-    resources: { limits: { memory: "512Mi" } },
+  expect(ofKind("PhysicalBackup", resources)).toEqual([]);
+  expect(specOf(only("CronJob", resources))).toMatchObject({
+    schedule: "17 3 * * *",
+    jobTemplate: {
+      spec: {
+        template: {
+          metadata: { labels: { "hybrid.cluster/database-client": "true" } },
+          spec: { initContainers: [{ name: "save" }, { name: "seal" }] },
+        },
+      },
+    },
   });
+  expect(JSON.stringify(only("CronJob", resources).inputs)).toContain("store:backups/galera");
   expect(opened(named(resources, "dns-backup").inputs["stringData"])).toEqual({
     "access-key-id": "confidential-id",
     "secret-access-key": "confidential-key",
   });
-  // The operator's webhook rejects a changed bucket or schedule.
-  expect(only("PhysicalBackup", resources).opts).toMatchObject({
-    replaceOnChanges: ["spec"],
-    deleteBeforeReplace: true,
+  expect(opened(named(resources, "dns-backup-recipient").inputs["stringData"])).toEqual({
+    recipient: expect.stringMatching(/^age1\w{58}$/) as string,
   });
+  expect(JSON.stringify(resources.map(({ inputs }) => inputs))).not.toContain("AGE-SECRET-KEY");
 });
 
 describe("network policies", () => {

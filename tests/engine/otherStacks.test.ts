@@ -34,7 +34,7 @@ const stacks = [
         },
       },
     },
-    makes: ["hybrid-etcd-job", "hybrid-dns-galera-physicalbackup", "hybrid-vault-snapshot"],
+    makes: ["hybrid-etcd-job", "hybrid-dns-backup-job", "hybrid-vault-snapshot"],
   },
   {
     what: "HashiCorp Vault with AWS KMS and OIDC, Caddy, and NVIDIA's operator",

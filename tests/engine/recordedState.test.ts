@@ -17,6 +17,8 @@ const replaceable: readonly string[] = [
   // A Job that has ended.
   "kubernetes:batch/v1:Job",
   "kubernetes:core/v1:ConfigMap",
+  // A schedule. Its backups stay in the bucket.
+  "kubernetes:k8s.mariadb.com/v1alpha1:PhysicalBackup",
 ];
 
 /** One line for each resource that the program would replace or delete, with the cause. */

@@ -1,5 +1,6 @@
 import type { Report } from "../../daemons/run";
 import { faults, fromBackup } from "../../galera/drills";
+import { fromDump } from "../../galera/dump";
 import { describeDrill, problemsOf, reportOf } from "./ownProcess";
 
 describeDrill("the galera drill", () => {
@@ -9,7 +10,7 @@ describeDrill("the galera drill", () => {
     report = await reportOf("galera");
   });
 
-  it.each([...faults, fromBackup])("$name: $description", ({ name }) => {
+  it.each([...faults, fromBackup, fromDump])("$name: $description", ({ name }) => {
     expect(problemsOf(report, name)).toEqual([[]]);
   });
 });

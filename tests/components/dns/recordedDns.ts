@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { databaseAccounts, type DnsCredentials } from "../../../components/dns/credentials";
 import { GaleraDns } from "../../../components/galeraDns";
+import { DerivedKeys } from "../../../components/keys/derivedKeys";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";
 import { Earlier } from "../platform/recordings";
@@ -11,6 +12,7 @@ export const credentials = (apiKey = "confidential-api-key"): DnsCredentials => 
     databaseAccounts.map((account) => [account, pulumi.secret(`confidential-${account}`)]),
   ) as DnsCredentials["databasePasswords"],
   dnsApiKey: pulumi.secret(apiKey),
+  keys: new DerivedKeys(pulumi.secret("confidential-seed")),
 });
 
 /** Resources of GaleraDns for the prod stack with `overrides`. */

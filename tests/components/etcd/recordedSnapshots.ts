@@ -1,7 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdSnapshots } from "../../../components/etcdSnapshots";
+import { DerivedKeys } from "../../../components/keys/derivedKeys";
+import { withBackupSettings } from "../../../config/backups/destination";
 import { type Recorded, record } from "../../support/record";
-import { settings } from "../../support/settings";
+import { settings, type SettingsInput } from "../../support/settings";
 import { Earlier } from "../platform/recordings";
 
 export const recipients = [`age1${"q".repeat(58)}`, `age1${"p".repeat(58)}`] as const;
@@ -31,3 +33,18 @@ export const recordSnapshots = (snapshots?: typeof snapshotSettings): Promise<Re
         opts,
       ),
   );
+
+/** The same with `hybrid:backup`. Without a seed, as an `index.ts` of 0.2.0 creates it. */
+export const recordWithBackup = (
+  backup: NonNullable<SettingsInput["backup"]>,
+  seed?: string,
+): Promise<Recorded[]> =>
+  record((opts) => {
+    const key = pulumi.secret("confidential");
+    const args = {
+      settings: withBackupSettings(settings({ backup })),
+      backupKeys: { backupAccessKeyId: key, backupSecretKey: key },
+      keys: seed === undefined ? undefined : new DerivedKeys(pulumi.secret(seed)),
+    };
+    return new EtcdSnapshots("etcd", args, opts);
+  });

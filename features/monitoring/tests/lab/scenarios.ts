@@ -261,13 +261,8 @@ export const scenarios: readonly Scenario[] = [
     summary: `No backup of Vault ${age}`,
   },
   {
-    rule: ["BackupTooOld", "PhysicalBackup"],
-    series: {
-      'kube_job_status_completion_time{namespace="dns",job_name="galera-1"}': stale,
-      'kube_job_owner{namespace="dns",job_name="galera-1",owner_kind="PhysicalBackup"}': ["1"],
-      'kube_job_status_completion_time{namespace="dns",job_name="signing"}': ["time"],
-      'kube_statefulset_created{namespace="dns"}': ["-999999"],
-    },
+    rule: ["BackupTooOld", "galera-backup"],
+    series: { [cron(success, "dns", "galera-backup")]: stale },
     summary: `No backup of the DNS database ${age}`,
   },
   {
