@@ -65,6 +65,6 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
         featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
     ),
   ];
-  for (const warning of warnings) await pulumi.log.warn(warning);
+  for (const warning of new Set(warnings)) await pulumi.log.warn(warning);
   return fixedSettingsOf(settings);
 }

@@ -5,12 +5,14 @@ import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { UsageError } from "../commandLine/exitCodes";
 import { labStack } from "../commandLine/selectStack";
+import { folderFindings } from "../doctor/checks/bucket";
 import { proxmoxHosts } from "../doctor/checks/proxmoxHosts";
 import { createContext } from "../doctor/createContext";
 import { runChecks } from "../doctor/runChecks";
 import { InvalidAnswer, parseAnswer } from "./answers";
 import { applyTrialOptions, askCluster } from "./askCluster";
 import { askBackend, Stacks } from "./backend";
+import { askBackup } from "./backup";
 import { Draft, unfinishedStacks } from "./draft";
 import { Interview, type Setting } from "./interview";
 import { createFile, isTaken } from "./newFile";
@@ -118,7 +120,11 @@ async function askStackFile(
 ): Promise<string> {
   const { directory, dialog } = request;
   const { stack, cipher } = draft;
-  const secrets = await askCluster(new Interview(request, draft), document, stack);
+  const interview = new Interview(request, draft);
+  const secrets = {
+    ...(await askCluster(interview, document, stack)),
+    ...(await askBackup(interview, document, directory)),
+  };
   const values = { ...secrets, ...(await generateSealingKeys()) };
   const text = document.text(directory, { values, cipher });
   const settings = parseSettings(text, stack, dialog.warn, directory, features);
@@ -126,8 +132,15 @@ async function askStackFile(
     ...createContext(directory, stack, settings),
     secrets: () => Promise.resolve(values),
   };
-  for (const { subject, seen, fix } of await runChecks(context, [proxmoxHosts])) {
-    if (fix !== undefined) dialog.warn(`${subject}: ${seen}. Fix: ${fix}`);
+  // The stack has no state yet.
+  const bucket = {
+    name: "bucket",
+    run: () => folderFindings(context, () => Promise.resolve(undefined)),
+  };
+  for (const { subject, seen, fix } of await runChecks(context, [proxmoxHosts, bucket])) {
+    // 'hybrid up' installs rclone, and checks the bucket again.
+    if (fix === undefined || seen === "rclone is not installed") continue;
+    dialog.warn(`${subject}: ${seen}. Fix: ${fix}`);
   }
   return text;
 }

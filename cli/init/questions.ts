@@ -191,6 +191,38 @@ const table = {
     value: "file",
     variable: "CLOUDFLARE_API_TOKEN",
   },
+  backupEndpoint: {
+    message: "URL of an S3 service or a NAS, for the backups of everything",
+    description: "URL of an S3 service for the backups of everything; by default none",
+    value: "url",
+  },
+  backupBucket: {
+    message: "Name of the bucket. It must exist",
+    description: "existing bucket for the backups",
+    value: "name",
+  },
+  backupRegion: {
+    message: "Region of the bucket",
+    description: "region of that bucket; by default the one in the URL, else us-east-1",
+    value: "name",
+  },
+  backupCaFile: {
+    message: "File in this folder with the root of its certificate, if that is private",
+    description: "file of the project with the private root of that service; by default none",
+    value: "file",
+  },
+  backupAccessKeyIdFile: {
+    message: "Access key id of the bucket",
+    description: "file with the bucket's access key id; or set BACKUP_ACCESS_KEY_ID",
+    value: "file",
+    variable: "BACKUP_ACCESS_KEY_ID",
+  },
+  backupSecretKeyFile: {
+    message: "Secret access key of the bucket",
+    description: "file with the bucket's secret access key; or set BACKUP_SECRET_KEY",
+    value: "file",
+    variable: "BACKUP_SECRET_KEY",
+  },
 } as const satisfies Readonly<Record<string, Question>>;
 
 export type QuestionKey = keyof typeof table;

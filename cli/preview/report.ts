@@ -12,6 +12,7 @@ import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
 import { toStrings } from "../../config/values";
 import { splitOffer } from "../../policies/engine/stackFileLine";
+import { backupLines } from "./backups";
 import { fixesIn, offeredSection } from "./fixes";
 import { entryLines, homeLines, managedLines, recordLines } from "./records";
 import {
@@ -271,7 +272,7 @@ const explainImpact = (impact: string, members: readonly string[]): string =>
  * @param log event log of the engine
  * @param policySection the section `hybrid:policy` of the stack file
  * @param features the enabled ones, whose plans can add lines
- * @param settings for the DNS records
+ * @param settings for the DNS records and the backups
  */
 export function previewReport(
   stack: string,
@@ -324,6 +325,7 @@ export function previewReport(
     ),
     ...features.flatMap(({ title, plan }) => section(title, plan.summary?.map(indented) ?? [])),
     ...(settings ? hostnameSections(settings, preview) : []),
+    ...section("Backups", settings ? backupLines(settings).map(indented) : []),
     ...section("Cost", cost?.map(indented) ?? []),
     ...section(
       "Failure impact",

@@ -7,13 +7,11 @@ import { formatValue } from "../../config/problem";
 import { type ExportedState, pendingOperations } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
-import { readStackFile } from "../../config/stackFile";
 import { stackNames } from "../../config/stackNames";
-import { parseStackFile } from "../../config/stackText";
-import { textOrEmpty, valueAt } from "../../config/values";
-import { features } from "../../features";
+import { valueAt } from "../../config/values";
 import { UsageError } from "../commandLine/exitCodes";
 import { labStack } from "../commandLine/selectStack";
+import { backupFoldersOf } from "../shared/backupFolders";
 import { namesIn } from "../commandLine/stackEntries";
 import { list, type PurgeContext, read } from "./leftover";
 
@@ -37,28 +35,20 @@ export function requireAbsentFromStackFile(name: string, settings: Settings, sta
   }
 }
 
-/** The settings whose folder has the backups of applications, with their default prefixes. */
-const backupSettings = [
-  [["appBackups"], "apps"],
-  [["postgres", "backup"], "postgres"],
-] as const;
-
-/** Reads the file without its schema: that of another stack can be invalid. */
-function backupFoldersOf(directory: string, stack: string): readonly string[] {
-  const { sections } = parseStackFile(readStackFile(directory, stack), features);
-  return backupSettings.flatMap(([keys, prefix]) => {
-    const text = (key: string): string => textOrEmpty(valueAt(sections, ...keys, key));
-    return text("bucket") === "" ? [] : `${text("bucket")}/${text("prefix") || prefix}`;
-  });
-}
+/** The folders that have the backups of applications. */
+const appFoldersOf = (directory: string, stack: string): readonly string[] =>
+  backupFoldersOf(directory, stack)
+    .filter(({ kind }) => kind === "appBackups" || kind === "postgres.backup")
+    .map(({ folder }) => folder)
+    .sort();
 
 /** A copy of a stack file names the same folder, in which only the application's name tells backups apart. */
 export function requireOwnBackups(name: string, directory: string, stack: string): void {
-  const own = backupFoldersOf(directory, stack);
+  const own = appFoldersOf(directory, stack);
   for (const other of stackNames(directory)) {
     if ([stack, labStack].includes(other) || !namesIn(directory, "apps", other).includes(name))
       continue;
-    const folder = backupFoldersOf(directory, other).find((one) => own.includes(one));
+    const folder = appFoldersOf(directory, other).find((one) => own.includes(one));
     if (folder === undefined) continue;
     const what = `which is in Pulumi.${other}.yaml, with its backups in the same folder, ${folder}`;
     throw refusal(name, what, "add --keep-backups, and give each stack its own 'prefix'");

@@ -7,8 +7,8 @@ import { skippable } from "./definition";
 
 /** The checks that can pass before a first deployment. */
 const required = ["secrets", "lock", ...skippable];
-/** Pulumi Cloud has no lock files, and not every server sends its time. */
-const mayBeUnknown = ["lock", "clock"];
+/** Pulumi Cloud has no lock files, not every server sends its time, and not every machine reaches a NAS. */
+const mayBeUnknown = ["lock", "clock", "bucket"];
 /** `hybrid up` installs the tools, refuses placeholders, renews the certificates and backs up the state. */
 const covered = ["versions", "placeholders", "certificates", "state-backup"];
 

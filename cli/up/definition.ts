@@ -2,7 +2,7 @@ import { defineCommand } from "../commandLine/definition";
 import { verboseOption, yesOption } from "../commandLine/options";
 
 /** A deployment can succeed without these checks, such as while a Proxmox host is down. */
-export const skippable = ["hetzner", "proxmox", "hosts", "clock", "charts"];
+export const skippable = ["hetzner", "proxmox", "hosts", "clock", "bucket", "charts"];
 
 export const upCommand = defineCommand({
   name: "up",

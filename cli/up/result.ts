@@ -98,9 +98,8 @@ function keyTasks({ directory, stack }: Result): readonly string[] {
 
 function bucketTasks({ findings }: Result): readonly string[] {
   if (findings.length === 0) return [];
-  const keys = findings.map(({ subject }) => `hybrid:${subject}`).join(", ");
   return [
-    `The cluster's data has no backups. Set a bucket (docs/backups.md#set-a-bucket) in\n${keys}.`,
+    "The cluster has data without backups. Set hybrid:backup (docs/backups.md#set-a-bucket).",
   ];
 }
 

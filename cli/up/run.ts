@@ -7,12 +7,14 @@ import { exitCodes } from "../commandLine/exitCodes";
 import { writeCredentials } from "../credentials/run";
 import { createContext } from "../doctor/createContext";
 import { confirm } from "../maintenance/confirm";
+import { claimFolder } from "../shared/bucketOwner";
 import { Progress } from "../shared/progress";
 import { clusterStatus } from "../status/clusterStatus";
 import { hasFailedDeployment } from "../status/report";
 import { backUpState } from "./backup";
 import type { UpContext } from "./context";
 import { deploy } from "./deploy";
+import { takeFirstBaseBackups } from "./firstBaseBackups";
 import { prepare, type Prepared, settingsOf } from "./prepare";
 import { isMissingBucket, resultScreen, vaultSetupFile } from "./result";
 import { LeftoverError } from "./temporaryServers";
@@ -55,8 +57,20 @@ function writeVaultSetup({ directory, stack }: UpContext, script: string): void 
   writeFileSync(file, script);
 }
 
+/** The next run tries again, and the doctor reports a bucket that does not answer. */
+async function markFolder({ directory, stack, settings, progress }: UpContext): Promise<void> {
+  await claimFolder(createContext(directory, stack, settings)).catch((error: unknown) => {
+    progress.say(
+      `warning: the folder of hybrid:backup is not marked as this cluster's: ${messageOf(error)}`,
+    );
+  });
+}
+
 /** The backup comes first: it alone cannot be repeated after the state is lost. */
-async function finish(context: UpContext, { hasChanges, findings }: Prepared): Promise<number> {
+async function finish(
+  context: UpContext,
+  { hasChanges, findings, plan }: Prepared,
+): Promise<number> {
   const { directory, stack, settings, progress, interruption } = context;
   const backup = await backUpState(context, hasChanges);
   try {
@@ -65,7 +79,9 @@ async function finish(context: UpContext, { hasChanges, findings }: Prepared): P
       await writeCredentials(directory, stack, settings);
       return (await createContext(directory, stack, settings).outputs()) as Json;
     });
+    await markFolder(context);
     writeVaultSetup(context, textAt(outputs, "vaultSetup"));
+    const hasBaseBackups = await takeFirstBaseBackups(context, plan);
     const kubeconfig = path.join(directory, "kubeconfig");
     const status = await progress
       .phase("reading the cluster", () =>
@@ -75,7 +91,7 @@ async function finish(context: UpContext, { hasChanges, findings }: Prepared): P
     const buckets = findings.filter(isMissingBucket);
     progress.say(`\n${resultScreen({ ...context, outputs, status, backup, findings: buckets })}`);
     const isDown = typeof status === "string" || hasFailedDeployment(status.report);
-    return backup.hasFailed || isDown ? exitCodes.failure : exitCodes.success;
+    return backup.hasFailed || !hasBaseBackups || isDown ? exitCodes.failure : exitCodes.success;
   } catch (error) {
     if (backup.remote === undefined) progress.say(backup.task ?? "");
     if (!interruption.aborted) throw error;

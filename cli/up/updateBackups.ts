@@ -126,7 +126,7 @@ export async function backUpFound(
 }
 
 /** Runs `work` in the cluster of the stack. $KUBECONFIG can be that of another one. */
-async function inOwnCluster<Result>(
+export async function inOwnCluster<Result>(
   { directory, stack, settings, interruption }: UpContext,
   work: (context: BackupContext) => Promise<Result>,
 ): Promise<Result> {

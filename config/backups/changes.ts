@@ -1,43 +1,76 @@
 import type { BucketSettings } from "../bucketSchema";
-import { type JsonObject, objectAt } from "../json";
+import { type JsonObject, objectAt, textAt } from "../json";
 import type { Settings } from "../schema";
+import { settingOf } from "./schema";
 
 /** A setting for backups, and where a state has its retention. */
 export interface DeployedBackup {
   readonly path: string;
-  readonly wanted: Pick<BucketSettings, "retentionDays"> | undefined;
+  readonly wanted: BucketSettings | undefined;
+  /** How a new place gets its first backup. */
+  readonly afterMove?: string;
   /** Matches the URNs of its jobs. */
   readonly jobs: RegExp;
   /** Finds a number and its unit, `d` or `h`, in the JSON of a job. */
   readonly retention: RegExp;
 }
 
+/** Finds `<bucket>/<prefix>` in the JSON of a job of rclone, Barman or restic. */
+const folderPattern =
+  /store:([\w.-]+\/[\w/-]+)|"s3:\/\/([^"]+)"|"s3:https?:\/\/[^/"]+\/([^"]+)\/[^/"]+"/;
+
+/** The place of a deployed job, as `<bucket>/<prefix>` or in words, if it is not the wanted one. */
+function formerPlace(spec: JsonObject, wanted: BucketSettings): string | undefined {
+  const text = JSON.stringify(spec);
+  const ofOperator = ["bucket", "prefix"].map((key) => textAt(spec, "storage", "s3", key));
+  const found = folderPattern.exec(text)?.slice(1).join("") ?? ofOperator.join("/");
+  // Folders of the backup server begin with an underscore.
+  const folder = found.replace(/\/(_.*)?$/, "");
+  if (folder === "") return undefined;
+  if (folder !== `${wanted.bucket}/${wanted.prefix}`) return folder;
+  return text.includes(new URL(wanted.endpoint).host) ? undefined : "the former S3 service";
+}
+
 /**
- * Warns if a run ends the backups of a setting, or keeps them for a shorter time.
+ * Warns if a run ends the backups of a setting, moves them, or keeps them for a shorter time.
  *
  * @param resources type and outputs of each resource of the state, by URN
  */
 export function backupChange(
-  { path, wanted, jobs, retention }: DeployedBackup,
+  {
+    path,
+    wanted,
+    jobs,
+    retention,
+    afterMove = "'hybrid backup' takes the first one now",
+  }: DeployedBackup,
   resources: JsonObject,
 ): readonly string[] {
-  const days = Object.keys(resources)
+  const deployed = Object.keys(resources)
     .filter((urn) => jobs.test(urn))
     .flatMap((urn) => {
-      const spec = JSON.stringify(objectAt(resources, urn, "outputs", "spec"));
-      const [, number, unit] = retention.exec(spec) ?? [];
-      return number === undefined ? [] : Number(number) / (unit === "h" ? 24 : 1);
+      const spec = objectAt(resources, urn, "outputs", "spec");
+      const [, number, unit] = retention.exec(JSON.stringify(spec)) ?? [];
+      return number === undefined ? [] : { spec, days: Number(number) / (unit === "h" ? 24 : 1) };
     });
-  if (days.length === 0) return [];
+  const [first] = deployed;
+  if (first === undefined) return [];
   if (wanted === undefined) {
     return [
-      `hybrid:${path}: is no longer set, so this run ends these backups. Those in the bucket stay, but a restore needs the setting. To keep them running, restore it`,
+      `hybrid:${path}: is no longer set, nor is hybrid:backup, so this run ends these backups. Those in the bucket stay, but a restore needs the setting. To keep them running, restore it`,
     ];
   }
-  const deployed = Math.max(...days);
-  if (wanted.retentionDays >= deployed) return [];
+  const setting = settingOf(wanted, path);
+  const former = formerPlace(first.spec, wanted);
+  if (former !== undefined) {
+    return [
+      `hybrid:${setting}: new backups go to ${wanted.bucket}/${wanted.prefix}. ${afterMove}. Those in ${former} stay until you delete them, and a restore no longer finds them (docs/backups.md#move-the-backups)`,
+    ];
+  }
+  const days = Math.max(...deployed.map((one) => one.days));
+  if (wanted.retentionDays >= days) return [];
   return [
-    `hybrid:${path}.retentionDays: changes from ${deployed} to ${wanted.retentionDays}. Older backups are then deleted for good. To keep them, set it to ${deployed}`,
+    `hybrid:${setting}.retentionDays: changes from ${days} to ${wanted.retentionDays}. Older backups are then deleted for good. To keep them, set it to ${days}`,
   ];
 }
 
@@ -72,5 +105,6 @@ export function backupWarnings(settings: Settings, resources: JsonObject): reado
       retention: /restic forget [^"]*--keep-within (\d+)(d)/,
     },
   ];
-  return backups.flatMap((backup) => (backup ? backupChange(backup, resources) : []));
+  // Those that follow from `hybrid:backup` have one retention.
+  return [...new Set(backups.flatMap((backup) => (backup ? backupChange(backup, resources) : [])))];
 }

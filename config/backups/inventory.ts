@@ -1,7 +1,7 @@
 import type { App } from "../apps/app";
 import { appsIn } from "../apps/resolved";
 import type { Settings } from "../schema";
-import { type DataEntry, notSaved, savedIn } from "./dataEntry";
+import { type DataEntry, notSaved, optIn, savedIn } from "./dataEntry";
 import { backupFolder, hasRaftStorage } from "./destination";
 
 export * from "./dataEntry";
@@ -11,7 +11,7 @@ const stateData = (settings: Settings): DataEntry => ({
   kind: "state",
   backup:
     settings.backup === undefined
-      ? notSaved("only where backup.yaml says, by default on this machine")
+      ? notSaved("only where backup.yaml says")
       : savedIn(backupFolder(settings, "state"), "backup", {
           by: "age",
           restore: "hybrid state restore",
@@ -81,14 +81,15 @@ function appData(app: App, { appBackups }: Settings): readonly DataEntry[] {
 const sharedData: DataEntry = {
   name: "shared directories",
   kind: "directory",
-  backup: notSaved("outside the cluster"),
+  backup: optIn,
 };
 
-const modelData: DataEntry = {
+const modelData = ({ inference }: Settings): DataEntry => ({
   name: "language models",
   kind: "volume",
-  backup: notSaved("downloaded again"),
-};
+  sizeGiB: inference.volumeGiB,
+  backup: optIn,
+});
 
 const coreData = (settings: Settings): readonly DataEntry[] => [
   stateData(settings),
@@ -97,7 +98,7 @@ const coreData = (settings: Settings): readonly DataEntry[] => [
   ...(settings.dns.zones.length > 0 ? [dnsData(settings)] : []),
   ...appsIn(settings).flatMap((app) => appData(app, settings)),
   ...(settings.sharedStorage === undefined ? [] : [sharedData]),
-  ...(settings.inference.hostname === undefined ? [] : [modelData]),
+  ...(settings.inference.hostname === undefined ? [] : [modelData(settings)]),
 ];
 
 /** Everything that holds data, with its backup or the reason for none. Features state theirs in `Plan.data`. */

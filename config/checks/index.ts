@@ -17,6 +17,7 @@ import { appServices } from "./appServices";
 import { appSites } from "./appSites";
 import { appVersions } from "./appVersions";
 import { appVpn } from "./appVpn";
+import { backupBuckets } from "./backupBuckets";
 import { certificateAuthority } from "./certificateAuthority";
 import type { Check } from "./check";
 import { clusterNetworks } from "./clusterNetworks";
@@ -132,6 +133,7 @@ const inOrder: readonly Check[] = [
   appVersions,
   appConnectionTraps,
   mailFromVps,
+  backupBuckets,
   privateServers,
   entryReachability,
 ];

@@ -39,6 +39,8 @@ interface Use {
 function usesIn(value: unknown, keys: readonly PropertyKey[]): readonly Use[] {
   if (typeof value === "string") return exampleDomain.test(value) ? [{ keys, text: value }] : [];
   if (typeof value !== "object" || value === null) return [];
+  // The owner wrote it as `hybrid:backup`.
+  if ("isFilled" in value) return [];
   const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
   return entries.flatMap(([key, below]) => usesIn(below, [...keys, key]));
 }

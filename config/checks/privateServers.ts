@@ -35,13 +35,12 @@ export const privateServers: Check = (settings) => {
     unreachableServer(path, URL.parse(url ?? "")?.hostname, settings, { name, site });
   const onVps =
     appBackups &&
-    !bucketEndpoints(settings).has(settingOf(appBackups, "appBackups")) &&
     completeAppsOf(settings).find(
       ({ app }) =>
         app.site === "vps" &&
         Object.keys(app.volumes).some((path) => !app.skipBackup?.includes(path)),
     );
-  return [
+  const problems = [
     ...check("cluster.discoveryEndpoint", cluster?.discoveryEndpoint, "a node", "vps"),
     ...[...bucketEndpoints(settings)].flatMap(([path, url]) =>
       check(`${path}.endpoint`, url, "the backup"),
@@ -55,4 +54,8 @@ export const privateServers: Check = (settings) => {
         )
       : []),
   ];
+  // Several backups can follow from `hybrid:backup`.
+  return problems.filter(
+    ({ path }, index) => problems.findIndex((one) => one.path === path) === index,
+  );
 };

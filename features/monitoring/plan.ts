@@ -1,3 +1,4 @@
+import { type DataEntry, optIn } from "../../config/backups/dataEntry";
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedFixedSetting } from "../../config/features/plan";
 import { contentsOf, type Received } from "../../config/features/requests";
@@ -24,6 +25,13 @@ function fixedSettings(own: Monitoring, site: Site): readonly PlannedFixedSettin
   }));
   return [{ path: "site", value: site, ...refusals.site }, ...sizes];
 }
+
+const dataOf = ({ metricsGiB, logsGiB }: Monitoring): readonly DataEntry[] =>
+  [
+    { name: "metrics", sizeGiB: metricsGiB },
+    { name: "logs", sizeGiB: logsGiB },
+    { name: "Grafana's settings" },
+  ].map((entry) => ({ ...entry, kind: "volume", namespace, backup: optIn }));
 
 function summaryOf({ alerts }: Monitoring, hasWatcher: boolean): readonly string[] {
   const receivers = (["email", "ntfy", "webhook"] as const).filter((key) => Boolean(alerts[key]));
@@ -90,6 +98,7 @@ export const planMonitoring = (
       user: "admin",
       secret: { namespace, ...adminSecret },
     },
+    data: dataOf(own),
     summary: summaryOf(own, watchesFrom !== undefined),
     kept: "No alert is sent any more. The volumes keep metrics, logs and Grafana's settings.",
   };

@@ -22,6 +22,9 @@ export const bucketSecret: PlannedSecret = {
   keys: { accessKeyId: "backupAccessKeyId", secretKey: "backupSecretKey" },
 };
 
+/** Has the private roots of the bucket. */
+export const rootsSecret = { name: "bucket-roots", key: "ca.crt" } as const;
+
 /** The section, with the folder of `hybrid:backup` unless it names a bucket. */
 export function withBackup(own: Postgres, core: CoreSettings): Postgres {
   const backup = own.backup ?? backupFolder(core, "postgres");
@@ -45,7 +48,7 @@ export const archiverOf = (cluster: Archived) => ({
 });
 
 /** How to reach the bucket. Without a retention policy, the plugin deletes nothing there. */
-export function storeSpec({ bucket, prefix, endpoint, region }: BucketSettings) {
+export function storeSpec({ bucket, prefix, endpoint, region, ca }: BucketSettings) {
   const key = (name: string) => ({ name: bucketSecret.name, key: name });
   const variables = {
     AWS_DEFAULT_REGION: region,
@@ -57,6 +60,7 @@ export function storeSpec({ bucket, prefix, endpoint, region }: BucketSettings) 
     configuration: {
       destinationPath: `s3://${bucket}/${prefix}`,
       endpointURL: endpoint.replace(/\/+$/, ""),
+      ...(ca !== undefined && { endpointCA: rootsSecret }),
       s3Credentials: { accessKeyId: key("accessKeyId"), secretAccessKey: key("secretKey") },
       wal: { compression: "gzip" },
       data: { compression: "gzip", immediateCheckpoint: true },
@@ -67,6 +71,11 @@ export function storeSpec({ bucket, prefix, endpoint, region }: BucketSettings) 
     },
   };
 }
+
+/** Instances get the region and the roots only at their start, and the operator restarts them only if their cluster changes. */
+export const archiveAnnotation = ({ region, ca }: BucketSettings): Record<string, string> => ({
+  "hybrid.cluster/archive": `${region}, ${ca === undefined ? "public" : "private"} roots`,
+});
 
 export const objectStore = (bucket: BucketSettings): PlannedObject => ({
   apiVersion: barmanApi,

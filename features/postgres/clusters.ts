@@ -5,7 +5,7 @@ import { kubernetesObject } from "../../config/kubernetes/object";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings, Settings } from "../../config/schema";
 import { onSite, siteLabelKey } from "../../config/siteLabel";
-import { archiverOf } from "./backups";
+import { archiveAnnotation, archiverOf } from "./backups";
 import { cloudNativePg, images } from "./chart";
 import { reservedConnections } from "./connections";
 import {
@@ -114,6 +114,7 @@ export function clusterObject(cluster: Cluster, own: Postgres): PlannedObject {
       annotations: {
         ...keepAnnotation,
         ...reserveAnnotation(cluster.image),
+        ...(own.backup && archiveAnnotation(own.backup)),
         "pulumi.com/waitFor": "condition=Ready",
       },
     },

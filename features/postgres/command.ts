@@ -3,6 +3,7 @@ import type { FeatureCommand } from "../../cli/feature/featureCommand";
 import { confirm } from "../../cli/maintenance/confirm";
 import { kubeconfigFiles } from "../../cli/shared/kubeconfigFiles";
 import { ensureTools } from "../../cli/tools/ensureTools";
+import { settingOf } from "../../config/backups/destination";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";
 import { messageOf } from "../../config/messageOf";
@@ -70,9 +71,9 @@ function restoreRequest(
       `image: expected a tag that begins with a version of PostgreSQL, got ${formatValue(image)}. Fix: name the image that the cluster had before its upgrade`,
     );
   }
-  if (!dnsLabel.safeParse(prefix).success) {
+  if (!prefix.split("/").every((part) => dnsLabel.safeParse(part).success)) {
     throw new UsageError(
-      `from: expected a folder of the bucket, got ${formatValue(prefix)}. Fix: name the former hybrid:postgres.backup.prefix`,
+      `from: expected a folder of the bucket, got ${formatValue(prefix)}. Fix: name the former hybrid:postgres.backup.prefix, or <prefix>/postgres of hybrid:backup`,
     );
   }
   return {
@@ -93,7 +94,7 @@ async function requireOwnCluster(session: Session, bucket: BucketSettings, stack
     });
   if (found === expected) return;
   throw new UsageError(
-    `postgres.backup: expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: run 'hybrid up' if you have changed the section; otherwise unset KUBECONFIG; hybrid credentials --stack ${stack}`,
+    `${settingOf(bucket, "postgres.backup")}: expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: run 'hybrid up' if you have changed the section; otherwise unset KUBECONFIG; hybrid credentials --stack ${stack}`,
   );
 }
 
@@ -107,7 +108,7 @@ const command: FeatureCommand<Postgres> = async ({ own, settings, stack, args, i
   const { backup } = own;
   if (backup === undefined) {
     throw new UsageError(
-      "postgres.backup: is not set. Fix: set a bucket there, and run 'hybrid up'",
+      "backup: is not set. Fix: set a bucket in hybrid:backup, and run 'hybrid up'",
     );
   }
   const clusters = clustersOf(own, settings);

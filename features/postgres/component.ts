@@ -2,12 +2,14 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
+import { canonicalRoots } from "../../config/certificates/roots";
+import { rootsSecret } from "./backups";
 import { connectionOf, databasesOf, namespace, passwordSecret } from "./databases";
 import { databaseSecret } from "./requests";
 import type { Postgres } from "./schema";
 
 /** Generates the password of each database, for the operator and for its user. */
-const component: FeatureComponent<Postgres> = ({ name, settings, opts }) => {
+const component: FeatureComponent<Postgres> = ({ name, own, settings, opts }) => {
   const created = databasesOf(settings).map((database) => {
     const { app, name: user } = database;
     // Without special characters, a URL needs no escapes.
@@ -30,8 +32,20 @@ const component: FeatureComponent<Postgres> = ({ name, settings, opts }) => {
     const stringData = { host, port: String(port), database: user, username: user, password, url };
     return { secret, copy: { namespace: app, name: databaseSecret, stringData } };
   });
+  const roots = canonicalRoots(own.backup?.ca);
+  const ofRoots = roots
+    ? new k8s.core.v1.Secret(
+        `${name}-${rootsSecret.name}`,
+        {
+          metadata: { name: rootsSecret.name, namespace },
+          stringData: { [rootsSecret.key]: roots },
+        },
+        // Instances mount it, and they outlast the feature.
+        { ...opts, retainOnDelete: true },
+      )
+    : [];
   return {
-    dependencies: created.map(({ secret }) => secret),
+    dependencies: created.map(({ secret }) => secret).concat(ofRoots),
     sharedSecrets: created.map(({ copy }) => copy),
   };
 };

@@ -3,7 +3,7 @@ import type { JsonObject } from "../../config/json";
 import type { CoreSettings } from "../../config/schema";
 import type { Postgres } from "./schema";
 
-/** Warns of backups that end, or that are kept for a shorter time. */
+/** Warns of backups that end, that move, or that are kept for a shorter time. */
 export const postgresConsequences = (
   { backup }: Postgres,
   _core: CoreSettings,
@@ -14,6 +14,8 @@ export const postgresConsequences = (
       path: "postgres.backup",
       wanted: backup,
       jobs: /:feature:postgres\$.*:ObjectStore::/,
+      afterMove:
+        "'hybrid up' takes a base backup there; after 'pulumi up', run 'hybrid backup'. Until then, no new moment can be restored",
       retention: /"retentionPolicy":"(\d+)(d)/,
     },
     resources,

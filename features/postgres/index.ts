@@ -17,7 +17,10 @@ import {
 
 const inPlace = { kind: "in place" } as const;
 const restarts = { ...inPlace, note: "The instances restart." };
-const newArchive = { ...inPlace, note: "Afterwards, run `hybrid postgres backup`." };
+const newArchive = {
+  ...inPlace,
+  note: "`hybrid up` takes a base backup. Existing backups stay in the old place.",
+};
 
 /** CloudNativePG, with a database for each application or feature that asks for one. */
 export const postgres: Feature<Postgres, DatabaseKey> = {
@@ -37,8 +40,8 @@ export const postgres: Feature<Postgres, DatabaseKey> = {
     "postgres.backup.endpoint": newArchive,
     "postgres.backup.prefix": newArchive,
     "postgres.backup.region": restarts,
-    "postgres.backup.caFile": inPlace,
-    "postgres.backup.ca": inPlace,
+    "postgres.backup.caFile": restarts,
+    "postgres.backup.ca": restarts,
     "postgres.backup.cron": inPlace,
     "postgres.backup.retentionDays": inPlace,
     "apps[].database.extensions": { kind: "in place", note: "A removed extension stays." },

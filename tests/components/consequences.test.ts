@@ -123,6 +123,31 @@ it.each<[string, (path: string) => Edit, string]>([
   expect(warnings).toEqual(backups.map((path): unknown => expect.stringContaining(path + text)));
 });
 
+it("each kind of backup names its old and its new folder when hybrid:backup replaces its setting", () => {
+  const warnings = warningsOf((file) => {
+    for (const path of backups) unset(path)(file);
+    set("backup", { bucket: "all", endpoint: "https://s3.example.net", prefix: "one" })(file);
+  });
+  const moves = warnings.map((text) =>
+    /^hybrid:backup: new backups go to (\S+)\. .* Those in \S+\/(\w+) stay/.exec(text)?.slice(1),
+  );
+  expect(moves).toEqual([
+    ["all/one/etcd", "etcd"],
+    ["all/one/vault", "vault"],
+    ["all/one/dns", "galera"],
+    ["all/one/volumes", "apps"],
+    ["all/one/postgres", "postgres"],
+  ]);
+});
+
+it("hybrid:backup beside the written settings moves nothing, and another endpoint does", () => {
+  const elsewhere = "https://other.example.net";
+  expect(warningsOf(set("backup", { bucket: "all", endpoint: elsewhere }))).toEqual([]);
+  expect(warningsOf(set("postgres.backup.endpoint", elsewhere))).toEqual([
+    expect.stringMatching(/^hybrid:postgres.backup: .* a base backup .* the former S3 service/),
+  ]);
+});
+
 it("a bucket is named when its application is renamed, or loses it", () => {
   const shop = { image: "ghcr.io/me/shop:1.0.0", site: "home", user: 1_000, bucket: true };
   const secret = { outputs: { metadata: { name: "bucket-credentials", namespace: "report" } } };

@@ -1,8 +1,15 @@
+import { backupLines } from "../../cli/preview/backups";
 import { inventoryOf } from "../../config/backups/inventory";
+import { bucketPaths } from "../../config/backups/schema";
+import { placeholderProblems } from "../../config/checks/placeholders";
 import { requiredSecrets } from "../../config/secrets";
 import type { Settings } from "../../config/schema";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
+import { packViolations } from "../features/packViolations";
+import { certificateAuthority } from "../support/controlPlanes";
+import { exampleInput } from "../support/examples";
+import { recordStack } from "../support/featureExamples";
 import { settingsInput } from "../support/settings";
 
 const backup = { bucket: "all-backups", endpoint: "https://s3.example.net/" };
@@ -68,6 +75,26 @@ describe("hybrid:backup", () => {
     expect(appBackups).toMatchObject({ cron: "0 5 * * 0", verifyRuns: 0 });
   });
 
+  test("is the only path that a message about an example endpoint names", () => {
+    const paths = placeholderProblems(settingsOf({ backup })).map(({ path }) => path);
+    expect(paths.filter((path) => path.endsWith(".endpoint"))).toEqual(["backup.endpoint"]);
+  });
+
+  test("on a NAS gives each job the private root, and passes the policy pack", async () => {
+    const { certificatePem: ca } = await certificateAuthority();
+    const sections = { ...exampleInput("hybrid"), apps: [wiki], backup: { ...backup, ca } };
+    const { requests } = await recordStack(sections, features);
+    const clients = requests
+      .map(({ name, properties }) => ({ name, text: JSON.stringify(properties) }))
+      .filter(({ text }) => /RCLONE_CONFIG_STORE_ENDPOINT|endpointURL/.test(text));
+    expect(clients.map(({ name }) => name).join()).toMatch(
+      /(?=.*etcd)(?=.*vault)(?=.*dns)(?=.*postgres)/,
+    );
+    const hasRoot = /BEGIN CERTIFICATE|endpointCA/;
+    expect(clients.filter(({ text }) => !hasRoot.test(text)).map(({ name }) => name)).toEqual([]);
+    expect(await packViolations(sections, requests)).toEqual([]);
+  });
+
   test("takes no snapshots of a Vault in PostgreSQL, and switches no feature on", () => {
     const settings = settingsOf({
       backup,
@@ -78,12 +105,15 @@ describe("hybrid:backup", () => {
     expect(settings.features).toBeUndefined();
   });
 
-  test("warns once, at its own path, of a NAS that the VPS do not reach", () => {
-    const { warnings } = resultOf({ backup: { ...backup, endpoint: "http://192.168.1.5:9000" } });
-    expect(warnings.map(({ path }) => path).filter((path) => path.endsWith(".endpoint"))).toEqual([
-      "backup.endpoint",
-    ]);
-  });
+  test.each(["http://192.168.1.5:9000", "https://nas.lan"])(
+    "warns once, at its own path, that the VPS do not reach %s",
+    (endpoint) => {
+      const { warnings } = resultOf({ backup: { ...backup, endpoint } });
+      expect(warnings.map(({ path }) => path).filter((path) => path.endsWith(".endpoint"))).toEqual(
+        ["backup.endpoint"],
+      );
+    },
+  );
 
   test.each([
     ["http://192.168.1.5:9000", true],
@@ -97,5 +127,62 @@ describe("hybrid:backup", () => {
   ])("the endpoint %s is accepted: %s", (endpoint, isAccepted) => {
     const { problems } = resultOf({ backup: { ...backup, endpoint } });
     expect(problems.map(({ path }) => path)).toEqual(isAccepted ? [] : ["backup.endpoint"]);
+  });
+});
+
+describe.each(bucketPaths)("the bucket of hybrid:%s", (path) => {
+  const recipients = path === "cluster.etcd.snapshots" && { recipients: [`age1${"q".repeat(58)}`] };
+  const findings = (keys: object, sections: object = {}): readonly string[] => {
+    const own = path.split(".").reduceRight<object>((below, key) => ({ [key]: below }), {
+      ...backup,
+      ...recipients,
+      ...keys,
+    });
+    const { problems, warnings } = resultOf({ ...sections, ...own });
+    return [...problems, ...warnings]
+      .filter((one) => one.path.startsWith(`${path}.`))
+      .map(
+        (one) =>
+          `${one.isWarning ? "warning" : "error"} ${one.path.slice(path.length + 1)}: ${one.message}`,
+      );
+  };
+
+  test.each(["https://buckets.example.org/", "https://seaweedfs.seaweedfs.svc:8333"])(
+    "cannot be the cluster's own at %s",
+    (endpoint) => {
+      expect(findings({ endpoint }, { buckets: { hostname: "buckets.example.org" } })).toEqual([
+        expect.stringMatching(/^error endpoint: .* the cluster's own buckets/),
+      ]);
+    },
+  );
+
+  test("gets a warning if the cluster serves it, and an error for a root that is none", () => {
+    expect(findings({ endpoint: "https://minio.minio.svc", ca: "text" })).toEqual(
+      [
+        expect.stringMatching(/^warning endpoint: .* which the cluster serves/),
+        "error ca: expected a certificate in PEM, got none",
+      ].reverse(),
+    );
+  });
+});
+
+describe("the preview", () => {
+  const blog = { ...wiki, name: "blog", database: false, volumes: { "/data": 5 }, skipBackup: [] };
+  const linesOf = (sections: object): string =>
+    backupLines(settingsOf({ apps: [wiki, blog], ...sections })).join("\n");
+
+  test("lists what is backed up with its size, what is readable, and what is left out", () => {
+    const text = linesOf({ backup: { ...backup, prefix: "one" } });
+    expect(text).toMatch(
+      /^to all-backups\/one at s3.example.net, kept 30 days; .* \d+ GiB in all:\n {2}state and project, etcd, /,
+    );
+    expect(text).toContain("\n  volumes of wiki (10 GiB), blog (5 GiB)\n");
+    expect(text).toContain("not encrypted: the archive of PostgreSQL");
+    expect(text).toMatch(/\nnot backed up:\n {2}\/cache of wiki \(3 GiB\): in skipBackup\n/);
+  });
+
+  test("names the one setting without a bucket", () => {
+    expect(linesOf({})).toMatch(/^not backed up:\n[^]*blog \(5 GiB\): hybrid:backup is not set/);
+    expect(linesOf({})).not.toContain("not encrypted");
   });
 });

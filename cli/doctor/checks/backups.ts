@@ -1,11 +1,14 @@
 import { z } from "zod";
-import { bucketFolder, bucketVariables } from "../../../components/platform/bucketUpload";
+import { bucketFolder } from "../../../components/platform/bucketUpload";
+import { inventoryOf } from "../../../config/backups/inventory";
 import { rcloneCodes } from "../../backup/rclone";
+import { withBucketAccess } from "../../shared/bucketAccess";
 import { maximumAgeHours } from "../backupAge";
 import { type BackupJob, backupJobs } from "../backupJobs";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 import { type CheckContext, UnavailableError } from "../checkContext";
 import { requireSecret } from "../secrets";
+import { sharedFolders } from "./bucket";
 
 const filesSchema = z.array(z.object({ Size: z.number(), ModTime: z.string() }));
 
@@ -15,21 +18,23 @@ async function listBackups(
   { settings, pattern }: BackupJob,
 ): Promise<z.infer<typeof filesSchema>> {
   const folder = bucketFolder(settings);
-  const variables = bucketVariables(settings, {
+  const keys = {
     accessKeyId: await requireSecret(context, "backupAccessKeyId"),
     secretKey: await requireSecret(context, "backupSecretKey"),
-  });
+  };
   const args = ["lsjson", "--files-only", "--use-server-modtime", "--include", pattern, folder];
-  const { code, stdout, stderr } = await context.run(
-    "rclone",
-    [
-      ...args,
-      ...(pattern.includes("/") ? ["--recursive"] : []),
-      "--retries=1",
-      "--low-level-retries=2",
-      "--log-level=ERROR",
-    ],
-    variables,
+  const { code, stdout, stderr } = await withBucketAccess(settings, keys, (variables) =>
+    context.run(
+      "rclone",
+      [
+        ...args,
+        ...(pattern.includes("/") ? ["--recursive"] : []),
+        "--retries=1",
+        "--low-level-retries=2",
+        "--log-level=ERROR",
+      ],
+      variables,
+    ),
   );
   if (code === rcloneCodes.directoryNotFound) return [];
   if (code === 0) return filesSchema.parse(JSON.parse(stdout));
@@ -64,20 +69,21 @@ async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding>
 
 /** Data for which the stack file configures no backups. */
 function missingJobs({ settings }: CheckContext): readonly Finding[] {
-  const { cluster, dns, vault, features = [] } = settings;
-  const missing = [
-    ...(cluster.etcd.snapshots === undefined ? ["cluster.etcd.snapshots"] : []),
-    ...(dns.zones.length > 0 && dns.backup === undefined ? ["dns.backup"] : []),
-    ...(vault.storage.backend === "raft" && vault.snapshots === undefined && !vault.external
-      ? ["vault.snapshots"]
+  const names = inventoryOf(settings)
+    .filter(({ backup }) => backup.by === "nothing" && backup.isWanted)
+    .map(({ name }) => name);
+  const shown = [...names.slice(0, 4), ...(names.length > 4 ? [`${names.length - 4} more`] : [])];
+  const seen = "is not set, so there are no backups";
+  // A feature that states no data has a setting of its own.
+  const others = (settings.features ?? [])
+    .flatMap(({ plan }) => (plan.data === undefined ? (plan.backups ?? []) : []))
+    .flatMap(({ path, bucket }) => (bucket === undefined ? [path] : []));
+  return [
+    ...(names.length > 0
+      ? [problem("backup", `${seen} of ${shown.join(", ")}`, "set hybrid:backup (docs/backups.md)")]
       : []),
-    ...features
-      .flatMap(({ plan }) => plan.backups ?? [])
-      .flatMap(({ path, bucket }) => (bucket === undefined ? [path] : [])),
+    ...[...new Set(others)].map((key) => problem(key, seen, `set a bucket in hybrid:${key}`)),
   ];
-  return [...new Set(missing)].map((key) =>
-    problem(key, "is not set, so there are no backups", `set a bucket in hybrid:${key}`),
-  );
 }
 
 /** Checks that the buckets have recent backups of etcd, the DNS database, Vault and the features. */
@@ -90,6 +96,6 @@ export const backups: Check = {
         throw error;
       }),
     );
-    return [...missingJobs(context), ...(await Promise.all(findings))];
+    return [...missingJobs(context), ...sharedFolders(context), ...(await Promise.all(findings))];
   },
 };

@@ -5,6 +5,7 @@ import type { Check } from "../check";
 import { addresses } from "./addresses";
 import { appBackups } from "./appBackups";
 import { backups } from "./backups";
+import { bucket } from "./bucket";
 import { certificates } from "./certificates";
 import { clock } from "./clock";
 import { hetznerTokens } from "./hetznerTokens";
@@ -33,6 +34,7 @@ export const checks: readonly Check[] = [
   reachability,
   lock,
   stateBackup,
+  bucket,
   backups,
   appBackups,
   prices,

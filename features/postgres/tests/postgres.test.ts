@@ -254,7 +254,7 @@ it.each([
   [["restore", "2999-11-21 14:30:00+01"], "in the past, got 2999-11-21T13:30:00.000Z"],
   [["restore", "2020-11-21t14:30z", "blog"], 'expected one with a database (wiki), got "blog"'],
   [["restore", "latest", "image=postgres"], "image: expected a tag"],
-  [["restore", "latest", "from=a/b"], "from: expected a folder"],
+  [["restore", "latest", "from=../b"], "from: expected a folder"],
 ])("the command rejects %j before it reaches the cluster", async (args, message) => {
   const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
   const settings = settingsWith("postgres", "hybrid", { postgres: { backup } });

@@ -214,10 +214,12 @@ describe("the check of the backups", () => {
   });
 
   it("reports data for which no backups are configured", async () => {
-    expect(outcomes(await check("copies"))).toEqual([
-      "problem cluster.etcd.snapshots",
-      "problem dns.backup",
-      "problem vault.snapshots",
+    expect(await check("copies")).toMatchObject([
+      {
+        subject: "backup",
+        seen: "is not set, so there are no backups of etcd, Vault, DNS database",
+        fix: expect.stringContaining("set hybrid:backup") as string,
+      },
     ]);
   });
 });

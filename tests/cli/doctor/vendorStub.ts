@@ -63,13 +63,14 @@ function proxmox(world: World, url: URL, authorization: string): Reply {
   return json(200, { data });
 }
 
-/** Like an S3 service, lists objects for signed requests only. */
-function bucket(world: World, url: URL, authorization: string): Reply {
+/** Like an S3 service, answers signed requests only. It does not keep an upload. */
+function bucket(world: World, method: string, url: URL, authorization: string): Reply {
   const type = "application/xml";
   if (!authorization.includes(world.bucketKeyId)) {
     const body = "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>";
     return { status: 403, type, body };
   }
+  if (method === "PUT") return { status: 200, type, body: "" };
   // rclone first checks whether the folder is an object.
   if (/^\/[^/]+\/./.test(url.pathname)) return { status: 404, type, body: "" };
   const prefix = url.searchParams.get("prefix") ?? "";
@@ -133,7 +134,7 @@ export class VendorStub {
       ? hetzner(world, method, url, authorization)
       : url.pathname.startsWith("/api2/")
         ? proxmox(world, url, authorization)
-        : bucket(world, url, authorization);
+        : bucket(world, method, url, authorization);
     response.sendDate = false;
     response.writeHead(reply.status, reply.phrase ?? "", {
       "content-type": reply.type ?? "application/json",

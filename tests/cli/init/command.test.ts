@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
+import { parse } from "yaml";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backup/encryption";
 import { loadSettings } from "../../../cli/backup/settings";
 import { Stacks } from "../../../cli/init/backend";
@@ -9,12 +10,14 @@ import { Draft } from "../../../cli/init/draft";
 import { initProject } from "../../../cli/init/initProject";
 import { findProject, writeBackupSettings } from "../../../cli/init/project";
 import type { Options } from "../../../cli/init/questions";
+import { PassphraseCipher } from "../../../config/passphraseCipher";
 import { outputOf } from "../../../config/processes";
 import { runPulumi } from "../../../config/pulumi/process";
 import { program, root } from "../../../config/root";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
 import { fillToolCache } from "../../support/toolCache";
+import { VendorStub } from "../doctor/vendorStub";
 import { keys, Pty } from "./pty";
 import { tokens, useWorld } from "./vendors";
 
@@ -89,6 +92,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
   await second.type("Your e-mail address", "me@mine.test");
   await second.type("Your domain", "my-domain.net");
   await second.press("Who answers", keys.down + keys.enter);
+  await second.press("URL of an S3 service");
   await second.see("hybrid up");
   expect((await second.ended).code).toBe(0);
 
@@ -143,6 +147,39 @@ it("goes on after the stack file is written, and then refuses its name in this a
 
   rmSync(at("Pulumi.main.yaml"));
   await expect(init(options, variables)).rejects.toThrow("the backend already has a stack main");
+});
+
+it("writes hybrid:backup and stores the key of its bucket, also if the bucket does not answer yet", async () => {
+  const options = { shape: "one-vps", email: "me@mine.test", defaults: true };
+  const variables = { HCLOUD_TOKEN: tokens.hetzner, PULUMI_CONFIG_PASSPHRASE: "my own" };
+  await expect(init({ ...options, backupBucket: "all" }, variables)).rejects.toThrow(
+    "--backup-bucket: has no effect without --backup-endpoint",
+  );
+  await expect(
+    init({ backupEndpoint: "http://s3.mine.net", defaults: true }, variables),
+  ).rejects.toThrow(
+    "--backup-endpoint: expected an https:// URL, an http:// URL with a private address",
+  );
+  const closed = await VendorStub.open(() => ({}) as never);
+  const backup = { backupEndpoint: closed.origin, backupBucket: "all", defaults: true };
+  closed.close();
+  await expect(init(backup, variables)).rejects.toThrow(
+    /BACKUP_ACCESS_KEY_ID\n.*BACKUP_SECRET_KEY$/,
+  );
+  const key = { BACKUP_ACCESS_KEY_ID: "the-id", BACKUP_SECRET_KEY: "the-secret" };
+  expect(await init(backup, { ...variables, ...key })).toMatch(/bucket: all at http:.* refused/);
+  const text = read("Pulumi.main.yaml");
+  const { encryptionsalt, config } = parse(text) as {
+    encryptionsalt: string;
+    config: Record<string, { secure: string }>;
+  };
+  expect(config["hybrid:backup"]).toEqual({ bucket: "all", endpoint: backup.backupEndpoint });
+  const cipher = new PassphraseCipher("my own", encryptionsalt);
+  const stored = ["backupAccessKeyId", "backupSecretKey"].map((name) =>
+    cipher.decrypt(config[`hybrid:${name}`]?.secure ?? ""),
+  );
+  expect(stored).toEqual(Object.values(key));
+  expect(JSON.stringify(files())).not.toContain("the-secret");
 });
 
 it("names the option of each missing value without a terminal, and writes nothing", async () => {

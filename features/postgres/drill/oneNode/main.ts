@@ -4,10 +4,12 @@ import { runOnRealNode } from "../../../../lab/realNode/run";
 import { formerImage, options } from "../deployment";
 import { connections } from "./connections";
 import { withoutReserve, withReserve } from "./fullDisk";
+import { move } from "./move";
 import { nodeName } from "./stack";
 
 /*
- * `node start.js features/postgres/drill/oneNode/main.ts [--logs <directory>]`. Each part needs those before it. Exit
+ * `node start.js features/postgres/drill/oneNode/main.ts [--logs <directory>]`. Each part needs those before it, except for
+ * `--only move`. Exit
  * code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
@@ -26,5 +28,5 @@ const oneNode = {
 };
 
 runOnRealNode(__filename, oneNode, (stage) =>
-  runDrills(stage, [withoutReserve, withReserve, connections]),
+  runDrills(stage, [withoutReserve, withReserve, connections, move]),
 );

@@ -28,12 +28,17 @@ const priority: Feature = {
 };
 
 /** The example `one-vm`. */
-export function oneNodeSettings(backup = appBackups): Settings {
+function exampleWith(own: Parameters<typeof settingsWith>[0], more: object = {}): Settings {
   const example = exampleInput("one-vm") as JsonObject;
   const nodes = objectsAt(example, "nodes").map((node) => ({ ...node, name: nodeName }));
-  const sections = { ...example, nodes, priority: {} };
-  return settingsWith({ backup }, {}, { sections, features: { priority } });
+  const sections = { ...example, nodes, priority: {}, ...more };
+  return settingsWith(own, {}, { sections, features: { priority } });
 }
+
+export const oneNodeSettings = (backup = appBackups): Settings => exampleWith({ backup });
+
+/** @param backup the section `hybrid:backup` */
+export const nasSettings = (backup: object): Settings => exampleWith({}, { backup });
 
 const laterKeys = new Set([
   "cnpg.io/podPatch",

@@ -1,0 +1,59 @@
+import { isIPv4 } from "node:net";
+import { writtenBuckets } from "../backups/writtenBuckets";
+import { contains } from "../cidr";
+import { placeholder, settingFix } from "../fix";
+import { featureHostnames } from "../planning/apps";
+import { formatValue, type Problem } from "../problem";
+import { completeAppsOf } from "./appEntries";
+import { rootProblems } from "./certificateAuthority";
+import type { Check, PartialSettings } from "./check";
+import { credentialProblems } from "./endpoints";
+
+/** The namespace in the name of a Service, such as `minio.storage.svc`. */
+const serviceNamespace = (host: string): string | undefined =>
+  /^[^.]+\.([^.]+)\.svc(\.cluster\.local)?$/.exec(host)?.[1];
+
+function isOwnBucket(host: string, settings: PartialSettings): boolean {
+  const plan = settings.features?.find(({ key }) => key === "buckets")?.plan;
+  const namespace = serviceNamespace(host) ?? /^[^.]+\.([^.]+)$/.exec(host)?.[1];
+  return (
+    plan?.namespaces?.some((one) => one === namespace) === true ||
+    featureHostnames(settings).some(({ key, hostname }) => key === "buckets" && hostname === host)
+  );
+}
+
+/** With a port, a name of the Gateway leads to a forward of the router: see `ownNames.ts`. */
+function isInCluster(host: string, port: string, settings: PartialSettings): boolean {
+  const { podCidr, serviceCidr } = settings.network ?? {};
+  if (isIPv4(host)) return [podCidr, serviceCidr].some((cidr) => cidr && contains(cidr, host));
+  return (
+    serviceNamespace(host) !== undefined ||
+    (port === "" && completeAppsOf(settings).some(({ app }) => app.hostnames.includes(host)))
+  );
+}
+
+function placeProblems(path: string, url: URL, settings: PartialSettings): readonly Problem[] {
+  const host = url.hostname.replace(/\.$/, "");
+  const expected = `expected an S3 service outside the cluster, got ${formatValue(host)}`;
+  const fix = settingFix(path, placeholder("URL of a NAS or of a provider's S3 service"));
+  if (isOwnBucket(host, settings)) {
+    const message = `${expected}, the cluster's own buckets; the backups would be lost with the cluster`;
+    return [{ path, message, ...fix }];
+  }
+  if (!isInCluster(host, url.port, settings)) return [];
+  const message = `${expected}, which the cluster serves; after its loss, nothing reaches the backups there`;
+  return [{ path, message, ...fix, isWarning: true }];
+}
+
+/** Checks the endpoint and the roots of each bucket for backups. */
+export const backupBuckets: Check = (settings) =>
+  writtenBuckets(settings).flatMap(({ path: parent, bucket: { endpoint, ca, caFile } }) => {
+    const path = `${parent}.endpoint`;
+    const url = URL.parse(endpoint ?? "");
+    return [
+      ...(url === null ? [] : placeProblems(path, url, settings)),
+      // Earlier releases accepted such a URL in their settings.
+      ...(url === null || parent !== "backup" ? [] : credentialProblems({ path, url: url.href })),
+      ...(ca === undefined ? [] : rootProblems(parent, ca, caFile)),
+    ];
+  });

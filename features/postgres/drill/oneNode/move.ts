@@ -1,0 +1,89 @@
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { connect } from "node:net";
+import { pipeline } from "node:stream";
+import { createServer } from "node:tls";
+import type { BackupContext } from "../../../../cli/backups/holder";
+import { findHolders, searchesOf } from "../../../../cli/backups/searches";
+import { backUpInNewPlace } from "../../../../cli/up/firstBaseBackups";
+import { Connection } from "../../../../components/kubernetes/connection";
+import { run } from "../../../../config/processes";
+import type { Settings } from "../../../../config/schema";
+import type { Drill } from "../../../../lab/drills/drill";
+import { becomesReady, type Context } from "../../../../lab/pods/podDrill";
+import { drillAddress } from "../../../../lab/realNode/network";
+import type { RealNodeStage } from "../../../../lab/realNode/stage";
+import { plainEndpoint } from "../../../../lab/volumes/bucket";
+import { certificateAuthority } from "../../../../tests/support/controlPlanes";
+import { serveBucket } from "../databases";
+import { applyAll, areApplied, becomesHealthy, sqlOf } from "../deployment";
+import { addStorageClasses } from "../restores";
+import { databaseCount, nasSettings, oneNodeSettings } from "./stack";
+
+const nasPort = 9_443;
+
+/** Serves the drill's bucket with a root that no image has. @returns that root */
+async function serveNas(): Promise<string> {
+  const nextDay = new Date(Date.now() + 86_400_000);
+  const root = await certificateAuthority(undefined, [drillAddress], nextDay);
+  const { hostname, port } = new URL(plainEndpoint);
+  const server = createServer({ cert: root.certificatePem, key: root.privateKeyPem }, (client) => {
+    pipeline(client, connect(Number(port), hostname), client, () => undefined);
+  });
+  await once(server.listen(nasPort, drillAddress), "listening");
+  return root.certificatePem;
+}
+
+function backupContextOf({ stage }: Context, settings: Settings): BackupContext {
+  const { PATH, KUBECACHEDIR } = process.env;
+  return {
+    directory: ".",
+    stack: "drill",
+    settings,
+    cluster: Connection.fromKubeconfig(readFileSync(stage.kubeconfigFile, "utf8")),
+    kubeconfig: stage.kubeconfigFile,
+    interruption: stage.signal,
+    secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
+    run: (name, args, variables) => run(name, args, { env: { PATH, KUBECACHEDIR, ...variables } }),
+  };
+}
+
+async function deploy(context: Context): Promise<void> {
+  await serveBucket(context);
+  await addStorageClasses(context);
+  await applyAll(context, oneNodeSettings());
+  for (const cluster of ["postgres", "photos-db"]) await becomesHealthy(context, cluster, 1);
+  await areApplied(context, databaseCount);
+  await becomesReady(context, "wiki");
+}
+
+export const move: Drill<RealNodeStage> = {
+  name: "move to a NAS",
+  description:
+    "hybrid:backup with a private root gets a base backup, from which a database returns",
+  run: async (context) => {
+    if ((await context.stage.pods("wiki")).length === 0) {
+      await context.step("deployment", () => deploy(context));
+    }
+    const wiki = sqlOf(context, "wiki");
+    context.check("a row", await wiki("CREATE TABLE moved AS SELECT 'before' AS text"), "");
+    const endpoint = `https://${drillAddress}:${nasPort}`;
+    const settings = nasSettings({ bucket: "drill", endpoint, ca: await serveNas() });
+    await applyAll(context, settings);
+    const searches = searchesOf(settings).filter(({ what }) => what === "databases");
+    const found = await findHolders(backupContextOf(context, settings), ["wiki"], searches);
+    context.check("failed searches", found.failures, []);
+    const [holder] = found.holders;
+    if (holder?.prepareRestore === undefined) throw new Error("wiki has no database");
+    const log = console.log;
+    await context.step("as hybrid up", () => backUpInNewPlace(holder, log, context.stage.signal));
+
+    await wiki("INSERT INTO moved VALUES ('after')");
+    const time = new Date(Date.now() + 1_000).toISOString();
+    await wiki("SELECT pg_sleep(2); DELETE FROM moved");
+    const restore = await holder.prepareRestore({ backup: { id: time, time }, log });
+    await restore.write(true);
+    await restore.cleanUp?.();
+    await context.eventually("its rows", "before\nafter", () => wiki("TABLE moved"));
+  },
+};
