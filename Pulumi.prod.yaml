@@ -5,8 +5,7 @@
 config:
   hybrid:cluster:
     name: hybrid
-    # Yours: add etcd.snapshots with bucket, endpoint and recipients. Recipients are your own age public keys, which
-    # age-keygen prints. See "Backups" in docs/production.md.
+    # Yours: add the section hybrid:backup with bucket and endpoint. See docs/backups.md.
     talosVersion: v1.13.9
     kubernetesVersion: v1.36.8
 
@@ -118,8 +117,6 @@ config:
 
   hybrid:vault:
     flavor: openbao
-    # Yours: a bucket for encrypted snapshots. Only the unseal key in the Pulumi state can decrypt them.
-    # snapshots: {bucket: hybrid-backups, endpoint: https://s3.example.net/}
 
   hybrid:inference:
     # Yours: one of gateway.hostnames. Remove the line if you do not need the model server.
