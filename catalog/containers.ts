@@ -27,5 +27,7 @@ export const jobs = {
   vaultSnapshot: size(20, 64, 256),
   etcdSnapshot: size(20, 64, 256),
   volumeBackup: size(50, 128, 1_024),
+  /** One for each site with backups of volumes. It is idle between them. */
+  backupServer: size(10, 32, 256),
   modelPull: size(100, 256, 2_048),
 } as const;

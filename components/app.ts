@@ -21,7 +21,7 @@ import { homePartOf } from "./apps/home";
 import { volumeClaims } from "./apps/claims";
 import { admitCallers, knativeAddresses, knativeService } from "./apps/knativeService";
 import { labelsOf } from "./apps/names";
-import { type BackupSecrets, volumeBackups } from "./apps/volumeBackups";
+import { type BackupSecrets, prepareVolumeBackups, volumeBackups } from "./apps/volumeBackups";
 import { allowedRequests } from "../config/appCalls";
 import { ciliumPolicy } from "../config/kubernetes/ciliumPolicy";
 import { policySpec } from "./apps/network";
@@ -49,7 +49,7 @@ export interface AppArgs {
     >;
   /** Values of `{config: <key>}`, by key. */
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
-  /** Keys of the bucket in `hybrid:appBackups`, and the password of the backups. */
+  /** Keys of the bucket in `hybrid:appBackups`, and `appBackupPassword`. Only the backup server gets them. */
   readonly backupSecrets?: BackupSecrets | undefined;
   /** What the features have generated for the applications of the stack file. */
   readonly featureSecrets?: readonly SharedSecret[];
@@ -160,7 +160,10 @@ export class App extends pulumi.ComponentResource {
 
     const { appBackups } = settings;
     if (hasVolumes && appBackups !== undefined && args.backupSecrets !== undefined) {
-      volumeBackups(name, app, appBackups, args.backupSecrets, inNamespace, routes);
+      const provider = this.getProvider("kubernetes:core/v1:Namespace");
+      const shared = { providers: provider ? [provider] : [], dependsOn: opts?.dependsOn ?? [] };
+      prepareVolumeBackups(settings, args.backupSecrets, shared);
+      volumeBackups(name, app, appBackups, args.backupSecrets, inNamespace);
     }
     const configuration = appConfiguration(name, app, {
       configSecrets: args.configSecrets ?? {},

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
 import type { KeyNumbers } from "../config/keys/keyNumbers";
+import { linkToSeed } from "./backup/key";
 import { programCredentials } from "./certificates/credentials";
 import type { DatabaseAccount, DnsCredentials } from "./dns/credentials";
 import { DerivedKeys } from "./keys/derivedKeys";
@@ -35,7 +36,7 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
   /** Unseal keys of Vault: 32 random bytes each, in base64. The last one is current. */
   public readonly unsealKeys: readonly pulumi.Output<string>[];
   public readonly databasePasswords: Readonly<Record<DatabaseAccount, pulumi.Output<string>>>;
-  /** Encrypts the backups of the volumes of applications. */
+  /** Decrypts the backups of volumes that 0.2.0 and 0.3.0 wrote. */
   public readonly appBackupPassword: pulumi.Output<string>;
   /** Grants write access to all DNS records. */
   public readonly dnsApiKey: pulumi.Output<string>;
@@ -97,6 +98,7 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     const seed = new random.RandomBytes(`${name}-seed`, { length: 32 }, persistent);
     this.seed = pulumi.secret(seed.base64);
     this.keys = new DerivedKeys(this.seed, args.keyNumbers);
+    linkToSeed(this.appBackupPassword, this.keys);
     this.registerOutputs({});
   }
 }

@@ -15,6 +15,7 @@ import { App, type AppArgs } from "./app";
 import { guardApps, reportVolumeProblems } from "./apps/guard";
 import { keepRemovedNamespaces } from "./apps/keptNamespaces";
 import { registryCredentials } from "./apps/registry";
+import { prepareVolumeBackups } from "./apps/volumeBackups";
 import { type CustomContext, runCustom } from "./custom";
 import { EtcdSnapshots } from "./etcdSnapshots";
 import { createFeatures } from "./features/createFeatures";
@@ -103,6 +104,11 @@ export function createProgram(features: Features): StackOutputs {
     inCluster,
   );
 
+  const backupSecrets = secrets.backup && { ...secrets.backup, password: auth.appBackupPassword };
+  if (settings.appBackups !== undefined) {
+    prepareVolumeBackups(settings, backupSecrets, { ...inCluster, dependsOn: [...platform] });
+  }
+
   const enabled = createFeatures(
     { settings, secrets, seed: auth.unsealKeys[0], keys: auth.keys, namespaceOwners: { dns } },
     { ...inCluster, dependsOn: [...platform, vault] },
@@ -133,7 +139,7 @@ export function createProgram(features: Features): StackOutputs {
       ...(smtpPassword && { [fullKey(smtpPasswordKey)]: smtpPassword }),
     },
     featureSecrets,
-    backupSecrets: secrets.backup && { ...secrets.backup, password: auth.appBackupPassword },
+    backupSecrets,
   };
   const after = (used: readonly pulumi.Resource[]): CustomContext["inCluster"] => ({
     ...inCluster,

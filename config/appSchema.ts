@@ -22,6 +22,10 @@ const directoryPath = spelt(
   containerPath.clone(),
   texts(/^\/.+\/$/, (path) => path.slice(0, -1)),
 );
+const filePattern = z
+  .string()
+  .max(200)
+  .regex(/^(\/(?!\.\.?(\/|$))[^/\n]+)+$/, "an absolute path such as '/data/*.db'");
 const variableName = z
   .string()
   .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "a variable name such as 'SMTP_PASSWORD'");
@@ -316,6 +320,18 @@ const entry = z.strictObject({
     .array(directoryPath)
     .optional()
     .describe("Paths of `volumes` that backups leave out, such as caches."),
+  sqlite: z
+    .array(filePattern)
+    .optional()
+    .describe(
+      "SQLite databases in `volumes`, such as `[/data/*.db]`. A backup has a consistent copy of each. `*` matches within a name, `**` any directories.",
+    ),
+  backupCopies: z
+    .record(directoryPath, z.string().min(1))
+    .optional()
+    .describe(
+      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, and a restore puts the copy in place.",
+    ),
   shared: z
     .record(directoryPath, sharedDirectory)
     .optional()

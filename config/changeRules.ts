@@ -469,6 +469,8 @@ const rules = {
     refusal: { when: "a smaller size", reason: "a volume cannot shrink", steps: moveAppVolumes },
   },
   "apps[].skipBackup": inPlace,
+  "apps[].sqlite": inPlace,
+  "apps[].backupCopies": inPlace,
   "apps[].shared": inPlace,
   "apps[].user": inPlace,
   "apps[].podSecurity": inPlace,

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { featureListOf } from "./apps/inCode";
 import { backupWarnings } from "./backups/changes";
+import { exposedKeyWarnings } from "./backups/exposedKey";
 import { ConfigError } from "./configError";
 import { switchedOffNotes } from "./features/deployedFeatures";
 import { deployedStackOf } from "./planning/deployedSettings";
@@ -60,6 +61,7 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
     ...shapeWarnings(settings, stack),
     ...switchedOffNotes(settings, resources),
     ...backupWarnings(settings, resources),
+    ...exposedKeyWarnings(resources),
     ...(settings.features ?? []).flatMap(
       ({ key, own }) =>
         featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],

@@ -43,6 +43,7 @@ export const attic: ReadyMade = {
     secrets: { ATTIC_SERVER_TOKEN_HS256_SECRET_BASE64: { generate: 64 } },
     templates: { [configFile]: configuration },
     volumes: { "/data": 100 },
+    sqlite: ["/data/server.db"],
     skipBackup: ["/data"],
     scratch: ["/tmp"],
     egress: "none",

@@ -58,6 +58,7 @@ export const bazarr: ReadyMade = {
       ],
       calls: managers.map(({ name }) => name),
       volumes: { "/config": 1 },
+      sqlite: ["/config/db/*.db"],
       shared: sharedMedia,
       user: 1000,
       memoryMiB: 256,

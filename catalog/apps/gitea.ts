@@ -141,6 +141,7 @@ export const gitea: ReadyMade = {
       ...(setup.length > 0 && { setup }),
       ...(login && { containers: [loginRetries] }),
       volumes: { "/var/lib/gitea": database ? 50 : 20, "/etc/gitea": 1 },
+      ...(!database && { sqlite: [sqliteFile] }),
       user: 1000,
       memoryMiB: 256,
       memoryLimitMiB: 1024,

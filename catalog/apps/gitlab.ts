@@ -5,6 +5,29 @@ const marker = "/var/opt/gitlab/sign-up-closed";
 /** Sign-up is a setting in the database. The probe waits for the marker, so no visitor sees it open. */
 const closeSignUp = `[ -e ${marker} ] || { gitlab-rails runner 'Gitlab::CurrentSettings.update!(signup_enabled: false)' && touch ${marker}; }`;
 
+const postgres = "/var/opt/gitlab/postgresql";
+
+/**
+ * Loads a dump of the running server into a new data directory, with the same configuration. The bundled server has
+ * `wal_level = minimal`, which rules out pg_basebackup. The data of a server that was shut down needs no copy.
+ */
+const databaseCopy = `live=${postgres}/data
+[ -e $live/postmaster.pid ] || exit 0
+export PATH="/opt/gitlab/embedded/postgresql/$(cat $live/PG_VERSION)/bin:$PATH"
+cd /tmp
+setpriv --reuid gitlab-psql --regid gitlab-psql --clear-groups sh -es $live <<'END'
+work=$(mktemp -d)
+pg_dumpall --host ${postgres} --database template1 --file "$work/dump"
+initdb --pgdata "$COPY" --encoding UTF8
+limits='-c shared_buffers=64MB -c max_locks_per_transaction=1024 -c max_parallel_maintenance_workers=0'
+pg_ctl start --pgdata "$COPY" --wait --log "$work/log" --options "-k $work -h '' -c fsync=off $limits"
+sed -i '1,/^\\\\connect /{/^CREATE ROLE "gitlab-psql";$/d}' "$work/dump"
+psql --host "$work" --dbname template1 --quiet --set ON_ERROR_STOP=1 --file "$work/dump" >/dev/null
+pg_ctl stop --pgdata "$COPY" --wait --timeout 600
+find "$1" -maxdepth 1 -type f ! -name 'postmaster.*' -exec cp -p -t "$COPY" {} +
+rm -r "$work"
+END`;
+
 const withLogin = `gitlab_rails['omniauth_allow_single_sign_on'] = ['openid_connect']
 gitlab_rails['omniauth_block_auto_created_users'] = false
 gitlab_rails['omniauth_providers'] = [{
@@ -64,6 +87,7 @@ export const gitlab: ReadyMade = {
     ...(facts.smtp && { smtp: true }),
     secrets: { GITLAB_ROOT_PASSWORD: { generate: 24 } },
     volumes: { "/etc/gitlab": 1, "/var/opt/gitlab": 100 },
+    backupCopies: { [`${postgres}/data`]: databaseCopy },
     scratch: ["/var/log/gitlab"],
     shmMiB: 256,
     podSecurity: "baseline",

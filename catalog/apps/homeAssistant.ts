@@ -50,6 +50,7 @@ export const homeAssistant: ReadyMade = {
     ],
     egress: ["internet", ...(homeNetwork === undefined ? [] : [homeNetwork])],
     volumes: { "/config": 10 },
+    sqlite: ["/config/*.db"],
     // Only root can open a device.
     user: own["devices"] === undefined ? 1000 : 0,
     memoryMiB: 512,

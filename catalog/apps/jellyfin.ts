@@ -69,6 +69,7 @@ export const jellyfin: ReadyMade = {
     site: "home",
     port: 8096,
     volumes: { "/config": 20, "/cache": 20 },
+    sqlite: ["/config/data/*.db"],
     skipBackup: ["/cache"],
     user: 1000,
     memoryMiB: 1024,

@@ -88,6 +88,7 @@ export const openWebUi: ReadyMade = {
       },
       calls: namesOf(facts, "searxng", "firecrawl", "litellm", "mcpo"),
       ...(sleeps(facts) && isStateless(facts) ? { scratch: [data] } : { volumes: { [data]: 10 } }),
+      ...(!facts.database && { sqlite: [`${data}/webui.db`, `${data}/vector_db/*.sqlite3`] }),
       user: 1000,
       memoryMiB: 1024,
       memoryLimitMiB: 4096,

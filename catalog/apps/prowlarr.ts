@@ -20,6 +20,7 @@ export const prowlarr: ReadyMade = {
       ...servarrSettings("prowlarr", facts, synced, lines),
       calls: synced.map(({ name }) => name),
       volumes: { "/config": 1 },
+      sqlite: ["/config/*.db"],
       memoryMiB: 128,
       memoryLimitMiB: 1024,
     };

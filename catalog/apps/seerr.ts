@@ -95,6 +95,7 @@ export const seerr: ReadyMade = {
       containers: managers.length === 0 ? [] : [connector(connect(managers), keysOf(managers))],
       calls: [jellyfin ?? [], managers.map(({ name }) => name)].flat(),
       volumes: { "/app/config": 1 },
+      sqlite: ["/app/config/db/*.sqlite3"],
       user: 1000,
       memoryMiB: 384,
       memoryLimitMiB: 1024,

@@ -93,6 +93,7 @@ fi`;
     ...servarrSettings(use, facts, clients, [rootFolder, ...lines]),
     calls: mediaSiblings(facts, "qbittorrent", "prowlarr").map(({ name }) => name),
     volumes: { "/config": 5 },
+    sqlite: ["/config/*.db"],
     shared: sharedMedia,
     memoryMiB: 256,
     memoryLimitMiB: 2048,

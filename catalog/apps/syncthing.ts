@@ -24,6 +24,7 @@ export const syncthing: ReadyMade = {
     secrets: { ADMIN_PASSWORD: { generate: 24 } },
     setup: [{ name: "password", script: password }],
     volumes: { "/var/syncthing": 100 },
+    sqlite: ["/var/syncthing/config/index-v2/*.db"],
     user: 1000,
     memoryMiB: 128,
     memoryLimitMiB: 1024,

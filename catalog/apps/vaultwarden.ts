@@ -45,6 +45,7 @@ export const vaultwarden: ReadyMade = {
     }),
     secrets: { ADMIN_TOKEN: { generate: 48 } },
     volumes: { "/data": 5 },
+    sqlite: ["/data/*.sqlite3"],
     user: 1000,
     memoryMiB: 64,
     memoryLimitMiB: 256,

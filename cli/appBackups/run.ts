@@ -1,7 +1,6 @@
-import { repairScript } from "../../components/apps/backupScripts";
 import { backupTable } from "../backups/text";
+import { repairRepository } from "../backupServer/repair";
 import { type AppInvocation, type Application, withApplication } from "./application";
-import { runStep } from "./job";
 import { listSnapshots } from "./snapshots";
 import { backUpVolumes } from "./volumes";
 
@@ -21,15 +20,7 @@ export const runBackup = (
   invocation: AppInvocation<{ readonly repair: boolean }>,
 ): Promise<number> =>
   withApplication(invocation, async (app) => {
-    if (invocation.options.repair) {
-      const fix = "set another hybrid:appBackups.prefix, which starts new repositories";
-      await runStep(app, {
-        title: "repairing the repository",
-        fix,
-        template: await app.cronJob("backup"),
-        script: repairScript,
-      });
-    }
+    if (invocation.options.repair && !(await repairRepository(app))) return;
     await backUpVolumes(app);
     console.log(`${app.name} is backed up`);
   });

@@ -1,14 +1,21 @@
 import { listScript, snapshotHosts } from "../../components/apps/backupScripts";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../config/json";
+import {
+  type Json,
+  type JsonObject,
+  numberAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../config/json";
 import type { Backup } from "../backups/holder";
+import { withOldSnapshots } from "../backupServer/oldRepository";
 import type { Application } from "./application";
 import { runStep } from "./job";
 
 export const bucketFix =
   "check the bucket's setting, hybrid:backupAccessKeyId and hybrid:backupSecretKey. The lock of an interrupted run expires after 30 minutes";
 
-/** The snapshots of an application, oldest first. */
-export async function listSnapshots(app: Application): Promise<readonly Backup[]> {
+async function ownSnapshots(app: Application): Promise<readonly JsonObject[]> {
   const [json = "[]"] = await runStep(app, {
     title: "listing the backups",
     fix: bucketFix,
@@ -18,7 +25,12 @@ export async function listSnapshots(app: Application): Promise<readonly Backup[]
     results: /^\[[{\]]/,
     givesUp: true,
   });
-  return objectsAt(JSON.parse(json) as Json)
+  return objectsAt(JSON.parse(json) as Json);
+}
+
+/** The snapshots of an application, oldest first. */
+export async function listSnapshots(app: Application): Promise<readonly Backup[]> {
+  return (await withOldSnapshots(app, () => ownSnapshots(app)))
     .map((snapshot) => ({
       id: textAt(snapshot, "id"),
       originalId: textAt(snapshot, "original"),
@@ -26,6 +38,7 @@ export async function listSnapshots(app: Application): Promise<readonly Backup[]
       sizeBytes: numberAt(snapshot, "summary", "total_bytes_processed"),
       isBeforeRestore: textAt(snapshot, "hostname") === snapshotHosts.beforeRestore,
       isIncomplete: [valueAt(snapshot, "tags")].flat().includes("repaired"),
+      ...(snapshot["isOld"] === true && { isOld: true }),
     }))
     .toSorted((a, b) => a.time.localeCompare(b.time));
 }

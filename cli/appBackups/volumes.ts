@@ -17,6 +17,7 @@ import type {
   RestoreRequest,
 } from "../backups/holder";
 import { withScratchVolume } from "../backups/scratchVolume";
+import { fetchOldSnapshot } from "../backupServer/oldRepository";
 import { namespaceOf } from "../maintenance/objects";
 import { printable } from "../shared/printable";
 import { Application } from "./application";
@@ -33,8 +34,6 @@ export async function backUpVolumes(app: Application): Promise<void> {
     title: "backing up the volumes",
     fix: `if the repository is damaged, run 'hybrid app backup ${app.name} --repair'; otherwise ${bucketFix}`,
     template: await app.cronJob("backup"),
-    // Not an error: the first run creates the repository.
-    results: /^(Fatal: repository does not exist|Is there a repository|s3:)/,
     givesUp: true,
   });
 }
@@ -74,13 +73,16 @@ async function save(app: Application, target: Target): Promise<string> {
   throw new Error(`${app.name}: restic has reported no snapshot. Fix: run the command again`);
 }
 
+const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
+  isOld ? fetchOldSnapshot(app, id) : id;
+
 async function prepareRestore(
   app: Application,
   { backup, volume }: RestoreRequest,
 ): Promise<PreparedRestore> {
   const template = await app.cronJob("restore");
   const claims = selectClaims(claimsOf(template), volume);
-  const variables = { SNAPSHOT: backup.id, CLAIMS: claims.join(" ") };
+  const variables = { SNAPSHOT: await readableId(app, backup), CLAIMS: claims.join(" ") };
   const target = { template, claims, variables };
   await runStep(app, {
     ...target,
@@ -128,13 +130,14 @@ function withClaim(template: Json, claimName: string): Json {
 /** Restores one volume at a time, and compares the result with the backup. */
 async function test(context: BackupContext, app: Application, backup: Backup): Promise<void> {
   const template = await app.cronJob("restore");
+  const id = await readableId(app, backup);
   for (const claim of claimsOf(template)) {
     const request = { namespace: app.name, like: claim, sizeBytes: backup.sizeBytes, log: app.log };
     await withScratchVolume(context, request, async (scratch) => {
       const lines = await runStep(app, {
         template: withClaim(template, scratch),
         claims: [claim],
-        variables: { SNAPSHOT: backup.id, OVERWRITE: "always" },
+        variables: { SNAPSHOT: id, OVERWRITE: "always" },
         title: `restoring ${claim} into a scratch volume`,
         script: `${restoreScript}\n${compareScript}`,
         fix: `if the repository is damaged, run 'hybrid app backup ${app.name} --repair'; if the volume is newer than the backup, run 'hybrid backup ${app.name}'`,

@@ -28,6 +28,8 @@ export interface Backup {
   readonly isBeforeRestore?: boolean;
   /** A repair has removed damaged data from it. */
   readonly isIncomplete?: boolean;
+  /** It is in a repository of 0.2.0 or 0.3.0, from which a restore first copies it. */
+  readonly isOld?: boolean;
 }
 
 export interface RestoreRequest {

@@ -1,4 +1,5 @@
 import { bucketFolder, bucketVariables } from "../../components/platform/bucketUpload";
+import { repositoriesFolder } from "../../config/backups/server";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { rcloneCodes } from "../backup/rclone";
 import { maskSecrets } from "../doctor/report";
@@ -54,7 +55,15 @@ export const backups: LeftoverSearch = {
     const { name, settings } = context;
     if (settings.appBackups === undefined) return [];
     const folders = new BackupFolders(context, settings.appBackups);
-    // Another setting can have the same prefix.
-    return (await folders.names(name)).includes("config") ? [folders.leftover(name)] : [];
+    const own = (await folders.names(repositoriesFolder))
+      .map((folder) => folder.slice(0, -1))
+      .filter((one) => one === name || one.startsWith(`${name}.`))
+      .map((one) => `${repositoriesFolder}/${one}`);
+    const found: Leftover[] = [];
+    for (const folder of [...own, name]) {
+      // Another setting can have the same prefix.
+      if ((await folders.names(folder)).includes("config")) found.push(folders.leftover(folder));
+    }
+    return found;
   },
 };

@@ -2,6 +2,7 @@ import { charts } from "../../catalog";
 import { apiName, dnsNamespace, galeraName } from "../../components/dns/names";
 import { proxyName, resolverName } from "../../components/home/names";
 import { inferenceName, inferenceNamespace } from "../../components/inference/names";
+import { backupNamespace, backupSites, serverName } from "../../config/backups/server";
 import { objectsOf } from "../../config/features/planObjects";
 import { homeAccessPods, homeNamespace } from "../../config/planning/homeAccess";
 import { type InstalledRelease, installedParts } from "../../config/planning/installedParts";
@@ -58,6 +59,9 @@ function ofCore(settings: Settings, section: string): readonly Expected[] {
   if (section === "vault" && vault.external === undefined) {
     const { namespace, release } = charts[vault.flavor];
     return [{ kind: "StatefulSet", namespace, name: release, release }];
+  }
+  if (section === backupNamespace) {
+    return all("Deployment", backupNamespace, ...backupSites(settings).map(serverName));
   }
   if (section === homeNamespace) {
     const names = homeAccessPods(settings).map(({ name }) => name.replace(" ", "-"));
@@ -121,7 +125,8 @@ export function platformParts(settings: Settings): readonly Part[] {
       hostnames: [],
     }));
   const sections = parts.flatMap(
-    ({ section, namespaces }) => section ?? namespaces.filter((one) => one === homeNamespace),
+    ({ section, namespaces }) =>
+      section ?? namespaces.filter((one) => [homeNamespace, backupNamespace].includes(one)),
   );
   return [
     { name: "kubernetes", namespaces: ["kube-system"], expected: [], hostnames: [] },

@@ -1,85 +1,106 @@
-import type { BucketSettings } from "../../config/bucketSchema";
+import { hasRepository, openRepository, retryLock } from "../backup/client";
 
 /* Scripts for the restic image, whose shell is BusyBox. Kubernetes would turn `$$` into `$`. */
 
 /** Has a mount point for each claim. */
 export const volumeDirectory = "/volumes";
 
+/** Has the copies of `consistentCopies.ts`. No claim has such a name, and `*` does not match it. */
+export const copyDirectory = `${volumeDirectory}/.copies`;
+
 /** The `host` of a snapshot tells why it was taken. */
 export const snapshotHosts = { backup: "app", beforeRestore: "before-restore" } as const;
 
-const takeSnapshot = (host: string): string =>
-  // Only root may be able to read lost+found.
-  `restic backup --host ${host} --exclude '${volumeDirectory}/*/lost+found' ${volumeDirectory}`;
+/** Defines `literal`, which turns a path into a pattern of restic. */
+const literal = `literal() { printf '%s\\n' "$1" | sed 's/[[*?\\\\]/\\\\&/g'; }`;
 
-/** Verifies the next of so many parts of the data. */
-const verifyPart = (parts: number): string => `snapshots=$(restic snapshots)
-last=$(echo "$snapshots" | sed -n 's/.*checked-\\([0-9]${parts > 9 ? "*" : ""}\\).*/\\1/p' | tail -n 1)
-part=$((\${last:-0} % ${parts} + 1))
-restic check --read-data-subset "$part/${parts}"
-restic tag --quiet --host ${snapshotHosts.backup} --set "checked-$part" latest`;
+/** SQLite applies these files to the database beside them, so they must not meet another version of it. */
+const journals = "-wal -shm -journal";
 
-/**
- * Takes a snapshot, verifies a part of the repository, and deletes old snapshots. A tag records the last intact
- * part, so a damaged part fails every run until it is repaired, and nothing is deleted meanwhile.
- */
-export const backupScript = ({
-  retentionDays,
-  verifyRuns = 7,
-}: Pick<BucketSettings, "retentionDays"> & {
-  readonly verifyRuns?: number | undefined;
-}): string => `
+const takeSnapshot = (host: string, options = ""): string => `
 set -eu
-restic cat config --no-lock >/dev/null || { [ $? = 10 ] && restic init; }
-restic unlock
-${takeSnapshot(snapshotHosts.backup)}
-${verifyRuns === 0 ? "restic check" : verifyPart(verifyRuns)}
-restic forget --quiet --group-by '' --keep-within ${retentionDays}d --prune
+${openRepository}
+${literal}
+# Only root may be able to read lost+found.
+set -- --exclude '${volumeDirectory}/*/lost+found'
+[ ! -e ${copyDirectory}/index ] || while IFS= read -r line; do
+  for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${line#* }$suffix")"; done
+done <${copyDirectory}/index
+restic backup ${retryLock} --host ${host} ${options} "$@" ${volumeDirectory}
 `;
 
-/** Drops damaged data, and uploads again what the volumes still have. Other damaged files are removed from the snapshots. */
-export const repairScript = `
-set -eu
-restic unlock
-restic repair index
-cd /tmp
-restic check --read-data 2>&1 | tee check.log
-packs=$(sed -n 's/^restic repair packs //p' check.log)
-[ -z "$packs" ] || restic repair packs $packs
-${takeSnapshot(snapshotHosts.backup)} --force
-restic repair snapshots --forget
+/** Takes a snapshot. The backup server verifies and expires it, so the settings have no effect here. */
+export const backupScript = (_settings?: unknown): string => `${takeSnapshot(snapshotHosts.backup)}
+[ -e ${copyDirectory}/failed ] || exit 0
+cat ${copyDirectory}/failed
+echo "The backup has these files as they were, which may be inconsistent. Fix: correct the cause, or 'sqlite' or 'backupCopies' of the entry"
+exit 1
 `;
 
-/** Exit code 10 means that no backup has run yet. */
-export const listScript = "restic snapshots --no-lock --json || [ $? = 10 ]";
+/** The part of a repair that needs the volumes: uploads again what they still have. */
+export const repairScript = takeSnapshot(snapshotHosts.backup, "--force");
+
+/** Prints nothing if no backup has run yet. The repository also has the other data of the namespace. */
+export const listScript = `${hasRepository}
+has_repository || exit 0
+restic snapshots --no-lock --json --host ${snapshotHosts.backup} --host ${snapshotHosts.beforeRestore}
+`;
+
+/** Defines `copies_in <mount point>`, which prints the lines of the snapshot's index for one volume. */
+const readIndex = `
+set -eu
+[ "$SNAPSHOT" != latest ] || export RESTIC_HOST=${snapshotHosts.backup}
+restic ls --no-lock "$SNAPSHOT" ${copyDirectory} >/tmp/listed
+: >/tmp/index
+! grep -qxF ${copyDirectory}/index /tmp/listed ||
+  restic dump --no-lock "$SNAPSHOT" ${copyDirectory}/index >/tmp/index
+copies_in() { grep "^[^ ]* $1/" /tmp/index || [ $? = 1 ]; }
+`;
 
 /** Volume by volume: the mount points belong to root, so restic cannot restore their own metadata. */
-const forEachVolume = (commands: string): string => `
-set -eu
+const forEachVolume = (commands: string): string => `${readIndex}
+${literal}
 for volume in ${volumeDirectory}/*; do
+  copies_in "$volume" >/tmp/copies
   ${commands}
 done
 `;
 
 const restore = `restic restore --no-lock "$SNAPSHOT:$volume" --target "$volume" --exclude /lost+found`;
 
+/** For a `line` of the index, and its `file`. */
+const restoreCopy = `restic restore --no-lock "$SNAPSHOT:${copyDirectory}/\${line%% *}" --target "\${file%/*}" </dev/null`;
+
 /** Prints `differs <count> <claim>` and the first files that a restore would replace or delete. */
-export const compareScript = forEachVolume(`${restore} --delete --dry-run --verbose=2 >/tmp/plan
-  grep -E '^(updated|deleted) ' /tmp/plan >/tmp/differences || [ $? = 1 ]
+export const compareScript = forEachVolume(`set --
+  : >/tmp/differences
+  while IFS= read -r line; do
+    file=\${line#* }
+    for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${file#"$volume"}$suffix")"; done
+    [ -e "$file" ] || continue
+    ${restoreCopy} --include "$(literal "/\${file##*/}")" --delete --dry-run --verbose=2 >/tmp/plan
+    if [ -s "$file-wal" ] || grep -qE '^(updated|deleted) ' /tmp/plan; then
+      printf 'updated %s with size unknown\\n' "\${file#"$volume"}" >>/tmp/differences
+    fi
+  done </tmp/copies
+  ${restore} "$@" --delete --dry-run --verbose=2 >/tmp/plan
+  grep -E '^(updated|deleted) ' /tmp/plan >>/tmp/differences || [ $? = 1 ]
   echo "differs $(wc -l </tmp/differences) \${volume##*/}"
   head -n 10 /tmp/differences`);
 
 /** Reads the backup of each of CLAIMS, so that damage ends a restore before the application stops. */
-export const verifyScript = `
-set -eu
+export const verifyScript = `${readIndex}
 for claim in $CLAIMS; do
   echo "reading $claim"
   restic dump --no-lock "$SNAPSHOT:${volumeDirectory}/$claim" / >/dev/null
+  for id in $(copies_in "${volumeDirectory}/$claim" | cut -d ' ' -f 1); do
+    restic dump --no-lock "$SNAPSHOT:${copyDirectory}/$id" / >/dev/null
+  done
 done
 `;
 
 /** Saves what a restore is about to replace. */
-export const saveScript = `restic unlock && ${takeSnapshot(snapshotHosts.beforeRestore)}`;
+export const saveScript = takeSnapshot(snapshotHosts.beforeRestore);
 
 /**
  * For a file of `files` within a volume, the runtime creates missing directories as root. No other user can delete
@@ -91,9 +112,28 @@ const keepMountPoints = `[ "$OVERWRITE" = never ] || [ "$(id -u)" = 0 ] ||
       echo "$listed" | grep -qxF "$directory" || set -- "$@" --exclude "\${directory#"$volume"}"
     done`;
 
+/** A snapshot without copies has the journals of its time. They would damage a newer database that stays. */
+const skipOldJournals = `if [ "$OVERWRITE" = never ]; then
+    restic ls --no-lock --recursive "$SNAPSHOT" "$volume" >/tmp/listed
+    grep -E '^/.*-(wal|shm|journal)$' /tmp/listed >/tmp/journals || [ $? = 1 ]
+    while IFS= read -r file; do
+      [ "$(head -c 15 "\${file%-*}" 2>/dev/null | tr -d '\\0')" != "SQLite format 3" ] ||
+        set -- "$@" --exclude "$(literal "\${file#"$volume"}")"
+    done </tmp/journals
+  fi`;
+
+/** With `--delete`, the restore of the volume has removed the originals. */
+const placeCopies = `while IFS= read -r line; do
+    file=\${line#* }
+    [ ! -e "$file" ] || continue
+    for suffix in ${journals}; do rm -f "$file$suffix"; done
+    ${restoreCopy}
+  done </tmp/copies`;
+
 /** Keeps existing files. With OVERWRITE=always, makes the volumes identical to the snapshot. */
 export const restoreScript = forEachVolume(`set -- --overwrite "$OVERWRITE"
   [ "$OVERWRITE" = never ] || set -- "$@" --delete
   ${keepMountPoints}
-  [ "$SNAPSHOT" != latest ] || set -- "$@" --host ${snapshotHosts.backup}
-  ${restore} "$@"`);
+  ${skipOldJournals}
+  ${restore} "$@"
+  ${placeCopies}`);

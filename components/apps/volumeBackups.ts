@@ -1,16 +1,35 @@
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { isStopped, stoppedAnnotation } from "../../config/apps/stopped";
 import type { BucketSettings } from "../../config/bucketSchema";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import type { App } from "../../config/planning/apps";
 import type { BackupSecretKey } from "../../config/secrets";
-import { bucketSecretKeys } from "../platform/bucketUpload";
-import { operatorObject } from "../platform/operatorObject";
-import type { Route } from "./declarations";
-import { backedUpPaths, backupJob, backupPolicy, backupSecret, restoreJob } from "./volumeBackup";
+import { repositoryKeyOf } from "../backup/key";
+import {
+  type BackupServer,
+  backupServerOf,
+  clientObjects,
+  createBackupServer,
+  type ServerSettings,
+} from "../backup/server";
+import { backedUpPaths, backupJob, restoreJob } from "./volumeBackup";
 
 export type BackupSecrets = Readonly<Record<BackupSecretKey | "password", pulumi.Output<string>>>;
+
+const serversByPassword = new WeakMap<pulumi.Output<string>, BackupServer>();
+
+/** Creates the backup server, unless the cluster has it. In an `index.ts` of 0.2.0, the first application does. */
+export function prepareVolumeBackups(
+  settings: ServerSettings,
+  secrets: BackupSecrets | undefined,
+  opts: pulumi.ComponentResourceOptions,
+): void {
+  const { appBackups: bucket } = settings;
+  if (bucket === undefined || secrets === undefined) return;
+  const { password: oldPassword, ...bucketKeys } = secrets;
+  const args = { settings, bucket, bucketKeys, key: repositoryKeyOf(oldPassword), oldPassword };
+  serversByPassword.set(oldPassword, backupServerOf(settings) ?? createBackupServer(args, opts));
+}
 
 /** Backs up the volumes of an application every night, and prepares their restore. */
 export function volumeBackups(
@@ -19,39 +38,23 @@ export function volumeBackups(
   settings: BucketSettings,
   secrets: BackupSecrets,
   opts: pulumi.CustomResourceOptions,
-  routes: Promise<readonly Route[]> = Promise.resolve([]),
+  _routes?: unknown,
 ): void {
   if (backedUpPaths(app).length === 0) return;
-  const metadata = (objectName: string) => ({ name: objectName, namespace: app.name });
-  const secret = new k8s.core.v1.Secret(
-    `${name}-backup`,
-    {
-      metadata: metadata(backupSecret.name),
-      stringData: {
-        [backupSecret.password]: secrets.password,
-        [bucketSecretKeys.accessKeyId]: secrets.backupAccessKeyId,
-        [bucketSecretKeys.secretKey]: secrets.backupSecretKey,
-      },
-    },
-    opts,
-  );
-  void routes.then((all) =>
-    operatorObject(
-      `${name}-backup-policy`,
-      ciliumPolicy({
-        ...metadata("backup"),
-        spec: backupPolicy(settings, all, app),
-      }),
-      opts,
-    ),
-  );
+  const server = serversByPassword.get(secrets.password);
+  if (server === undefined) {
+    throw new pulumi.RunError(
+      `volumeBackups("${name}"): expected a backup server, got none. Fix: first create an App with the same 'backupSecrets'`,
+    );
+  }
+  const dependsOn = clientObjects(name, { namespace: app.name, site: app.site }, server, opts);
   for (const [job, spec] of [
     ["backup", backupJob(app, settings)],
     ["restore", restoreJob(app, settings)],
   ] as const) {
     const isMarked = job === "backup" && isStopped(app);
     const marks = isMarked && { annotations: { [stoppedAnnotation]: "true" } };
-    const args = { metadata: { ...metadata(job), ...marks }, spec };
-    new k8s.batch.v1.CronJob(`${name}-${job}`, args, { ...opts, dependsOn: [secret] });
+    const args = { metadata: { name: job, namespace: app.name, ...marks }, spec };
+    new k8s.batch.v1.CronJob(`${name}-${job}`, args, { ...opts, dependsOn });
   }
 }

@@ -22,3 +22,6 @@ export const platformSecret = {
 
 /** The ConfigMap for the logins of names that the program does not know: an `htpasswdLine` by name. */
 export const admittedConfigMap = "admitted";
+
+/** The Secret with the `htpasswdLine` of each name that the program knows. */
+export const loginsSecret = { name: "logins", key: "htpasswd" } as const;

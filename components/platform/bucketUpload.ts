@@ -71,6 +71,16 @@ export const trustScript = ({ ca }: Pick<BucketSettings, "ca">): string =>
     ? `export RCLONE_CA_CERT="$HOME/bucket-ca.pem"\nprintf %s "$${rootsVariable}" >"$RCLONE_CA_CERT"\n`
     : "";
 
+/** The variables of a container for `bucketFolder` and `trustScript`. `secretName` has the keys of `bucketSecretKeys`. */
+export const bucketEnvironment = (settings: BucketSettings, secretName: string) => [
+  ...Object.entries(publicVariables(settings)).map(([name, value]) => ({ name, value })),
+  ...trustVariables(settings),
+  ...(["accessKeyId", "secretKey"] as const).map((key) => ({
+    name: secretVariables[key],
+    valueFrom: { secretKeyRef: { name: secretName, key: bucketSecretKeys[key] } },
+  })),
+];
+
 export interface BucketUpload {
   readonly settings: BucketSettings;
   /** Mount path of the volume `work`, which contains the backup. */
@@ -95,15 +105,7 @@ export function bucketUpload({
     name: "upload",
     image: images.rclone,
     command: ["/bin/sh", "-c", trustScript(settings) + script],
-    env: [
-      { name: "HOME", value: directory },
-      ...Object.entries(publicVariables(settings)).map(([name, value]) => ({ name, value })),
-      ...trustVariables(settings),
-      ...(["accessKeyId", "secretKey"] as const).map((key) => ({
-        name: secretVariables[key],
-        valueFrom: { secretKeyRef: { name: secretName, key: bucketSecretKeys[key] } },
-      })),
-    ],
+    env: [{ name: "HOME", value: directory }, ...bucketEnvironment(settings, secretName)],
     resources,
     securityContext: unprivileged,
     volumeMounts: [{ name: "work", mountPath: directory }],

@@ -101,8 +101,9 @@ export function backupWarnings(settings: Settings, resources: JsonObject): reado
     {
       path: "appBackups",
       wanted: appBackups,
-      jobs: /:App\$.*:CronJob::.*-backup$/,
-      retention: /restic forget [^"]*--keep-within (\d+)(d)/,
+      // Up to 0.3.0, the jobs of the applications deleted.
+      jobs: /:App\$.*:CronJob::.*-backup$|:backup:Server\$.*:CronJob::/,
+      retention: /(?:restic forget [^"]*--keep-within |nretention=)(\d+)(d)/,
     },
   ];
   // Those that follow from `hybrid:backup` have one retention.

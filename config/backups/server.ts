@@ -1,5 +1,8 @@
+import { appsIn } from "../apps/resolved";
 import type { BucketSettings } from "../bucketSchema";
-import type { Site } from "../schema";
+import { runsWorkloads } from "../planning/topology";
+import type { CoreSettings, Site } from "../schema";
+import type { ValidParts } from "../validParts";
 
 /** Has the key of the bucket, the servers, and all jobs that delete backups of volumes. */
 export const backupNamespace = "hybrid-backup";
@@ -27,3 +30,26 @@ export const verifiedFolder = "_verified";
 /** The path of a repository in the bucket. */
 export const repositoryPath = ({ prefix }: Pick<BucketSettings, "prefix">, name: string): string =>
   `${prefix}/${repositoriesFolder}/${name}`;
+
+/** Four hours after the backups. A schedule with several hours has one maintenance on each of its days. */
+export function maintenanceCron(cron: string): string {
+  const [minute = "", hour = "", ...days] = cron.trim().split(/\s+/);
+  const time = /^\d+ \d+$/.test(`${minute} ${hour}`) ? [minute, (Number(hour) + 4) % 24] : [43, 7];
+  return [...time, ...days].join(" ");
+}
+
+/** The sites that have a backup server, as far as the stack file tells. With `hybrid:backup`, any claim has backups. */
+export function backupSites(
+  settings: ValidParts<Pick<CoreSettings, "nodes" | "apps" | "appBackups" | "backup">>,
+): readonly Site[] {
+  if (settings.appBackups === undefined) return [];
+  const withData = [
+    ...appsIn(settings).filter(({ volumes, skipBackup = [] }) =>
+      Object.keys(volumes).some((path) => !skipBackup.includes(path)),
+    ),
+    ...(settings.backup === undefined ? [] : (settings.nodes ?? [])).filter(
+      (node) => node !== undefined && runsWorkloads(node),
+    ),
+  ];
+  return (["home", "vps"] as const).filter((site) => withData.some((one) => one?.site === site));
+}

@@ -1,4 +1,5 @@
 import { registry } from "../../catalog/registry";
+import { volumeOf } from "../backups/volumeOf";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
 import { completeAppsOf } from "./appEntries";
@@ -31,6 +32,13 @@ export const appServices: Check = (settings) => {
     for (const skipped of (app.skipBackup ?? []).filter((one) => !(one in volumes))) {
       const message = `expected paths of 'volumes', got ${formatValue(skipped)}`;
       refuse("skipBackup", message, `correct or remove the path ${at}`);
+    }
+    const copied = { sqlite: app.sqlite ?? [], backupCopies: Object.keys(app.backupCopies ?? {}) };
+    for (const [key, paths] of Object.entries(copied)) {
+      for (const one of paths.filter((file) => volumeOf(file, volumes) === undefined)) {
+        const message = `expected paths below one of 'volumes', got ${formatValue(one)}`;
+        refuse(key, message, `correct or remove the path ${at}`);
+      }
     }
     const [sharedPath] = Object.keys(shared);
     if (sharedPath === undefined) continue;

@@ -1,5 +1,6 @@
 import { charts, type InstalledChart } from "../../catalog";
 import { containers } from "../../catalog/containers";
+import { backupNamespace } from "../backups/server";
 import type { PlannedPods, PlannedRelease } from "../features/plan";
 import { podsOfPlan } from "../kubernetes/pods";
 import type { CoreSettings, Settings, Site } from "../schema";
@@ -9,7 +10,7 @@ import { hasSite } from "./topology";
 
 /** The settings that decide what a stack installs. An invalid size counts as 0. */
 export type InstallationSettings = ValidParts<
-  Pick<CoreSettings, "nodes" | "dns" | "vault" | "inference" | "apps">
+  Pick<CoreSettings, "nodes" | "dns" | "vault" | "inference" | "apps" | "appBackups">
 > &
   Pick<Settings, "features">;
 
@@ -139,6 +140,9 @@ const inferencePart = ({ inference }: InstallationSettings): InstalledPart => ({
 /** Its pods run on each home node, where `homeMemory` counts them. */
 const homeAccessPart: InstalledPart = { namespaces: [homeNamespace], releases: [], pods: [] };
 
+/** Its servers work only beside the jobs of backups, and use the reserve of a node as these do. */
+const backupPart: InstalledPart = { namespaces: [backupNamespace], releases: [], pods: [] };
+
 /** The parts that a stack installs: the core, DNS and inference if they are on, and the enabled features. */
 export function installedParts(settings: InstallationSettings): readonly InstalledPart[] {
   const { dns, inference, vault, features = [] } = settings;
@@ -153,6 +157,7 @@ export function installedParts(settings: InstallationSettings): readonly Install
     ...(vault?.csi === true ? [csiPart] : []),
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...(settings.apps?.some(isHomeOnly) ? [homeAccessPart] : []),
+    ...(settings.appBackups === undefined ? [] : [backupPart]),
     ...features.map(({ key, plan }) => ({
       section: key,
       namespaces: plan.namespaces ?? [],

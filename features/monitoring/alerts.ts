@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { backupNamespace, maintenanceName } from "../../config/backups/server";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
 import { hasGalera, hasGpu, tunnelMetric } from "./collection/targets";
@@ -172,6 +173,11 @@ function backupAlerts(core: CoreSettings): readonly Alert[] {
     [
       "the volumes of {{ $labels.namespace }}",
       lastSuccess(`namespace=~"${apps}",cronjob="backup"`),
+      core.appBackups,
+    ],
+    [
+      "volumes with a complete verification",
+      lastSuccess(`namespace="${backupNamespace}",cronjob="${maintenanceName}"`),
       core.appBackups,
     ],
   ] as const;

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
 import { registryCredentials } from "../../components/apps/registry";
+import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import type { JsonObject } from "../../config/json";
 import { appSecretKeys } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
@@ -17,7 +18,7 @@ export const objectsOf = (recorded: readonly Recorded[]): readonly JsonObject[] 
     .filter(({ type }) => hasKubernetesContent(type))
     .map(({ inputs }) => JSON.parse(JSON.stringify(inputs), unwrapSecret) as JsonObject);
 
-/** The Kubernetes objects that the program creates for the applications, with secrets in clear. */
+/** The Kubernetes objects that the program creates for the applications and their backups, with secrets in clear. */
 export async function renderApps(settings: Settings): Promise<readonly JsonObject[]> {
   const recorded = await record(
     (opts) => {
@@ -31,6 +32,7 @@ export async function renderApps(settings: Settings): Promise<readonly JsonObjec
         backupAccessKeyId: secret,
         backupSecretKey: secret,
       };
+      prepareVolumeBackups(settings, backupSecrets, opts);
       for (const app of settings.apps) {
         new App(app.name, { app, settings, configSecrets, backupSecrets }, opts);
       }

@@ -23,7 +23,7 @@ const services = {
   "hashicorp-vault": "the scenarios of the drill 'vault' with three real HashiCorp Vault nodes",
   state: "the state is backed up, lost and restored: kills, corruption, wrong keys, other backends",
   registry: "the real registry as rendered, and containerd: caches, fallback, login, pushes",
-  volumes: "volume backups with real restic and S3: retention, damage, newer data, Ctrl-C",
+  volumes: "volume backups with real restic, rclone and S3: isolation, retention, damage, SQLite",
   pods: "real pods on a real node: applications, jobs, backups, the name servers, OpenBao",
   verify: "'hybrid verify' on three real nodes: it passes, and names each planted fault",
   status: "'hybrid status' on two real nodes: it names the cause of each broken application",

@@ -1,14 +1,10 @@
 import { rmSync } from "node:fs";
-import { images } from "../../catalog/images";
 import { run } from "../../config/processes";
 import { program } from "../../config/root";
-import type { Image } from "../realNode/images";
-import { drillAddress } from "../realNode/network";
-import { appBackups, bucketHost, startBucket } from "../volumes/bucket";
+import { appBackups, flipBit } from "../volumes/bucket";
+import { runMaintenance, serverImages, serverIsReady, startDrillBucket } from "./backupServer";
 import { becomesReady, type Context, type PodDrill, shellOf, statesOf } from "./podDrill";
 import { appImage, deploy, remove, type SampleApp } from "./sampleApp";
-
-const resticImage: Image = { name: images.restic, conda: ["restic>=0.18"] };
 
 /** Schedules must not start a Job during the drill. */
 const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
@@ -28,11 +24,13 @@ const legacy: SampleApp = {
   volumes: { "/data": 1 },
 };
 
-const deployWithBackups = (context: Context, app: SampleApp): Promise<void> =>
-  deploy(context, [app], { appBackups: { ...appBackups, cron } });
+export async function deployWithBackups(context: Context, app: SampleApp): Promise<void> {
+  await deploy(context, [app], { appBackups: { ...appBackups, cron } });
+  await serverIsReady(context.stage);
+}
 
 /** Runs a command of `hybrid app`, and checks that it succeeds. */
-async function command(context: Context, ...args: readonly string[]): Promise<void> {
+export async function command(context: Context, ...args: readonly string[]): Promise<void> {
   const env = { ...process.env, KUBECONFIG: context.stage.kubeconfigFile };
   const { code, output } = await run(process.execPath, [...program("cli/main.ts"), ...args], {
     env,
@@ -82,14 +80,16 @@ export const backups: PodDrill = {
   name: "backups",
   description:
     "the rendered Jobs back up the volumes of a running or stopped application, and restore them",
-  images: [appImage, resticImage],
+  images: [appImage, ...serverImages],
   run: async (context) => {
-    const server = { subject: "CN=bucket", names: [bucketHost] };
-    const { certificatePem, privateKeyPem } = await context.stage.authority.sign(server);
-    await startBucket({ cert: certificatePem, key: privateKeyPem }, drillAddress);
+    await startDrillBucket(context.stage);
     await losesAndRestores(context, wiki, 1_000);
     await losesAndRestores(context, legacy, 33);
     await restoresStopped(context, legacy);
+    await flipBit("wiki", "snapshots");
+    context.check("the maintenance after damage", await runMaintenance(context.stage), [
+      "damaged wiki",
+    ]);
     await remove(context, "wiki", "legacy");
   },
 };

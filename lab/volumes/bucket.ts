@@ -2,6 +2,8 @@ import { spawn } from "node:child_process";
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
 import { createServer, type TlsOptions } from "node:tls";
+import { clientCredentials } from "../../components/backup/credentials";
+import { repositoryPath } from "../../config/backups/server";
 import { attempt, waitFor } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";
 import { password } from "../daemons/renderedApp";
@@ -27,9 +29,18 @@ export async function startBucket(tls: TlsOptions, address = "127.0.0.1"): Promi
   );
 }
 
+/** The repository of an application in the bucket. */
+export const folderOf = (app: string): string => repositoryPath({ prefix: "apps" }, app);
+
+/** Writes an object. With `time`, as if the backup server had received it then. */
+export async function putObject(key: string, body: Buffer | string, time?: Date): Promise<void> {
+  const headers = time ? { "x-amz-meta-mtime": String(Math.floor(time.getTime() / 1_000)) } : {};
+  await fetch(`${url}/${key}`, { method: "PUT", body, headers });
+}
+
 /** Keys and contents of the objects of an application, largest first. */
-export async function storedObjects(app: string) {
-  const list = await (await fetch(`${url}?prefix=apps/${app}/`)).text();
+export async function storedObjects(app: string, folder = folderOf(app)) {
+  const list = await (await fetch(`${url}?prefix=${folder}/`)).text();
   const objects = (list.match(/(?<=<Key>)[^<]+/g) ?? []).map(async (key) => ({
     key,
     content: Buffer.from(await (await fetch(`${url}/${key}`)).arrayBuffer()),
@@ -37,26 +48,51 @@ export async function storedObjects(app: string) {
   return (await Promise.all(objects)).toSorted((a, b) => b.content.length - a.content.length);
 }
 
-/** Flips one bit of the largest object. @returns the part of seven in which restic reads it */
-export async function flipBit(app: string): Promise<number> {
-  const [largest] = await storedObjects(app);
+/** Flips one bit of the largest object in a folder of a repository. @returns the part of seven in which restic reads it */
+export async function flipBit(app: string, folder = "data"): Promise<number> {
+  const [largest] = await storedObjects(app, `${folderOf(app)}/${folder}`);
   if (largest === undefined) throw new Error(`${app}: has no backup`);
   const { key, content } = largest;
   const middle = content.length >> 1;
   content.writeUInt8(content.readUInt8(middle) ^ 1, middle);
-  await fetch(`${url}/${key}`, { method: "PUT", body: content });
+  await putObject(key, content);
   return (Number.parseInt(key.slice(-64, -62), 16) % 7) + 1;
 }
 
 /** Runs restic on the repository of an application, outside the cluster. */
-export async function restic(app: string, ...args: readonly string[]): Promise<string> {
+export const restic = (app: string, ...args: readonly string[]): Promise<string> =>
+  resticIn(folderOf(app), clientCredentials(password, app).password, ...args);
+
+export async function resticIn(
+  folder: string,
+  secret: string,
+  ...args: readonly string[]
+): Promise<string> {
   const env = {
-    RESTIC_REPOSITORY: `s3:${url}/apps/${app}`,
-    RESTIC_PASSWORD: password,
+    RESTIC_REPOSITORY: `s3:${url}/${folder}`,
+    RESTIC_PASSWORD: secret,
     AWS_ACCESS_KEY_ID: password,
     AWS_SECRET_ACCESS_KEY: password,
   };
   const result = await attempt(programOf(resticProgram), ["--no-cache", ...args], "", { env });
   if (result.code !== 0) throw new Error(`restic ${args.join(" ")}: ${result.stderr}`);
   return result.stdout;
+}
+
+const daysAgo = (days: number): Date => new Date(Date.now() - days * 86_400_000);
+
+/** Adds a snapshot with the tag `age-<dated>`, which was uploaded `stored` days ago. */
+export async function addSnapshot(
+  app: string,
+  dated: number,
+  stored = dated,
+  host = "app",
+): Promise<void> {
+  const time = daysAgo(dated).toISOString().slice(0, 19).replace("T", " ");
+  const options = [`--host=${host}`, `--time=${time}`, `--tag=age-${dated}`];
+  const output = await restic(app, "backup", ...options, "/etc/hosts");
+  const [, id = "none"] = /snapshot (\w+) saved/.exec(output) ?? [];
+  for (const { key, content } of await storedObjects(app, `${folderOf(app)}/snapshots`)) {
+    if (key.includes(`/${id}`)) await putObject(key, content, daysAgo(stored));
+  }
 }

@@ -1,17 +1,26 @@
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { run } from "../daemons/command";
-import { claimDirectory, containerCommands, giveTo } from "../daemons/container";
+import { readFileSync, rmSync } from "node:fs";
+import { containerCommands } from "../daemons/container";
 import type { Needs } from "../daemons/prerequisites";
 import { options } from "../daemons/run";
-import type { Drill, DrillContext } from "../drills/drill";
-import { flipBit, restic, storedObjects } from "./bucket";
+import type { Drill } from "../drills/drill";
+import { restic, storedObjects } from "./bucket";
+import { consistency } from "./consistency";
+import { damage } from "./damage";
+import { isolation } from "./isolation";
 import { resticProgram } from "./kubelet";
+import { commands, type Context, filesOf, pages, write } from "./owner";
 import { recorded } from "./recorded";
 import type { Typing, VolumeStage } from "./stage";
 
 export const volumeNeeds: Needs = {
-  commands: { ...containerCommands, script: "bsdutils" },
+  commands: {
+    ...containerCommands,
+    script: "bsdutils",
+    rclone: "rclone",
+    jq: "jq",
+    python3: "python3",
+  },
   programs: [
     resticProgram,
     "gofakes3",
@@ -23,47 +32,8 @@ export const volumeNeeds: Needs = {
   ],
 };
 
-type Context = DrillContext<VolumeStage>;
-
-const pages = (app: string, claim = "data"): string => `${claimDirectory(app, claim)}/my pages`;
 const answer = (keys: string): Typing => ({ after: "Enter to cancel", keys });
 const ctrlC = "\u0003";
-
-async function write(directory: string, name: string, content: string | Buffer): Promise<void> {
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(`${directory}/${name}`, content, { mode: 0o600 });
-  await giveTo(1000, directory);
-}
-
-/** Name, owner, mode, time and checksum of all files in the volumes. */
-async function filesOf(app: string): Promise<readonly string[]> {
-  const print = ["-printf", "%P %U %m %T@\n", "-exec", "cksum", "{}", "+"];
-  return (await run("find", [claimDirectory(app, ""), "-type", "f", ...print]))
-    .split("\n")
-    .toSorted();
-}
-
-/** The owner's commands for an application. Each checks its exit code, and returns its output. */
-function commands(context: Context, app: string) {
-  const expect = async (expected: number, ...command: Parameters<VolumeStage["run"]>) => {
-    const { code, output } = await context.stage.run(...command);
-    const what = `exit code of ${command[0]} ${command[1].join(" ").trim()}`;
-    context.check(what, code === expected ? code : `${code}\n${output}`, expected);
-    return output;
-  };
-  return {
-    backUp: (code = 0, repairs = "") =>
-      expect(code, "cli/appBackups/main.ts", ["backup", app, repairs]),
-    list: () => expect(0, "cli/appBackups/main.ts", ["list", app]),
-    restore: (code: number, args: readonly string[] = [], typing?: Typing) =>
-      expect(code, "cli/appBackups/restore.ts", [app, ...args], typing),
-    /** Checks the files, and that the application and its backups run. */
-    runsWith: async (what: string, files: readonly string[]): Promise<void> => {
-      context.check(what, await filesOf(app), files);
-      context.check("what runs", await context.stage.active(app), ["backup", app]);
-    },
-  };
-}
 
 /** Writes new files into the wiki, and backs it up. */
 async function backedUpWiki(context: Context) {
@@ -110,48 +80,6 @@ const restores: Drill<VolumeStage> = {
   },
 };
 
-const damage: Drill<VolumeStage> = {
-  name: "damage and retention",
-  description: "a flipped bit fails backups and restores until the repair; then old snapshots go",
-  run: async (context) => {
-    const { stage } = context;
-    const { backUp, restore, runsWith } = commands(context, "report");
-    await write(pages("report"), "table", randomBytes(2 ** 20));
-    const files = await filesOf("report");
-    await backUp();
-    await context.eventually("doctor", "ok", () => stage.doctor("report"));
-    context.check("doctor after three days", await stage.doctor("report", 3), "problem");
-    for (const days of [31, 29]) {
-      const time = new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 19);
-      const old = [`--time=${time.replace("T", " ")}`, `--tag=age-${days}`];
-      await restic("report", "backup", "--host=app", ...old, "/etc/hosts");
-    }
-    const oldSnapshots = async () => (await restic("report", "snapshots")).match(/age-\d+/g);
-    const part = await flipBit("report");
-    // The first run has read part 1. The short drill skips the nights before the damaged part.
-    if (options.soak) for (let night = 0; night < (part + 5) % 7; night += 1) await backUp();
-    else await restic("report", "tag", `--set=checked-${part - 1}`, "latest");
-    const before = await oldSnapshots();
-    context.check(
-      "the backup reports it",
-      (await backUp(1)).includes("repository contains errors"),
-      true,
-    );
-    await context.step("the next night", () => backUp(1));
-    await context.eventually("doctor", "problem", () => stage.doctor("report"));
-    context.check("old snapshots stay", await oldSnapshots(), before);
-    const refusal = await restore(1, ["latest", "1"]);
-    context.check("the restore reports it", refusal.includes("verifying the backup failed"), true);
-    await runsWith("it changes nothing", files);
-    await backUp(0, "1");
-    await context.eventually("doctor after the repair", "ok", () => stage.doctor("report"));
-    context.check("snapshots within 30 days", await oldSnapshots(), ["age-29"]);
-    rmSync(pages("report"), { recursive: true });
-    await restore(0);
-    await runsWith("an empty volume is restored", files);
-  },
-};
-
 const interruptions: Drill<VolumeStage> = {
   name: "interruptions",
   description: "Ctrl-C leaves no Job, and never starts the application on a partial restore",
@@ -175,4 +103,11 @@ const interruptions: Drill<VolumeStage> = {
   },
 };
 
-export const drills = [restores, damage, ...(options.soak ? [interruptions] : []), recorded];
+export const drills = [
+  recorded,
+  restores,
+  isolation,
+  damage,
+  consistency,
+  ...(options.soak ? [interruptions] : []),
+];

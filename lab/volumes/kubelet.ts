@@ -1,9 +1,10 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type ServerOptions } from "node:https";
+import { images } from "../../catalog/images";
 import { Connection } from "../../components/kubernetes/connection";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import { onSite } from "../../config/siteLabel";
 import { timings } from "../controlPlane/timing";
 import { podDirectory, startContainer } from "../daemons/container";
@@ -17,6 +18,10 @@ import { Kubelets } from "../nodes/kubelets";
 import { simulatedPods } from "../nodes/simulatedPods";
 
 export const resticProgram = "../restic/bin/restic";
+/** A program of the project's tools takes the place of Debian's. */
+export const rcloneProgram = existsSync(programOf("rclone"))
+  ? programOf("rclone")
+  : "/usr/bin/rclone";
 export const nodeName = "worker";
 
 const node = {
@@ -29,18 +34,92 @@ const node = {
   capacity: { cpu: 8, memoryMiB: 16_384, pods: 110 },
 };
 
-const containerOf = (pod: JsonObject): JsonObject => objectsAt(pod, "spec", "containers")[0] ?? {};
-const runsRestic = (pod: JsonObject): boolean => containerOf(pod)["name"] === "restic";
+/** The files of the programs of each image that really runs. The applications' image has only BusyBox. */
+const programsOf = (image: string): Readonly<Record<string, string>> =>
+  ({
+    [images.restic]: { restic: programOf(resticProgram), jq: "/usr/bin/jq" },
+    [images.rclone]: { rclone: rcloneProgram },
+    [images.python]: { python3: "/usr/bin/python3" },
+  })[image] ?? {};
+
+const isReal = (pod: JsonObject): boolean =>
+  objectsAt(pod, "spec", "containers").some(({ name }) => name === "restic" || name === "rclone");
 const logOf = (pod: string): string => `${podDirectory}/${pod}.log`;
 
 /** Hides the pods that really run from the simulation of all others. */
 class OtherPods extends WatchedClient {
   public override async list(...args: Parameters<WatchedClient["list"]>) {
-    return (await super.list(...args)).filter((object) => !runsRestic(object));
+    return (await super.list(...args)).filter((object) => !isReal(object));
   }
 }
 
-/** Runs one node at home, on which the pods of restic are real and serve their logs. */
+/** Writes the keys of a Secret or ConfigMap as files. */
+export function project(directory: string, object: Json | undefined): string {
+  mkdirSync(directory, { recursive: true });
+  const data = { ...objectAt(object, "data"), ...objectAt(object, "stringData") };
+  for (const key of Object.keys(data)) writeFileSync(`${directory}/${key}`, textAt(data, key));
+  return directory;
+}
+
+export const configMapDirectory = (name: string): string => `${podDirectory}/configmap-${name}`;
+
+/** Runs the containers of a pod one after the other, until one fails. @returns the status of the last one */
+async function runPod(
+  pod: ApiObject,
+  all: readonly JsonObject[],
+  onStart: (child: ChildProcess) => void,
+): Promise<JsonObject> {
+  const { name } = pod.metadata;
+  const namespace = textAt(pod, "metadata", "namespace");
+  const objects = all.filter((one) => textAt(one, "metadata", "namespace") === namespace);
+  const spec = objectAt(pod, "spec");
+  const directoryOf = (volume: JsonObject): readonly [string, string][] => {
+    const own = `${podDirectory}/${name}-${textAt(volume, "name")}`;
+    const configMap = textAt(volume, "configMap", "name");
+    const secret = objects.find(
+      (one) =>
+        one["kind"] === "Secret" &&
+        textAt(one, "metadata", "name") === textAt(volume, "secret", "secretName"),
+    );
+    if ("persistentVolumeClaim" in volume) return [];
+    if ("emptyDir" in volume) chmodSync(project(own, {}), 0o777);
+    return [
+      [textAt(volume, "name"), project(configMap ? configMapDirectory(configMap) : own, secret)],
+    ];
+  };
+  const mounted = Object.fromEntries(objectsAt(spec, "volumes").flatMap(directoryOf));
+  let status = {};
+  for (const container of ["initContainers", "containers"].flatMap((key) => objectsAt(spec, key))) {
+    const image = textAt(container, "image");
+    const command = [container["command"], container["args"] ?? []].flat() as string[];
+    const child = startContainer({
+      namespace,
+      objects,
+      logFile: logOf(name),
+      pod: spec,
+      container: { ...container, command },
+      programs: programsOf(image),
+      volumes: mounted,
+    });
+    onStart(child);
+    const [code] = (await once(child, "exit")) as [number | null];
+    const file = textAt(container, "terminationMessagePath").replace(
+      /^\/tmp\//,
+      `${mounted["tmp"]}/`,
+    );
+    const message =
+      file.startsWith(podDirectory) && existsSync(file) ? readFileSync(file, "utf8") : "";
+    const state = { terminated: { exitCode: code ?? 137, message } };
+    const containerStatuses = [
+      { name: "restic", image, imageID: "", ready: false, restartCount: 0, state },
+    ];
+    status = { phase: code === 0 ? "Succeeded" : "Failed", containerStatuses };
+    if (code !== 0) break;
+  }
+  return status;
+}
+
+/** Runs one node at home, on which the pods of restic and of the backup server are real and serve their logs. */
 export async function startKubelet(
   kubeconfig: string,
   tls: ServerOptions,
@@ -53,26 +132,19 @@ export async function startKubelet(
   await once(logs.listen(10_250, "127.0.0.1"), "listening");
   const client = ApiClient.fromKubeconfig(kubeconfig);
   const started = new Map<string, ChildProcess>();
-  const report = (pod: ApiObject, phase: string): Promise<unknown> =>
-    client.patch(referenceTo(pod), { status: { phase } }, "status").catch(() => undefined);
+  const report = (pod: ApiObject, status: JsonObject): Promise<unknown> =>
+    client.patch(referenceTo(pod), { status }, "status").catch(() => undefined);
   const reconcile = async (watched: ApiClient): Promise<void> => {
-    for (const pod of (await watched.list("v1", "Pod")).filter(runsRestic)) {
+    for (const pod of (await watched.list("v1", "Pod")).filter(isReal)) {
       const { name } = pod.metadata;
       if ("deletionTimestamp" in pod.metadata) {
         started.get(name)?.kill("SIGKILL");
         await client.delete(referenceTo(pod), { isForced: true });
       } else if (!started.has(name) && textAt(pod, "spec", "nodeName") !== "") {
-        await report(pod, "Running");
-        const child = startContainer({
-          namespace: textAt(pod, "metadata", "namespace"),
-          objects,
-          logFile: logOf(name),
-          pod: objectAt(pod, "spec"),
-          container: containerOf(pod),
-          programs: { restic: programOf(resticProgram) },
-        });
-        child.on("exit", (code) => void report(pod, code === 0 ? "Succeeded" : "Failed"));
-        started.set(name, child);
+        await report(pod, { phase: "Running" });
+        void runPod(pod, objects, (child) => started.set(name, child)).then((status) =>
+          report(pod, status),
+        );
       }
     }
   };

@@ -1,12 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { run } from "../daemons/command";
 import { claimDirectory, giveTo } from "../daemons/container";
+import { password } from "../daemons/renderedApp";
 import type { Drill, DrillContext } from "../drills/drill";
+import { addSnapshot, folderOf, restic, resticIn, storedObjects } from "./bucket";
 import { download, recordedBackups, upload } from "./recordedBucket";
 import type { VolumeStage } from "./stage";
 
 const app = "wiki";
-const folder = `apps/${app}`;
+const oldFolder = `apps/${app}`;
 
 const inVolumes = (script: string): Promise<string> =>
   run("sh", ["-ec", `mkdir -p "$0/data" "$0/config"; cd "$0"; ${script}`, claimDirectory(app, "")]);
@@ -36,20 +38,46 @@ export const recordTo = (directory: string): Drill<VolumeStage> => ({
     await inVolumes(writeSamples);
     await giveTo(1000, claimDirectory(app, ""));
     await hybridApp(context, "backup");
-    await download(folder, `${directory}/bucket`);
+    await download(folderOf(app), `${directory}/bucket`);
     writeFileSync(`${directory}/volumes.txt`, await listing());
   },
 });
 
 export const recorded: Drill<VolumeStage> = {
   name: "recorded backup",
-  description: "empty volumes are restored from a repository of 0.3.0, which takes the next backup",
+  description: "a repository of 0.3.0 restores empty volumes, stays as it is, and expires by age",
   run: async (context) => {
-    await upload(`${recordedBackups}/bucket/${folder}`, folder);
+    const { stage } = context;
+    await upload(`${recordedBackups}/bucket/${oldFolder}`, oldFolder);
+    const stored = () =>
+      storedObjects(app, oldFolder).then((all) => all.map(({ key }) => key).toSorted());
+    const before = await stored();
     await inVolumes(`${findAll} -delete`);
     await hybridApp(context, "restore");
     const expected = readFileSync(`${recordedBackups}/volumes.txt`, "utf8");
     context.check("names, modes, times, links and contents", await listing(), expected);
     await hybridApp(context, "backup");
+    context.check("faults of the maintenance", await stage.maintain(), []);
+    context.check("the old repository", await stored(), before);
+
+    const oldApp = "apps/shop";
+    const old = (...args: readonly string[]) => resticIn(oldApp, password, ...args);
+    await old("init");
+    await old("backup", "--host=app", "--time=2020-01-01 03:13:00", "--tag=age-old", "/etc/hosts");
+    await restic("shop", "init");
+    await addSnapshot("shop", 0);
+    await stage.maintain();
+    context.check(
+      "the last old backup beside a new one",
+      (await old("snapshots")).match(/age-old/g),
+      ["age-old"],
+    );
+    await addSnapshot("shop", 31);
+    context.check("faults of the maintenance", await stage.maintain(), []);
+    context.check(
+      "beside one that is older than the retention",
+      await old("snapshots", "--json"),
+      "[]\n",
+    );
   },
 };

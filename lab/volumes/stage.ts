@@ -1,13 +1,21 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync } from "node:fs";
+import { Application } from "../../cli/appBackups/application";
+import { runStep } from "../../cli/appBackups/job";
+import { serverTemplate } from "../../cli/backupServer/jobs";
+import { readMaintenance } from "../../cli/backupServer/maintenance";
 import { checkAppBackup } from "../../cli/doctor/checks/appBackups";
+import { checkMaintenance } from "../../cli/doctor/checks/backupMaintenance";
 import { Connection } from "../../components/kubernetes/connection";
 import { shellWord } from "../../cli/shared/shell";
-import { objectsAt, textAt, valueAt } from "../../config/json";
+import { backupNamespace, repositoryUrl, serverPort } from "../../config/backups/server";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
+import { messageOf } from "../../config/messageOf";
 import { program, root } from "../../config/root";
 import { settings } from "../../tests/support/settings";
 import { startAlone } from "../controlPlane/alone";
+import { waitFor } from "../daemons/command";
 import { localHosts, podDirectory } from "../daemons/container";
 import { renderApps } from "../daemons/renderedApp";
 import type { DaemonStage } from "../daemons/run";
@@ -29,7 +37,18 @@ const apps = [
     shared: { "/media": "media" },
   },
   { ...common, name: "report", volumes: { "/data": 1 }, schedule: cron },
+  {
+    ...common,
+    name: "shop",
+    volumes: { "/data": 1 },
+    sqlite: ["/data/**/*.db"],
+    backupCopies: {
+      "/data/index": 'test ! -e /data/broken; mkdir "$COPY"; echo copied >"$COPY/all"',
+    },
+  },
 ];
+
+export const serverHost = new URL(repositoryUrl("", "home").replace("rest:", "")).hostname;
 
 const sharedStorage = { server: "127.0.0.1", path: "/shared" };
 const storageClass = {
@@ -46,17 +65,19 @@ export interface Typing {
   readonly keys: string;
 }
 
-/** A real control plane with two applications as the program renders them, and a bucket. */
+/** A real control plane with applications and the backup server as the program renders them, and a bucket. */
 export class VolumeStage implements DaemonStage {
   public readonly signal = new AbortController().signal;
 
   private constructor(
     private readonly api: Connection,
     private readonly kubeconfigFile: string,
+    /** As the program renders them. */
+    public readonly objects: readonly JsonObject[],
   ) {}
 
   public static async open(): Promise<VolumeStage> {
-    const tls = await localHosts([bucketHost, nodeName]);
+    const tls = await localHosts([bucketHost, nodeName, serverHost]);
     await startBucket(tls);
     const objects = await renderApps(
       settings({ apps, sharedStorage, appBackups: { ...appBackups, cron } }),
@@ -64,11 +85,18 @@ export class VolumeStage implements DaemonStage {
     console.error("starting a control plane …");
     const { kubeconfig, adminKubeconfig } = await startAlone("/run/control-plane");
     const client = ApiClient.fromKubeconfig(kubeconfig);
-    for (const object of [storageClass, ...(objects as ApiObject[])]) {
+    const inOrder = objects.toSorted(
+      (a, b) => Number(b["kind"] === "Namespace") - Number(a["kind"] === "Namespace"),
+    );
+    for (const object of [storageClass, ...(inOrder as ApiObject[])]) {
       if (object.kind !== "CiliumNetworkPolicy") await client.apply(object, { manager: "drill" });
     }
     await startKubelet(kubeconfig, tls, objects);
-    return new VolumeStage(Connection.fromKubeconfig(kubeconfig), adminKubeconfig);
+    await waitFor(
+      async () => (await fetch(`http://${serverHost}:${serverPort}/`)).status === 401,
+      () => "the backup server does not start",
+    );
+    return new VolumeStage(Connection.fromKubeconfig(kubeconfig), adminKubeconfig, objects);
   }
 
   /** Runs a command of the owner; with `typing`, in a terminal. */
@@ -106,6 +134,32 @@ export class VolumeStage implements DaemonStage {
       )
       .map((one) => textAt(one, "metadata", "name"))
       .filter((name) => !name.startsWith("backup-"));
+  }
+
+  /** Runs the maintenance as its schedule would. @returns the doctor's findings afterwards */
+  public async maintain(): Promise<readonly string[]> {
+    const log = (line: string): void => {
+      appendFileSync(`${podDirectory}/commands.log`, `${line}\n`);
+    };
+    const app = new Application(backupNamespace, this.api, this.signal, log);
+    const { job: before } = (await readMaintenance(this.api)) ?? {};
+    await runStep(app, {
+      title: "maintenance",
+      fix: "",
+      template: await serverTemplate(app),
+    }).catch((error: unknown) => {
+      log(messageOf(error));
+    });
+    await waitFor(
+      async () => (await readMaintenance(this.api))?.job !== before,
+      () => "the Job of the maintenance does not end",
+    );
+    return this.findings();
+  }
+
+  public async findings(): Promise<readonly string[]> {
+    const findings = await checkMaintenance(this.api, new Date());
+    return findings.flatMap((one) => (one.outcome === "ok" ? [] : [`${one.subject}: ${one.seen}`]));
   }
 
   public async doctor(app: string, daysLater = 0): Promise<string> {

@@ -159,8 +159,12 @@ it("finds only what belongs to the application", async () => {
   const others = "  app-wiki-2\tsize:0\nwiki-db-db-pg18/\npostgres-pg18/\n";
   expect((await found(() => others)).toSorted()).toEqual(volumes);
   expect(
-    (await found(() => `${others}  app-wiki\tsize:0\nwiki-db-pg18/\nconfig\n`)).toSorted(),
+    (
+      await found(() => `${others}  app-wiki\tsize:0\nwiki-db-pg18/\nconfig\nwiki/\nwiki.bucket/\n`)
+    ).toSorted(),
   ).toEqual([
+    expect.stringMatching(/^backups in .*\/apps\/_repositories\/wiki$/),
+    expect.stringMatching(/^backups in .*\/apps\/_repositories\/wiki\.bucket$/),
     expect.stringMatching(/^backups in .*\/apps\/wiki$/),
     expect.stringMatching(/^backups in .*\/postgres\/wiki-db-pg18$/),
     "bucket app-wiki",

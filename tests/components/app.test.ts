@@ -129,7 +129,7 @@ describe("the volume backup of an application", () => {
     });
     expect(objectsAt(container, "env")[0]).toEqual({
       name: "RESTIC_REPOSITORY",
-      value: "s3:https://s3.example.net:9000/backups/apps/blog",
+      value: "rest:http://server-home.hybrid-backup.svc.cluster.local:8000/blog/",
     });
   });
 

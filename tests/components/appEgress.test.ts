@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
 import { guardApps } from "../../components/apps/guard";
+import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../../components/inference/names";
 import { publicRoute } from "../../components/publicRoute";
 import type { AppInput } from "../../config/appSchema";
@@ -34,6 +35,7 @@ type OwnCode = (settings: Settings, opts: pulumi.ComponentResourceOptions) => un
 async function cluster(apps: readonly AppInput[], more: object = {}, ownCode?: OwnCode) {
   const settings = settingsWith({ apps: [...apps], ...more });
   const recorded = await record((opts) => {
+    prepareVolumeBackups(settings, backupSecrets, opts);
     for (const app of settings.apps) new App(app.name, { app, settings, backupSecrets }, opts);
     guardApps(settings, ownCode?.(settings, opts));
   });
@@ -125,17 +127,19 @@ describe("the backup of an application without egress", () => {
   const withBucket = (endpoint: string) =>
     cluster([wiki, login, s3], { appBackups: { bucket: "backups", endpoint } });
 
-  it.each(["backup", "restore"])("calls a bucket of the cluster in the job %s", async (job) => {
+  it.each(["server-vps", "maintenance"])("calls a bucket of the cluster in %s", async (name) => {
     const { network, pod } = await withBucket("https://s3.example.org/");
-    expect(network.callsRoute(pod("client", job), pod("s3"), 8333)).toEqual(works);
-    expect(network.callsRoute(pod("client", job), pod("login"), 9000)).toEqual(deniedOnOwnNode);
-    expect(network.connects(pod("client", job), pod("s3"), 8333)).toBe(false);
-    expect(network.callsRoute(pod("client"), pod("s3"), 8333)).toEqual(timesOut);
+    const caller = pod("hybrid-backup", name);
+    expect(network.callsRoute(caller, pod("s3"), 8333)).toEqual(works);
+    expect(network.callsRoute(caller, pod("login"), 9000)).toEqual(deniedOnOwnNode);
+    expect(network.connects(caller, pod("s3"), 8333)).toBe(false);
+    expect(network.callsRoute(pod("client", "backup"), pod("s3"), 8333)).toEqual(timesOut);
   });
 
   it("gets no backend for a bucket elsewhere", async () => {
     const { network, pod } = await withBucket("https://s3.example.com/");
-    expect(network.callsRoute(pod("client", "backup"), pod("s3"), 8333)).toEqual(deniedOnOwnNode);
+    const server = pod("hybrid-backup", "server-vps");
+    expect(network.callsRoute(server, pod("s3"), 8333)).toEqual(deniedOnOwnNode);
   });
 });
 

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
-import { backupScript } from "../../components/apps/backupScripts";
 import { appsInState } from "../../components/apps/deployedApps";
 import { templateScript } from "../../components/apps/templates";
 import { firewallRules } from "../../components/firewallRules";
@@ -255,14 +254,4 @@ it.each([
     objectsAt(inputs as JsonObject, "spec", "parentRefs"),
   );
   expect(parents.map(({ sectionName }) => sectionName)).toEqual(sections);
-});
-
-it.each([
-  [undefined, "checked-7", "--read-data-subset 1/7"],
-  [30, "checked-12", "--read-data-subset 13/30"],
-  [0, "checked-3", ""],
-])("a backup with verifyRuns %s after %s checks '%s'", (verifyRuns, tag, subset) => {
-  const restic = `restic() { case $1 in snapshots) echo "a ${tag} b";; check) shift; echo "$@";; esac; }`;
-  const script = restic + backupScript({ retentionDays: 30, verifyRuns });
-  expect(execFileSync("sh", ["-c", script], { encoding: "utf8" })).toBe(`${subset}\n`);
 });

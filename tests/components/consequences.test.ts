@@ -2,6 +2,7 @@ import { appsInState, textsInState } from "../../components/apps/deployedApps";
 import { identityWarnings, skippedBackupWarnings } from "../../components/apps/lastingEdits";
 import { resolvedAppsOf } from "../../config/apps/resolved";
 import { backupWarnings } from "../../config/backups/changes";
+import { exposedKeyWarnings } from "../../config/backups/exposedKey";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
 import { dataWarnings } from "../../config/planning/appChanges";
 import type { Settings } from "../../config/schema";
@@ -185,4 +186,12 @@ it.each([
   expect(last.flatMap((one) => identityWarnings(one, texts))).toEqual(
     warnings.map((warning) => expect.stringMatching(warning) as string),
   );
+});
+
+it("only the run that takes the key of the bucket from the applications asks to rotate it", () => {
+  expect(exposedKeyWarnings(resources)).toEqual([
+    expect.stringMatching(/from the namespaces api, git, .*rotate the key/),
+  ]);
+  const afterwards = Object.entries(resources).filter(([urn]) => !/:Secret::.*-backup$/.test(urn));
+  expect(exposedKeyWarnings(Object.fromEntries(afterwards))).toEqual([]);
 });

@@ -50,9 +50,12 @@ describe.each(completeNames)("the complete example %s", (name) => {
         passes: reaches(client, server),
       })),
     );
-    expect(flows.map(({ flow }) => flow)).toContainEqual(
-      expect.stringMatching(/^qbittorrent\/restore → s3\./),
-    );
+    for (const flow of [
+      /^qbittorrent\/restore → server-home\./,
+      /^hybrid-backup\/server-home → s3\./,
+    ]) {
+      expect(flows.map((one) => one.flow)).toContainEqual(expect.stringMatching(flow));
+    }
     expect(flows.filter(({ passes }) => !passes)).toEqual([]);
   });
 

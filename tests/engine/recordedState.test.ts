@@ -21,6 +21,10 @@ const replaceable: readonly string[] = [
   "kubernetes:k8s.mariadb.com/v1alpha1:PhysicalBackup",
 ];
 
+/** Up to 0.3.0, each application had the key of the bucket. */
+const hasBucketKey = ({ urn }: Step): boolean =>
+  /App\$kubernetes:core\/v1:Secret::.*-backup$/.test(urn);
+
 /** One line for each resource that the program would replace or delete, with the cause. */
 const losses = (steps: readonly Step[]): readonly string[] =>
   steps
@@ -79,7 +83,16 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
   });
 
   it("keeps every resource that holds data, an identity, an address or a machine", () => {
-    expect(losses(preview.steps)).toEqual([]);
+    expect(losses(preview.steps.filter((step) => !hasBucketKey(step)))).toEqual([]);
+  });
+
+  it("takes the key of the bucket from the applications, and keeps their jobs", () => {
+    const operations = (steps: readonly Step[]) => [...new Set(steps.map(({ op }) => op))];
+    const jobs = preview.steps.filter(({ urn }) => /App\$.*:CronJob::.*-backup$/.test(urn));
+    const hadBackups = recordedText(release, "Pulumi.prod.yaml").includes("hybrid:appBackups");
+    expect(operations(preview.steps.filter(hasBucketKey))).toEqual(hadBackups ? ["delete"] : []);
+    expect(operations(jobs)).toEqual(hadBackups ? ["update"] : []);
+    expect(preview.stdout.includes("rotate the key")).toBe(hadBackups);
   });
 
   it("gives no application a database or another volume size", () => {

@@ -1,20 +1,15 @@
 import { appsIn } from "../../../config/apps/resolved";
+import { backupNamespace, backupSites } from "../../../config/backups/server";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { Connection, isNotFound } from "../../../components/kubernetes/connection";
+import { endOf } from "../../backupServer/maintenance";
 import { maximumAgeHours } from "../backupAge";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
+import { checkMaintenance } from "./backupMaintenance";
 
-/** The end of a Job of the CronJob `backup`; none while it runs. */
-const endOf = (job: Json) =>
-  objectsAt(job, "metadata", "ownerReferences").some(({ name }) => name === "backup")
-    ? objectsAt(job, "status", "conditions")
-        .filter(({ type }) => type === "Complete" || type === "Failed")
-        .map((end) => ({ time: textAt(end, "lastTransitionTime"), type: end["type"] }))
-    : [];
-
-/** Reads the Jobs, not the bucket: a run that finds damage has also written a snapshot. */
+/** Reads the Jobs, not the bucket: a failed run can also have written a snapshot. */
 export async function checkAppBackup(
   connection: Connection,
   app: string,
@@ -24,11 +19,11 @@ export async function checkAppBackup(
     connection.ask({ method: "GET", path: `/apis/batch/v1/namespaces/${app}/${resource}` });
   const cronJob = await get("cronjobs/backup");
   const last = objectsAt(await get("jobs"), "items")
-    .flatMap(endOf)
+    .flatMap((job) => endOf(job, "backup"))
     .toSorted((a, b) => a.time.localeCompare(b.time))
     .at(-1);
   const fix = `hybrid app backup ${app}`;
-  if (last?.type === "Failed") return problem(app, "the last backup failed or found damage", fix);
+  if (last?.type === "Failed") return problem(app, "the last backup failed", fix);
   const since = last?.time ?? textAt(cronJob, "metadata", "creationTimestamp");
   const ageHours = (now.getTime() - Date.parse(since)) / 3_600_000;
   const seen =
@@ -44,23 +39,28 @@ export const appBackups: Check = {
     const names = appsIn(settings)
       .filter((app) => backedUpPaths(app).length > 0)
       .map(({ name }) => name);
-    if (names.length === 0) return [];
     if (settings.appBackups === undefined) {
+      if (names.length === 0) return [];
       const seen = `is not set, so the volumes of ${names.join(", ")} have no backups`;
       return [problem("appBackups", seen, "set a bucket in hybrid:appBackups")];
     }
+    if (backupSites(settings).length === 0) return [];
     const { kubeconfig } = await outputs();
     const notDeployed = (name: string): Finding => ok(name, "its backup is not deployed yet");
     if (typeof kubeconfig !== "string") return names.map(notDeployed);
     const connection = Connection.fromKubeconfig(kubeconfig);
-    return Promise.all(
-      names.map((name) =>
+    const findings = await Promise.all([
+      ...names.map((name) =>
         checkAppBackup(connection, name, now).catch((error: unknown) =>
           isNotFound(error)
             ? notDeployed(name)
             : unknown(name, messageOf(error), `kubectl -n ${name} get jobs`),
         ),
       ),
-    );
+      checkMaintenance(connection, now).catch((error: unknown) =>
+        unknown("verification", messageOf(error), `kubectl -n ${backupNamespace} get jobs`),
+      ),
+    ]);
+    return findings.flat();
   },
 };

@@ -2,10 +2,11 @@ import path from "node:path";
 import { parse, stringify } from "yaml";
 import { dnsNamespace, pdnsLabels } from "../../../components/dns/names";
 import { Connection } from "../../../components/kubernetes/connection";
-import { type JsonObject, objectAt, objectsAt, valueAt } from "../../../config/json";
+import { backupNamespace } from "../../../config/backups/server";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { readStackFile } from "../../../config/stackFile";
 import type { ApiClient } from "../../kubernetes/apiClient";
-import { uidOf } from "../../kubernetes/apiObject";
+import { type ApiObject, uidOf } from "../../kubernetes/apiObject";
 import { checkOutRelease, releaseCommit, releaseCommits } from "../../releaseSources";
 import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
@@ -45,10 +46,54 @@ const keptKinds = [
   ["apps/v1", "StatefulSet"],
 ] as const;
 
+/** The Secret that each application with volumes had up to 0.3.0. */
+const hasBucketKey = (object: ApiObject): boolean =>
+  object.metadata.name === "backup" &&
+  ["password", "secret-access-key"].every((key) => key in objectAt(object, "data"));
+
+const volumeBackups = (client: ApiClient): Promise<readonly ApiObject[]> =>
+  client.list("batch/v1", "CronJob", { fieldSelector: "metadata.name=backup" });
+
 /** The objects that an update must not replace, each with its unique id. */
 async function keptObjects(client: ApiClient): Promise<readonly string[]> {
   const lists = await Promise.all(keptKinds.map(([version, kind]) => client.list(version, kind)));
-  return lists.flat().map((one) => `${one.metadata.name} ${uidOf(one)}`);
+  return lists
+    .flat()
+    .filter((one) => !hasBucketKey(one))
+    .map((one) => `${one.metadata.name} ${uidOf(one)}`);
+}
+
+/** Each nightly job must go on with its own credentials, at a server that is ready. */
+async function checkVolumeBackups(
+  context: DrillContext,
+  client: ApiClient,
+  before: readonly ApiObject[],
+): Promise<void> {
+  const jobs = await volumeBackups(client);
+  const secrets = await client.list("v1", "Secret");
+  const servers = await client.list("apps/v1", "Deployment", { namespace: backupNamespace });
+  const ready = servers.filter((one) => valueAt(one, "status", "readyReplicas") === 1);
+  const works = (job: ApiObject): boolean => {
+    const pod = objectAt(job, "spec", "jobTemplate", "spec", "template", "spec");
+    const variables = objectsAt(objectsAt(pod, "containers")[0], "env");
+    const own = secrets.filter((one) => one.metadata["namespace"] === job.metadata["namespace"]);
+    return (
+      valueAt(job, "spec", "suspend") !== true &&
+      ready.some(({ metadata }) => JSON.stringify(variables).includes(`//${metadata.name}.`)) &&
+      variables
+        .flatMap((one) => textAt(one, "valueFrom", "secretKeyRef", "name") || [])
+        .every((name) => own.some(({ metadata }) => metadata.name === name))
+    );
+  };
+  const working = jobs.filter(works).map(uidOf);
+  context.check("the release has backups of volumes", before.length > 0, true);
+  const ended = before.filter((one) => !working.includes(uidOf(one)));
+  context.check(
+    "backups that the update ends",
+    ended.map((one) => textAt(one, "metadata", "namespace")),
+    [],
+  );
+  context.check("applications with the key of the bucket", secrets.filter(hasBucketKey).length, 0);
 }
 
 /** @returns the directory of the release's sources */
@@ -63,6 +108,7 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
   const [objects, machines] = [await keptObjects(cluster.client()), vendorObjects(lab)];
+  const backups = await volumeBackups(cluster.client());
   const preview = await lab.pulumi(["preview", ...lab.forOperators.policies]);
   context.check("the preview passes", preview.code === 0 ? "" : preview.output, "");
   const api = Connection.fromKubeconfig(cluster.adminKubeconfig());
@@ -79,6 +125,7 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   const now = await keptObjects(cluster.client());
   const lost = objects.filter((one) => !now.includes(one));
   context.check("objects that are replaced or deleted", lost, []);
+  await checkVolumeBackups(context, cluster.client(), backups);
   context.check("servers, VMs and addresses", vendorObjects(lab), machines);
   const again = await lab.upAgain("--expect-no-changes");
   context.check("a second run changes nothing", again.code === 0 ? "" : again.output, "");

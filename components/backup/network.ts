@@ -1,0 +1,48 @@
+import { backupNamespace, serverPort } from "../../config/backups/server";
+import type { BucketSettings } from "../../config/bucketSchema";
+import { dns, podsOf, tcp } from "../../config/networkRules";
+import type { Route } from "../apps/declarations";
+import { backendRules } from "../apps/network";
+import { routesFor } from "../apps/routes";
+import { clientRule } from "./client";
+import { backupLabel, serverLabels } from "./names";
+
+/**
+ * Lets the pods beside the servers connect to the bucket and to the servers, and accept no connection.
+ *
+ * @param routes all routes of the Gateway; one of them can serve the bucket
+ */
+export function namespacePolicy(
+  { endpoint }: Pick<BucketSettings, "endpoint">,
+  routes: readonly Route[],
+) {
+  const url = new URL(endpoint);
+  const port = Number(url.port) || (url.protocol === "http:" ? 80 : 443);
+  return {
+    endpointSelector: {},
+    // An empty rule allows nothing. Without any rule, Cilium would allow all ingress.
+    ingress: [{}],
+    egress: [
+      dns,
+      { toEntities: ["world", "host", "remote-node"], toPorts: [tcp(port)] },
+      ...(port === 443 ? backendRules(routesFor([url.hostname], routes)) : []),
+      clientRule(),
+    ],
+  };
+}
+
+/** Without a term for the namespace, Cilium selects only pods in that of the policy. */
+const inAnyNamespace = [{ key: "k8s:io.kubernetes.pod.namespace", operator: "Exists" }];
+
+export const serverPolicy = {
+  endpointSelector: { matchLabels: serverLabels },
+  ingress: [
+    {
+      fromEndpoints: [
+        { matchLabels: backupLabel, matchExpressions: inAnyNamespace },
+        podsOf(backupNamespace, {}),
+      ],
+      toPorts: [tcp(serverPort)],
+    },
+  ],
+};

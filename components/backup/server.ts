@@ -1,0 +1,219 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import {
+  backupNamespace,
+  backupSites,
+  maintenanceName,
+  serverName,
+} from "../../config/backups/server";
+import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import type { Settings, Site } from "../../config/schema";
+import type { BackupSecretKey } from "../../config/secrets";
+import { allDeclared, type Declarations, declarationsOf, type Route } from "../apps/declarations";
+import { allRoutes, type RouteSettings } from "../apps/routes";
+import { bucketSecretKeys } from "../platform/bucketUpload";
+import { operatorObject } from "../platform/operatorObject";
+import { configHashKey, openDigest } from "../platform/storageSecrets";
+import { clientPolicy, serverLabelsAt } from "./client";
+import { type ClientCredentials, clientCredentials, htpasswdLine } from "./credentials";
+import { admittedConfigMap, clientSecret, loginsSecret, platformSecret } from "./names";
+import { namespacePolicy, serverPolicy } from "./network";
+import {
+  hasOldRepositories,
+  maintenanceJob,
+  serverPod,
+  serverService,
+  type VolumeBucket,
+} from "./pods";
+
+export type ServerSettings = RouteSettings &
+  Pick<Settings, "appBackups" | "apps"> &
+  Partial<Pick<Settings, "nodes" | "cluster" | "sites" | "backup">>;
+
+export interface BackupServerArgs {
+  readonly settings: ServerSettings;
+  readonly bucket: VolumeBucket;
+  readonly bucketKeys: Readonly<Record<BackupSecretKey, pulumi.Output<string>>>;
+  /** All logins and passwords of repositories follow from it. */
+  readonly key: pulumi.Output<string>;
+  /** Of the repositories of 0.2.0 and 0.3.0. */
+  readonly oldPassword: pulumi.Output<string>;
+}
+
+/** What the client of one repository needs. */
+export interface Admission {
+  /** The data of its Secret. */
+  readonly secretData: pulumi.Output<ClientCredentials>;
+  /** Resolves to what must exist before its first backup. */
+  readonly ready: Promise<pulumi.Resource[]>;
+}
+
+const metadata = (name: string) => ({ name, namespace: backupNamespace });
+const sorted = <Text extends string>(all: readonly Text[]): Text[] => [...new Set(all)].sort();
+
+/**
+ * Holds the key of the bucket, and gives each client a repository to which it can only add. Each site with data has
+ * a server. They are created when the program has declared all clients.
+ */
+export class BackupServer extends pulumi.ComponentResource {
+  /** The dependencies of other objects in its namespace. */
+  public readonly namespace: Promise<pulumi.Resource[]>;
+  readonly #args: BackupServerArgs;
+  readonly #clients: { readonly name: string; readonly site: Site }[] = [];
+  readonly #servers: Promise<ReadonlyMap<Site, pulumi.Resource[]>>;
+
+  public constructor(name: string, args: BackupServerArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("hybrid:backup:Server", name, {}, opts);
+    this.#args = args;
+    const namespace = allRoutes(args.settings).then((routes) =>
+      this.#createNamespace(name, routes),
+    );
+    this.namespace = namespace;
+    this.#servers = namespace.then((dependsOn) => this.#createServers(name, dependsOn));
+    this.registerOutputs({});
+  }
+
+  /** Gives a repository and a login to a client at a site. */
+  public admit(name: string, site: Site): Admission {
+    this.#clients.push({ name, site });
+    return {
+      secretData: pulumi.secret(this.#args.key.apply((key) => clientCredentials(key, name))),
+      ready: this.#servers.then((bySite) => bySite.get(site) ?? []),
+    };
+  }
+
+  #createNamespace(name: string, routes: readonly Route[]): pulumi.Resource[] {
+    const { settings, bucket, bucketKeys, key, oldPassword } = this.#args;
+    const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+    const accepted = allDeclared(settings).then((declarations) => declarations.accepted);
+    const namespace = new k8s.core.v1.Namespace(
+      name,
+      { metadata: { name: backupNamespace, labels } },
+      { parent: this, dependsOn: accepted.then<pulumi.Resource[]>(() => []) },
+    );
+    const opts = { parent: this, dependsOn: [namespace] };
+    const policy = (objectName: string, spec: object) =>
+      operatorObject(
+        `${name}-${objectName}`,
+        ciliumPolicy({ ...metadata(objectName), spec }),
+        opts,
+      );
+    const stringData = {
+      [bucketSecretKeys.accessKeyId]: bucketKeys.backupAccessKeyId,
+      [bucketSecretKeys.secretKey]: bucketKeys.backupSecretKey,
+      [platformSecret.key]: key,
+      ...(hasOldRepositories(bucket) && { [platformSecret.oldPassword]: oldPassword }),
+    };
+    return [
+      namespace,
+      policy("default", namespacePolicy(bucket, routes)),
+      policy("servers", serverPolicy),
+      new k8s.core.v1.Secret(name, { metadata: metadata(platformSecret.name), stringData }, opts),
+      new k8s.core.v1.ConfigMap(
+        `${name}-admitted`,
+        { metadata: metadata(admittedConfigMap) },
+        opts,
+      ),
+    ];
+  }
+
+  #createServers(name: string, dependsOn: pulumi.Resource[]): ReadonlyMap<Site, pulumi.Resource[]> {
+    const { settings, bucket, bucketKeys, key } = this.#args;
+    const sites = sorted([...backupSites(settings), ...this.#clients.map(({ site }) => site)]);
+    if (sites.length === 0) return new Map();
+    const opts = { parent: this, dependsOn };
+    const names = sorted(this.#clients.map((client) => client.name));
+    const htpasswd = key.apply((text) => names.map((one) => htpasswdLine(text, one)).join(""));
+    const logins = new k8s.core.v1.Secret(
+      `${name}-logins`,
+      { metadata: metadata(loginsSecret.name), stringData: { [loginsSecret.key]: htpasswd } },
+      opts,
+    );
+    new k8s.batch.v1.CronJob(
+      `${name}-${maintenanceName}`,
+      { metadata: metadata(maintenanceName), spec: maintenanceJob(sites, bucket, settings) },
+      opts,
+    );
+    const createServer = (site: Site): pulumi.Resource[] => {
+      const labels = serverLabelsAt(site);
+      // A new pod has a new client's login at once, and a new key of the bucket.
+      const clients = sorted(this.#clients.flatMap((one) => (one.site === site ? [one.name] : [])));
+      const content = pulumi.jsonStringify([
+        key,
+        bucketKeys.backupAccessKeyId,
+        bucketKeys.backupSecretKey,
+        clients,
+      ]);
+      const template = {
+        metadata: { labels, annotations: { [configHashKey]: openDigest(content) } },
+        spec: serverPod(site, bucket, settings),
+      };
+      const ownName = `${name}-${serverName(site)}`;
+      const deployment = new k8s.apps.v1.Deployment(
+        ownName,
+        {
+          metadata: metadata(serverName(site)),
+          spec: { replicas: 1, selector: { matchLabels: labels }, template },
+        },
+        { parent: this, dependsOn: [...dependsOn, logins] },
+      );
+      const service = new k8s.core.v1.Service(
+        ownName,
+        { metadata: metadata(serverName(site)), spec: serverService(site) },
+        { parent: this, dependsOn: [deployment] },
+      );
+      return [deployment, service];
+    };
+    return new Map(sites.map((site) => [site, createServer(site)]));
+  }
+}
+
+const servers = new WeakMap<Declarations, BackupServer>();
+
+/** Creates the one backup server of the cluster that has these settings. */
+export function createBackupServer(
+  args: BackupServerArgs,
+  opts?: pulumi.ComponentResourceOptions,
+): BackupServer {
+  const server = new BackupServer(`${args.settings.cluster?.name ?? "cluster"}-backup`, args, opts);
+  servers.set(declarationsOf(args.settings), server);
+  return server;
+}
+
+/** Undefined without a bucket for volumes. */
+export const backupServerOf = (settings: Pick<Settings, "gateway">): BackupServer | undefined =>
+  servers.get(declarationsOf(settings));
+
+/**
+ * Creates the Secret and the network policy of a client. Both wait for its server, so that a client of 0.3.0 keeps its
+ * way to the bucket until then.
+ *
+ * @param client `name` is that of its repository; default: its namespace
+ * @returns the dependencies of its jobs
+ */
+export function clientObjects(
+  resourceName: string,
+  client: { readonly namespace: string; readonly name?: string; readonly site: Site },
+  server: BackupServer,
+  opts: pulumi.CustomResourceOptions,
+): pulumi.Resource[] {
+  const { namespace, name = namespace, site } = client;
+  const { secretData, ready } = server.admit(name, site);
+  const afterServer = pulumi.mergeOptions(opts, { dependsOn: ready });
+  const stringData = {
+    [clientSecret.login]: secretData.login,
+    [clientSecret.password]: secretData.password,
+  };
+  return [
+    new k8s.core.v1.Secret(
+      `${resourceName}-backup.client`,
+      { metadata: { name: clientSecret.name, namespace }, stringData },
+      afterServer,
+    ),
+    operatorObject(
+      `${resourceName}-backup-policy`,
+      ciliumPolicy({ name: "backup", namespace, spec: clientPolicy(site) }),
+      afterServer,
+    ),
+  ];
+}
