@@ -2,6 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import { isStopped } from "../../config/apps/stopped";
 import { type AppContainer, helpersOf, mainContainerOf } from "../../config/planning/appContainers";
 import { gpuRuntimeName } from "../../config/planning/appNames";
+import { mountsOf } from "../../config/planning/appPaths";
 import { portsOf } from "../../config/planning/appPorts";
 import type { App } from "../../config/planning/apps";
 import { resolvedAtHome } from "../home/resolver";
@@ -83,6 +84,18 @@ export const runsAs = ({ user }: App) => ({
   ...(user !== undefined && user > 0 && { fsGroup: user, fsGroupChangePolicy: "OnRootMismatch" }),
 });
 
+/** Beside a main container that is root, another user could not write to a volume. */
+function groupOfVolumes(app: App) {
+  if (app.user !== 0 || app.setsOwners) return {};
+  const writer = helpersOf(app).find(
+    (one) =>
+      (one.user ?? 0) > 0 && mountsOf(app, one).some(({ source }) => source?.key === "volumes"),
+  );
+  return writer?.user === undefined
+    ? {}
+    : { fsGroup: writer.user, fsGroupChangePolicy: "OnRootMismatch" };
+}
+
 export function podSpec(app: App): PodSpec {
   const { name, podSecurity, replicas, stopSeconds } = app;
   const proxy = app.extension?.proxy;
@@ -118,6 +131,7 @@ export function podSpec(app: App): PodSpec {
       runAsNonRoot: podSecurity === "restricted",
       seccompProfile: { type: "RuntimeDefault" },
       ...runsAs(app),
+      ...groupOfVolumes(app),
     },
     ...(initContainers.length > 0 && { initContainers }),
     containers: [

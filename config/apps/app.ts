@@ -44,6 +44,8 @@ export type App = Omit<
     readonly clusterNetworks: typeof defaultClusterNetworks;
     /** Shell script of a ready-made application that runs before each start. */
     readonly setupScript?: string;
+    /** A ready-made application that starts as root, and sets the owners in its volumes. */
+    readonly setsOwners?: true;
     /** The export that has the directories of `shared`. */
     readonly sharedStorage?: Settings["sharedStorage"];
     /** Default: that of a hybrid cluster. */

@@ -116,6 +116,7 @@ export function resolveApp(
     hostnames: [hostname].flat(),
     calls: calledNames(complete.calls),
     ...(limitedCalls.length > 0 && { limitedCalls }),
+    ...(use !== undefined && keys.user === 0 && { setsOwners: true }),
     memoryLimitMiB: keys.memoryLimitMiB ?? 2 * complete.memoryMiB,
     clusterNetworks: { podCidr: network.podCidr, serviceCidr: network.serviceCidr },
   };

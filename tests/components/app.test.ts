@@ -97,6 +97,17 @@ describe("an application with volumes", () => {
     expect(valueAt(one("Deployment"), "spec", "strategy")).toEqual({ type: "Recreate" });
     expect(podOf(one("Deployment"))["securityContext"]).toMatchObject({ fsGroup: 1000 });
   });
+
+  it.each([
+    [{ containers: [{ name: "writer", user: 1234, memoryMiB: 64 }] }, 1234],
+    [{ setup: [{ name: "writer", user: 1234, script: "true" }] }, 1234],
+    [{ containers: [{ name: "writer", user: 1234, memoryMiB: 64, mounts: [] }] }, undefined],
+    [{ cache: "valkey" }, undefined],
+  ])("gives them to the group of another user beside root: %j", async (keys, group) => {
+    const root = { ...wiki, user: 0, podSecurity: "baseline", ...keys };
+    const { one } = await objectsOf(root as AppSettings);
+    expect(valueAt(podOf(one("Deployment")), "securityContext", "fsGroup")).toBe(group);
+  });
 });
 
 describe("the volume backup of an application", () => {
