@@ -9,6 +9,7 @@ import { checks } from "./checks";
 import { modelProviderProblems } from "./checks/inference";
 import type { PartialSettings } from "./checks/check";
 import { featureHelmValues } from "./checks/helmValues";
+import { withMarkedValues } from "./checks/markedValues";
 import { unknownServerTypes } from "./checks/serverLocations";
 import { cleanForm } from "./cleanForm";
 import {
@@ -124,7 +125,8 @@ function evaluate(
  * @param features default: only the sections of the core are valid
  */
 export function validate(input: Sections, features?: Features): ValidationResult {
-  const { found, settings } = evaluate(input, features);
+  const { found: evaluated, settings } = evaluate(input, features);
+  const found = withMarkedValues(input["apps"], evaluated);
   const problems = found.filter(isError);
   const warnings = found.filter(({ isWarning }) => isWarning);
   if (settings !== undefined && problems.length === 0) return { settings, problems: [], warnings };

@@ -16,6 +16,7 @@ import {
   stateGroup,
   stateRestoreCommand,
 } from "../backup/definition";
+import { appCopyCommand } from "../appCopy/definition";
 import { backupCommand, backupsCommand } from "../backups/definition";
 import { completionCommand } from "../completion/definition";
 import { credentialsCommand } from "../credentials/definition";
@@ -88,6 +89,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   appBackupCommand,
   appBackupsCommand,
   appRestoreCommand,
+  appCopyCommand,
   appPurgeCommand,
   ...featureCommands,
   featureCommand,

@@ -13,7 +13,7 @@ export interface Address {
 
 /** In a URL, as `host=name`, with a port, or as the whole text. */
 const addressPattern =
-  /(?<![\w./@:$-])(?:([a-z][\w+.:-]{0,30}):\/\/([^\s/@]*@)?|((?:host|server)=)|(\S*@tcp\())?([\w.-]+)(?::(\d+))?(?![\w.@-]|:\S)/gi;
+  /(?<![\w./@:$-])(?:(\S*@tcp\()|([a-z][\w+.:-]{0,30}):\/\/([^\s/@]*@)?|((?:host|server)=))?([\w.-]+)(?::(\d+))?(?![\w.@-]|:\S)/gi;
 
 /**
  * Replaces the host and the port of each address of a service in a text.
@@ -27,7 +27,7 @@ export function replaceAddresses(
   replace: (address: Address) => string,
 ): string {
   return text.replaceAll(addressPattern, (whole, ...groups: (string | undefined)[]) => {
-    const [scheme, , key, driver, host = "", port] = groups;
+    const [driver, scheme, , key, host = "", port] = groups;
     const name = host.toLowerCase().replace(/\.$/, "");
     const service = services.find(({ aliases }) => aliases.includes(name));
     const isWhole = whole === text && hostVariable.test(variable);
@@ -39,6 +39,25 @@ export function replaceAddresses(
 
 /** `DB_PORT` for `DB_HOST`. */
 const portVariableOf = (variable: string): string => variable.replace(hostVariable, "PORT");
+
+/** The other services that the configuration files of a service name. The import does not change these files. */
+export function addressesInFiles(
+  caller: Service,
+  services: readonly Service[],
+): readonly Address[] {
+  const found: Address[] = [];
+  const others = services.filter((service) => service !== caller);
+  const lines = caller.configurations.flatMap((text) => text.split("\n"));
+  for (const line of lines.filter((one) => one.length < 1_000 && !/^\s*(#|\/\/|;)/.test(one))) {
+    const [, key = "", value = line] =
+      /^\W*([\w.-]+)["']?[\s:=>]+["']?([\w.-]+)["',;\s]*$/.exec(line) ?? [];
+    replaceAddresses(value, key, others, (address) => {
+      found.push(address);
+      return "";
+    });
+  }
+  return found;
+}
 
 /** The other services that a service names in its variables and arguments. */
 export function addressesIn(caller: Service, services: readonly Service[]): readonly Address[] {

@@ -1,14 +1,14 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { visit } from "yaml";
 import { z } from "zod";
 import { messageOf } from "../../config/messageOf";
 import { formatValue } from "../../config/problem";
 import { isRecord } from "../../config/values";
-import { formatCount, yamlLimits } from "../../config/yamlLimits";
-import { decodeText, encodingErrors, parseYaml, type Path } from "../../config/yamlText";
+import { parseYaml, type Path } from "../../config/yamlText";
 import { UsageError } from "../commandLine/exitCodes";
-import { interpolate, parseVariables, type Variables } from "./variables";
+import { isFile, shown, type Sources } from "./sources";
+import { interpolate, type Variables } from "./variables";
 
 export type Entries = Readonly<Record<string, unknown>>;
 
@@ -19,6 +19,7 @@ export interface ComposeFile {
   /** With the keys of the services that they extend. */
   readonly services: Readonly<Record<string, Entries>>;
   readonly variables: Variables;
+  readonly sources: Sources;
   /** The error of a value, with file and line. */
   readonly error: (at: Path, message: string) => UsageError;
 }
@@ -26,33 +27,7 @@ export interface ComposeFile {
 const defaultNames = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
 const maximumServices = 100;
 
-const shown = (file: string): string => path.relative(".", file) || ".";
-
-export const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
-
-function readText(file: string): string {
-  const refuse = (message: string): UsageError => new UsageError(`${shown(file)}: ${message}`);
-  if (!isFile(file)) throw refuse("expected a file, got none. Fix: correct the path");
-  const { size } = statSync(file);
-  if (size > yamlLimits.bytes) {
-    throw refuse(`expected at most 1 MiB, got ${formatCount(size)} bytes. Fix: split the file`);
-  }
-  const text = decodeText(readFileSync(file)).replaceAll("\r\n", "\n");
-  const [encoding] = encodingErrors(text.replaceAll(/(^|[ \t])#.*/gm, ""));
-  if (encoding !== undefined) throw refuse(encoding);
-  return text;
-}
-
-export function readVariables(file: string, outer?: Variables): Variables {
-  const text = readText(file);
-  try {
-    return parseVariables(text, outer);
-  } catch (error) {
-    throw new UsageError(`${shown(file)}: ${messageOf(error)}`);
-  }
-}
-
-function fileOf(target: string): string {
+export function fileOf(target: string): string {
   if (!existsSync(target) || !statSync(target).isDirectory()) return target;
   const file = defaultNames.map((name) => path.join(target, name)).find(isFile);
   if (file !== undefined) return file;
@@ -104,9 +79,8 @@ function servicesOf(written: Entries, error: ComposeFile["error"]): ComposeFile[
 }
 
 /** @throws UsageError with file, line and fix */
-export function readComposeFile(target: string, envFile?: string): ComposeFile {
-  const file = fileOf(target);
-  const { document, errors, duplicates, lineOf } = parseYaml(readText(file));
+export function readComposeFile(file: string, sources: Sources, envFile?: string): ComposeFile {
+  const { document, errors, duplicates, lineOf } = parseYaml(sources.text(file));
   const error = (at: Path, message: string): UsageError =>
     new UsageError(`${shown(file)}: line ${lineOf(at) ?? 1}: ${z.core.toDotPath(at)}: ${message}`);
   if (errors.length > 0) throw new UsageError(`${shown(file)}: ${errors.join("\n")}`);
@@ -118,9 +92,7 @@ export function readComposeFile(target: string, envFile?: string): ComposeFile {
       if (["number", "boolean"].includes(typeof scalar.value)) scalar.value = scalar.source;
     },
   });
-  const beside = path.join(path.dirname(file), ".env");
-  const source = envFile ?? (isFile(beside) ? beside : undefined);
-  const variables = source === undefined ? new Map<string, string>() : readVariables(source);
+  const variables = envFile === undefined ? new Map<string, string>() : sources.variables(envFile);
   const expanded = (value: unknown, at: Path): unknown => {
     if (Array.isArray(value)) return value.map((one, index) => expanded(one, [...at, index]));
     if (isRecord(value)) {
@@ -146,5 +118,5 @@ export function readComposeFile(target: string, envFile?: string): ComposeFile {
       `expected 1 to ${maximumServices} services, got ${count}. Fix: ${fix}`,
     );
   }
-  return { file, content, services: servicesOf(services, error), variables, error };
+  return { file, content, services: servicesOf(services, error), variables, sources, error };
 }

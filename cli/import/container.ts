@@ -1,9 +1,12 @@
+import { releaseOf } from "../../config/apps/tags";
+import { marked } from "../../config/checks/markedValues";
 import { isPostgres } from "../../config/planning/knownImages";
 import { isRecord, textOrEmpty, valueAt } from "../../config/values";
 import type { Entries } from "./composeFile";
 import type { Draft } from "./draft";
 import { argumentsOf, environmentOf } from "./environment";
 import { imageNameOf } from "./registry";
+import { refusesRoot } from "./roles";
 import { asList, isTrue, type Service } from "./service";
 import { unsetIn, withoutUnset } from "./variables";
 
@@ -30,45 +33,79 @@ export const writtenImage = (image: string): string => withoutUnset(image).repla
 
 function imageOf(draft: Draft, service: Service): string {
   const image = writtenImage(service.image);
+  if (image === "")
+    return marked(
+      "Compose builds it. Push the image to a registry, and write its name with its tag",
+    );
   for (const name of unsetIn(service.image)) {
     draft.note(service, "image", `${name} has no value. Set it in .env`);
   }
-  if (imageNameOf(image).version !== "latest") return image;
-  const name = image.replace(/:latest$/, "");
+  const { version } = imageNameOf(image);
+  if (image.includes("@") || releaseOf(version) !== undefined) return image;
+  const tagged = image.endsWith(`:${version}`) ? image : `${image}:${version}`;
   const digest = draft.images.get(service.image)?.digest;
-  if (digest !== undefined) return `${name}:latest@${digest}`;
-  draft.note(service, "image", "'latest' changes without a deployment. Write a version as the tag");
-  return `${name}:latest`;
+  if (digest !== undefined) return `${tagged}@${digest}`;
+  if (version === "latest") {
+    draft.note(
+      service,
+      "image",
+      "'latest' changes without a deployment. Write a version as the tag",
+    );
+  }
+  return tagged;
 }
 
-/** Without the facts of its image, it is root, with which most images start. */
-export function userOf(draft: Draft, service: Service): number {
+/**
+ * The number of the user, or a marked value. Without the facts of its image, it is root, with which most images start.
+ *
+ * @param isNeeded false if the entry can leave the user to the image
+ */
+export function userOf(
+  draft: Draft,
+  service: Service,
+  isNeeded: boolean,
+): number | string | undefined {
   const written = withoutUnset(textOrEmpty(service.written["user"])).replace(/^:$/, "");
-  const [user = "", group = user] = (
-    written ||
-    (draft.images.get(service.image)?.user ?? "")
-  ).split(":");
+  const facts = draft.images.get(service.image);
+  const [user = "", group = user] = (written || (facts?.user ?? "")).split(":");
   const known: Readonly<Record<string, number>> = { "": 0, root: 0, node: 1_000, nobody: 65_534 };
   const id = /^\d+$/.test(user)
     ? Number(user)
     : Object.entries(known).find(([name]) => name === user)?.[1];
-  if (id === undefined) {
-    draft.note(service, "user", `${user} is a name. Replace 1000 by its number in the image`);
-  } else if (written !== "" && group !== user) {
+  const ask = (reason: string): string =>
+    marked(
+      `${reason}. Write the number that this prints: docker run --rm --entrypoint id ${writtenImage(service.image) || "<image>"} -u${user && ` ${user}`}`,
+    );
+  if (written === "" && !isNeeded && (facts === undefined || id === undefined)) return undefined;
+  if (written !== "" && group !== user) {
     draft.note(service, "user", `the group has the number of the user, not ${group}`);
   }
-  return id ?? 1_000;
+  if (id === undefined) return ask(`the user ${user} is a name`);
+  if (written === "" && facts === undefined) {
+    const home = service.mounts.find(({ target }) => target.startsWith("/home/"));
+    if (home !== undefined)
+      return ask(`root would keep its data in /root, and not in ${home.target}`);
+    if (refusesRoot(service)) return ask("the program refuses root");
+  }
+  return id;
 }
 
 export const capabilitiesOf = ({ written }: Service): readonly string[] =>
   asList(written["cap_add"]).map((name) => textOrEmpty(name).toUpperCase().replace(/^CAP_/, ""));
 
-export function memoryOf({ written }: Service): Entries {
+/** Compose sets no limit, and a pod needs one. The limits on a VPS count against its memory. */
+export const defaultLimitMiB = (site: string): number => (site === "home" ? 2_048 : 1_024);
+
+export function memoryOf({ site }: Draft, { written }: Service): Entries {
   const resources = valueAt(written, "deploy", "resources");
-  const limit = mebibytes(written["mem_limit"] ?? valueAt(resources, "limits", "memory"));
-  const request = written["mem_reservation"] ?? valueAt(resources, "reservations", "memory");
+  const request = mebibytes(
+    written["mem_reservation"] ?? valueAt(resources, "reservations", "memory"),
+  );
+  const limit =
+    mebibytes(written["mem_limit"] ?? valueAt(resources, "limits", "memory")) ??
+    Math.max(defaultLimitMiB(site), 2 * (request ?? 0));
   return {
-    memoryMiB: mebibytes(request) ?? (limit && Math.max(8, Math.min(256, Math.ceil(limit / 2)))),
+    memoryMiB: request ?? Math.max(8, Math.min(256, Math.ceil(limit / 2))),
     memoryLimitMiB: limit,
   };
 }
@@ -98,11 +135,17 @@ export function probeOf(draft: Draft, service: Service, port: number | undefined
   return {};
 }
 
-/** PostgreSQL refuses the root of a volume, which contains `lost+found`. */
-function withDataDirectory({ image, mounts }: Service, env: Record<string, string>): Entries {
-  const directory = env["PGDATA"] ?? "/var/lib/postgresql/data";
-  const isRoot = isPostgres({ image }) && mounts.some(({ target }) => target === directory);
-  return isRoot ? { ...env, PGDATA: `${directory}/pgdata` } : env;
+/** The data directory of PostgreSQL, if it is the root of a volume. It refuses one that contains `lost+found`. */
+export function dataDirectoryOf({ image, mounts, env }: Service): string | undefined {
+  const directory = env.get("PGDATA") ?? "/var/lib/postgresql/data";
+  return isPostgres({ image }) && mounts.some(({ target }) => target === directory)
+    ? directory
+    : undefined;
+}
+
+function withDataDirectory(service: Service, env: Record<string, string>): Entries {
+  const directory = dataDirectoryOf(service);
+  return directory === undefined ? env : { ...env, PGDATA: `${directory}/pgdata` };
 }
 
 export const programOf = (draft: Draft, service: Service): Entries => ({

@@ -9,7 +9,12 @@ export interface Draft {
   readonly compose: ComposeFile;
   readonly pod: Pod;
   readonly pods: readonly Pod[];
+  /** The reason for each service without an entry, by its name. */
+  readonly omitted: ReadonlyMap<string, string>;
+  readonly site: string;
   readonly secrets: Secrets;
+  /** The content of an entry of the file's `secrets`, if the old values are stored. */
+  readonly secretFiles: ReadonlyMap<string, string>;
   readonly images: ReadonlyMap<string, ImageFacts>;
   /**
    * Reports what the entry lacks.

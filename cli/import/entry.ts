@@ -1,3 +1,4 @@
+import { marked } from "../../config/checks/markedValues";
 import { textOrEmpty, valueAt } from "../../config/values";
 import type { Entries } from "./composeFile";
 import {
@@ -10,63 +11,16 @@ import {
   userOf,
 } from "./container";
 import type { Draft } from "./draft";
-import { noteHiddenAddresses } from "./environment";
+import { environmentOf, hiddenAddressesOf } from "./environment";
 import { labelOf, membersOf, programsOf, takeName } from "./pods";
-import { isPgvector, usualPortOf } from "./roles";
-import type { Port, Service } from "./service";
+import { clashesOf, portsOf, routesOf } from "./ports";
+import { isPgvector } from "./roles";
+import type { Service } from "./service";
 import { type Storage, storageOf } from "./storage";
 
 /** The standard `baseline` allows these, and a container that runs as root has most of them. */
 const baselineCapability =
   /^(AUDIT_WRITE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|MKNOD|NET_BIND_SERVICE|SETFCAP|SETGID|SETPCAP|SETUID|SYS_CHROOT)$/;
-
-/** No port is opened to the internet unasked: behind a router, a published port of Docker is not public. */
-function portsOf(draft: Draft): readonly Entries[] {
-  const { pod } = draft;
-  const isHttp = ({ port, protocol }: Port): boolean => port === pod.port && protocol === "tcp";
-  const running = [pod.main, ...pod.containers];
-  for (const service of running) {
-    const published = service.ports.filter((port) => port.published !== undefined && !isHttp(port));
-    const names = published.map(({ port, protocol }) => `${port}/${protocol}`).join(", ");
-    if (names === "") continue;
-    const fix = "Add 'publish: true' for the internet, or for the LAN with 'access: home'";
-    draft.note(service, "ports", `only other applications reach ${names}. ${fix}`);
-  }
-  const called = pod.calledPorts.map((port): Port => ({ port, protocol: "tcp" }));
-  // Callers keep the number of the HTTP port, which also leads past the proxy of a login.
-  const all = [...running.flatMap(({ ports }) => ports).filter((one) => !isHttp(one)), ...called];
-  const unique = new Map(all.map((one) => [`${one.port}/${one.protocol}`, one]));
-  if (pod.port !== undefined && unique.delete("80/tcp") && pod.port !== 80) {
-    draft.note(
-      pod.main,
-      "ports",
-      `80 is the port of the Service for ${pod.port}. If 80 serves the pages, set 'port: 80'`,
-    );
-  }
-  const isCalled = draft.pods.some(({ callees }) => callees.includes(pod.main));
-  if (isCalled && pod.port === undefined && unique.size === 0) {
-    draft.note(pod.main, "ports", "it has no address until you list its port in 'ports'");
-  }
-  return [...unique.values()].map(({ port, to, protocol }) => ({
-    port,
-    to,
-    protocol: protocol === "udp" ? protocol : undefined,
-  }));
-}
-
-/** The containers of a pod share one address. */
-function notePortClashes(draft: Draft): void {
-  const users = new Map<number, Service>();
-  for (const service of [draft.pod.main, ...draft.pod.containers]) {
-    const own = service.ports.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
-    for (const port of new Set([...own, ...[usualPortOf(service) ?? []].flat()])) {
-      const other = users.get(port);
-      users.set(port, service);
-      if (other === undefined) continue;
-      draft.note(service, "ports", `${other.name} in the same pod has ${port} too. Change one`);
-    }
-  }
-}
 
 /** @returns undefined for the default, which is everything */
 function mountsOf({ mounts }: Storage, service: Service): unknown {
@@ -88,12 +42,46 @@ function noteReplaced(draft: Draft): void {
   if (cache?.mounts.some(({ target }) => /^\/(data|bitnami)/.test(target))) {
     draft.note(cache, "volumes", "'cache' is empty in each new pod, so queued jobs are lost");
   }
+  const creator = programsOf(draft.pod).find(({ entrypoint, command }) =>
+    /create[-_ ]?(db|database)|\bdb[: _-]create/i.test([...entrypoint, ...command].join(" ")),
+  );
+  if (database !== undefined && creator !== undefined) {
+    const reason = "its database exists, and it cannot connect to the database 'postgres'";
+    draft.note(creator, "command", `${reason}. Remove the step that creates one`);
+  }
   if (port !== undefined && hostnames.length === 0) {
-    draft.note(main, "ports", "it has no host name. Add 'hostname', or import with --domain");
+    const isPublished = main.ports.some((one) => one.port === port && one.isPublished);
+    const fix = isPublished
+      ? "Add 'hostname', or import with --domain"
+      : "Docker did not publish it either";
+    draft.note(main, "ports", `it has no host name. ${fix}`);
   }
 }
 
-function databaseOf({ pod: { database } }: Draft, site: string): unknown {
+/** The key `vpn` for Gluetun. Its secrets leave those of the application. */
+function vpnOf(draft: Draft, tunnel: Service) {
+  const set = /^(VPN_SERVICE_PROVIDER|FIREWALL_(INPUT_PORTS|OUTBOUND_SUBNETS))$/;
+  const variables = Object.entries(environmentOf(draft, tunnel)).filter(
+    ([name]) => !set.test(name),
+  );
+  const all = draft.secrets.of(draft.pod);
+  const secretOf = (value: string): string => /^\$\((\w+)\)$/.exec(value)?.[1] ?? "";
+  const secret = variables.filter(([, value]) => all.has(secretOf(value)));
+  return {
+    vpn: {
+      provider: tunnel.env.get("VPN_SERVICE_PROVIDER") ?? marked("write the provider of the VPN"),
+      // The default of Gluetun, which `vpn` does not have.
+      env: {
+        VPN_TYPE: "openvpn",
+        ...Object.fromEntries(variables.filter((one) => !secret.includes(one))),
+      },
+      secrets: Object.fromEntries(secret.map(([name, value]) => [name, all.get(secretOf(value))])),
+    },
+    moved: secret.map(([, value]) => secretOf(value)),
+  };
+}
+
+function databaseOf({ pod: { database }, site }: Draft): unknown {
   if (database === undefined) return undefined;
   const options = database.env.get("POSTGRES_INITDB_ARGS") ?? "";
   const locale = /--(?:locale|lc-collate)[= ]['"]?(C|[a-z]{2}_[A-Z]{2}\.UTF-8)(?![\w.])/.exec(
@@ -106,13 +94,18 @@ function databaseOf({ pod: { database } }: Draft, site: string): unknown {
 }
 
 /** The entry of `hybrid:apps` for a pod. Its keys without a value are undefined or empty. */
-export function entryOf(draft: Draft, site: string): Entries {
-  const { pod } = draft;
+export function entryOf(draft: Draft): Entries {
+  const { pod, site } = draft;
   const { main } = pod;
   const programs = programsOf(pod);
   const { image, ...program } = programOf(draft, main);
   const storage = storageOf(draft);
-  const users = new Map(programs.map((service) => [service, userOf(draft, service)]));
+  // Volumes need the user of the application, which is the default of its other containers.
+  const user = userOf(draft, main, Object.keys(storage.volumes).length > 0);
+  const users = new Map(
+    programs.map((one) => [one, one === main ? user : userOf(draft, one, user !== undefined)]),
+  );
+  const clashes = clashesOf(draft);
   const names = new Set([pod.name]);
   const helper = (service: Service): Entries => ({
     name: takeName(labelOf(service.name), names),
@@ -123,39 +116,44 @@ export function entryOf(draft: Draft, site: string): Entries {
   const containers = pod.containers.map((service) => ({
     ...helper(service),
     capabilities: capabilitiesOf(service),
-    ...memoryOf(service),
-    memoryMiB: memoryOf(service)["memoryMiB"] ?? 256,
+    ...memoryOf(draft, service),
+    port: clashes.get(service),
     ...probeOf(draft, service, undefined),
     sidecar: main.dependsOn.has(service.name) || undefined,
   }));
   const setup = pod.steps.map(helper);
   const probe = probeOf(draft, main, pod.port);
-  noteHiddenAddresses(draft, programs);
-  notePortClashes(draft);
+  const { vpn, moved = [] } = pod.vpn === undefined ? {} : vpnOf(draft, pod.vpn);
   noteReplaced(draft);
 
   const isPrivileged = programs
     .flatMap(capabilitiesOf)
     .some((one) => !baselineCapability.test(one));
-  const hasRoot = [...users.values()].includes(0);
+  const hasRoot = [...users.values()].some((one) => typeof one !== "number" || one === 0);
   const startSeconds = seconds(valueAt(main.written, "healthcheck", "start_period"));
   const stopSeconds = seconds(main.written["stop_grace_period"]);
   const replicas = Number(textOrEmpty(valueAt(main.written, "deploy", "replicas")) || 1);
   const callees = draft.pods.filter((other) =>
     membersOf(other).some((one) => pod.callees.includes(one)),
   );
+  const hostname = pod.hostnames.length === 1 ? pod.hostnames[0] : pod.hostnames;
   return {
     name: pod.name,
     image,
     site,
-    port: pod.port,
-    hostname: pod.hostnames.length === 1 ? pod.hostnames[0] : pod.hostnames,
+    port: pod.portQuestion === undefined ? pod.port : marked(pod.portQuestion),
+    hostname: pod.hostnameQuestion === undefined ? hostname : marked(pod.hostnameQuestion),
+    routes: routesOf(draft),
     ports: portsOf(draft),
-    database: databaseOf(draft, site),
+    database: databaseOf(draft),
     cache: pod.cache && "valkey",
     calls: callees.map(({ name }) => name),
     ...program,
-    secrets: Object.fromEntries(draft.secrets.of(pod)),
+    env: { ...hiddenAddressesOf(draft), ...(program["env"] as Entries) },
+    secrets: Object.fromEntries(
+      [...draft.secrets.of(pod)].filter(([name]) => !moved.includes(name)),
+    ),
+    vpn,
     volumes: storage.volumes,
     scratch: storage.scratch,
     files: storage.files,
@@ -166,8 +164,9 @@ export function entryOf(draft: Draft, site: string): Entries {
     capabilities: capabilitiesOf(main),
     replicas: replicas > 1 ? replicas : undefined,
     stopped: replicas === 0 ? true : undefined,
-    ...memoryOf(main),
-    shmMiB: mebibytes(main.written["shm_size"]),
+    ...memoryOf(draft, main),
+    shmMiB:
+      Math.max(...programs.map(({ written }) => mebibytes(written["shm_size"]) ?? 0)) || undefined,
     ...probe,
     startSeconds: startSeconds > 300 ? Math.min(startSeconds, 3_600) : undefined,
     stopSeconds: stopSeconds > 30 ? Math.min(stopSeconds, 600) : undefined,

@@ -3,6 +3,7 @@ import { isRecord, textOrEmpty, valueAt } from "../../config/values";
 import type { ComposeFile } from "./composeFile";
 import type { Draft } from "./draft";
 import { asList, type Service } from "./service";
+import { hasProxyRules } from "./web";
 
 /* Every key is carried over, has a counterpart that needs no setting, or is reported here. */
 
@@ -10,7 +11,7 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 const carried = words(`
   cap_add command configs container_name depends_on entrypoint env_file environment expose healthcheck hostname
-  image links mem_limit mem_reservation ports secrets shm_size stop_grace_period tmpfs user volumes
+  image links mem_limit mem_reservation ports profiles secrets shm_size stop_grace_period tmpfs user volumes
   deploy.replicas deploy.resources.limits.memory deploy.resources.reservations.memory`);
 
 /** The cluster restarts, isolates and confines each pod, and keeps its log. */
@@ -28,9 +29,9 @@ const reasons: Readonly<Record<string, string>> = {
   extends: "it is in another file. Import the output of 'docker compose config'",
   extra_hosts: "use the address itself, and list it in 'egress'",
   gpus: "set 'gpu: true' if a node has a GPU",
-  network_mode: "a pod has its own network. List its ports in 'port' and 'ports'",
+  network_mode:
+    "a pod has its own network. List its ports in 'port' and 'ports', and the hosts of your LAN that it calls in 'egress'. It gets no broadcasts",
   privileged: "set the 'capabilities' or 'devices' that it needs, with 'podSecurity: privileged'",
-  profiles: "the service is imported all the same. Remove it if you do not use it",
   read_only: "the root file system stays writable",
   runtime: "set 'gpu: true' if a node has a GPU",
   security_opt: "the Pod Security Standard of 'podSecurity' applies",
@@ -75,7 +76,7 @@ export function noteLeftOver(draft: Draft, service: Service): readonly string[] 
   for (const file of service.missingEnvFiles) {
     draft.note(service, "env_file", `${file} does not exist. Create it, and import again`);
   }
-  if ([...service.labels.keys()].some((key) => /middlewares|basic_?auth|forward_auth/.test(key))) {
+  if (hasProxyRules(service)) {
     const fix = "For a login, set 'login: proxy'; for the LAN only, 'access: home'";
     draft.note(service, "labels", `the rules of the proxy do not apply. ${fix}`);
   }

@@ -1,8 +1,10 @@
 import { textOrEmpty } from "../../config/values";
-import { type Address, addressesIn } from "./addresses";
+import { type Address, addressesIn, addressesInFiles } from "./addresses";
+import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";
-import { isCache, isPostgres, mayBeHttp, usualPortOf } from "./roles";
+import { isBackend, isCache, isGluetun, isPostgres, usualPortOf } from "./roles";
 import { asList, type Mount, type Service } from "./service";
+import { hasProxyRules, hostnamesOf, httpPortOf, routedNamesOf, webPortsOf } from "./web";
 
 /** The services that become one application. */
 export interface Pod {
@@ -14,9 +16,16 @@ export interface Pod {
   readonly steps: readonly Service[];
   readonly database: Service | undefined;
   readonly cache: Service | undefined;
+  readonly vpn: Service | undefined;
   /** The HTTP port. */
   readonly port: number | undefined;
+  readonly isPortGuessed: boolean;
+  /** Set if only the owner can tell the port. */
+  readonly portQuestion: string | undefined;
   readonly hostnames: readonly string[];
+  /** Set if Docker did not serve it to everyone, so that `hostnames` is a proposal. */
+  readonly hostnameQuestion: string | undefined;
+  readonly formerHostnames: readonly string[];
   /** The TCP ports that other applications connect to. */
   readonly calledPorts: readonly number[];
   /** The services of other applications that it connects to. */
@@ -27,6 +36,8 @@ export interface PodOptions {
   readonly project: string;
   readonly domain: string | undefined;
   readonly images: ReadonlyMap<string, ImageFacts>;
+  /** The services that the Gateway replaces. */
+  readonly proxies: readonly Service[];
 }
 
 export const programsOf = ({ main, containers, steps }: Pod): readonly Service[] => [
@@ -37,7 +48,7 @@ export const programsOf = ({ main, containers, steps }: Pod): readonly Service[]
 
 export const membersOf = (pod: Pod): readonly Service[] => [
   ...programsOf(pod),
-  ...[pod.database, pod.cache].filter((service) => service !== undefined),
+  ...[pod.database, pod.cache, pod.vpn].filter((service) => service !== undefined),
 ];
 
 export const labelOf = (text: string): string =>
@@ -63,7 +74,7 @@ export const isOfHost = ({ source, isReadOnly }: Mount): boolean =>
   (isReadOnly && /^\/var\/log(\/|$)/.test(source)) ||
   /^\/($|(dev|proc|sys|run|var\/run|lib\/modules|etc\/(localtime|timezone))(\/|$))/.test(source);
 
-const sharesVolume = (one: Service, other: Service): boolean =>
+export const sharesVolume = (one: Service, other: Service): boolean =>
   one.mounts.some(
     (mount) =>
       mount.source !== "" &&
@@ -110,53 +121,51 @@ function groupsOf(
   });
 }
 
-const labelValues = ({ labels }: Service, key: RegExp): readonly string[] =>
-  [...labels].flatMap(([name, value]) => (key.test(name) ? value : []));
-
-/** From the labels of Traefik and Caddy, and the variable of nginx-proxy. */
-function hostnamesOf(service: Service): readonly string[] {
-  const rules = labelValues(service, /^traefik\.http\.routers\..*\.rule$/).flatMap((rule) =>
-    [...rule.matchAll(/\bHost\(([^)]*)\)/g)].map(([, names = ""]) => names),
-  );
-  const texts = [...rules, ...labelValues(service, /^caddy(_\d+)?$/)];
-  const names = [...texts, service.env.get("VIRTUAL_HOST") ?? ""].join(" ").split(/[\s,`"]+/);
-  return [...new Set(names.filter((name) => /^([a-z0-9-]+\.)+[a-z]{2,}$/i.test(name)))];
-}
-
-function httpPortOf(service: Service, image: ImageFacts | undefined): number | undefined {
-  const [ofProxy] = [
-    ...labelValues(service, /^traefik\.http\.services\..*\.server\.port$/),
-    ...labelValues(service, /^caddy.*reverse_proxy$/),
-    service.env.get("VIRTUAL_PORT") ?? "",
-  ].flatMap((text) => /\d+/.exec(text) ?? []);
-  if (ofProxy !== undefined) return Number(ofProxy);
-  const own = service.ports.filter(({ protocol, to }) => protocol === "tcp" && to === undefined);
-  return [...own.map(({ port }) => port), ...(image?.tcpPorts ?? [])].find(mayBeHttp);
-}
-
 /** Names that say nothing without that of the project. */
 const genericName =
-  /^(api|app|application|backend|client|core|frontend|main|nginx|server|service|ui|web|web-?server)$/;
+  /^(api|app|application|back(end)?|client|core|front(end)?|main|nginx|proxy|server|service|ui|web|web-?server)$/;
+
+/** Whether the machines around the old host reached its pages. */
+const isPublished = (service: Service): boolean =>
+  routedNamesOf(service).length > 0 || webPortsOf(service).some((port) => port.isPublished);
 
 export function podsOf(
   services: readonly Service[],
-  { project, domain, images }: PodOptions,
+  { project, domain, images, proxies }: PodOptions,
 ): readonly Pod[] {
-  const addresses = new Map(services.map((service) => [service, addressesIn(service, services)]));
+  const callers = [...services, ...proxies];
+  const addresses = new Map(
+    callers.map((one) => [
+      one,
+      [...addressesIn(one, services), ...addressesInFiles(one, services)],
+    ]),
+  );
   const callees = new Map(
     [...addresses].map(([service, named]) => [service, calleesOf(service, named, services)]),
   );
+  const addressesOf = (service: Service, among: readonly Service[]): readonly Address[] =>
+    among.flatMap((caller) => addresses.get(caller) ?? []).filter((one) => one.service === service);
+  const proxyOf = (service: Service): Service | undefined =>
+    isBackend(service) ? undefined : proxies.find((proxy) => callees.get(proxy)?.includes(service));
+  const isOnHost = (service: Service): boolean =>
+    webPortsOf(service).some(({ onHost }) => onHost !== undefined);
+  // The best sign of the file that browsers reach a service. Without any, it may be each one that is not called.
+  const hasVisitors = [isPublished, proxyOf, isOnHost].find((sign) => services.some(sign));
+
   const taken = new Set<string>();
   return groupsOf(services, callees).map((group) => {
     const hasUser = group.some((service) => !isPostgres(service) && !isCache(service));
     const [database, cache] = hasUser ? [group.find(isPostgres), group.find(isCache)] : [];
-    const programs = group.filter((service) => service !== database && service !== cache);
+    const vpn = group.length > 1 ? group.find(isGluetun) : undefined;
+    const programs = group.filter((service) => ![database, cache, vpn].includes(service));
     const isStep = (service: Service): boolean => programs.some((one) => waitsForEnd(one, service));
     const rank = (service: Service): number =>
       [
-        hostnamesOf(service).length > 0,
-        service.ports.some(({ published, port }) => published !== undefined && mayBeHttp(port)),
-        service.ports.some(({ port }) => mayBeHttp(port)),
+        routedNamesOf(service).length > 0,
+        isPublished(service),
+        proxyOf(service) !== undefined,
+        isOnHost(service),
+        webPortsOf(service).length > 0,
         !isStep(service) && usualPortOf(service) === undefined,
         true,
       ].indexOf(true);
@@ -166,20 +175,40 @@ export function podsOf(
     const outside = services.filter((service) => !group.includes(service));
     const isCalled = (service: Service): boolean =>
       outside.some((caller) => callees.get(caller)?.includes(service));
-    const calledPorts = programs.filter(isCalled).flatMap((service) => {
-      const named = outside
-        .flatMap((caller) => addresses.get(caller) ?? [])
-        .flatMap((address) => (address.service === service ? (address.port ?? []) : []));
+    const calledPorts = [...programs, ...(vpn ? [vpn] : [])].filter(isCalled).flatMap((service) => {
+      const named = addressesOf(service, outside).flatMap(({ port }) => port ?? []);
       if (named.length > 0) return named;
       return usualPortOf(service) ?? images.get(service.image)?.tcpPorts ?? [];
     });
-    const isEntry = rank(main) <= 1 || !isCalled(main);
-    const port = isEntry ? httpPortOf(main, images.get(main.image)) : undefined;
+
+    const proxy = proxyOf(main);
+    const isEntry = rank(main) <= 2 || !isCalled(main) || hasVisitors?.(main) === true;
+    const isVisited =
+      rank(main) <= 2 || (isEntry && !isBackend(main) && Boolean(hasVisitors?.(main) ?? true));
+    const http = httpPortOf(main, images.get(main.image), addressesOf(main, callers));
+    const hasPort = isEntry && (isVisited || http.question === undefined);
+    const isUnknown =
+      http.port === undefined &&
+      (rank(main) === 0 ||
+        proxy !== undefined ||
+        (isVisited &&
+          domain !== undefined &&
+          main.ports.length === 0 &&
+          main.written["network_mode"] !== "host"));
+    const port = hasPort ? http.port : undefined;
 
     const own = labelOf(main.name);
     const isNamed = own.includes(project) || (isEntry && !genericName.test(own));
     const wanted = isNamed ? own : isEntry && !taken.has(project) ? project : `${project}-${own}`;
     const name = takeName(labelOf(wanted), taken);
+    const hostnames =
+      isVisited && (port !== undefined || isUnknown) ? hostnamesOf(main, name, domain) : [];
+    const restriction = hasProxyRules(main)
+      ? "its proxy had rules, which may have kept strangers out"
+      : !isPublished(main) &&
+        (proxy
+          ? `only the proxy ${proxy.name} reached it`
+          : "Docker did not publish it on all addresses");
     return {
       name,
       main,
@@ -187,9 +216,20 @@ export function podsOf(
       steps: others.filter(isStep),
       database,
       cache,
+      vpn,
       port,
-      hostnames:
-        port === undefined ? [] : domain === undefined ? hostnamesOf(main) : [`${name}.${domain}`],
+      isPortGuessed: port !== undefined && http.isGuess,
+      portQuestion: isUnknown
+        ? "write the port on which it serves HTTP. If it has none, remove 'port' and 'hostname'"
+        : port === undefined
+          ? undefined
+          : http.question,
+      hostnames,
+      hostnameQuestion:
+        restriction === false || hostnames.length === 0
+          ? undefined
+          : `${restriction}. Write ${hostnames.join(" or ")} to serve it to the internet; add 'login: proxy' or 'access: home' to restrict it`,
+      formerHostnames: [...routedNamesOf(main), ...ownHostsOf(main)],
       calledPorts: [...new Set([calledPorts, isCalled(main) ? (port ?? []) : []].flat())],
       callees: outside.filter((other) => group.some((one) => callees.get(one)?.includes(other))),
     };

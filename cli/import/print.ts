@@ -1,18 +1,23 @@
 import { Document, isPair, isScalar, visit } from "yaml";
+import { marksIn } from "../../config/checks/markedValues";
+import { programSecret } from "../../config/planning/appNames";
 import { entryOf } from "../../config/planning/readyMadeSettings";
 import { isRecord } from "../../config/values";
+import { defaultLimitMiB } from "./container";
 import { membersOf } from "./pods";
 import type { ImportedApp, Translation } from "./translate";
+import { withUnsetNames } from "./variables";
 
 /** A name from the compose file cannot end the comment, or control the terminal. */
 const comment = (text: string): string =>
-  `# ${text.replaceAll(/\uE000(\w+)\uE001/g, "$${$1}").replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, "?")}`;
+  `# ${withUnsetNames(text).replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, "?")}`;
 
 const section = (title: string, lines: readonly string[]): readonly string[] =>
   lines.length === 0 ? [] : [title, ...lines.map((line) => `- ${line}.`)].map(comment);
 
 /** Removes the keys without a value. An empty list of `mounts` has a meaning. */
-function compact(value: unknown): unknown {
+export function compact(value: unknown): unknown {
+  if (typeof value === "string") return withUnsetNames(value);
   if (Array.isArray(value)) return value.map(compact);
   if (!isRecord(value)) return value;
   const isEmpty = (child: unknown): boolean =>
@@ -54,9 +59,17 @@ function yamlOf(entry: unknown): readonly string[] {
     .split("\n");
 }
 
-function linesOf({ pod, entry, readyMade, notes, givenSecrets }: ImportedApp): readonly string[] {
+function linesOf({
+  pod,
+  entry,
+  readyMade,
+  notes,
+  givenSecrets,
+  passwords,
+}: ImportedApp): readonly string[] {
   const sources = membersOf(pod).map((service) => {
     if (service === pod.database) return `${service.name} as 'database'`;
+    if (service === pod.vpn) return `${service.name} as 'vpn'`;
     return service === pod.cache ? `${service.name} as 'cache'` : service.name;
   });
   const hostname = pod.hostnames[0] ?? `${pod.name}.example.org`;
@@ -73,34 +86,55 @@ function linesOf({ pod, entry, readyMade, notes, givenSecrets }: ImportedApp): r
     ...(readyMade === undefined ? [] : proposal.map(comment)),
     ...section("Not carried over:", notes),
     ...commands,
+    ...passwords.map((variable) =>
+      comment(
+        `Read ${variable}: kubectl -n ${pod.name} get secret ${programSecret} -o jsonpath='{.data.${variable}}' | base64 -d`,
+      ),
+    ),
     ...yamlOf(entry),
   ];
 }
 
-/** The section `hybrid:apps`, indented as in a stack file, with all remarks as comments. */
-export function printed({ apps, notes, managedKeys }: Translation): string {
+/** The entries as a list without indentation, each with its comments. */
+export const entryLines = ({ apps }: Translation): readonly string[] =>
+  apps.flatMap((app, index) => [...(index > 0 ? [""] : []), ...linesOf(app)]);
+
+/** The comments on the compose file as a whole. */
+export function remarkLines({ apps, notes, managedKeys }: Translation): readonly string[] {
+  const limitMiB = defaultLimitMiB(String(apps[0]?.entry["site"]));
+  const guessed = apps.flatMap(({ pod }) =>
+    pod.isPortGuessed && !pod.portQuestion ? pod.name : [],
+  );
+  const marks = apps.flatMap(({ entry }) => marksIn(entry, [])).length;
   const has = (key: string): boolean =>
     apps.some(({ entry }) => JSON.stringify(compact(entry)).includes(`"${key}":`));
   const remarks = [
+    marks > 0 && `Replace each value <decide: …>, ${marks} in all. The preview refuses them`,
+    guessed.length > 0 &&
+      `'port' is a guess for ${guessed.join(", ")}. It must serve HTTP, and the pod restarts while it is closed`,
     has("hostname") &&
       "A host name is public. If the first visitor becomes administrator, add 'login: proxy' or 'access: home'",
     (has("volumes") || has("database")) &&
-      "Volumes and databases start empty. Check the sizes, in GiB",
+      "Volumes and databases start empty, also where Docker copied the files of an image: see 'hybrid app copy'. Check the sizes, in GiB",
     has("generate") &&
-      "Passwords and keys are generated anew. For data that needs the old key, write {config: <key>}",
-    apps.some(({ entry }) => entry["memoryLimitMiB"] === undefined) &&
-      "A container without 'memoryLimitMiB' is stopped above 512 MiB",
+      "Passwords and keys are generated anew. For data that needs the old ones, import with --write",
+    apps.some(({ entry }) => entry["memoryLimitMiB"] === limitMiB) &&
+      `A container without a memory limit gets ${limitMiB} MiB, and is stopped above it. Compare with 'docker stats'`,
     apps.some(({ entry }) => entry["podSecurity"] === "privileged") &&
       "'podSecurity: privileged' allows capabilities that can endanger the node. Remove those that are not needed",
     managedKeys.length > 0 && `The cluster makes these keys unnecessary: ${managedKeys.join(", ")}`,
   ].filter((remark) => remark !== false);
-  const lines = [
-    ...section("Before you deploy:", remarks),
-    ...section("Not carried over:", notes),
-    ...(apps.length === 0 ? [] : ["hybrid:apps:"]),
-    ...apps.flatMap((app, index) =>
-      [...(index > 0 ? [""] : []), ...linesOf(app)].map((line) => line && `  ${line}`),
-    ),
-  ];
-  return lines.map((line) => line && `  ${line}`).join("\n");
+  return [...section("Before you deploy:", remarks), ...section("Not carried over:", notes)];
+}
+
+export const indented = (lines: readonly string[], spaces: number): readonly string[] =>
+  lines.map((line) => line && " ".repeat(spaces) + line);
+
+/** The section `hybrid:apps`, indented as in a stack file, with all remarks as comments. */
+export function printed(translation: Translation): string {
+  const key = translation.apps.length === 0 ? [] : ["hybrid:apps:"];
+  return indented(
+    [...remarkLines(translation), ...key, ...indented(entryLines(translation), 2)],
+    2,
+  ).join("\n");
 }

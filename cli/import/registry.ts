@@ -11,6 +11,8 @@ export interface ImageFacts {
   readonly user: string;
   readonly tcpPorts: readonly number[];
   readonly volumes: readonly string[];
+  /** The names of the variables that it sets. */
+  readonly variables: readonly string[];
 }
 
 export { type ImageName, imageNameOf };
@@ -30,15 +32,25 @@ const manifestSchema = z.object({
 });
 const keys = z.record(z.string(), z.unknown()).nullish();
 const configSchema = z.object({
-  config: z.object({ User: z.string().nullish(), ExposedPorts: keys, Volumes: keys }).optional(),
+  config: z
+    .object({
+      User: z.string().nullish(),
+      ExposedPorts: keys,
+      Volumes: keys,
+      Env: z.array(z.string()).nullish(),
+    })
+    .optional(),
 });
 
 const timeoutMs = 8_000;
 
 /** @throws Error if the registry does not answer in time, or has no such public image for linux/amd64 */
-export async function inspectImage(image: string): Promise<ImageFacts> {
+export async function inspectImage(
+  image: string,
+  ...interruptions: readonly AbortSignal[]
+): Promise<ImageFacts> {
   const { registry, repository, version } = imageNameOf(image);
-  const signal = AbortSignal.timeout(timeoutMs);
+  const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...interruptions]);
   const client = new RegistryClient(registry, { accept: manifestTypes.join(", ") });
   const get = async (resource: string): Promise<string> =>
     (await client.get(`${repository}/${resource}`, signal)).text();
@@ -61,5 +73,6 @@ export async function inspectImage(image: string): Promise<ImageFacts> {
       .filter((port) => /^\d+(\/tcp)?$/.test(port))
       .map((port) => Number.parseInt(port)),
     volumes: Object.keys(config?.Volumes ?? {}),
+    variables: (config?.Env ?? []).map((entry) => entry.replace(/=.*/s, "")),
   };
 }

@@ -1,3 +1,5 @@
+import { readyMadeEntries } from "../../catalog/apps/entries";
+import type { ReadyMade } from "../../catalog/apps/entry";
 import { imageNameOf } from "./registry";
 import type { Service } from "./service";
 
@@ -22,6 +24,26 @@ export const isPostgres = isOneOf(
 
 export const isCache = isOneOf(/\/(redis|valkey|keydb)$/);
 
+export const isGluetun = isOneOf(/\/gluetun$/);
+
+/** Also an image that is built from it. */
+export const isElasticsearch = (service: Service): boolean =>
+  isOneOf(/\/elasticsearch$/)(service) ||
+  service.mounts.some(({ target }) => target.startsWith("/usr/share/elasticsearch/"));
+
+export const refusesRoot = (service: Service): boolean =>
+  isElasticsearch(service) || isOneOf(/\/(opensearch|solr)$/)(service);
+
+export const isWebServer = isOneOf(
+  /\/(caddy|envoy|haproxy|httpd|https-portal|nginx|nginx-proxy-manager|nginx-unprivileged|openresty|swag)$/,
+);
+
+/** The value of `use` that has the image of a service. */
+export const readyMadeOf = (service: Service): string | undefined =>
+  Object.entries<ReadyMade>(readyMadeEntries).find(([, { repositories }]) =>
+    repositories.includes(repositoryOf(service)),
+  )?.[0];
+
 const usualPorts: Readonly<Record<string, number>> = {
   elasticsearch: 9_200,
   mariadb: 3_306,
@@ -40,6 +62,10 @@ const usualPorts: Readonly<Record<string, number>> = {
 export const usualPortOf = (service: Service): number | undefined =>
   Object.entries(usualPorts).find(([name]) => repositoryOf(service).endsWith(`/${name}`))?.[1];
 
+/** A database, a cache or a broker. */
+export const isBackend = (service: Service): boolean =>
+  usualPortOf(service) !== undefined || isPostgres(service) || isCache(service);
+
 const otherProtocols = new Set(
   [
     21, 22, 25, 53, 110, 143, 389, 443, 465, 587, 636, 853, 993, 995, 1_883, 2_022, 2_222, 3_478,
@@ -49,12 +75,28 @@ const otherProtocols = new Set(
 
 export const mayBeHttp = (port: number): boolean => !otherProtocols.has(port);
 
-/** Why a service gets no entry. */
+export const isUsualHttpPort = (port: number): boolean =>
+  /^(80|[345]00\d|80\d\d|8888|9000|9090)$/.test(String(port));
+
+/** It has both ports of the web on the host, so it probably ends TLS, and redirects HTTP. */
+export const endsTls = ({ ports }: Service): boolean =>
+  [80, 443].every((number) =>
+    ports.some(({ port, onHost }) => onHost && [port, onHost].includes(number)),
+  );
+
+/** `SECRET_KEY` for `WIKI_SECRET_KEY` of the image `wiki`. */
+export function withoutProgram(variable: string, service: Service): string {
+  const [, prefix = "", rest = ""] = /^([A-Z\d]{3,})_+(.+)/.exec(variable.toUpperCase()) ?? [];
+  const words = imageNameOf(service.image).repository.toUpperCase().split("/");
+  const isOwn = words.some((word) => word.replaceAll(/[_-]/g, "").startsWith(prefix));
+  return prefix !== "" && isOwn ? rest : variable.toUpperCase();
+}
+
+export const isProxy = isOneOf(/\/(traefik|nginx-proxy|caddy-docker-proxy)$/);
+
+/** Why a service gets no entry, by its image alone. */
 export function omissionOf(service: Service): string | undefined {
-  if (service.image === "") {
-    return "it has no image. Build it, push it to a registry, and add 'image' to the compose file";
-  }
-  if (isOneOf(/\/(traefik|nginx-proxy|caddy-docker-proxy|acme-companion|certbot)$/)(service)) {
+  if (isProxy(service) || isOneOf(/\/(acme-companion|certbot)$/)(service)) {
     return "the Gateway routes host names and gets certificates";
   }
   if (isOneOf(/\/(watchtower|autoheal|(docker-)?socket-proxy)$/)(service)) {

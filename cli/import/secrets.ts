@@ -1,41 +1,58 @@
+import {
+  acceptsAnyText,
+  embeddedPassword,
+  hasFormat,
+  isCheckedBy,
+  isOfMailOrClient,
+  isPasswordFlag,
+  isSample,
+  isSecretVariable,
+} from "./passwords";
 import { type Pod, programsOf, takeName } from "./pods";
+import { isBackend } from "./roles";
 import type { Service } from "./service";
-import { withoutUnset } from "./variables";
-
-/* Passwords become secrets. Their values only tell which uses must stay equal. */
+import { unsetIn, withoutUnset } from "./variables";
 
 export type Secret =
   | { readonly generate: number }
   | { readonly config: string }
   | { readonly app: string; readonly secret: string };
 
-const secretWord =
-  /(PASS(WORD|WD|PHRASE)?|PWD|(^|_)PW|SECRET|TOKEN|KEY(_?BASE)?|SALT|PEPPER|CREDENTIALS?|PSK|HASH)S?(_(B(ASE)?64|HASH|HEX|\d+))?$/i;
-const notSecret = /BYPASS|PUBLIC_?KEY|SITE_?KEY|PUBLISHABLE|(^|_)(MAX|MIN|NUM)_/i;
+export interface SecretOptions {
+  /** Those of `.env`. */
+  readonly variables: ReadonlyMap<string, string>;
+  /** Whether the old values are stored. Otherwise, they only tell which uses must stay equal. */
+  readonly keepsValues: boolean;
+  /** The keys below `apps:` that the stack file has or names. */
+  readonly takenKeys: readonly string[];
+}
 
-export const isSecretVariable = (name: string, value: string): boolean =>
-  secretWord.test(name) &&
-  !notSecret.test(name) &&
-  !/^(|true|false|yes|no|on|off|0|1|null|none|(\/[\w.-]+){2,})$/i.test(value);
+/** One password in one service. */
+interface Use {
+  readonly service: Service;
+  /** Empty within a text or an argument. */
+  readonly variable: string;
+  readonly value: string;
+}
 
-/** Another system has issued such a value, or it has a format that a random text lacks. */
-const foreign =
-  /SMTP|MAIL|LDAP|OAUTH|OIDC|OPENID|SSO|CLIENT|AWS|S3|API_?(KEY|TOKEN)|LICEN[SC]E|PRIVATE|PRESHARED|HASH|HEX|B(ASE)?64|VPN|CAPTCHA|WEBHOOK|(?<!(ADMIN|SECRET|AUTH)_)TOKEN/i;
-
-/** The password of a URL or a DSN, and the value of `password=…` or `--password …`. */
-const embedded =
-  /(?<=:\/\/[^\s/:@]*:)[^\s/]+(?=@)|(?<=^[^\s/:@]+:)\S+(?=@tcp\()|(?<=(?:pass(?:word|wd)?|pwd|secret|token|(?:api|secret|access)[_-]?key)(?:=|"\s?:\s?")|(?:^|\s)--[\w-]{0,30}(?:pass(?:word)?|secret|token) )[^\s&;"',$-][^\s&;"']*/gi;
-
-export const isPasswordFlag = (word: string | undefined): boolean =>
-  /^--?[\w.-]*(pass(word|wd)?|secret|token|api-?key)$/i.test(word ?? "");
-
-function passwordsOf({ env, command, entrypoint }: Service): ReadonlySet<string> {
-  const words = [...entrypoint, ...command];
-  return new Set([
-    ...[...env].flatMap(([name, value]) => (isSecretVariable(name, value) ? value : [])),
-    ...[...env.values(), ...words].flatMap((text) => text.match(embedded) ?? []),
+function usesOf(service: Service): readonly Use[] {
+  const words = [...service.entrypoint, ...service.command];
+  const unnamed = [
+    ...[...service.env.values(), ...words].flatMap((text) => text.match(embeddedPassword) ?? []),
     ...words.filter((_, index) => isPasswordFlag(words[index - 1])),
-  ]);
+  ];
+  return [
+    ...[...service.env].filter(([name, value]) => isSecretVariable(name, value)),
+    ...unnamed.map((value) => ["", value] as const),
+  ].map(([variable, value]) => ({ service, variable, value }));
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }
 
 export const variableNameOf = (text: string): string =>
@@ -49,22 +66,35 @@ const configKeyOf = (app: string, name: string): string =>
 
 /** The secrets of all applications of one compose file. */
 export class Secrets {
+  /** The old values to store, by their key below `apps:`. */
+  public readonly values = new Map<string, string>();
   private readonly byPod = new Map<Pod, Map<string, Secret>>();
-  /** The variable of each shared password in each application. The first application owns it. */
-  private readonly shared = new Map<string, Map<Pod, string>>();
-  private readonly passwords = new Set<string>();
-  private readonly configKeys = new Set<string>();
+  /** The variable of each password in each application. The first application owns it. */
+  private readonly holders = new Map<string, Map<Pod, string>>();
+  private readonly keysOfFiles = new Map<string, string>();
+  private readonly configKeys: Set<string>;
+  private readonly keepsValues: boolean;
+  private readonly uses: readonly Use[];
+  /** The passwords that a server of the file asks of its clients. */
+  private readonly checked: ReadonlySet<string>;
   /** Passwords that are long enough to be recognized in any text, the longest first. */
   private readonly distinctive: readonly string[];
 
-  /** @param variables of `.env` */
-  public constructor(pods: readonly Pod[], variables: ReadonlyMap<string, string>) {
+  public constructor(pods: readonly Pod[], { variables, keepsValues, takenKeys }: SecretOptions) {
     const services = pods.flatMap(programsOf);
-    const all = services.flatMap((service) => [...passwordsOf(service)]);
-    for (const value of all) {
-      if (this.passwords.has(value)) this.shared.set(value, new Map());
-      this.passwords.add(value);
-    }
+    this.keepsValues = keepsValues;
+    this.configKeys = new Set(takenKeys);
+    this.uses = services.flatMap(usesOf);
+    const hasClient = ({ service, value }: Use): boolean =>
+      this.uses.some((other) => other.value === value && other.service.image !== service.image);
+    this.checked = new Set(
+      this.uses
+        .filter(
+          (use) =>
+            isCheckedBy(use.variable, use.service) && (isBackend(use.service) || hasClient(use)),
+        )
+        .map(({ value }) => value),
+    );
     const entries = [...variables, ...services.flatMap(({ env }) => [...env])];
     const valuesOf = (areSecret: boolean): readonly string[] =>
       entries.flatMap(([name, value]) =>
@@ -83,53 +113,82 @@ export class Secrets {
   /**
    * Adds a secret to an application.
    *
-   * @param value undefined if only the owner has it
+   * @param variable that has the value in the compose file; empty within a text
    * @returns its variable, which is `wanted` unless the application already has the secret or that name
    */
-  public add(pod: Pod, wanted: string, value: string | undefined): string {
-    const holders = value === undefined ? undefined : this.shared.get(value);
-    const known = holders?.get(pod);
+  public add(pod: Pod, wanted: string, value: string, variable = ""): string {
+    const isLinked = this.isLinked(value, variable);
+    const identity = JSON.stringify([value, isLinked || variable || wanted]);
+    const holders = this.holders.get(identity) ?? new Map<Pod, string>();
+    const known = holders.get(pod);
     if (known !== undefined) return known;
     const name = this.freeName(pod, wanted);
-    const [owner] = holders ?? [];
-    const isGenerated =
-      value !== undefined &&
-      !value.startsWith("base64:") &&
-      (!foreign.test(name) || (holders !== undefined && !/SMTP|MAIL|CLIENT/i.test(name)));
-    const length = Math.min(128, Math.max(32, withoutUnset(value ?? "").length));
+    const [owner] = holders;
+    const uses = this.uses.filter(
+      (use) => use.value === value && (isLinked || use.variable === variable),
+    );
+    const isOurs =
+      (isLinked && this.checked.has(value)) ||
+      (uses.length > 0 && uses.every((use) => acceptsAnyText(use.variable, use.service)));
+    const isKept = this.keepsValues && unsetIn(value).length === 0;
     const own = (): Secret =>
-      isGenerated
-        ? { generate: length }
-        : { config: takeName(configKeyOf(pod.name, name), this.configKeys, "") };
+      isOurs && !isKept && !hasFormat(value)
+        ? { generate: Math.min(128, Math.max(32, withoutUnset(value).length)) }
+        : { config: this.newKey(configKeyOf(pod.name, name), isKept ? value : undefined) };
     this.store(pod, name, owner === undefined ? own() : { app: owner[0].name, secret: owner[1] });
-    holders?.set(pod, name);
+    this.holders.set(identity, holders.set(pod, name));
     return name;
   }
 
-  /** Adds an entry of the compose file's `secrets`, which only the owner has. All applications get one value. */
-  public addFile(pod: Pod, source: string, wanted: string): string {
+  /**
+   * Adds an entry of the compose file's `secrets`. All applications get one value.
+   *
+   * @param value undefined if only the owner has it
+   */
+  public addFile(pod: Pod, source: string, wanted: string, value: string | undefined): string {
     const name = this.freeName(pod, wanted);
-    this.store(pod, name, { config: configKeyOf("compose", source) });
+    const key =
+      this.keysOfFiles.get(source) ??
+      this.newKey(configKeyOf("compose", variableNameOf(source)), value);
+    this.keysOfFiles.set(source, key);
+    this.store(pod, name, { config: key });
     return name;
   }
 
   /** Replaces the passwords in a text by references to secrets. */
   public hide(pod: Pod, wanted: string, text: string): string {
     const reference = (value: string): string => `$(${this.add(pod, wanted, value)})`;
-    // The password of a server outside the compose file cannot be generated.
-    const referred = text.replaceAll(embedded, (value) =>
-      value.startsWith("$(")
-        ? value
-        : `$(${this.add(pod, wanted, this.shared.has(value) ? value : undefined)})`,
-    );
+    const referred = text.replaceAll(embeddedPassword, (value) => {
+      if (value.startsWith("$(")) return value;
+      // A URL has the password with escapes, which a generated one does not need.
+      const isGenerated =
+        !this.keepsValues && this.checked.has(decoded(value)) && !hasFormat(decoded(value));
+      return reference(isGenerated ? decoded(value) : value);
+    });
     // The clients of MySQL take `-p<password>`.
     const withFlags = referred.replaceAll(/(?<=(?:^|\s)-p["']?)[^\s"']+/g, (value) =>
-      this.passwords.has(value) ? reference(value) : value,
+      this.uses.some((use) => use.value === value) ? reference(value) : value,
     );
     return this.distinctive.reduce(
       (result, value) => result.replaceAll(value, reference),
       withFlags,
     );
+  }
+
+  /** Whether all uses of a value must stay equal. A sample such as `changeme` may stand for several passwords. */
+  private isLinked(value: string, variable: string): boolean {
+    if (!isSample(value) || unsetIn(value).length > 0 || variable === "") return true;
+    if (this.checked.has(value)) return !isOfMailOrClient(variable);
+    const users = this.uses
+      .filter((use) => use.value === value && use.variable !== "")
+      .map(({ service }) => service);
+    return new Set(users).size === users.length;
+  }
+
+  private newKey(wanted: string, value: string | undefined): string {
+    const key = takeName(wanted, this.configKeys, "");
+    if (value !== undefined) this.values.set(key, value);
+    return key;
   }
 
   private freeName(pod: Pod, wanted: string): string {

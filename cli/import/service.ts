@@ -1,7 +1,8 @@
 import path from "node:path";
 import { formatValue } from "../../config/problem";
 import { isRecord, textOrEmpty, valueAt } from "../../config/values";
-import { asMap, type ComposeFile, type Entries, isFile, readVariables } from "./composeFile";
+import { asMap, type ComposeFile, type Entries } from "./composeFile";
+import { isFile } from "./sources";
 import { withoutUnset } from "./variables";
 
 /* The short and long forms of a service's keys, in one form. */
@@ -11,8 +12,10 @@ export interface Port {
   /** The last port of a range. */
   readonly to?: number;
   readonly protocol: "tcp" | "udp";
-  /** The first port on the host. Undefined unless other machines reach it. */
-  readonly published?: number;
+  /** The first port on the host. */
+  readonly onHost?: number;
+  /** Whether the host has it on all of its addresses. */
+  readonly isPublished?: true;
 }
 
 export interface Mount {
@@ -38,6 +41,8 @@ export interface Service {
   /** The condition by the name of the other service. */
   readonly dependsOn: ReadonlyMap<string, string>;
   readonly missingEnvFiles: readonly string[];
+  /** The texts of the configuration files that it mounts. */
+  readonly configurations: readonly string[];
 }
 
 export const asList = (value: unknown): readonly unknown[] =>
@@ -58,7 +63,7 @@ export function wordsOf(value: unknown): readonly string[] {
   );
 }
 
-function portOf(entry: unknown, isPublished: boolean): Port | undefined {
+function portOf(entry: unknown, isOnHost: boolean): Port | undefined {
   const field = (key: string): string => textOrEmpty(valueAt(entry, key));
   const text = isRecord(entry)
     ? `${field("host_ip")}:${field("published")}:${field("target")}/${field("protocol") || "tcp"}`
@@ -69,12 +74,12 @@ function portOf(entry: unknown, isPublished: boolean): Port | undefined {
     ) ?? [];
   const [port, to] = [Number(first), Number(last ?? first)];
   if (!(port >= 1 && port <= to && to <= 65_535)) return undefined;
-  const isOpen = isPublished && !/^(127\.|\[?::1\]?$)/.test(address);
   return {
     port,
     ...(to > port && { to }),
     protocol: protocol === "udp" ? "udp" : "tcp",
-    ...(isOpen && { published: Number(host) || port }),
+    ...(isOnHost && { onHost: Number(host) || port }),
+    ...(isOnHost && /^(0\.0\.0\.0|\[?::\]?|)$/.test(address) && { isPublished: true }),
   };
 }
 
@@ -99,6 +104,49 @@ const textsOf = (value: unknown, { variables }: ComposeFile): readonly [string, 
     return [[name, typeof found === "string" ? found : JSON.stringify(found)]];
   });
 
+export const envFilesOf = ({ sources }: ComposeFile, written: Entries) =>
+  asList(written["env_file"]).map((entry) => {
+    const file = textOrEmpty(valueAt(entry, "path") ?? entry);
+    const isOptional = /^(false|no|off)$/i.test(textOrEmpty(valueAt(entry, "required")));
+    return { file, absolute: sources.pathOf(file), isOptional };
+  });
+
+/** The entries of `secrets` or `configs` of a service. */
+export const grantsOf = ({ written }: Pick<Service, "written">, key: "secrets" | "configs") =>
+  asList(written[key]).map((entry) => {
+    const source = textOrEmpty(valueAt(entry, "source") ?? entry);
+    const target = textOrEmpty(valueAt(entry, "target")) || source;
+    return { source, target: path.posix.resolve(key === "secrets" ? "/run/secrets" : "/", target) };
+  });
+
+/** Whether a directory has settings or scripts, and no data. */
+export const isConfiguration = ({ target, isReadOnly }: Mount): boolean =>
+  isReadOnly || /^\/(usr\/local\/)?etc\/|\.d$/.test(target);
+
+function configurationsOf(
+  compose: ComposeFile,
+  written: Entries,
+  mounts: readonly Mount[],
+): string[] {
+  const { sources, content } = compose;
+  const mounted = mounts
+    .filter(({ type }) => type === "bind")
+    .flatMap((mount) => {
+      const source = sources.pathOf(mount.source);
+      if (isFile(source)) return [source];
+      const names = isConfiguration(mount) ? sources.fewFilesIn(source) : [];
+      return names?.map((name) => path.join(source, name)) ?? [];
+    });
+  const configs = grantsOf({ written }, "configs").map(({ source }) =>
+    valueAt(content, "configs", source),
+  );
+  const files = configs.map((one) => sources.pathOf(textOrEmpty(valueAt(one, "file"))));
+  return [
+    ...[...mounted, ...files].map((file) => sources.configuration(file)),
+    ...configs.map((one) => textOrEmpty(valueAt(one, "content"))),
+  ].filter(Boolean);
+}
+
 export function serviceOf(compose: ComposeFile, name: string, written: Entries): Service {
   const each = <T>(key: string, example: string, read: (entry: unknown) => T | undefined): T[] =>
     asList(written[key]).map((entry, index) => {
@@ -107,13 +155,11 @@ export function serviceOf(compose: ComposeFile, name: string, written: Entries):
       const message = `expected an entry such as "${example}", got ${formatValue(entry)}`;
       throw compose.error(["services", name, key, index], `${message}. Fix: correct it`);
     });
-  const envFiles = asList(written["env_file"]).map((entry) => {
-    const file = textOrEmpty(valueAt(entry, "path") ?? entry);
-    return { file, absolute: path.resolve(path.dirname(compose.file), file) };
-  });
+  const { sources } = compose;
+  const envFiles = envFilesOf(compose, written);
   const fromFiles = envFiles
     .filter(({ absolute }) => isFile(absolute))
-    .flatMap(({ absolute }) => [...readVariables(absolute, compose.variables)]);
+    .flatMap(({ absolute }) => [...sources.variables(absolute, compose.variables)]);
   const networks = Object.values(asMap(written["networks"]));
   const aliases = [
     name,
@@ -128,6 +174,10 @@ export function serviceOf(compose: ComposeFile, name: string, written: Entries):
     type: "tmpfs",
     target: textOrEmpty(entry).replace(/:.*/, ""),
   }));
+  const mounts = [
+    ...each("volumes", "data:/data", mountOf),
+    ...scratch.flatMap((entry) => mountOf(entry) ?? []),
+  ];
   return {
     name,
     aliases: [...new Set(aliases.map((one) => textOrEmpty(one).toLowerCase()).filter(Boolean))],
@@ -139,13 +189,13 @@ export function serviceOf(compose: ComposeFile, name: string, written: Entries):
       ...each("ports", "8080:80", (entry) => portOf(entry, true)),
       ...each("expose", "80", (entry) => portOf(entry, false)),
     ],
-    mounts: [
-      ...each("volumes", "data:/data", mountOf),
-      ...scratch.flatMap((entry) => mountOf(entry) ?? []),
-    ],
+    mounts,
     command: wordsOf(written["command"]),
     entrypoint: wordsOf(written["entrypoint"]),
     dependsOn: new Map(conditions),
-    missingEnvFiles: envFiles.filter(({ absolute }) => !isFile(absolute)).map(({ file }) => file),
+    missingEnvFiles: envFiles
+      .filter(({ absolute, isOptional }) => !isOptional && !isFile(absolute))
+      .map(({ file }) => file),
+    configurations: configurationsOf(compose, written, mounts),
   };
 }

@@ -1,17 +1,19 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { textOrEmpty, valueAt } from "../../config/values";
+import { marked } from "../../config/checks/markedValues";
+import { valueAt } from "../../config/values";
 import { shellWord } from "../shared/shell";
-import { isFile } from "./composeFile";
+import { dataDirectoryOf } from "./container";
 import type { Draft } from "./draft";
 import { isOfHost, labelOf, programsOf, takeName } from "./pods";
 import { variableNameOf } from "./secrets";
-import { asList, type Mount, type Service } from "./service";
+import { grantsOf, isConfiguration, type Mount, type Service } from "./service";
+import { isFile, shown } from "./sources";
 import { withoutUnset } from "./variables";
 
 /** The keys of an application for its files and directories. */
 export interface Storage {
-  readonly volumes: Record<string, number>;
+  readonly volumes: Record<string, number | string>;
   readonly scratch: string[];
   readonly files: Record<string, string | { readonly file: string }>;
   readonly templates: Record<string, string>;
@@ -29,14 +31,6 @@ function hostReason({ source }: Mount): string {
   if (source.startsWith("/dev/")) return "list it in 'devices', with 'node' (docs/apps.md)";
   return "an application cannot mount the files of its node";
 }
-
-/** The entries of `secrets` or `configs` of a service. */
-const grantsOf = (service: Service, key: "secrets" | "configs") =>
-  asList(service.written[key]).map((entry) => {
-    const source = textOrEmpty(valueAt(entry, "source") ?? entry);
-    const target = textOrEmpty(valueAt(entry, "target")) || source;
-    return { source, target: path.posix.resolve(key === "secrets" ? "/run/secrets" : "/", target) };
-  });
 
 export function storageOf(draft: Draft): Storage {
   const { pod, compose, secrets } = draft;
@@ -57,17 +51,20 @@ export function storageOf(draft: Draft): Storage {
       pathsBySource.set(source, at);
       own[target] = at;
     };
-    const local = (source: string): string =>
-      path.resolve(path.dirname(compose.file), withoutUnset(source));
-    const copy = (key: string, source: string, at: string): void => {
-      const file = takeName(`files/${pod.name}/${path.posix.basename(at)}`, copies);
+    const local = (source: string): string => compose.sources.pathOf(source);
+    const copy = (
+      key: string,
+      source: string,
+      at: string,
+      name = path.posix.basename(at),
+    ): void => {
+      const file = takeName(`files/${pod.name}/${name}`, copies);
       storage.files[at] = { file };
-      const from = path.isAbsolute(source) ? local(source) : path.relative(".", local(source));
       const caveat = "It is read-only. For a password in it, use 'templates' and 'secrets'";
       draft.note(
         service,
         key,
-        `copy ${shellWord(from)} to ${file} beside the stack file. ${caveat}`,
+        `copy ${shellWord(shown(local(source)))} to ${file} beside the stack file. ${caveat}`,
       );
     };
 
@@ -82,6 +79,8 @@ export function storageOf(draft: Draft): Storage {
         mounts.some((other) => other.source === source && !other.isReadOnly),
       );
       const exists = type === "bind" && existsSync(local(source));
+      const settings =
+        exists && isConfiguration(one) ? (compose.sources.fewFilesIn(local(source)) ?? []) : [];
       if (isOfHost(one)) {
         draft.note(service, "volumes", `${source}: ${hostReason(one)}`);
       } else if (type === "tmpfs") {
@@ -90,11 +89,22 @@ export function storageOf(draft: Draft): Storage {
         mount(source, target, (at) => {
           copy("volumes", source, at);
         });
-      } else if (source !== "" && !isWritten) {
-        const fix = "put its files in 'files', or its directory in 'shared'";
-        draft.note(service, "volumes", `${target} would be an empty volume; ${fix}`);
+      } else if (settings.length > 0) {
+        for (const name of settings) {
+          mount(`${source}/${name}`, `${target}/${name}`, (at) => {
+            copy("volumes", `${source}/${name}`, at, name);
+          });
+        }
+      } else if (source !== "" && (!isWritten || (type === "bind" && target.endsWith(".d")))) {
+        const question = `${target} would be an empty volume. Write its size in GiB and fill it with 'hybrid app copy', or put its files in 'files', or its directory in 'shared'`;
+        mount(source, target, (at) => (storage.volumes[at] = marked(question)));
       } else {
-        mount(source, target, (at) => (storage.volumes[at] = volumeGiB));
+        mount(source, target, (at) => {
+          storage.volumes[at] = volumeGiB;
+          if (!exists || compose.sources.fewFilesIn(local(source))?.length === 0) return;
+          const command = `hybrid app copy ${pod.name} ${shellWord(local(source))} --volume ${at}${target === dataDirectoryOf(service) ? "/pgdata" : ""}`;
+          draft.note(service, "volumes", `${at} starts empty. Copy its files with: ${command}`);
+        });
         const options = valueAt(compose.content, "volumes", source, "driver_opts");
         if (options !== undefined) {
           draft.note(service, "volumes", `${target} is a local volume. For NFS, use 'shared'`);
@@ -118,7 +128,7 @@ export function storageOf(draft: Draft): Storage {
       }
     }
     for (const { source, target } of grantsOf(service, "secrets")) {
-      const ofDatabase = grantsOf(pod.database ?? { ...service, written: {} }, "secrets").find(
+      const ofDatabase = grantsOf(pod.database ?? { written: {} }, "secrets").find(
         (grant) => grant.source === source,
       );
       const [variable] = Object.entries({
@@ -133,7 +143,13 @@ export function storageOf(draft: Draft): Storage {
         .map(([, name]) => name);
       mount(`secret:${source}`, target, (at) => {
         const name =
-          variable ?? secrets.addFile(pod, source, `${variableNameOf(labelOf(source))}_CONTENT`);
+          variable ??
+          secrets.addFile(
+            pod,
+            source,
+            `${variableNameOf(labelOf(source))}_CONTENT`,
+            draft.secretFiles.get(source),
+          );
         storage.templates[at] = `$(${name})`;
       });
     }

@@ -3,8 +3,16 @@
 export type Variables = ReadonlyMap<string, string>;
 
 /** Stands for a variable that has no value, so that its uses can still be matched with each other. */
-const unset = (name: string): string => `\uE000${name}\uE001`;
-const unsetPattern = /\uE000(\w+)\uE001/g;
+const unset = (name: string, isRequired: boolean): string =>
+  `\uE000${name}${isRequired ? "?" : ""}\uE001`;
+const unsetPattern = /\uE000(\w+)(\??)\uE001/g;
+
+/** The variables of a text without which Compose refuses to start. */
+export const requiredIn = (text: string): readonly string[] =>
+  [...text.matchAll(unsetPattern)].flatMap(([, name = "", mark]) => (mark === "?" ? name : []));
+
+/** With `${NAME}` for each variable without a value. */
+export const withUnsetNames = (text: string): string => text.replaceAll(unsetPattern, "$${$1}");
 
 /** The variables without a value in an interpolated text. */
 export const unsetIn = (text: string): readonly string[] =>
@@ -36,7 +44,9 @@ function expand(expression: string, variables: Variables, depth: number): string
   const isSet = value !== undefined && !(colon === ":" && withoutUnset(value) === "");
   if (operator === "+") return isSet ? interpolate(operand, variables, depth + 1) : "";
   if (isSet) return value;
-  return operator === "-" ? interpolate(operand, variables, depth + 1) : unset(name);
+  return operator === "-"
+    ? interpolate(operand, variables, depth + 1)
+    : unset(name, operator === "?");
 }
 
 /** @throws Error without the text, which may be a password */

@@ -9,7 +9,7 @@ import {
   isVpnClient,
   startsWithS6,
 } from "../planning/knownImages";
-import type { Problem } from "../problem";
+import { formatValue, type Problem } from "../problem";
 import { appWarning, completeAppsOf, keyIn } from "./appEntries";
 import type { Check } from "./check";
 
@@ -129,7 +129,19 @@ const probeWithoutHost: Trap = ({ role, env = {} }, { health, healthHost, hostna
   ];
 };
 
+/** In a compose file, `command` has the arguments, and `entrypoint` the program. */
+const commandWithDash: Trap = ({ command = [], args }) => {
+  const [program = ""] = command;
+  if (!program.startsWith("-")) return undefined;
+  return [
+    "command",
+    `expected a program, got the option ${formatValue(program.replace(/[= ].*/s, ""))}; 'command' replaces the entry point of the image, as 'entrypoint' does in a compose file, so the container cannot start`,
+    args === undefined ? "rename 'command' to 'args'" : "move its words to the start of 'args'",
+  ];
+};
+
 const traps = [
+  commandWithDash,
   postgresOnVolumeRoot,
   cacheOnVolumeOfApp,
   vpnWithoutCapability,
@@ -141,14 +153,12 @@ const traps = [
 /** Warns of settings with which a known kind of image does not work. */
 export const appImageTraps: Check = (settings) =>
   completeAppsOf(settings).flatMap(({ path, app }) =>
-    containersOf(app)
-      .filter((container) => !isSetupStep(container))
-      .flatMap((container) =>
-        traps.flatMap((trap): readonly Problem[] => {
-          const found = trap(container, app);
-          if (found === undefined) return [];
-          const [key, message, edit] = found;
-          return [appWarning(path, keyIn(container, key), message, edit)];
-        }),
-      ),
+    containersOf(app).flatMap((container) =>
+      (isSetupStep(container) ? [commandWithDash] : traps).flatMap((trap): readonly Problem[] => {
+        const found = trap(container, app);
+        if (found === undefined) return [];
+        const [key, message, edit] = found;
+        return [appWarning(path, keyIn(container, key), message, edit)];
+      }),
+    ),
   );

@@ -15,31 +15,54 @@ export interface Imported {
   readonly apps: readonly Entry[];
 }
 
-/** Runs the command on the project `shop` with these files. */
-export async function imported(
-  files: Readonly<Record<string, string | Buffer>>,
-  options: { readonly domain?: string; readonly offline?: boolean } = {},
-): Promise<Imported> {
-  const scratch = mkdtempSync(path.join(tmpdir(), "import-"));
-  const directory = path.join(scratch, "shop");
+export type Files = Readonly<Record<string, string | Buffer>>;
+export type Options = Partial<Parameters<typeof run>[0]["options"]>;
+
+export function writeFiles(directory: string, files: Files): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+    writeFileSync(path.join(directory, name), text);
+  }
+}
+
+/** Runs the command. @returns its standard output and its standard error */
+export async function runImport(
+  directory: string,
+  options: Options,
+): Promise<readonly [string, string]> {
   const log = jest.spyOn(console, "log").mockImplementation(() => undefined);
   const progress = jest.spyOn(console, "error").mockImplementation(() => undefined);
   try {
-    mkdirSync(directory);
-    for (const [name, text] of Object.entries(files))
-      writeFileSync(path.join(directory, name), text);
-    const defaults = { domain: undefined, site: undefined, envFile: undefined, offline: true };
-    await run({ args: [directory], options: { ...defaults, ...options } });
-    const text = log.mock.calls.join("\n");
-    return { text, apps: (parse(text) as Record<string, Entry[]> | null)?.["hybrid:apps"] ?? [] };
+    const unset = { domain: undefined, site: undefined, envFile: undefined, stack: undefined };
+    const defaults = { ...unset, profile: [], offline: true, write: false, yes: false };
+    const interruption = new AbortController().signal;
+    await run({ args: [directory], options: { ...defaults, ...options }, interruption });
+    return [log.mock.calls.join("\n"), progress.mock.calls.join("\n")];
   } finally {
     log.mockRestore();
     progress.mockRestore();
+  }
+}
+
+/** Runs the command on the project `shop` with these files. */
+export async function imported(files: Files, options: Options = {}): Promise<Imported> {
+  const scratch = mkdtempSync(path.join(tmpdir(), "import-"));
+  try {
+    writeFiles(path.join(scratch, "shop"), files);
+    const [text] = await runImport(path.join(scratch, "shop"), options);
+    return { text, apps: (parse(text) as Record<string, Entry[]> | null)?.["hybrid:apps"] ?? [] };
+  } finally {
     rmSync(scratch, { recursive: true });
   }
 }
 
-/** The problems of an example's stack file after the output was appended to it. */
+/** Matches a marked value whose question has a text. */
+export const mark = (text: string): string =>
+  expect.stringMatching(
+    new RegExp(`^<decide: .*${text.replaceAll(/[$(){}.]/g, "\\$&")}.*>$`),
+  ) as string;
+
+/** The problems of an example's stack file after the output was appended to it. A marked value has only its path. */
 export function problemsOf({ text }: Imported): readonly string[] {
   const example = readFileSync(path.join(root, "examples/Pulumi.hybrid.yaml"), "utf8");
   const file = parseStackFile(`${example}${text}\n`, features);
@@ -48,5 +71,7 @@ export function problemsOf({ text }: Imported): readonly string[] {
     ...file.problems,
     ...problems,
     ...warnings.filter((one) => one.path.startsWith("apps")),
-  ].map((problem) => `${problem.path}: ${problem.message}`);
+  ].map(({ path: at, message }) =>
+    message.startsWith("expected your decision") ? at : `${at}: ${message}`,
+  );
 }

@@ -23,6 +23,8 @@ const index = JSON.stringify({
 });
 const resources = new Map([
   ["/v2/me/web/manifests/latest", index],
+  ["/v2/me/web/manifests/stable", index],
+  ["/v2/me/web/manifests/1.2", index],
   [`/v2/me/web/manifests/${digestOf(manifest)}`, manifest],
   [`/v2/me/web/blobs/${digestOf(config)}`, config],
 ]);
@@ -58,9 +60,28 @@ it("pins 'latest', and takes the user, the port and the volumes of the image", a
   const result = await imported(compose(`${registry()}/me/web`), { offline: false });
   const image = `${registry()}/me/web:latest@${digestOf(index)}`;
   expect(result.apps).toEqual([
-    { name: "shop", image, site: "home", port: 3000, volumes: { "/data": 10 }, user: 1001 },
+    {
+      name: "shop",
+      image,
+      site: "home",
+      port: 3000,
+      volumes: { "/data": 10 },
+      user: 1001,
+      memoryMiB: 256,
+      memoryLimitMiB: 2048,
+    },
   ]);
   expect(problemsOf(result)).toEqual([]);
+});
+
+it.each([
+  ["stable", `@${digestOf(index)}`],
+  ["1.2", ""],
+])("pins the tag %s only if it is no version", async (tag, digest) => {
+  const image = `${registry()}/me/web:${tag}`;
+  expect((await imported(compose(image), { offline: false })).apps).toMatchObject([
+    { image: image + digest },
+  ]);
 });
 
 it.each([
@@ -70,7 +91,8 @@ it.each([
   const { text, apps } = await imported(compose(image()), { offline: false });
   expect(text).toContain(cause);
   expect(text).toContain("Write a version as the tag");
-  expect(apps).toMatchObject([{ user: 0, podSecurity: "baseline" }]);
+  expect(apps).toMatchObject([{ podSecurity: "baseline" }]);
+  expect(apps[0]).not.toHaveProperty("user");
 });
 
 it("follows a redirect, but not to another host without TLS", async () => {

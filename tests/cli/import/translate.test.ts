@@ -1,4 +1,4 @@
-import { imported, problemsOf } from "./imported";
+import { imported, mark, problemsOf } from "./imported";
 
 const shop = `
 x-common: &common
@@ -49,7 +49,7 @@ const service = async (keys: string, more: Readonly<Record<string, string>> = {}
 describe("a project with a database, a cache, a worker and a second service", () => {
   it("gives entries that the stack file accepts, and prints no password", async () => {
     const result = await imported(files, { domain });
-    expect(problemsOf(result)).toEqual([]);
+    expect(problemsOf(result)).toEqual(["apps[0].ports[0].publish", "apps[0].ports[1].publish"]);
     expect(result.text).not.toContain("hunter");
     expect(result.text).toContain("hybrid secret set apps:shopSmtpPassword");
     const DATABASE_URL =
@@ -102,9 +102,11 @@ describe("a project with a database, a cache, a worker and a second service", ()
   });
 
   it("opens no port and no host name unasked", async () => {
-    const { apps, text } = await imported(files);
-    expect(JSON.stringify(apps)).not.toMatch(/publish|hostname/);
-    expect(text).toContain("web.ports: only other applications reach 2222/tcp, 10000/udp");
+    const { apps } = await imported(files);
+    expect(apps[0]).not.toHaveProperty("hostname");
+    expect(apps[0]).toMatchObject({
+      ports: [{ publish: mark("Write 22 ") }, { publish: mark("Write true ") }],
+    });
   });
 
   it.each([
@@ -120,7 +122,7 @@ describe("a project with a database, a cache, a worker and a second service", ()
 it("keeps MariaDB as an application that shares its password", async () => {
   const result = await imported({
     "compose.yaml": `services:
-  blog: { image: "ghost:6", ports: [2368], environment: { DB_HOST: db, DB_PASSWORD: pw } }
+  blog: { image: "ghost:6", ports: ["80:2368"], environment: { DB_HOST: db, DB_PASSWORD: pw } }
   db:
     image: mariadb:11
     environment: { MARIADB_PASSWORD: pw }
@@ -160,11 +162,13 @@ it("moves the data of PostGIS below the root of its volume, and asks for an unkn
   api: { image: "me/api:1" }
   db: { image: "postgis/postgis:17-3.5", volumes: ["db:/var/lib/postgresql/data"] }`,
   });
-  expect(problemsOf(result)).toEqual([]);
-  expect(result.apps[2]).toMatchObject({ env: { PGDATA: "/var/lib/postgresql/data/pgdata" } });
-  expect(result.text.match(/\w+\.ports: it has no address/g)).toEqual([
-    "api.ports: it has no address",
+  expect(problemsOf(result)).toEqual([
+    "apps[0].env.API_ADDRESS",
+    "apps[0].env.DB_ADDRESS",
+    "apps[1].ports[0]",
   ]);
+  expect(result.apps[2]).toMatchObject({ env: { PGDATA: "/var/lib/postgresql/data/pgdata" } });
+  expect(result.apps[1]).toMatchObject({ ports: [mark("it has no address")] });
 });
 
 it.each([
@@ -191,7 +195,7 @@ it.each([
   ['volumes: ["/var/log/auth.log:/auth.log:ro"]', "cannot mount the files of its node"],
   ["env_file: none.env", "none.env does not exist"],
   ['environment: { A: "${B}" }', "web.A: B has no value"],
-  ["environment: { a.b: 1 }", "web.a.b: a variable's name"],
+  ["environment: { a.b: 1 }", 'A_B: "<decide: a name can have only'],
   ["extends: { file: a.yaml, service: a }", "web.extends: it is in another file"],
   ["restart: always", "keys unnecessary: restart"],
 ])("reports %s", async (keys, note) => {

@@ -1,0 +1,34 @@
+/* The steps of a copy, for BusyBox. They run in the root of the volume. `$1` is the target: `.`, or a directory below it. */
+
+/** The files arrive here, so that a copy that fails leaves the volume as it was. */
+const staging = ".hybrid-copy";
+
+const entriesOf = (directory: string): string =>
+  `find ${directory} -mindepth 1 -maxdepth 1 ! -name lost+found ! -name ${staging}`;
+
+export const cleanScript = `[ ! -e ${staging} ] || { chmod -R u+rwX ${staging}; rm -rf ${staging}; }`;
+
+/** Prints some of the files in the target. */
+export const listScript = `[ ! -e "$1" ] || ${entriesOf('"$1"')} | head -n 3`;
+
+/** Only root keeps the owners. `$2` is an owner that root sets. */
+export const unpackScript = `${cleanScript}
+mkdir ${staging}
+if [ "$(id -u)" = 0 ]; then
+  tar -x --numeric-owner -f - -C ${staging}
+  [ -z "$2" ] || chown -hR "$2:$2" ${staging}
+else
+  tar -xo -f - -C ${staging}
+  find ${staging} -type d -exec chmod u+rwx {} +
+fi`;
+
+/** Replaces the files of the target, and prints their number. The root of a volume belongs to root. */
+export const moveScript = `mkdir -p "$1"
+${entriesOf('"$1"')} -exec rm -rf {} +
+if [ "$(id -u)" = 0 ] || [ "$1" != . ]; then
+  chown "$(stat -c %u:%g ${staging})" "$1"
+  chmod "$(stat -c %a ${staging})" "$1"
+fi
+find ${staging} ! -type d | wc -l
+${entriesOf(staging)} -exec sh -ec 'for entry; do mv "$entry" "$0/"; done' "$1" {} +
+${cleanScript}`;

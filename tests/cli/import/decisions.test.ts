@@ -1,0 +1,352 @@
+import { type Files, imported, mark, type Options, problemsOf } from "./imported";
+
+const domain = "family.net";
+
+/** @param lines one service each */
+const of = (lines: readonly string[], options: Options = {}, more: Files = {}) =>
+  imported(
+    { "compose.yaml": ["services:", ...lines.map((line) => `  ${line}`)].join("\n"), ...more },
+    { domain, ...options },
+  );
+const web = (keys: string, name = "web"): string =>
+  `${name}: { image: "me/${name}:1", ports: ["8080:8080"], ${keys} }`;
+const postgres = 'store: { image: "postgres:17", environment: { POSTGRES_PASSWORD: archive } }';
+
+describe("secrets", () => {
+  it.each([
+    ["PAYMENT_API_KEY", "issuedByTheVendor"],
+    ["STRIPE_SECRET_KEY", "issuedByTheVendor"],
+    ["GITHUB_SECRET", "issuedByTheVendor"],
+    ["VAPID_PRIVATE_KEY", "halfOfAKeyPair"],
+    ["ENCRYPTION_KEY", "exactlyThirtyTwoLettersAreNeeded"],
+    ["SECRET_KEY", "00112233445566778899aabbccddeeff"],
+    ["SECRET_KEY", "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="],
+    ["SECRET_KEY", "base64:sample"],
+    ["MOVIES_API", "a1b2c3d4e5f6g7h8i9j0k1"],
+    ["CHAT_WEBHOOK", "https://chat.example.net/hooks/77/MadeUp"],
+    ["ERRORS", "https://a1b2c3d4e5f6g7h8i9j0k1@errors.example.net/1"],
+  ])("neither invents nor prints %s=%s, which two services have", async (name, value) => {
+    const keys = `environment: { ${name}: "${value}" }`;
+    const result = await of([
+      web(`${keys}, depends_on: [jobs]`),
+      `jobs: { image: "me/web:1", expose: [81], ${keys} }`,
+    ]);
+    expect(result.text).not.toMatch(/generate:/);
+    expect(result.text).not.toContain(value);
+    expect(result.text.match(/hybrid secret set apps:/g)).toHaveLength(1);
+  });
+
+  it("generates what the program only signs with, and prints how to read a password", async () => {
+    const { apps, text } = await of([
+      web("environment: { WEB_SECRET_KEY: one, ADMIN_PASSWORD: two }"),
+    ]);
+    expect(apps[0]?.["secrets"]).toEqual({
+      WEB_SECRET_KEY: { generate: 32 },
+      ADMIN_PASSWORD: { generate: 32 },
+    });
+    expect(text).toContain(
+      "kubectl -n shop get secret program -o jsonpath='{.data.ADMIN_PASSWORD}'",
+    );
+  });
+
+  it("keeps passwords apart that only have the same sample", async () => {
+    const { apps } = await of([web("environment: { SECRET_KEY: changeme, MAPS_KEY: changeme }")]);
+    expect(apps[0]?.["secrets"]).toEqual({
+      SECRET_KEY: { generate: 32 },
+      MAPS_KEY: { config: "shopMapsKey" },
+    });
+  });
+
+  it.each(["desk:p%40ss@tcp(tables:3306)", "mysql://desk:p%40ss@tcp(tables)"])(
+    "shares the server's password in %s",
+    async (dsn) => {
+      const result = await of([
+        web(`environment: { DSN: "${dsn}/desk" }`),
+        'tables: { image: "mariadb:11.8.8", environment: { MARIADB_PASSWORD: "p@ss" } }',
+      ]);
+      const DSN = `${dsn.replace("p%40ss", "$(DSN_PASSWORD)").replace("tables", "shop-tables.shop-tables")}/desk`;
+      expect(result.apps).toMatchObject([
+        {
+          env: { DSN },
+          secrets: { DSN_PASSWORD: { app: "shop-tables", secret: "MARIADB_PASSWORD" } },
+        },
+        { secrets: { MARIADB_PASSWORD: { generate: 32 } } },
+      ]);
+    },
+  );
+});
+
+describe("host names", () => {
+  it("gives one only to a port on all addresses", async () => {
+    const result = await of([
+      web(""),
+      'console: { image: "me/console:1", ports: ["127.0.0.1:8081:8081"] }',
+      'private: { image: "me/private:1", ports: ["100.64.0.7:8082:8082"] }',
+      'renderer: { image: "me/renderer:1", expose: [8000] }',
+    ]);
+    expect(result.apps.map((app) => app["hostname"])).toEqual([
+      "shop.family.net",
+      undefined,
+      undefined,
+      undefined,
+    ]);
+    expect(problemsOf(result)).toEqual([]);
+  });
+
+  it.each([
+    'ports: ["127.0.0.1:8080:8080"]',
+    "expose: [8080]",
+    'ports: ["8080:8080"], labels: [traefik.http.routers.a.middlewares=auth]',
+  ])("lets the owner decide for the only service with %s", async (keys) => {
+    const result = await of([`notes: { image: "me/notes:1", ${keys} }`]);
+    expect(result.apps).toMatchObject([{ port: 8080, hostname: mark("Write notes.family.net") }]);
+    expect(problemsOf(result)).toEqual(["apps[0].hostname"]);
+  });
+
+  it("takes the name of the program's own URL", async () => {
+    const { apps } = await of([
+      web('environment: { PUBLIC_URL: "https://docs.family.net/a", DOMAIN: docs.family.net }'),
+    ]);
+    expect(apps).toMatchObject([
+      {
+        hostname: "docs.family.net",
+        env: { PUBLIC_URL: "$(HYBRID_URL)/a", DOMAIN: "$(HYBRID_HOSTNAME)" },
+      },
+    ]);
+  });
+
+  it.each([
+    ["BASE_URL", "http://192.168.1.5:8080", "$(HYBRID_URL)"],
+    ["CMD_DOMAIN", "localhost", "$(HYBRID_HOSTNAME)"],
+    ["ALLOWED_HOSTS", "old.net,localhost", "old.net,localhost,$(HYBRID_HOSTNAME)"],
+    ["XY_SITE_URL", "https://old.net", mark("write $(HYBRID_URL) if")],
+    ["XY_HOST", "http://old.local:8080", mark("write $(HYBRID_URL) if")],
+    ["OLLAMA_BASE_URL", "http://models.old.net", "http://models.old.net"],
+    ["API_URL", "http://localhost:8001/v1", "https://rest.family.net/v1"],
+  ])("translates %s=%s", async (name, value, expected) => {
+    const { apps } = await of([
+      web(`environment: { ${name}: "${value}" }`),
+      'rest: { image: "me/rest:1", ports: ["8001:80"] }',
+    ]);
+    expect(apps[0]?.["env"]).toEqual({ [name]: expected });
+  });
+});
+
+describe("ports", () => {
+  it.each(['["7777:7777"]', '["4100:4100/udp", "8080:8080"]'])(
+    "does not take %s for HTTP",
+    async (ports) => {
+      const result = await of([`arena: { image: "me/arena:1", ports: ${ports} }`]);
+      expect(result.apps).toMatchObject([{ port: mark("publish: true") }]);
+      expect(problemsOf(result).join()).toMatch(
+        /^apps\[0\]\.port(,apps\[0\]\.ports\[0\]\.publish)?$/,
+      );
+    },
+  );
+
+  it("takes a port for HTTP that the health check calls, and names a guess", async () => {
+    const { apps, text } = await of([
+      web(""),
+      'odd: { image: "me/odd:1", ports: [7777], healthcheck: { test: "curl http://localhost:7777" } }',
+    ]);
+    expect(apps).toMatchObject([{ port: 8080 }, { port: 7777 }]);
+    expect(text).toContain("'port' is a guess for shop. ");
+  });
+
+  it("omits a proxy that ends TLS, and takes the port from its configuration", async () => {
+    const result = await of(
+      [
+        'front: { image: "caddy:2", ports: ["80:80", "443:443"], volumes: ["./front:/etc/caddy"] }',
+        'board: { image: "me/board:1" }',
+      ],
+      {},
+      { "front/Caddyfile": "board.family.net {\n  reverse_proxy board:4000\n}\n" },
+    );
+    expect(result.apps).toMatchObject([
+      { name: "board", port: 4000, hostname: mark("the proxy front") },
+    ]);
+    expect(result.text).toContain("front: the Gateway ends TLS");
+  });
+
+  it("asks about an unknown image with 80 and 443", async () => {
+    const { apps } = await of(['front: { image: "me/front:1", ports: ["80:80", "443:443"] }']);
+    expect(apps).toMatchObject([{ port: mark("without a redirect to HTTPS") }]);
+  });
+
+  it("marks a second listener on a called port, and a second page", async () => {
+    const result = await of([
+      web('volumes: ["state:/state"]'),
+      'hand: { image: "me/web:1", volumes: ["state:/state"] }',
+      'live: { image: "me/live:1", ports: ["127.0.0.1:8090:8090"], volumes: ["state:/state"] }',
+      'agent: { image: "me/agent:1", environment: { A_URL: "http://web:6100", B_URL: "http://hand:6100" } }',
+    ]);
+    expect(problemsOf(result)).toEqual(['apps[0].routes["/live"]', "apps[0].containers[0].port"]);
+  });
+
+  it("asks for the port of a service that nothing names", async () => {
+    const { apps } = await of([web(""), 'model: { image: "me/model:1" }']);
+    expect(apps[1]).toMatchObject({ ports: [mark("add model to 'calls'")] });
+  });
+
+  it("names 'egress' for the network of the host", async () => {
+    const { apps, text } = await of(['hub: { image: "me/hub:1", network_mode: host }']);
+    expect(apps).toMatchObject([{ ports: [mark("network of the host")] }]);
+    expect(text).toContain("'egress'");
+  });
+});
+
+describe("profiles", () => {
+  const services = [
+    web(
+      "depends_on: { seed: { condition: service_completed_successfully, required: false } }, environment: { A_URL: 'http://bridge:9100' }",
+    ),
+    'bridge: { image: "me/bridge:1", profiles: [extra] }',
+    'seed: { image: "me/seed:1", profiles: [demo] }',
+  ];
+
+  it("leaves their services out, and marks an address of one", async () => {
+    const { apps, text } = await of(services);
+    expect(apps).toMatchObject([{ env: { A_URL: mark("bridge has no entry") } }]);
+    expect(apps[0]).not.toHaveProperty("setup");
+    expect(text).toContain("add --profile demo");
+  });
+
+  it.each([
+    [{ profile: ["extra"] }, {}],
+    [{}, { ".env": "COMPOSE_PROFILES=other,extra" }],
+  ])("imports those of a chosen one (%#)", async (options, files) => {
+    expect((await of(services, options, files)).apps).toMatchObject([
+      { calls: ["shop-bridge"] },
+      {},
+    ]);
+  });
+
+  it("refuses an unknown one", async () => {
+    await expect(of(services, { profile: ["x"] })).rejects.toThrow("Fix: choose from extra, demo");
+  });
+});
+
+describe("volumes", () => {
+  it.each(['volumes: ["own:/home/tool/.tool"]', 'user: tool, volumes: ["own:/data"]'])(
+    "asks for the user with %s",
+    async (keys) => {
+      expect(problemsOf(await of([web(keys)]))).toEqual(["apps[0].user"]);
+    },
+  );
+
+  it("names each directory that has files", async () => {
+    const { apps, text } = await of(
+      [web('volumes: ["./init:/docker-entrypoint-initdb.d", "./data:/data", "./none:/none"]')],
+      {},
+      { "init/1.sql": "SELECT 1;", "data/a": "" },
+    );
+    expect(apps[0]?.["files"]).toEqual({
+      "/docker-entrypoint-initdb.d/1.sql": { file: "files/shop/1.sql" },
+    });
+    expect(text.match(/hybrid app copy shop .*/g)).toEqual([
+      expect.stringMatching(/\/data --volume \/data/),
+    ]);
+  });
+});
+
+describe("the database", () => {
+  it("marks each part of its login that no variable has", async () => {
+    const result = await of([
+      web("environment: { DB_HOST: store, DB_USER: a, DB_NAME: a }"),
+      postgres,
+    ]);
+    expect(result.apps).toMatchObject([{ env: { DATABASE_PASSWORD: mark("$(PGPASSWORD)") } }]);
+    expect(problemsOf(result)).toEqual(["apps[0].env.DATABASE_PASSWORD"]);
+  });
+
+  it("warns of a command that creates it", async () => {
+    const { text } = await of([
+      web("command: sh -c 'createdb && run', depends_on: [store]"),
+      postgres,
+    ]);
+    expect(text).toContain("cannot connect to the database 'postgres'");
+  });
+});
+
+it("marks the scheme and the port that complete a domain", async () => {
+  const result = await of([
+    web("environment: [X_DOMAIN=localhost, X_USESSL=false, X_ADDPORT=true, SMTP_USE_SSL=false]"),
+  ]);
+  expect(problemsOf(result)).toEqual(["apps[0].env.X_USESSL", "apps[0].env.X_ADDPORT"]);
+});
+
+it("asks for the port if the file has none", async () => {
+  expect(problemsOf(await of(['chat: { image: "me/chat:1" }']))).toEqual([
+    "apps[0].port",
+    "apps[0].hostname",
+  ]);
+});
+
+it("marks a second cache, which has the port of the first", async () => {
+  const result = await of([
+    web("environment: { A_HOST: one, B_HOST: two, B_REDIS_PASSWORD: hunter2 }"),
+    'one: { image: "redis:8" }',
+    'two: { image: "redis:8.0.1", environment: { REDIS_PASSWORD: hunter2 } }',
+  ]);
+  expect(problemsOf(result)).toEqual(["apps[0].containers[0].port"]);
+  expect(result.apps).toMatchObject([
+    { containers: [{ env: { REDIS_PASSWORD: "$(B_REDIS_PASSWORD)" } }] },
+  ]);
+});
+
+it("renames the settings of Elasticsearch, and asks for its user", async () => {
+  const { apps } = await of([
+    web('environment: [node.max_size=1], volumes: ["a:/usr/share/elasticsearch/data"]'),
+  ]);
+  expect(apps).toMatchObject([
+    { env: { ES_SETTING_NODE_MAX__SIZE: "1" }, user: mark("refuses root") },
+  ]);
+});
+
+it("marks the image of a service that Compose builds, and hides a password in YAML", async () => {
+  const result = await of([
+    "tube: { build: ., ports: [3000], environment: { CONFIG: \"a:\\n  hmac_key: 'hunter2'\" } }",
+  ]);
+  expect(problemsOf(result)).toEqual(["apps[0].image"]);
+  expect(result.apps).toMatchObject([{ env: { CONFIG: "a:\n  hmac_key: '$(CONFIG_PASSWORD)'" } }]);
+});
+
+it("replaces Gluetun by 'vpn'", async () => {
+  const result = await of([
+    `tunnel: { image: "qmcgaw/gluetun:v3", cap_add: [NET_ADMIN], ports: ["8080:8080"], environment: [VPN_SERVICE_PROVIDER=nordvpn, VPN_TYPE=wireguard, WIREGUARD_PRIVATE_KEY=hunter2] }`,
+    'fetch: { image: "me/fetch:1", network_mode: "service:tunnel" }',
+  ]);
+  const secrets = { WIREGUARD_PRIVATE_KEY: { config: "fetchTunnelWireguardPrivateKey" } };
+  expect(result.apps).toMatchObject([
+    { port: 8080, podSecurity: "baseline", vpn: { provider: "nordvpn", secrets } },
+  ]);
+  expect(result.apps[0]).not.toHaveProperty("secrets");
+  expect(problemsOf(result)).toEqual([]);
+});
+
+it.each([
+  ["home", 2048],
+  ["vps", 1024],
+])("gives a container at %s without a limit %d MiB", async (site, memoryLimitMiB) => {
+  expect((await of([web("")], { site })).apps).toMatchObject([{ memoryLimitMiB }]);
+});
+
+it("leaves a long list of empty variables out, and marks a required one", async () => {
+  const empty = Array.from({ length: 11 }, (_, index) => `"A${index}=\${A${index}:-}"`);
+  const { apps, text } = await of([web(`environment: [${empty.join()}, "B=\${B:?}"]`)]);
+  expect(apps[0]?.["env"]).toEqual({ B: mark("needs a value for B") });
+  expect(text).toContain("11 empty variables are left out");
+});
+
+it.each([
+  ["command: [--port, 80]", "command"],
+  ['command: "--port=80"', "command"],
+  ["setup: [{ name: a, command: [--port] }]", "setup[0].command"],
+])("explains %s in a handwritten entry", (keys, key) => {
+  const text = `  hybrid:apps: [{ name: web, image: "me/web:1", site: home, ${keys} }]`;
+  expect(problemsOf({ text, apps: [] })).toEqual([
+    expect.stringContaining(
+      `apps[0].${key}: expected a program, got the option "--port"; 'command' replaces the entry point`,
+    ),
+  ]);
+});
