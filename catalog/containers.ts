@@ -29,5 +29,6 @@ export const jobs = {
   volumeBackup: size(50, 128, 1_024),
   /** One for each site with backups of volumes. It is idle between them. */
   backupServer: size(10, 32, 256),
+  claimSearch: size(20, 32, 256),
   modelPull: size(100, 256, 2_048),
 } as const;

@@ -45,7 +45,10 @@ export interface AppArgs {
     "appBackups" | "apps" | "dns" | "gateway" | "sharedStorage" | "vault"
   > &
     Partial<
-      Pick<Settings, "inference" | "network" | "features" | "nodes" | "cluster" | "sites" | "smtp">
+      Pick<
+        Settings,
+        "inference" | "network" | "features" | "nodes" | "cluster" | "sites" | "smtp" | "backup"
+      >
     >;
   /** Values of `{config: <key>}`, by key. */
   readonly configSecrets?: Readonly<Record<string, pulumi.Output<string>>>;
@@ -151,7 +154,10 @@ export class App extends pulumi.ComponentResource {
       void warnWithoutGuard(app.name, settings);
     }
 
-    const needs: pulumi.Resource[] = [namespace, ...volumeClaims(name, app, inNamespace)];
+    const needs: pulumi.Resource[] = [
+      namespace,
+      ...volumeClaims(name, app, inNamespace, settings.backup !== undefined),
+    ];
     if (app.gpu === true) needs.push(gpuRuntime(name, app, inNamespace));
     if (sharedStorage !== undefined && sharedMounts(app).length > 0) {
       needs.push(sharedClaim(name, app.name, sharedStorage, inNamespace));

@@ -16,6 +16,7 @@ import { guardApps, reportVolumeProblems } from "./apps/guard";
 import { keepRemovedNamespaces } from "./apps/keptNamespaces";
 import { registryCredentials } from "./apps/registry";
 import { prepareVolumeBackups } from "./apps/volumeBackups";
+import { claimBackups } from "./backup/claims/claimBackups";
 import { type CustomContext, runCustom } from "./custom";
 import { EtcdSnapshots } from "./etcdSnapshots";
 import { createFeatures } from "./features/createFeatures";
@@ -108,6 +109,8 @@ export function createProgram(features: Features): StackOutputs {
   if (settings.appBackups !== undefined) {
     prepareVolumeBackups(settings, backupSecrets, { ...inCluster, dependsOn: [...platform] });
   }
+
+  if (settings.backup !== undefined) claimBackups(settings);
 
   const enabled = createFeatures(
     { settings, secrets, seed: auth.unsealKeys[0], keys: auth.keys, namespaceOwners: { dns } },

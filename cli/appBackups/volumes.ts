@@ -46,10 +46,10 @@ function selectClaims(all: readonly string[], volume = ""): readonly string[] {
   );
 }
 
-const differenceLine = /^(differs|updated|deleted) /;
+export const differenceLine = /^(differs|updated|deleted) /;
 
 /** Describes the results of `compareScript`. */
-const differencesIn = (lines: readonly string[]): readonly string[] =>
+export const differencesIn = (lines: readonly string[]): readonly string[] =>
   lines
     .filter((line) => !line.startsWith("differs 0 "))
     .map((line) =>

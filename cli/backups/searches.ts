@@ -2,11 +2,12 @@ import { featureFile } from "../../config/features/featureFile";
 import { messageOf } from "../../config/messageOf";
 import type { Settings } from "../../config/schema";
 import { appVolumes } from "../appBackups/volumes";
+import { foundClaims } from "./claims/holders";
 import type { BackupContext, Holder, HolderSearch } from "./holder";
 import { platform } from "./platform";
 import { state } from "./state";
 
-const ofCore: readonly HolderSearch[] = [state, platform, appVolumes];
+const ofCore: readonly HolderSearch[] = [state, platform, appVolumes, foundClaims];
 
 /** The searches of the core, and of the features that are on. */
 export const searchesOf = ({ features = [] }: Settings): readonly HolderSearch[] => [

@@ -1,5 +1,5 @@
 import { type Json, objectsAt, textAt, valueAt } from "../../config/json";
-import { tenantPriorityClass } from "../../config/tenantLabel";
+import { tenantBackupClass, tenantPriorityClass } from "../../config/tenantLabel";
 
 export const nameOf = (object: Json): string => textAt(object, "metadata", "name");
 export const namespaceOf = (object: Json): string => textAt(object, "metadata", "namespace");
@@ -15,7 +15,9 @@ export const isOfJob = (pod: Json): boolean => textAt(controllerOf(pod), "kind")
 
 /** Maintenance neither waits for such a pod nor trusts its labels: a tenant could block every upgrade. */
 export const isOfTenant = (pod: Json): boolean =>
-  textAt(pod, "spec", "priorityClassName") === tenantPriorityClass;
+  [tenantPriorityClass, tenantBackupClass].some(
+    (name) => name === textAt(pod, "spec", "priorityClassName"),
+  );
 
 /** Whether a pod has neither ended nor been deleted. */
 export const isActive = (pod: Json): boolean =>

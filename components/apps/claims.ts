@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import { backupMark } from "../../config/backups/claims";
 import type { App } from "../../config/planning/apps";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
 import { proxmoxStorageClass } from "../platform/proxmoxCsiValues";
@@ -14,11 +15,16 @@ export const datastoreOf = (storageClass: string): string | undefined =>
     ? storageClass.slice(proxmoxStorageClass.length + 1)
     : undefined;
 
-/** Creates the claims of `volumes`, which stay when the application is removed. */
+/**
+ * Creates the claims of `volumes`, which stay when the application is removed.
+ *
+ * @param isMarked for the job that backs up all other claims
+ */
 export const volumeClaims = (
   name: string,
   app: App,
   opts: pulumi.CustomResourceOptions,
+  isMarked = false,
 ): readonly pulumi.Resource[] =>
   Object.entries(app.volumes).map(([path, sizeGiB]) => {
     const datastore = app.datastores?.[path];
@@ -33,6 +39,7 @@ export const volumeClaims = (
             // The first pod binds it.
             "pulumi.com/skipAwait": "true",
             ...(datastore !== undefined && { [datastoreAnnotation]: datastore }),
+            ...(isMarked && { [backupMark]: "application" }),
           },
         },
         spec: {

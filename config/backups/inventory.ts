@@ -3,6 +3,7 @@ import { appsIn } from "../apps/resolved";
 import type { Settings } from "../schema";
 import { type DataEntry, notSaved, optIn, savedIn } from "./dataEntry";
 import { backupFolder, hasRaftStorage } from "./destination";
+import { savedByServer } from "./savedByServer";
 
 export * from "./dataEntry";
 
@@ -78,6 +79,13 @@ function appData(app: App, { appBackups }: Settings): readonly DataEntry[] {
   ];
 }
 
+/** Whether there are any is known only in the cluster, so without the setting they are no gap. */
+const otherClaims = (settings: Settings): DataEntry => ({
+  name: "claims of Helm charts and custom/",
+  kind: "volume",
+  backup: savedByServer(settings, "<namespace>"),
+});
+
 const sharedData: DataEntry = {
   name: "shared directories",
   kind: "directory",
@@ -97,6 +105,7 @@ const coreData = (settings: Settings): readonly DataEntry[] => [
   vaultData(settings),
   ...(settings.dns.zones.length > 0 ? [dnsData(settings)] : []),
   ...appsIn(settings).flatMap((app) => appData(app, settings)),
+  ...(settings.backup === undefined ? [] : [otherClaims(settings)]),
   ...(settings.sharedStorage === undefined ? [] : [sharedData]),
   ...(settings.inference.hostname === undefined ? [] : [modelData(settings)]),
 ];

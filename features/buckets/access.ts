@@ -1,6 +1,6 @@
 import { appsIn } from "../../config/apps/resolved";
-import { contentsOf, type Received } from "../../config/features/requests";
-import type { CoreSettings } from "../../config/schema";
+import { contentsOf, type Received, receivedBy } from "../../config/features/requests";
+import type { CoreSettings, Settings } from "../../config/schema";
 import type { BucketRequest } from "./requests";
 import type { BucketKey } from "./schema";
 
@@ -27,6 +27,10 @@ export const usersOf = (
   ...appUsers(core),
   ...contentsOf(requests).map((one) => ({ ...one, buckets: `${one.prefix}.*` })),
 ];
+
+/** The users of a stack in which the feature is on. */
+export const usersIn = (settings: Settings): readonly User[] =>
+  usersOf(settings, receivedBy("buckets", settings));
 
 export const roleArnOf = (namespace: string): string => `arn:aws:iam::role/${namespace}`;
 

@@ -1,14 +1,17 @@
+// @lazyImports
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
+import { bucketBackups } from "../../components/backup/buckets/bucketBackups";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
 import type { Requests } from "../../config/features/plan";
 import { appUsers, iamConfig, identityOf, usersOf } from "./access";
 import { appSecret, urlOf } from "./plan";
-import { namespace, serverName } from "./requests";
+import { endpointVariables, namespace, serverName, serverPods } from "./requests";
 import type { Buckets } from "./schema";
 import { configSecret } from "./server";
+import { nodeStagingGiB, stagingClaimOf, volumeOf } from "./volumes";
 
 /** Generates the key of each user. No data depends on a key. */
 const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
@@ -27,6 +30,7 @@ const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
   const users = usersOf(settings, requests);
   const keys = users.map((user) => ({
     user: user.namespace,
+    buckets: user.buckets,
     stringData: {
       AWS_ACCESS_KEY_ID: generated(`id-${user.namespace}`, 20),
       AWS_SECRET_ACCESS_KEY: generated(`key-${user.namespace}`, 40),
@@ -43,6 +47,21 @@ const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
     "iam.json": JSON.stringify(iamConfig(users, urlOf(own))),
     "signing-key": generated("signing", 40),
   };
+  const volume = volumeOf(own, settings);
+  const store = {
+    namespace,
+    site: volume.site,
+    serverLabels: serverPods.labels,
+    port: serverPods.port,
+    endpoint: endpointVariables.AWS_ENDPOINT_URL_S3,
+    stagingClaim: stagingClaimOf(volume),
+    spaceFix: `raise hybrid:buckets.sizeGiB above ${Math.max(volume.sizeGiB, nodeStagingGiB)}`,
+  };
+  bucketBackups(
+    context,
+    store,
+    keys.map(({ user, buckets, stringData }) => ({ owner: user, buckets, key: stringData })),
+  );
   const apps = new Set(appUsers(settings).map((user) => user.namespace));
   return {
     dependencies: [

@@ -1,14 +1,15 @@
+import { savedByServer } from "../../config/backups/savedByServer";
 import type { AppExtension, Plan, PlannedObject } from "../../config/features/plan";
 import { contentsOf, type Received } from "../../config/features/requests";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/networkRules";
 import type { App } from "../../config/planning/apps";
-import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { appUsers, bucketOf, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
 import { type BucketKey, type Buckets, refusals } from "./schema";
 import { serverObjects } from "./server";
+import { stagingObjects, volumeOf } from "./volumes";
 
 /** The Secret with the key of an application, in its namespace. */
 export const appSecret = "bucket-credentials";
@@ -16,9 +17,14 @@ export const appSecret = "bucket-credentials";
 export const urlOf = ({ hostname }: Buckets): string | undefined =>
   hostname && `https://${hostname}`;
 
-function networkPolicy(users: readonly User[], { hostname }: Buckets): PlannedObject {
+function networkPolicy(
+  users: readonly User[],
+  { hostname }: Buckets,
+  hasBackups: boolean,
+): PlannedObject {
   const sources = [
     ...users.map((user) => ({ fromEndpoints: [podsOf(user.namespace, {})] })),
+    ...(hasBackups ? [{ fromEndpoints: [podsOf(namespace, {})] }] : []),
     ...(hostname === undefined ? [] : [{ fromEntities: ["ingress"] }]),
   ];
   const rules = sources.map((source) => ({ ...source, toPorts: [tcp(serverPods.port)] }));
@@ -30,9 +36,10 @@ function networkPolicy(users: readonly User[], { hostname }: Buckets): PlannedOb
 }
 
 export function planBuckets(own: Buckets, core: CoreSettings, requests: Received<"buckets">): Plan {
-  const { hostname, memoryMiB, site = placementOf(core).bulkSite } = own;
-  // On a VPS, the default storage budget covers no more.
-  const { sizeGiB = site === "home" ? 100 : 10 } = own;
+  const { hostname, memoryMiB } = own;
+  const { site, sizeGiB } = volumeOf(own, core);
+  const users = usersOf(core, requests);
+  const hasBackups = core.backup !== undefined && users.length > 0;
   const buckets = appUsers(core).map((user) => user.buckets);
   const quotas = contentsOf(requests);
   const { labels, port } = serverPods;
@@ -41,7 +48,10 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
   return {
     namespaces: [namespace],
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
-    prerequisites: [networkPolicy(usersOf(core, requests), own)],
+    prerequisites: [
+      networkPolicy(users, own, hasBackups),
+      ...(hasBackups ? stagingObjects({ site, sizeGiB }) : []),
+    ],
     objects: serverObjects({ site, sizeGiB, memoryMiB, buckets, quotas }),
     routes: hostname
       ? [{ hostname, namespace, service: serverName, port, pods: { labels, port } }]
@@ -57,9 +67,15 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
         mayGrow: true,
       },
     ],
+    data: users.map((user) => ({
+      name: `${user.buckets.endsWith("*") ? "buckets" : "bucket"} of ${user.namespace}`,
+      kind: "bucket",
+      namespace: user.namespace,
+      backup: savedByServer(core, user.namespace),
+    })),
     outputs: { url: url ?? endpointVariables.AWS_ENDPOINT_URL_S3 },
     summary: [
-      `${sizeGiB} GiB on one volume, not backed up${promisedGiB > 0 ? `; tenants can fill ${promisedGiB} GiB of it` : ""}`,
+      `${sizeGiB} GiB on one volume${promisedGiB > 0 ? `; tenants can fill ${promisedGiB} GiB of it` : ""}`,
       ...(url === undefined && quotas.some(({ gitlab }) => gitlab)
         ? ["Pipelines cannot upload without hybrid:buckets.hostname"]
         : []),

@@ -6,6 +6,7 @@ import { kubernetesObject } from "../../config/kubernetes/object";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
+import { claimOf } from "./volumes";
 
 /** Older versions let a client read the buckets of others. `tools/seaweedfs` has the source for the drill. */
 export const image = "docker.io/chrislusf/seaweedfs:4.53";
@@ -161,17 +162,7 @@ function podOf({ site, memoryMiB, buckets, quotas }: Server) {
 export function serverObjects(server: Server): readonly PlannedObject[] {
   const metadata = { name: serverName, namespace };
   return [
-    kubernetesObject({
-      apiVersion: "v1",
-      kind: "PersistentVolumeClaim",
-      // It is bound when its pod is scheduled.
-      metadata: { ...metadata, annotations: { "pulumi.com/skipAwait": "true" } },
-      spec: {
-        accessModes: ["ReadWriteOnce"],
-        storageClassName: server.site === "home" ? "proxmox" : "hcloud-volumes",
-        resources: { requests: { storage: `${server.sizeGiB}Gi` } },
-      },
-    }),
+    claimOf(serverName, server),
     kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",

@@ -1,3 +1,4 @@
+import { savedByServer } from "../../config/backups/savedByServer";
 import { posix } from "node:path";
 import { authorityOf, clusterIssuerName } from "../../config/clusterIssuer";
 import { keepAnnotation, type Plan, type PlannedObject } from "../../config/features/plan";
@@ -112,6 +113,7 @@ export function planGitops(own: Gitops, core: CoreSettings): Plan {
         },
       },
     ],
+    data: [{ name: "claims from Git", kind: "volume", backup: savedByServer(core, "<namespace>") }],
     summary: [`Flux applies ${path} of ${url.href}, branch ${branch}`],
     kept: "The workloads of the repository keep running, and no longer follow it.",
   };

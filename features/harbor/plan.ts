@@ -1,3 +1,5 @@
+import { notSaved } from "../../config/backups/dataEntry";
+import { savedByServer } from "../../config/backups/savedByServer";
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy, type IngressRule } from "../../config/kubernetes/ciliumPolicy";
@@ -71,7 +73,7 @@ export function planHarbor(
     releases: [
       {
         chart: { ...harborChart, workloads },
-        values: harborValues({ ...own, sizeGiB }, site, login),
+        values: harborValues({ ...own, sizeGiB }, site, login, core.backup !== undefined),
       },
     ],
     objects: mirrorObjects(site, Math.floor((sizeGiB * 2 ** 30) / 5)),
@@ -94,6 +96,16 @@ export function planHarbor(
         steps: refusals.sizeGiB.steps,
         mayGrow: true,
       },
+    ],
+    data: [
+      {
+        name: "images of Harbor",
+        kind: "volume",
+        namespace,
+        sizeGiB,
+        backup: savedByServer(core, namespace),
+      },
+      { name: "caches of Harbor", kind: "volume", namespace, backup: notSaved("downloaded again") },
     ],
     outputs: { url },
     firstLogin: {

@@ -1,4 +1,5 @@
 import type { ChartValues } from "../../catalog/chart";
+import { backupMark } from "../../config/backups/claims";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import type { Login } from "../login/requests";
@@ -42,6 +43,7 @@ export function harborValues(
   own: Harbor & { readonly sizeGiB: number },
   site: Site,
   login: Login | undefined,
+  hasBackups = false,
 ): ChartValues {
   const placed = { nodeSelector: onSite(site) };
   const storageClass = site === "home" ? "proxmox" : "hcloud-volumes";
@@ -59,7 +61,11 @@ export function harborValues(
     ...(login?.roots !== undefined && { caBundleSecretName: rootsSecret }),
     persistence: {
       persistentVolumeClaim: {
-        registry: { storageClass, size: `${own.sizeGiB}Gi` },
+        registry: {
+          storageClass,
+          size: `${own.sizeGiB}Gi`,
+          ...(hasBackups && { annotations: { [backupMark]: "true" } }),
+        },
         redis: { storageClass, size: smallest },
         trivy: { storageClass, size: "10Gi" },
       },

@@ -1,3 +1,4 @@
+import { savedByServer } from "../../config/backups/savedByServer";
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject, PlannedRelease } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
@@ -109,6 +110,12 @@ export function planSelfService(
       postgres: own.database ? [operatorRequest] : [],
       buckets: own.bucket ? tenantsOf(enabled, core).map((one) => bucketRequest(one, own)) : [],
     },
+    data: (own.database ? tenantsOf(enabled, core) : []).map((tenant) => ({
+      name: `databases of the tenant ${tenant.name}`,
+      kind: "database",
+      namespace: tenant.namespace,
+      backup: savedByServer(core, tenant.namespace),
+    })),
     summary: [`Tenants can create: ${kinds.map(({ kind }) => kind).join(", ")}`],
     kept: "The databases and buckets of the tenants keep their data. Their Secrets, sites and login clients are deleted.",
   };

@@ -6,7 +6,7 @@ import {
   wildcardSuffix,
 } from "../../config/planning/gatewayListeners";
 import { siteLabelKey } from "../../config/siteLabel";
-import { tenantPriorityClass } from "../../config/tenantLabel";
+import { tenantBackupClass, tenantPriorityClass } from "../../config/tenantLabel";
 import { cel } from "../admission/policy";
 import { storageClasses } from "./namespace";
 import { annotationCel, matchesCel, tenantNamespaces } from "./requests";
@@ -21,6 +21,11 @@ export const priorityClass = {
   value: -10,
   preemptionPolicy: "Never",
 } as const;
+
+export const backupPriorityClass = kubernetesObject({
+  ...priorityClass,
+  metadata: { name: tenantBackupClass },
+});
 
 /** CEL for the parents of a route: the tenant's listeners that serve one of its host names. */
 export const parentsCel = `${annotationCel("hostnames")}.split(',')

@@ -1,6 +1,8 @@
+import { backupMark } from "../../config/backups/claims";
 import type { PlannedObject } from "../../config/features/plan";
 import { gatewayName, gatewayNamespace } from "../../config/planning/gatewayListeners";
 import { siteLabelKey } from "../../config/siteLabel";
+import { tenantBackupClass } from "../../config/tenantLabel";
 import { type AdmissionPolicy, admissionPolicy, cel, type Refusal } from "../admission/policy";
 import { changesPods, workloadResources, workloadVariables } from "../admission/workloads";
 import { parentsCel, priorityClass } from "./defaults";
@@ -50,7 +52,8 @@ const pods: AdmissionPolicy = {
       message: `'nodeSelector: expected the site ' + variables.site + '. Fix: remove ${siteLabelKey}'`,
     },
     refusal(
-      `!(variables.pod.?priorityClassName.orValue('') in ['', '${priorityClass.metadata.name}'])`,
+      `!(variables.pod.?priorityClassName.orValue('') in ['', '${priorityClass.metadata.name}'])
+        && (variables.pod.priorityClassName != '${tenantBackupClass}' || ${isFromTenant})`,
       "priorityClassName: a tenant cannot choose a priority. Fix: remove it",
     ),
     refusal(
@@ -94,7 +97,7 @@ const metadataOf = (object: string): string =>
 
 const reservedIn = (metadata: string): string =>
   `${metadata}.map(m, [m.?labels.orValue({}), m.?annotations.orValue({})].map(entries,
-    entries.transformList(key, value, key.matches('${reservedKey}'), key + ': ' + value)).flatten()).flatten()`;
+    entries.transformList(key, value, key.matches('${reservedKey}') && key != '${backupMark}', key + ': ' + value)).flatten()).flatten()`;
 
 const objects: AdmissionPolicy = {
   name: "objects",

@@ -1,4 +1,7 @@
+import { type ContainerSize, size } from "../../catalog/chart";
+import { jobs } from "../../catalog/containers";
 import { appsIn } from "../../config/apps/resolved";
+import { scratchGiB } from "../../config/backups/claims";
 import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject } from "../../config/kubernetes/object";
@@ -6,6 +9,7 @@ import { dns, ownNameRules, podsOf, publicAddresses, tcp } from "../../config/ne
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
+import { tenantBackupClass } from "../../config/tenantLabel";
 import { authentikPods } from "../login/requests";
 import { agentSize } from "./agent";
 import { inNamespace, type Tenant, tenantLabel, type TenantRequest } from "./requests";
@@ -20,22 +24,42 @@ const kept = (tenant: Tenant) => ({
   annotations: keepAnnotation,
 });
 
-function quota(tenant: Tenant, requests: readonly TenantRequest[]): PlannedObject {
-  // The agent takes nothing from the tenant.
-  const agents = tenant.gitlab === undefined ? 0 : 1;
+/** The limits for the pods of a tenant, and for pods of the platform that take nothing from it. */
+function podLimits(tenant: Tenant, guests: readonly ContainerSize[]) {
+  const sum = (key: Exclude<keyof ContainerSize, "peakMiB">): number =>
+    guests.reduce((total, guest) => total + guest[key], 0);
   const memoryMiB = Math.round(tenant.memoryGiB * 1_024);
-  const pods = tenant.pods + agents;
   // In the form that the API server returns.
   const mebibytes = (count: number): string =>
     count % 1_024 ? `${count}Mi` : `${count / 1_024}Gi`;
-  const millicores = Math.round(tenant.cpuCores * 1_000) + agents * agentSize.millicores;
-  const hard = {
-    "requests.memory": mebibytes(memoryMiB + agents * agentSize.requestMiB),
-    "limits.memory": mebibytes(2 * memoryMiB + agents * agentSize.limitMiB),
+  const millicores = Math.round(tenant.cpuCores * 1_000) + sum("requestMillicores");
+  return {
+    "requests.memory": mebibytes(memoryMiB + sum("requestMiB")),
+    "limits.memory": mebibytes(2 * memoryMiB + sum("limitMiB")),
     "requests.cpu": millicores % 1_000 ? `${millicores}m` : String(millicores / 1_000),
-    "limits.ephemeral-storage": `${pods}Gi`,
+    pods: String(tenant.pods + guests.length),
+  };
+}
+
+const agents = ({ gitlab }: Tenant): readonly ContainerSize[] =>
+  gitlab === undefined
+    ? []
+    : [size(agentSize.millicores, agentSize.requestMiB, agentSize.limitMiB)];
+
+/** That of the night, and one of a command. */
+const backupPods = [jobs.volumeBackup, jobs.volumeBackup];
+
+function quota(
+  tenant: Tenant,
+  requests: readonly TenantRequest[],
+  hasBackups: boolean,
+): PlannedObject {
+  const backups = hasBackups ? backupPods : [];
+  const pods = tenant.pods + agents(tenant).length;
+  const hard = {
+    ...podLimits(tenant, [...agents(tenant), ...backups]),
+    "limits.ephemeral-storage": `${pods + backups.length * scratchGiB}Gi`,
     "requests.storage": tenant.storageGiB === 0 ? "0" : `${tenant.storageGiB}Gi`,
-    pods: String(pods),
     // With those that have ended.
     "count/pods": String(pods + 100),
     "services.nodeports": "0",
@@ -50,6 +74,22 @@ function quota(tenant: Tenant, requests: readonly TenantRequest[]): PlannedObjec
     spec: { hard },
   });
 }
+
+/** Keeps the tenant's own pods out of the room that the other quota has for backups. */
+const ownPodsQuota = (tenant: Tenant): PlannedObject =>
+  kubernetesObject({
+    apiVersion: "v1",
+    kind: "ResourceQuota",
+    metadata: inNamespace(tenant, "tenant-pods"),
+    spec: {
+      hard: podLimits(tenant, agents(tenant)),
+      scopeSelector: {
+        matchExpressions: [
+          { scopeName: "PriorityClass", operator: "NotIn", values: [tenantBackupClass] },
+        ],
+      },
+    },
+  });
 
 /** The quota refuses a container without these values. */
 const limitRange = (tenant: Tenant): PlannedObject =>
@@ -124,9 +164,11 @@ export function limitsOf(
   requests: readonly TenantRequest[],
 ): readonly PlannedObject[] {
   const { entrySite } = placementOf(core);
+  const hasBackups = core.backup !== undefined;
   const besideGateway = [...requests, { egress: backendRules(core) }];
   return tenants.flatMap((tenant) => [
-    quota(tenant, requests),
+    ...(hasBackups ? [ownPodsQuota(tenant)] : []),
+    quota(tenant, requests, hasBackups),
     limitRange(tenant),
     networkPolicy(tenant, core, tenant.site === entrySite ? besideGateway : requests),
   ]);

@@ -1,3 +1,4 @@
+import { savedByServer } from "../../config/backups/savedByServer";
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject } from "../../config/features/plan";
 import { contentsOf, type Received } from "../../config/features/requests";
@@ -5,7 +6,7 @@ import type { CoreSettings } from "../../config/schema";
 import { tenantAccount } from "../gitops/requests";
 import { type KubectlRequest, oidcPrefix } from "../login/requests";
 import { agentName, agentOf, agentRole, agentTokenOf } from "./agent";
-import { defaults } from "./defaults";
+import { backupPriorityClass, defaults } from "./defaults";
 import { guards } from "./guards";
 import { limitsOf, storageClasses } from "./namespace";
 import { repositoryOf } from "./repository";
@@ -64,6 +65,7 @@ export function planTenants(
     prerequisites: [
       ...defaults,
       ...guards,
+      ...(core.backup === undefined ? [] : [backupPriorityClass]),
       tenantRole(requests.flatMap(({ rules = [] }) => rules)),
       ...(withAgent.length > 0 ? [agentRole] : []),
       ...limitsOf(tenants, core, requests),
@@ -80,6 +82,15 @@ export function planTenants(
         namespaces: [namespace, ...routesFrom],
       })),
     ),
+    data: tenants
+      .filter(({ storageGiB }) => storageGiB > 0)
+      .map(({ name, namespace, storageGiB }) => ({
+        name: `volumes of the tenant ${name}`,
+        kind: "volume",
+        namespace,
+        sizeGiB: storageGiB,
+        backup: savedByServer(core, namespace),
+      })),
     storedSecrets: withAgent.map(agentTokenOf),
     // The request to GitOps only makes this feature follow it.
     asks: { login: [kubectl], gitops: tenants.flatMap(({ name, git }) => (git ? [name] : [])) },

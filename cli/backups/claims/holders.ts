@@ -1,0 +1,33 @@
+import { searchSettings } from "../../../components/backup/claims/search";
+import { reportsOf, reportsPath } from "../../../config/backups/reports";
+import { objectsAt } from "../../../config/json";
+import { readObject } from "../../app/deployedApp";
+import { nameOf } from "../../maintenance/objects";
+import type { BackupContext, Holder, HolderSearch } from "../holder";
+import { claimHolder } from "./claimHolder";
+import { dumpHolder } from "./dumpHolder";
+import { ClaimJobs } from "./jobs";
+import { findClaims } from "./search";
+
+async function find(context: BackupContext): Promise<readonly Holder[]> {
+  const { settings, cluster } = context;
+  if (settings.backup === undefined) return [];
+  const reports = await readObject(cluster, reportsPath);
+  // The setting is not deployed yet.
+  if (reports === null) return [];
+  const list = async (resource: string) =>
+    objectsAt(await cluster.ask({ method: "GET", path: `/api/v1/${resource}` }), "items");
+  const [namespaces, claims] = await Promise.all([
+    list("namespaces"),
+    list("persistentvolumeclaims"),
+  ]);
+  const listed = { namespaces, claims, reports: reportsOf(reports) };
+  return findClaims(listed, searchSettings(settings)).map((found) => {
+    const namespace = namespaces.find((one) => nameOf(one) === found.namespace) ?? null;
+    const jobs = new ClaimJobs(context, found, namespace);
+    return found.kind === "database" ? dumpHolder(jobs) : claimHolder(jobs);
+  });
+}
+
+/** Of tenants, Flux, Helm, `custom/` and Harbor. The name of their owner is their namespace. */
+export const foundClaims: HolderSearch = { what: "other claims", find };

@@ -1,0 +1,51 @@
+import { volumeDirectory } from "../../apps/backupScripts";
+import { openSeries, takeSeriesSnapshot, useCopiedPrograms } from "../series";
+
+/* Scripts for the pods in the namespace of a claim. `$NAME` is the claim, or the cluster of CloudNativePG. */
+
+export const claimPath = (name: string): string => `${volumeDirectory}/${name}`;
+export const dumpPath = (name: string): string => `/${name}.dump`;
+
+const volume = `"${claimPath("$NAME")}"`;
+const dump = `"${dumpPath("$NAME")}"`;
+
+/** The pod asks to run again as the `<user>:<group>` in its termination message. */
+export const otherUserCode = 75;
+
+/** With `FINDS_USER`, no pod has told who can read the files. */
+export const claimBackupScript = `
+if [ -n "\${FINDS_USER:-}" ]; then
+  file=$(find ${volume} -maxdepth 3 ! -user 0 2>/dev/null | head -n 1)
+  [ -z "$file" ] || { stat -c %u:%g "$file" >/dev/termination-log; exit ${otherUserCode}; }
+fi
+${openSeries}
+${takeSeriesSnapshot} --exclude ${volume}/lost+found ${volume} || {
+  code=$?
+  [ $code != 3 ] || echo "The backup lacks files that the user $(id -u) cannot read. Fix: make them readable for the group of fsGroup"
+  exit $code
+}`;
+
+/** restic saves no snapshot of a dump that fails. It would find no duplicates in a compressed one. */
+export const databaseBackupScript = `${useCopiedPrograms}
+${openSeries}
+${takeSeriesSnapshot} --stdin-filename ${dump} --stdin-from-command -- pg_dump --format=custom --compress=0`;
+
+/** Prints SQL that ends with COMMIT only if the whole dump could be read. */
+const dumpAsSql = `restic dump --no-lock "$SNAPSHOT" ${dump} | pg_restore --single-transaction --no-owner --file=-`;
+
+export const databaseVerifyScript = `${useCopiedPrograms}
+${dumpAsSql} >/dev/null`;
+
+/** Replaces all that the user owns, in one transaction. A dump expects the schema `public`. */
+export const databaseRestoreScript = `${useCopiedPrograms}
+set -eu
+{
+  echo "SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+    WHERE usename = current_user AND datname = current_database() AND pid != pg_backend_pid();
+  SET client_min_messages = error;
+  BEGIN;
+  DROP OWNED BY current_user CASCADE;
+  CREATE SCHEMA IF NOT EXISTS public AUTHORIZATION pg_database_owner;"
+  ${dumpAsSql} && touch /tmp/complete
+} | psql --no-psqlrc --quiet --set ON_ERROR_STOP=1 >/dev/null
+test -e /tmp/complete`;

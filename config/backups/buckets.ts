@@ -1,0 +1,12 @@
+import { createHash } from "node:crypto";
+
+/* Names for the backups of the cluster's own buckets. Each application and each tenant has a CronJob and a repository. */
+
+/** The CronJob and its Secret. The name of a CronJob has at most 52 characters. */
+export const bucketJobName = (owner: string): string =>
+  owner.length <= 45
+    ? `backup-${owner}`
+    : `backup-${owner.slice(0, 36)}-${createHash("sha256").update(owner).digest("hex").slice(0, 8)}`;
+
+/** `hybrid app purge` deletes it together with the repository of the application. */
+export const bucketRepository = (owner: string): string => `${owner}.buckets`;

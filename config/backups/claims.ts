@@ -1,0 +1,35 @@
+import { namespaceOwners } from "../planning/installedParts";
+import type { Settings, Site } from "../schema";
+import { tenantLabel } from "../tenantLabel";
+
+/* Names for the backups of claims that the program does not know. A job finds them in the cluster. */
+
+/**
+ * A label or an annotation. `false` leaves a claim out, or all claims of a namespace. `true` on a claim overrides its
+ * namespace and the defaults. `application` marks the claims that the CronJob of an application backs up.
+ */
+export const backupMark = "hybrid.cluster/backup";
+
+/** The CronJob that backs up the claims of a site. */
+export const claimsJobName = (site: Site): string => `claims-${site}`;
+
+/** The label by which CloudNativePG marks the claims and pods of a cluster. */
+export const databaseLabel = "cnpg.io/cluster";
+
+/** For the cache of restic and its uploads. */
+export const scratchGiB = 2;
+
+/** The platform has no claims in these, and an owner can. */
+const openNamespaces = ["default", "kube-system", "flux-system"];
+
+/** The namespaces whose claims have another backup, or hold caches, models, metrics and logs. */
+export function skippedNamespaces(settings: Settings): readonly string[] {
+  const ofTenants = (settings.features ?? []).flatMap(({ plan }) =>
+    Object.entries(plan.namespaceLabels ?? {}).flatMap(([name, labels]) =>
+      tenantLabel in labels ? [name] : [],
+    ),
+  );
+  return [...namespaceOwners(settings).keys()]
+    .filter((name) => !openNamespaces.includes(name) && !ofTenants.includes(name))
+    .sort();
+}

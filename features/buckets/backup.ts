@@ -1,0 +1,49 @@
+import { bucketHolder } from "../../cli/backups/bucketHolder";
+import type { BackupContext, Holder, HolderSearch } from "../../cli/backups/holder";
+import { bucketJobName } from "../../config/backups/buckets";
+import { objectsAt, textAt } from "../../config/json";
+import { type User, usersIn } from "./access";
+import { namespace, serverName } from "./requests";
+import { shellScript } from "./server";
+
+/** The buckets that SeaweedFS has now; none while it does not run. A client can create one without Kubernetes. */
+async function listedBuckets({ run, kubeconfig }: BackupContext): Promise<readonly string[]> {
+  const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
+  const command = [...exec, "sh", "-c", shellScript("s3.bucket.list")];
+  const { stdout } = await run("kubectl", command, { KUBECONFIG: kubeconfig });
+  return stdout.match(/\S+(?=\s+size:)/g) ?? [];
+}
+
+/** Those for which a tenant has a `Bucket`, also if it has deleted them since. */
+async function declaredBuckets({ cluster }: BackupContext, user: User): Promise<readonly string[]> {
+  const path = `/apis/hybrid.cluster/v1/namespaces/${user.namespace}/buckets`;
+  const list = await cluster.ask({ method: "GET", path }).catch(() => null);
+  return objectsAt(list, "items").map((one) =>
+    user.buckets.replace("*", textAt(one, "metadata", "name")),
+  );
+}
+
+async function findBuckets(context: BackupContext, owner?: string): Promise<readonly Holder[]> {
+  const { settings, cluster } = context;
+  const wanted = usersIn(settings).filter((user) => (owner ?? user.namespace) === user.namespace);
+  if (settings.backup === undefined || wanted.length === 0) return [];
+  const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
+  const deployed = objectsAt(await cluster.ask({ method: "GET", path }), "items").map((one) =>
+    textAt(one, "metadata", "name"),
+  );
+  const users = wanted.filter((user) => deployed.includes(bucketJobName(user.namespace)));
+  const hasPattern = (user: User): boolean => user.buckets.endsWith("*");
+  const listed = users.some(hasPattern) ? await listedBuckets(context) : [];
+  const holders = users.map(async (user) => {
+    const own = { owner: user.namespace, namespace };
+    if (!hasPattern(user)) return [bucketHolder(context, { ...own, bucket: user.buckets }, true)];
+    const existing = listed.filter((name) => name.startsWith(user.buckets.slice(0, -1)));
+    const names = new Set([...existing, ...(await declaredBuckets(context, user))]);
+    return [...names].sort().map((bucket) => bucketHolder(context, { ...own, bucket }, false));
+  });
+  return (await Promise.all(holders)).flat();
+}
+
+const searches: readonly HolderSearch[] = [{ what: "buckets", find: findBuckets }];
+
+export default searches;
