@@ -25,6 +25,8 @@ const services = {
   registry: "the real registry as rendered, and containerd: caches, fallback, login, pushes",
   volumes: "volume backups with real restic, rclone and S3: isolation, retention, damage, SQLite",
   pods: "real pods on a real node: applications, jobs, backups, the name servers, OpenBao",
+  backup:
+    "hybrid:backup on a real node: an application, a tenant and a claim from Git are damaged and restored",
   verify: "'hybrid verify' on three real nodes: it passes, and names each planted fault",
   status: "'hybrid status' on two real nodes: it names the cause of each broken application",
   "ready-made":

@@ -61,7 +61,7 @@ const barmanModules = {
   "wal-restore": "walrestore",
 };
 
-const archiverImage: Image = {
+export const archiverImage: Image = {
   ...operatorImage("plugin-barman-cloud"),
   name: "lab.hybrid.cluster/plugin-barman-cloud-sidecar:1",
   debian: ["python3-boto3", "python3-psycopg2"],

@@ -46,8 +46,8 @@ export const issuer = "https://id.example.org/realms/home";
 
 const awsCli: Image = { name: "lab.hybrid.cluster/aws-cli:1", pypi: ["awscli"] };
 
-const ownImages: readonly Image[] = [
-  awsCli,
+/** SeaweedFS, and the pods of a `Bucket`. */
+export const bucketImages: readonly Image[] = [
   {
     name: seaweedFs,
     files: { "/usr/bin/weed": programOf("weed") },
@@ -57,7 +57,7 @@ const ownImages: readonly Image[] = [
 ];
 
 export const options = {
-  images: [...ownImages, postgresImage, operatorImage(cloudNativePg.name)],
+  images: [awsCli, ...bucketImages, postgresImage, operatorImage(cloudNativePg.name)],
   hostnames: [gitlabHost, new URL(bucketsUrl).host],
   nodes: [{ name: "home-1", labels: onSite("home") }],
   needs: {
@@ -126,7 +126,7 @@ const objectsIn = (text: string): readonly JsonObject[] =>
 
 const routes = "templates/gateway.networking.k8s.io_httproutes.yaml";
 
-const otherDefinitions = (): readonly JsonObject[] => [
+export const otherDefinitions = (): readonly JsonObject[] => [
   ...objectsIn(readFileSync(path.join(root, gatewayApiChart(), routes), "utf8")),
   // Its name must not hide ours.
   ...definitions("source.toolkit.fluxcd.io/v1", "Namespaced", "Bucket"),
@@ -186,7 +186,7 @@ async function deploy(context: Context): Promise<readonly JsonObject[]> {
 }
 
 /** A quota refuses a new kind until its controller has counted it. By itself, that takes up to five minutes. */
-async function recount({ stage }: Context, objects: readonly JsonObject[]): Promise<number> {
+export async function recount({ stage }: Context, objects: readonly JsonObject[]): Promise<number> {
   await stage.kubectl("delete", "resourcequotas", "--all", "-A");
   await stage.apply(objects.filter(({ kind }) => kind === "ResourceQuota"));
   await seconds(3);

@@ -1,0 +1,86 @@
+import { images } from "../../catalog/images";
+import { backupNamespace } from "../../config/backups/server";
+import { type JsonObject, mergeJson } from "../../config/json";
+import { onSite } from "../../config/siteLabel";
+import { namespace as storageNamespace } from "../../features/buckets/requests";
+import { cloudNativePg } from "../../features/postgres/chart";
+import { sharedCluster } from "../../features/postgres/databases";
+import {
+  archiverImage,
+  areApplied,
+  becomesHealthy,
+  manifestOf,
+  operatorImage,
+  postgresImage,
+} from "../../features/postgres/drill/deployment";
+import { paused, startCrossplane } from "../../features/selfService/drill/crossplane";
+import { bucketImages, otherDefinitions, recount } from "../../features/selfService/drill/setup";
+import type { Drill } from "../drills/drill";
+import { becomesReady } from "../pods/podDrill";
+import type { Image } from "../realNode/images";
+import type { RealNodeStage } from "../realNode/stage";
+import { startS3Server } from "./s3Server";
+import { nodeName, rendered, stackSettings, writeProject } from "./stack";
+
+/** Only its image states its user. */
+export const shellImage: Image = { name: "ghcr.io/me/shell:1", user: "1234:1234" };
+
+const operators = [cloudNativePg.name, "plugin-barman-cloud"];
+
+export const options = {
+  images: [
+    shellImage,
+    { name: images.restic, conda: ["restic>=0.18"], debian: ["jq"] },
+    { name: images.rclone, conda: ["rclone"] },
+    { name: images.age, debian: ["bash", "curl", "jq"] },
+    postgresImage,
+    archiverImage,
+    ...operators.map(operatorImage),
+    ...bucketImages,
+  ],
+  nodes: [{ name: nodeName, labels: onSite("home") }],
+  needs: {
+    programs: [...operators, "weed", "crossplane", "function-go-templating", "pulumi"],
+    commands: { curl: "curl", rclone: "rclone" },
+  },
+};
+
+/** The real node changes the class of a claim to its own. A tenant's claim gets this one from the API server. */
+const homeClass = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: "proxmox" },
+  reclaimPolicy: "Retain",
+};
+
+export const setup: Drill<RealNodeStage> = {
+  name: "setup",
+  description: "the backup server, PostgreSQL, SeaweedFS and Crossplane run as rendered",
+  run: async (context) => {
+    const { stage } = context;
+    const settings = stackSettings();
+    const objects = (await rendered(settings)).map((one) =>
+      one["kind"] === "Function"
+        ? (mergeJson(one, { metadata: { annotations: paused } }) as JsonObject)
+        : one,
+    );
+    const releases = (settings.features ?? [])
+      .flatMap(({ plan }) => plan.releases ?? [])
+      .filter(({ chart }) => operators.includes(chart.name));
+    const namespaces = objects.filter(({ kind }) => kind === "Namespace");
+    await stage.apply([homeClass, ...otherDefinitions(), ...namespaces]);
+    await stage.apply(releases.flatMap(manifestOf));
+    await Promise.all([startS3Server(), writeProject(), startCrossplane(stage)]);
+    await becomesReady(context, cloudNativePg.namespace, releases.length);
+    await context.eventually("the webhooks accept the objects", undefined, () =>
+      stage.apply(objects),
+    );
+    await context.eventually("the quota counts the kinds of self-service", 3, () =>
+      recount(context, objects),
+    );
+    for (const namespace of [backupNamespace, storageNamespace, "wiki"])
+      await becomesReady(context, namespace);
+    await becomesHealthy(context, sharedCluster, 1);
+    await areApplied(context, 1);
+  },
+};
