@@ -1,0 +1,56 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { askBackup } from "../../../cli/init/backup";
+import { Interview } from "../../../cli/init/interview";
+import type { Options } from "../../../cli/init/questions";
+import { StackDocument } from "../../../cli/init/stackDocument";
+import { parseSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import { certificateAuthority } from "../../support/controlPlanes";
+
+const directory = mkdtempSync(path.join(tmpdir(), "hybrid-init-backup-"));
+
+beforeAll(async () => {
+  const { certificatePem, privateKeyPem } = await certificateAuthority();
+  writeFileSync(path.join(directory, "nas.crt"), certificatePem);
+  writeFileSync(path.join(directory, "nas.key"), privateKeyPem);
+});
+
+afterAll(() => {
+  rmSync(directory, { recursive: true });
+});
+
+async function settingsFor(options: Options) {
+  const interview = new Interview({
+    dialog: { say: jest.fn(), show: jest.fn(), warn: jest.fn() },
+    options: { backupBucket: "all", ...options },
+    env: { BACKUP_ACCESS_KEY_ID: "id", BACKUP_SECRET_KEY: "key" },
+    interruption: new AbortController().signal,
+  });
+  const document = new StackDocument("one-vm");
+  await askBackup(interview, document, directory);
+  return parseSettings(document.text(directory), "main", jest.fn(), directory, features);
+}
+
+it.each([
+  ["fsn1.your-objectstorage.com", "fsn1"],
+  ["https://s3.eu-central-003.backblazeb2.com/", "eu-central-003"],
+  ["http://192.168.1.5:9000", "us-east-1"],
+])("the region of %s is %s", async (backupEndpoint, region) => {
+  expect((await settingsFor({ backupEndpoint })).backup).toMatchObject({ bucket: "all", region });
+});
+
+it("takes the root of a NAS from a file, which reaches the backups", async () => {
+  const { cluster } = await settingsFor({ backupEndpoint: "nas.lan", backupCaFile: "nas.crt" });
+  expect(cluster.etcd.snapshots?.ca).toContain("BEGIN CERTIFICATE");
+});
+
+it.each<[Options, string]>([
+  [{ backupEndpoint: "https://nas.lan/all" }, "expected a URL without a path"],
+  [{ backupEndpoint: "https://me:secret@nas.lan" }, "expected a URL without user, password"],
+  [{ backupEndpoint: "nas.lan", backupCaFile: "nas.key" }, "got a private key"],
+  [{ backupEndpoint: "nas.lan", backupBucket: "My Bucket" }, "--backup-bucket: expected"],
+])("refuses %j", async (options, message) => {
+  await expect(settingsFor(options)).rejects.toThrow(message);
+});
