@@ -1,4 +1,5 @@
 import { settingOf } from "../backups/destination";
+import { backupSites } from "../backups/server";
 import { hasSite } from "../planning/topology";
 import type { Problem } from "../problem";
 import type { Site } from "../schema";
@@ -45,11 +46,11 @@ export const privateServers: Check = (settings) => {
     ...[...bucketEndpoints(settings)].flatMap(([path, url]) =>
       check(`${path}.endpoint`, url, "the backup"),
     ),
-    ...(onVps
+    ...(backupSites(settings).includes("vps")
       ? check(
           `${settingOf(appBackups, "appBackups")}.endpoint`,
-          appBackups.endpoint,
-          `the backup of ${onVps.app.name}`,
+          appBackups?.endpoint,
+          onVps ? `the backup of ${onVps.app.name}` : "a backup server",
           "vps",
         )
       : []),

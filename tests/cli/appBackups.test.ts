@@ -10,7 +10,7 @@ it("replaces files only if REPLACE clearly means yes", () => {
 });
 
 it.each([
-  ["gitea", ["problem appBackups"]],
+  ["gitea", ["problem backup"]],
   ["website", []],
 ] as const)("reports for %s without a bucket: %j", async (use, expected) => {
   const context = checkContext({

@@ -115,6 +115,21 @@ describe("hybrid:backup", () => {
     },
   );
 
+  test("with the core at home, warns of a NAS only if a VPS runs workloads", () => {
+    const entry = exampleInput("entry") as { nodes: readonly { site: string }[] };
+    const paths = (keys: object): readonly string[] =>
+      validate(
+        {
+          ...entry,
+          nodes: entry.nodes.map((node) => (node.site === "vps" ? { ...node, ...keys } : node)),
+          backup: { ...backup, endpoint: "http://192.168.1.5" },
+        },
+        features,
+      ).warnings.map(({ path }) => path);
+    expect(paths({ workloads: false })).not.toContain("backup.endpoint");
+    expect(paths({ workloads: true })).toContain("backup.endpoint");
+  });
+
   test.each([
     ["http://192.168.1.5:9000", true],
     ["http://100.100.1.1", true],

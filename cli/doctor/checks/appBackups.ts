@@ -42,7 +42,7 @@ export const appBackups: Check = {
     if (settings.appBackups === undefined) {
       if (names.length === 0) return [];
       const seen = `is not set, so the volumes of ${names.join(", ")} have no backups`;
-      return [problem("appBackups", seen, "set a bucket in hybrid:appBackups")];
+      return [problem("backup", seen, "set hybrid:backup (docs/backups.md)")];
     }
     if (backupSites(settings).length === 0) return [];
     const { kubeconfig } = await outputs();
