@@ -6,6 +6,7 @@ import { isExternal } from "../config/apps/external";
 import { resolvedAppsOf } from "../config/apps/resolved";
 import type { WrittenApp } from "../config/appSchema";
 import { declaredPrivileges, namespaceSecurity } from "../config/planning/appPrivileges";
+import { generatedVariables } from "../config/planning/appSecrets";
 import { isHomeOnly } from "../config/planning/homeAccess";
 import { entryOf, isOn } from "../config/planning/readyMadeSettings";
 import type { Settings } from "../config/schema";
@@ -197,7 +198,7 @@ export class App extends pulumi.ComponentResource {
       dependsOn: resolver?.then((all) => [...needs, ...all]) ?? needs,
     };
     this.urls = app.port === undefined ? [] : hostnames.map((hostname) => `https://${hostname}`);
-    this.registerOutputs({ urls: this.urls });
+    this.registerOutputs({ urls: this.urls, generatedSecrets: generatedVariables(app) });
     if (scalesToZero(app)) {
       const service = knativeService(`${name}-server`, app, configuration, afterNeeds);
       knativeAddresses(name, app, settings, { ...child, dependsOn: [service] });

@@ -6,6 +6,7 @@ import { linkToSeed } from "./backup/key";
 import { programCredentials } from "./certificates/credentials";
 import type { DatabaseAccount, DnsCredentials } from "./dns/credentials";
 import { DerivedKeys } from "./keys/derivedKeys";
+import { provideLastingSecrets } from "./keys/lastingSecrets";
 
 export interface PersistentAuthArgs {
   /** Talos release that sets the format of new machine secrets. */
@@ -99,6 +100,7 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     this.seed = pulumi.secret(seed.base64);
     this.keys = new DerivedKeys(this.seed, args.keyNumbers);
     linkToSeed(this.appBackupPassword, this.keys);
+    provideLastingSecrets(name, this.keys, this);
     this.registerOutputs({});
   }
 }

@@ -269,7 +269,7 @@ const entry = z.strictObject({
   secrets: secrets
     .optional()
     .describe(
-      "Secret environment variables. `{generate: 32}` creates a random text. `{config: smtpPassword}` reads what `hybrid secret set apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault. `{app: db, secret: PASSWORD}` is a secret of another application. `{bcrypt: PASSWORD}` is the hash of a generated secret. `{inference: client}` is a key for the models of `hybrid:inference`.",
+      "Secret environment variables. `{generate: 32}` is a random text, which stays the same until you change its number in `hybrid:keyNumbers`. `{config: smtpPassword}` reads what `hybrid secret set apps:smtpPassword` stored. `{vault: key}` reads a key of the entry `services/<name>` in Vault. `{app: db, secret: PASSWORD}` is a secret of another application. `{bcrypt: PASSWORD}` is the hash of a generated secret. `{inference: client}` is a key for the models of `hybrid:inference`.",
     ),
   files: z
     .record(containerPath, fileContent)

@@ -22,6 +22,7 @@ import { changedInputs, type Inputs, projectInputs } from "./inputs";
 import { livePreview, refreshMovedVms } from "./preview";
 import { refreshObjects } from "./refresh";
 import { isMissingBucket } from "./result";
+import { reusedNames } from "./reusedNames";
 import { settingsOf } from "./settings";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
 import { backUpUpdated, updateNotes } from "./updateBackups";
@@ -154,10 +155,13 @@ export async function prepare(
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }
   for (const note of updateNotes(context, plan)) progress.say(note);
+  const reused = await reusedNames(context, doctor, plan);
   // The report can be longer than the screen.
   const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];
   await context.requireConsent(
-    `${guard.question} this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`,
+    [...reused, `${guard.question} this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`].join(
+      "\n",
+    ),
   );
   const waysBack = await backUpUpdated(context, plan);
   await requireSameInputs(context, inputs, state);

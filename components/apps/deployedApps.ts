@@ -57,10 +57,10 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
   const secretsIn = byNamespace("kubernetes:core/v1:Secret");
   const configMapsIn = byNamespace("kubernetes:core/v1:ConfigMap");
   const cronJobsIn = byNamespace("kubernetes:batch/v1:CronJob");
-  const urls = new Map(
+  const outputs = new Map(
     Object.entries(resources)
       .filter(([urn]) => urn.includes("hybrid:app:App::"))
-      .map(([urn, app]) => [urn.split("hybrid:app:App::")[1], objectAt(app, "outputs")["urls"]]),
+      .map(([urn, app]) => [urn.split("hybrid:app:App::")[1], objectAt(app, "outputs")]),
   );
   return children("kubernetes:core/v1:Namespace").map((namespace) => {
     const name = textAt(namespace.object, "metadata", "name");
@@ -79,6 +79,8 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
         },
       ];
     });
+    const { urls, generatedSecrets: listed } = outputs.get(namespace.resourceName) ?? {};
+    // Earlier releases have a resource for each.
     const generatedSecrets = passwords.flatMap(({ resourceName }) => {
       const [, owner, variable = ""] = /^(.*)-(\w+)$/.exec(resourceName) ?? [];
       return owner === namespace.resourceName ? [variable] : [];
@@ -91,12 +93,10 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
     return {
       name,
       volumes,
-      generatedSecrets,
+      generatedSecrets: [...new Set([...toStrings(listed), ...generatedSecrets])],
       services: servicesBySecrets(name, secrets, hasProxy),
       backedUp: backedUpClaims(cronJobsIn(name)),
-      hostnames: toStrings(urls.get(namespace.resourceName)).map((url) =>
-        url.replace("https://", ""),
-      ),
+      hostnames: toStrings(urls).map((url) => url.replace("https://", "")),
       ...(isHomeOnly && { isHomeOnly }),
       ...(hasExternalPods && { hasExternalPods }),
     };

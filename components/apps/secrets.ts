@@ -3,7 +3,10 @@ import * as random from "@pulumi/random";
 import type { App } from "../../config/planning/apps";
 import { type AppSecret, secretsOf } from "../../config/planning/appSecrets";
 import type { Settings } from "../../config/schema";
+import { type LastingSecret, lastingSecret } from "../keys/lastingSecrets";
 import { allDeclared, declarationsOf } from "./declarations";
+import { deployedApps } from "./deployedApps";
+import { programSecret } from "./names";
 
 type Secret = pulumi.Output<string>;
 
@@ -41,21 +44,26 @@ export function secretValues(
     if (value !== undefined) return value;
     throw new pulumi.RunError(`apps:${key} is missing. Fix: hybrid secret set apps:${key}`);
   };
-  const passwords = new Map<string, random.RandomPassword>();
-  const password = (noun: string, length: number): random.RandomPassword => {
-    const one =
-      passwords.get(noun) ??
-      new random.RandomPassword(`${name}-${noun}`, { length, special: false }, { parent });
-    passwords.set(noun, one);
-    return one;
-  };
   const all = secretsOf(app);
-  for (const { variable, source } of all) {
-    if ("generate" in source) password(variable, source.generate);
+  const passwords = new Map<string, LastingSecret>();
+  for (const { variable, source, key } of all) {
+    if (!("generate" in source) || passwords.has(variable)) continue;
+    const request = {
+      purpose: "app",
+      name: `${app.name}/${variable}`,
+      length: source.generate,
+      secret: { namespace: app.name, name: programSecret, key },
+      resourceName: `${name}-${variable}`,
+      wasGenerated: async () =>
+        (await deployedApps()).some(
+          (one) => one.name === app.name && one.generatedSecrets.includes(variable),
+        ),
+    };
+    passwords.set(variable, lastingSecret(request, { parent }));
   }
   const valueOf = ({ variable, source }: AppSecret): Secret | undefined => {
-    if ("generate" in source) return passwords.get(variable)?.result;
-    if ("bcrypt" in source) return passwords.get(source.bcrypt)?.bcryptHash;
+    if ("generate" in source) return passwords.get(variable)?.value;
+    if ("bcrypt" in source) return passwords.get(source.bcrypt)?.bcryptHash();
     if ("config" in source) return configSecret(source.config);
     if ("vault" in source || "inference" in source) return undefined;
     return pulumi.secret(secretOfApp(sources, source.app, source.secret));
@@ -73,6 +81,7 @@ export function secretValues(
   return {
     secrets: Object.fromEntries(known.map(({ key, value }) => [key, value])),
     configSecret,
-    randomText: (noun: string, length: number): Secret => password(noun, length).result,
+    randomText: (noun: string, length: number): Secret =>
+      new random.RandomPassword(`${name}-${noun}`, { length, special: false }, { parent }).result,
   };
 }

@@ -26,14 +26,25 @@ export class ClusterProvider extends k8s.Provider {
     return found instanceof ClusterProvider ? found : undefined;
   }
 
+  /** Undefined in a run that does not know the kubeconfig. The caller closes the connection. */
+  public async connectIfKnown(): Promise<Connection | undefined> {
+    // No public member tells whether an output is known.
+    const { isKnown } = this.#kubeconfig as unknown as { readonly isKnown: Promise<boolean> };
+    return (await isKnown) ? this.#connection() : undefined;
+  }
+
   /** Not for previews, in which the kubeconfig can be unknown. */
   public async connect(work: (api: Connection) => Promise<void>): Promise<void> {
-    const kubeconfig = await new Promise<string>((resolve) => this.#kubeconfig.apply(resolve));
-    const api = Connection.fromKubeconfig(kubeconfig);
+    const api = await this.#connection();
     try {
       await work(api);
     } finally {
       api.close();
     }
+  }
+
+  async #connection(): Promise<Connection> {
+    const kubeconfig = await new Promise<string>((resolve) => this.#kubeconfig.apply(resolve));
+    return Connection.fromKubeconfig(kubeconfig);
   }
 }

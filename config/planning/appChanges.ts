@@ -6,7 +6,7 @@ import { type Problem, formatValue } from "../problem";
 import { volumeName } from "./appNames";
 import { publishedPortsOf, portText } from "./appPorts";
 import type { App } from "./apps";
-import { secretsOf } from "./appSecrets";
+import { generatedVariables } from "./appSecrets";
 
 /** An application as the last `pulumi up` left it. */
 export interface DeployedApp {
@@ -138,9 +138,6 @@ function whatStays(app: DeployedApp): readonly string[] {
   ];
 }
 
-const deletedSecrets = (app: string, variables: readonly string[]): string =>
-  `${variables.join(", ")}. If its data needs them, save them first: kubectl -n ${app} get secret program -o yaml`;
-
 function removal(app: DeployedApp, added: readonly App[]): string {
   const { name, generatedSecrets } = app;
   const lines = [`${aboutApp(name)} is removed.`, ...whatStays(app)];
@@ -157,7 +154,7 @@ function removal(app: DeployedApp, added: readonly App[]): string {
     );
   }
   if (generatedSecrets.length > 0) {
-    lines.push(`Its generated secrets are deleted: ${deletedSecrets(name, generatedSecrets)}`);
+    lines.push("With the same name, it gets the same generated secrets again.");
   }
   return lines.join("\n  ");
 }
@@ -178,7 +175,7 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
   const { volumes, services = [], generatedSecrets, hostnames = [] } = before;
   const wanted = servicesOf(app);
   const unused = volumes.filter(({ name }) => !claimsOf(app).includes(name));
-  const generated = secretsOf(app).flatMap((one) => ("generate" in one.source ? one.variable : []));
+  const generated = generatedVariables(app);
   const secrets = generatedSecrets.filter((variable) => !generated.includes(variable));
   const names = hostnames.filter((hostname) => !app.hostnames.includes(hostname));
   const hasData = volumes.length + storesOf(services).length > 0;
@@ -190,7 +187,8 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
     getsDatabase &&
       volumes.length > 0 &&
       "gets a database. Nothing moves data from its volumes, such as SQLite, into it.",
-    secrets.length > 0 && `loses generated secrets: ${deletedSecrets(app.name, secrets)}`,
+    secrets.length > 0 &&
+      `no longer gets these generated secrets: ${secrets.join(", ")}. If its data needs them, undo the change: they return with the same values.`,
     hasData &&
       names.length > 0 &&
       `is no longer served at ${names.join(", ")}. Its clients need another address, and passkeys for that name stop working.`,

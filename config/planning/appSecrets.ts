@@ -32,6 +32,11 @@ export function secretKey(variable: string, source: SecretSource, isOfMain: bool
 
 type Holder = Pick<AppSettings, "secrets" | "containers" | "setup" | "vpn">;
 
+/** The variables with a generated value. */
+export const generatedVariables = (app: Holder): readonly string[] => [
+  ...new Set(secretsOf(app).flatMap((one) => ("generate" in one.source ? one.variable : []))),
+];
+
 /** The secrets of all containers of an application; first those of the main one. */
 export function secretsOf({ secrets, containers, setup, vpn }: Holder): readonly AppSecret[] {
   const maps = [

@@ -1,7 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import type { FeatureComponent, SharedSecret } from "../../components/features/context";
+import type {
+  FeatureComponent,
+  FeatureContext,
+  SharedSecret,
+} from "../../components/features/context";
+import { lastingSecret } from "../../components/keys/lastingSecrets";
 import type { Requests } from "../../config/features/plan";
 import { accessBlueprint } from "./authentik/blueprint";
 import { secretNames, tokenVariable } from "./authentik/plan";
@@ -14,13 +19,20 @@ type Generator = (noun: string, length: number) => pulumi.Output<string>;
 
 function authentikSecrets(
   clients: readonly (Client & { readonly secret: pulumi.Output<string> })[],
-  generated: Generator,
+  { name, opts }: Pick<FeatureContext, "name" | "opts">,
 ): readonly SharedSecret[] {
-  const token = generated("token", 64);
+  // Its database depends on them.
+  const lasting = (noun: string, length: number, key: string): pulumi.Output<string> => {
+    const secret = { namespace, name: secretNames.variables, key };
+    const resourceName = `${name}-${noun}`;
+    return lastingSecret({ purpose: "login", name: noun, length, secret, resourceName }, opts)
+      .value;
+  };
+  const token = lasting("token", 64, tokenVariable);
   const variables = {
-    AUTHENTIK_SECRET_KEY: generated("secret-key", 64),
+    AUTHENTIK_SECRET_KEY: lasting("secret-key", 64, "AUTHENTIK_SECRET_KEY"),
     // Without a password, the first visitor could set one. Nobody needs to know it.
-    AUTHENTIK_BOOTSTRAP_PASSWORD: generated("first-password", 40),
+    AUTHENTIK_BOOTSTRAP_PASSWORD: lasting("first-password", 40, "AUTHENTIK_BOOTSTRAP_PASSWORD"),
     [tokenVariable]: token,
   };
   const byClient = Object.fromEntries(clients.map(({ login, secret }) => [login.clientId, secret]));
@@ -28,7 +40,7 @@ function authentikSecrets(
     [secretNames.variables]: variables,
     [secretNames.access]: { "access.yaml": token.apply(accessBlueprint) },
     [secretNames.clients]: { "secrets.json": pulumi.jsonStringify(byClient) },
-  }).map(([name, stringData]) => ({ namespace, name, stringData }));
+  }).map(([secret, stringData]) => ({ namespace, name: secret, stringData }));
 }
 
 /** Gives each client its secret: the stored one, or else a generated one. */
@@ -51,7 +63,7 @@ const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) 
     const stringData = { [login.secret.key]: secret, ...cookie };
     return [{ namespace: target, name: login.secret.name, stringData }];
   });
-  const ofAuthentik = own.hostname === undefined ? [] : authentikSecrets(clients, generated);
+  const ofAuthentik = own.hostname === undefined ? [] : authentikSecrets(clients, context);
   return {
     dependencies: [...copies, ...ofAuthentik]
       .filter((copy) => copy.namespace === namespace)

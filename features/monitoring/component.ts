@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
+import { lastingSecret } from "../../components/keys/lastingSecrets";
 import { alertmanagerConfiguration, alertmanagerSecret } from "./alertmanager";
 import { dashboardFiles } from "./dashboards";
 import { adminSecret, dashboardsName } from "./grafana";
@@ -22,9 +22,15 @@ const component: FeatureComponent<Monitoring> = (context) => {
     .secret(pulumi.all(secrets))
     .apply((values) => alertmanagerConfiguration(own.alerts, settings, values));
   const digest = digestAnnotation(context, configuration);
-  const { result: password } = new random.RandomPassword(
-    `${name}-admin`,
-    { length: 32, special: false },
+  // Grafana stores it on its volume.
+  const { value: password } = lastingSecret(
+    {
+      purpose: "monitoring",
+      name: "admin",
+      length: 32,
+      secret: { ...adminSecret, namespace },
+      resourceName: `${name}-admin`,
+    },
     opts,
   );
   const data = dashboardFiles(settings);

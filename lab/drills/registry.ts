@@ -2,6 +2,7 @@ import { nearest } from "../../config/nearest";
 import { destroyAll, destroyDrills } from "../destroy/drill";
 import { adminAddress } from "../firstCluster/adminAddress";
 import { firstCluster } from "../firstCluster/drill";
+import { lastingKeys } from "../firstCluster/lastingKeys";
 import { removeApp } from "../firstCluster/removeApp";
 import { mapDrill } from "../map/drill";
 import { packageDrill } from "../package/drill";
@@ -44,6 +45,7 @@ export const drills: readonly Drill[] = [
   changeRules,
   loginRollout,
   removeApp,
+  lastingKeys,
   ...losses,
   shapes,
   ...shapeDrills,

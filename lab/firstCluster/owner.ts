@@ -104,6 +104,22 @@ export class Owner {
     return { code, output };
   }
 
+  /** Runs commands of a runbook in the project. */
+  public async shell(commands: string, env: NodeJS.ProcessEnv): Promise<Finished> {
+    const hybrid = [process.execPath, ...program("cli/main.ts")].map(shellWord).join(" ");
+    const { code, output } = await run(
+      "sh",
+      ["-euc", `hybrid() { ${hybrid} "$@"; }\n${commands}`],
+      {
+        cwd: this.project,
+        env: { ...this.#env, KUBECONFIG: path.join(this.project, "kubeconfig"), ...env },
+        signal: this.stage.signal,
+      },
+    );
+    this.transcript += `$ ${commands}\n${output}\n`;
+    return { code, output };
+  }
+
   /** Edits the section `config` of the stack file. @returns the function that undoes it */
   public edit(change: (file: Document) => void): () => void {
     const name = path.join(this.project, `Pulumi.${stack}.yaml`);

@@ -2,31 +2,15 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { passphraseFile } from "../../cli/shared/passphrase";
-import { type JsonObject, textAt } from "../../config/json";
+import { textAt } from "../../config/json";
 import { PulumiCli } from "../../config/pulumi/cli";
-import { hostNetworkSetting } from "../../simulation/http/proxmox";
-import { serveVendors } from "../../simulation/http/serveVendors";
-import { changeSetting } from "../../simulation/settings";
-import type { Drill, DrillContext } from "../drills/drill";
+import type { Drill } from "../drills/drill";
 import { ApiClient } from "../kubernetes/apiClient";
 import type { Finished } from "../lab";
-import { startSupervisor } from "../supervisor/control";
-import { checkEnd, prepareForLab } from "./drill";
-import { serveImageFactory } from "./imageFactory";
-import { Owner, stack } from "./owner";
+import { checkEnd } from "./drill";
+import { app, type Home, up, withHome } from "./home";
+import { type Owner, stack } from "./owner";
 
-/** It is not contacted. A deployment refuses the domains of the documentation. */
-const domain = "remove-app.test";
-const token = "hybrid@pve!pulumi=00000000-0000-4000-8000-00000000f1c2";
-
-const app = (name: string, more: JsonObject = {}): JsonObject => ({
-  name,
-  image: `ghcr.io/me/${name}:1.0.0`,
-  site: "home",
-  user: 1_000,
-  port: 8_080,
-  ...more,
-});
 const volumes = { "/data": 1 };
 const wiki = app("wiki", {
   volumes,
@@ -35,22 +19,9 @@ const wiki = app("wiki", {
 });
 const neighbour = app("wiki-2", { volumes });
 
-/** The charts of PostgreSQL would be downloaded. */
-const up = (isConfirmed: boolean): readonly string[] => [
-  "up",
-  "--skip-check=charts",
-  ...(isConfirmed ? ["--yes"] : []),
-];
-
 const answering = (answer: string) => ({
   "[yes/no]": (command: ChildProcess): unknown => command.stdin?.write(`${answer}\n`),
 });
-
-interface Home {
-  readonly context: DrillContext;
-  readonly owner: Owner;
-  readonly setApps: (...apps: readonly JsonObject[]) => void;
-}
 
 /** Each volume as `<namespace>/<claim> <phase>`. */
 async function disks({ project }: Owner): Promise<readonly string[]> {
@@ -132,52 +103,18 @@ async function purges({ context, owner }: Home): Promise<void> {
   context.check("the neighbour's disk stays", await disks(owner), bound("wiki-2/data"));
 }
 
-async function run(context: DrillContext): Promise<void> {
-  const { directory, world, networks } = context.stage.lab;
-  const host = (number: number): string => `${networks.homePrefix}.${number}`;
-  const lan = { addresses: [`${host(253)}/24`], gateway: host(254), nameservers: [host(254)] };
-  changeSetting(world, hostNetworkSetting, lan);
-  await startSupervisor(directory, "fast");
-  const [vendors, factory] = await Promise.all([
-    serveVendors(world, { hetznerTokens: {}, proxmoxTokens: [token], publicAddress: "5.6.7.8" }),
-    serveImageFactory(world),
-  ]);
-  try {
-    const owner = new Owner(context.stage, {
-      HCLOUD_ENDPOINT: vendors.hetzner,
-      HYBRID_IMAGE_FACTORY: factory.url,
-      HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
-    });
-    const setApps: Home["setApps"] = (...apps) => {
-      owner.edit((file) => {
-        file.setIn(["config", "hybrid:apps"], JSON.parse(JSON.stringify(apps)));
-      });
-    };
-    const home = { context, owner, setApps };
-    await context.step("a cluster on one VM, with three applications", async () => {
-      const args = ["init", "--defaults", "--shape", "one-vm", "--proxmox", vendors.proxmox];
-      const names = ["--domain", domain, "--email", `ops@${domain}`];
-      const env = { PROXMOX_VE_API_TOKEN: token };
-      checkEnd(context, await owner.hybrid([...args, ...names], { env }), 0);
-      prepareForLab(context, owner);
-      setApps(wiki, neighbour, app("notes", { volumes }));
-      const end = await owner.hybrid(up(true));
-      if (end.code !== 0) throw new Error(end.output);
-      context.check("its disks", await disks(owner), allDisks);
-    });
-    await context.step("without a terminal, a dropped volume needs one override", () =>
-      droppedVolume(home),
-    );
-    await context.step("on a terminal, a removal is one question", () => removal(home));
-    await context.step("'hybrid app purge' deletes what stayed", () => purges(home));
-  } finally {
-    vendors.close();
-    factory.close();
-  }
+async function run(home: Home): Promise<void> {
+  const { context, owner } = home;
+  context.check("the disks of three applications", await disks(owner), allDisks);
+  await context.step("without a terminal, a dropped volume needs one override", () =>
+    droppedVolume(home),
+  );
+  await context.step("on a terminal, a removal is one question", () => removal(home));
+  await context.step("'hybrid app purge' deletes what stayed", () => purges(home));
 }
 
 export const removeApp: Drill = {
   name: "remove-app",
   description: "applications are removed after one question; their data stays until it is purged",
-  run,
+  run: (context) => withHome(context, [wiki, neighbour, app("notes", { volumes })], run),
 };

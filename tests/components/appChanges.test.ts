@@ -39,10 +39,10 @@ describe("a deployed application with a volume and a generated secret", () => {
     expect(dataWarnings(deployed, [api({ image: "a:2" })])).toEqual([]);
   });
 
-  it("names what stays and what is deleted when it is removed", () => {
+  it("names what stays when it is removed", () => {
     const [warning] = dataWarnings(deployed, []);
     expect(warning).toMatch(/What stays: volumes var-lib-api \(20 GiB\)/);
-    expect(warning).toContain("generated secrets are deleted: KEY.");
+    expect(warning).toContain("it gets the same generated secrets again");
   });
 
   it("warns that a new name starts empty", () => {

@@ -77,7 +77,7 @@ it.each<[string, Edit, RegExp]>([
   [
     "a stored secret for a generated one",
     set(`${api}.secrets.KEY`, { config: "smtpPassword" }),
-    /'api' loses generated secrets: KEY\./,
+    /'api' no longer gets these generated secrets: KEY\./,
   ],
   ["skipBackup", set(`${api}.skipBackup`, ["/var/lib/api"]), /no further backups of \/var\/lib/],
   [

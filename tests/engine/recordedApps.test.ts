@@ -16,7 +16,15 @@ describe("applications that 3ec78f5 deployed", () => {
     const { code, stdout, steps } = await previewWith();
     expect(code === 0 ? "" : stdout).toBe("");
     const ofApps = steps.filter(({ urn }) => urn.includes("hybrid:app:App"));
-    expect(ofApps).toHaveLength(23);
+    expect(ofApps).toHaveLength(22);
+    // The generated secret leaves its application, so that it outlasts a removal.
+    expect(steps.filter(({ urn }) => urn.endsWith("-app-api-KEY"))).toMatchObject([
+      {
+        op: "same",
+        urn: expect.stringContaining(":PersistentAuth$") as string,
+        new: { protect: true },
+      },
+    ]);
     const gateway = steps.filter(({ type }) => type.endsWith(":Gateway"));
     expect(gateway).toHaveLength(1);
     const changes = [...ofApps, ...gateway].flatMap(({ op, urn, detailedDiff }) =>

@@ -36,6 +36,7 @@ export const sequences = {
   package: ["package"],
   changeRules: ["change-rules"],
   removeApp: ["remove-app"],
+  lastingKeys: ["lasting-keys"],
   loginRollout: ["login-rollout"],
   completeHybrid: ["complete-hybrid"],
   completeHome: ["complete-home"],

@@ -1,0 +1,63 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
+import type { LastingKey } from "../../config/keys/changedKeys";
+import { mayConnectTo } from "../../config/simulatedRun";
+import type { ClusterProvider } from "../kubernetes/clusterProvider";
+import { isNotFound } from "../kubernetes/connection";
+
+type Place = LastingKey["secret"];
+
+/** Reads a key of a Secret; undefined if there is none. */
+export type StoredValues = (place: Place) => string | undefined;
+
+const pathOf = ({ namespace, name }: Omit<Place, "key">): string =>
+  `/api/v1/namespaces/${namespace}/secrets/${name}`;
+
+const valuesOf =
+  (secrets: ReadonlyMap<string, Json>): StoredValues =>
+  (place) => {
+    const secret = secrets.get(pathOf(place));
+    const data = Buffer.from(textAt(secret, "data", place.key), "base64").toString();
+    return data || textAt(secret, "stringData", place.key) || undefined;
+  };
+
+/** @param resources type and outputs of each resource of a state, by URN */
+export function statedValues(resources: JsonObject): StoredValues {
+  const secrets = Object.values(resources)
+    .filter((resource) => textAt(resource, "type") === "kubernetes:core/v1:Secret")
+    .map((resource) => objectAt(resource, "outputs"))
+    .map((secret) => {
+      const metadata = (field: string): string => textAt(secret, "metadata", field);
+      return [
+        pathOf({ namespace: metadata("namespace"), name: metadata("name") }),
+        secret,
+      ] as const;
+    });
+  return valuesOf(new Map(secrets));
+}
+
+/** Undefined if the cluster does not answer. The provider cannot change a Secret then, and reports the cause. */
+export async function liveValues(
+  provider: ClusterProvider | undefined,
+  places: readonly Place[],
+): Promise<StoredValues | undefined> {
+  // Mocks have no engine.
+  if (pulumi.runtime.getEngine() === undefined) return undefined;
+  const api = await provider?.connectIfKnown();
+  if (api === undefined) return undefined;
+  try {
+    if (!mayConnectTo(api.server)) return undefined;
+    const read = async (path: string): Promise<readonly [string, Json]> => [
+      path,
+      await api.ask({ method: "GET", path }).catch((error: unknown) => {
+        if (isNotFound(error)) return null;
+        throw error;
+      }),
+    ];
+    return valuesOf(new Map(await Promise.all([...new Set(places.map(pathOf))].map(read))));
+  } catch {
+    return undefined;
+  } finally {
+    api.close();
+  }
+}
