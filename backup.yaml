@@ -2,7 +2,7 @@
 # cli/backup/settings.ts lists all keys and defaults. After `hybrid init`, the remote is the folder backups/ and the
 # recipient is keys/age-identity.txt, unless you set others here.
 
-# Where the backups are stored: a remote of `rclone config` with a path, or an absolute path.
+# Where the backups are stored, besides the bucket of hybrid:backup: a remote of `rclone config` with a path, or an absolute path.
 # --remote <remote> overrides it for one run. rclone stores the credentials, so add none here.
 #
 # remote: gdrive:hybrid-state

@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv, pbkdf2Sync, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, hkdfSync, pbkdf2Sync, randomBytes } from "node:crypto";
 
 const algorithm = "aes-256-gcm";
 const authTagLength = 16;
@@ -29,6 +29,11 @@ export class PassphraseCipher {
   /** Whether the passphrase belongs to the salt. */
   public get isCorrect(): boolean {
     return this.decrypt(this.encryptionSalt.split(":").slice(2).join(":")) !== undefined;
+  }
+
+  /** A key for another use. It reveals neither the passphrase nor the key of the secrets. */
+  public keyFor(purpose: string): Buffer {
+    return Buffer.from(hkdfSync("sha256", this.#key, "hybrid", purpose, 32));
   }
 
   public encrypt(value: string): string {

@@ -4,8 +4,19 @@ import { checksumOf } from "./checksum";
 
 const contentSchema = z.strictObject({ sha256: z.string(), text: z.string() });
 
+const projectSchema = z.strictObject({
+  hybrid: z.strictObject({ version: z.string(), source: z.string(), isClone: z.boolean() }),
+  files: z.record(z.string(), z.strictObject({ base64: z.string(), isExecutable: z.boolean() })),
+  /** Links, unreadable files, and those above the limit. */
+  omitted: z.array(z.string()),
+});
+
+/** The code and the settings of a project, and the release that runs them. */
+export type ProjectContent = z.infer<typeof projectSchema>;
+
 const archiveSchema = z.strictObject({
-  format: z.literal("hybrid-state-1"),
+  /** Format 2 adds `content` and `hmac`. */
+  format: z.enum(["hybrid-state-1", "hybrid-state-2"]),
   project: z.string(),
   stack: z.string(),
   /** ISO 8601, UTC. */
@@ -16,6 +27,9 @@ const archiveSchema = z.strictObject({
   state: contentSchema,
   /** Pulumi.yaml, the stack file with its salt, and the files that it names, by path. */
   files: z.record(z.string(), contentSchema),
+  content: projectSchema.optional(),
+  /** Of the text of this document without it. */
+  hmac: z.hex().length(64).optional(),
 });
 
 /** Everything that is needed to restore one stack, except the passphrase. */
@@ -26,6 +40,8 @@ export interface Archive {
   readonly pulumiVersion: string;
   readonly state: string;
   readonly files: Readonly<Record<string, string>>;
+  readonly content?: ProjectContent | undefined;
+  readonly hmac?: string | undefined;
 }
 
 const withChecksum = (text: string): z.infer<typeof contentSchema> => ({
@@ -37,9 +53,9 @@ const withChecksum = (text: string): z.infer<typeof contentSchema> => ({
  * The JSON document that is encrypted. It can be read without this program:
  * `age --decrypt … | jq -r .state.text`. Equal archives result in equal texts.
  */
-export function writeArchive({ time, state, files, ...rest }: Archive): string {
+export function writeArchive({ time, state, files, content, hmac, ...rest }: Archive): string {
   const document: z.infer<typeof archiveSchema> = {
-    format: "hybrid-state-1",
+    format: content === undefined ? "hybrid-state-1" : "hybrid-state-2",
     project: rest.project,
     stack: rest.stack,
     time: time.toISOString(),
@@ -50,6 +66,9 @@ export function writeArchive({ time, state, files, ...rest }: Archive): string {
         .sort()
         .map((name) => [name, withChecksum(files[name] ?? "")]),
     ),
+    // The schema gives the keys the order in which they are read.
+    content: content && projectSchema.parse(content),
+    hmac,
   };
   return JSON.stringify(document, null, 1);
 }
@@ -73,9 +92,9 @@ export function readArchive(text: string): Archive {
       `has an unknown format${details}. Fix: use the version of this project that created the backup`,
     );
   }
-  const { state, files, time, project, stack, pulumiVersion } = result.data;
-  for (const [name, { sha256, text: content }] of Object.entries({ ...files, state })) {
-    if (checksumOf(content) !== sha256) {
+  const { state, files, time, project, stack, pulumiVersion, content, hmac } = result.data;
+  for (const [name, { sha256, text: written }] of Object.entries({ ...files, state })) {
+    if (checksumOf(written) !== sha256) {
       throw new BackupError(`is corrupted: the checksum of ${name} differs`);
     }
   }
@@ -87,5 +106,7 @@ export function readArchive(text: string): Archive {
     time: new Date(time),
     state: state.text,
     files: Object.fromEntries(texts),
+    ...(content && { content }),
+    ...(hmac !== undefined && { hmac }),
   };
 }

@@ -2,16 +2,36 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../config/filesBeside";
 import { messageOf } from "../../config/messageOf";
-import type { StackInfo } from "../../config/pulumi/cli";
+import type { PulumiCli, StackInfo } from "../../config/pulumi/cli";
 import { PulumiError } from "../../config/pulumi/error";
 import { isEmpty, parseState, pendingOperations } from "../../config/pulumi/state";
 import { readStackFileAt } from "../../config/stackFile";
 import { decodeText } from "../../config/stackText";
 import type { Archive } from "./archive";
+import { authenticated, passphrasesOf } from "./authentication";
 import { BackupError } from "./backupError";
 import { consistentState } from "./consistentState";
+import type { Destination, Destinations } from "./destinations";
+import { projectContent, projectLimitBytes } from "./projectContent";
 import { projectFile, projectName, stackFileOf } from "./projectFiles";
-import { type BackupContext, removeExpired, uploadVerified } from "./upload";
+import { removeExpired, uploadVerified } from "./upload";
+
+export interface BackupContext {
+  readonly pulumi: PulumiCli;
+  /** age public keys. */
+  readonly recipients: readonly string[];
+  readonly destinationsOf: (stack: string) => Promise<Destinations>;
+  /** Directory of Pulumi.yaml and the stack files. */
+  readonly directory: string;
+  readonly log: (line: string) => void;
+}
+
+export interface BackupOutcome {
+  /** Where the backups are. */
+  readonly destinations: readonly string[];
+  /** What they lack. The log has these lines too. */
+  readonly warnings: readonly string[];
+}
 
 /** The files that the stack file names. A fault of one must not prevent the backup of the state. */
 function filesBeside(file: string, log: (line: string) => void): Readonly<Record<string, string>> {
@@ -44,8 +64,37 @@ function projectFiles(directory: string, stack: string, log: (line: string) => v
   };
 }
 
-/** @returns false if the stack has no resources */
-async function backUpStack(stack: StackInfo, context: BackupContext): Promise<boolean> {
+const needsKey =
+  "needs the stack's passphrase, or with another secrets provider its seed. Fix: set PULUMI_CONFIG_PASSPHRASE, or run 'hybrid up'";
+
+function warningsOf({ stack, content }: Archive): readonly string[] {
+  if (content === undefined) {
+    return [`${stack}: the backup lacks the project and is not authenticated: that ${needsKey}`];
+  }
+  const { omitted } = content;
+  if (omitted.length === 0) return [];
+  const names = omitted.slice(0, 3).join(", ") + (omitted.length > 3 ? ", …" : "");
+  return [
+    `${stack}: the backup lacks ${names}: it takes no links, and at most ${projectLimitBytes / 1e6} MB of the project. Fix: keep these files in Git`,
+  ];
+}
+
+async function store(archive: Archive, destination: Destination, context: BackupContext) {
+  const { stack, hmac } = archive;
+  const { root } = destination.store;
+  if (destination.isBucket && hmac === undefined) {
+    throw new BackupError(`a backup at ${root} ${needsKey}`);
+  }
+  context.log(`${stack}: encrypting, uploading to ${root} and verifying …`);
+  context.log(`${stack}: ${await uploadVerified(archive, destination, context.recipients)}`);
+  await removeExpired(archive, destination, context.log);
+}
+
+/** @returns undefined if the stack has no resources */
+async function backUpStack(
+  stack: StackInfo,
+  context: BackupContext,
+): Promise<BackupOutcome | undefined> {
   const { pulumi, directory, log } = context;
   const project = projectName(directory);
   log(`${stack.name}: exporting …`);
@@ -53,7 +102,7 @@ async function backUpStack(stack: StackInfo, context: BackupContext): Promise<bo
   const state = parseState(text);
   if (isEmpty(state)) {
     log(`${stack.name}: skipped, because the stack has no resources`);
-    return false;
+    return undefined;
   }
   const pending = pendingOperations(state);
   if (pending.length > 0) {
@@ -61,7 +110,7 @@ async function backUpStack(stack: StackInfo, context: BackupContext): Promise<bo
     for (const operation of pending) log(`  ${operation}`);
     log(`  Fix: hybrid recover --stack ${stack.name}`);
   }
-  const archive: Archive = {
+  const ofState: Archive = {
     project,
     stack: stack.name,
     time: new Date(),
@@ -69,10 +118,30 @@ async function backUpStack(stack: StackInfo, context: BackupContext): Promise<bo
     pulumiVersion: await pulumi.version(),
     files: projectFiles(directory, stack.name, log),
   };
-  log(`${stack.name}: encrypting, uploading to ${context.remote.root} and verifying …`);
-  log(`${stack.name}: ${await uploadVerified(archive, context)}`);
-  await removeExpired(stack.name, project, context, new Date());
-  return true;
+  const archive =
+    (await authenticated(
+      { ...ofState, content: projectContent(directory) },
+      passphrasesOf(directory, stack.name),
+      pulumi.with({ stack: stack.name }),
+    )) ?? ofState;
+  const warnings = warningsOf(archive);
+  for (const warning of warnings) log(warning);
+  const { all, problems } = await context.destinationsOf(stack.name);
+  const errors = [...problems];
+  if (all.length + problems.length === 0) {
+    errors.push(
+      `${stack.name}: has no destination. Fix: set hybrid:backup, or 'remote' in backup.yaml`,
+    );
+  }
+  for (const destination of all) {
+    await store(archive, destination, context).catch((error: unknown) => {
+      // The other destination still gets its backup.
+      if (!(error instanceof BackupError)) throw error;
+      errors.push(error.message);
+    });
+  }
+  if (errors.length > 0) throw new BackupError(errors.join("\n"));
+  return { destinations: all.map((one) => one.store.root), warnings };
 }
 
 /**
@@ -82,7 +151,7 @@ async function backUpStack(stack: StackInfo, context: BackupContext): Promise<bo
  * @param name of the stack; all stacks if absent
  * @throws BackupError
  */
-export async function backUp(context: BackupContext, name?: string): Promise<void> {
+export async function backUp(context: BackupContext, name?: string): Promise<BackupOutcome> {
   const stacks = await context.pulumi.stacks();
   const selected = stacks.filter((stack) => name === undefined || stack.name === name);
   if (selected.length === 0) {
@@ -94,10 +163,11 @@ export async function backUp(context: BackupContext, name?: string): Promise<voi
     );
   }
   const errors: string[] = [];
-  let count = 0;
+  const outcomes: BackupOutcome[] = [];
   for (const stack of selected) {
     try {
-      if (await backUpStack(stack, context)) count++;
+      const outcome = await backUpStack(stack, context);
+      if (outcome !== undefined) outcomes.push(outcome);
     } catch (error) {
       // The other stacks still get their backup.
       if (!(error instanceof BackupError || error instanceof PulumiError)) throw error;
@@ -105,5 +175,9 @@ export async function backUp(context: BackupContext, name?: string): Promise<voi
     }
   }
   if (errors.length > 0) throw new BackupError(errors.join("\n"));
-  if (count === 0) throw new BackupError("nothing was backed up: no stack has resources");
+  if (outcomes.length === 0) throw new BackupError("nothing was backed up: no stack has resources");
+  return {
+    destinations: outcomes.flatMap(({ destinations }) => destinations),
+    warnings: outcomes.flatMap(({ warnings }) => warnings),
+  };
 }

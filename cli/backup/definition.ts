@@ -3,17 +3,17 @@ import { jsonOption } from "../commandLine/options";
 
 const remote = {
   value: "remote",
-  description: "an rclone remote, in place of that in backup.yaml",
+  description: "an rclone remote, in place of that in backup.yaml and of the bucket",
 } as const;
 
 export const stateGroup: GroupDefinition = {
   name: "state",
-  summary: "back up and restore the state and the stack file",
+  summary: "back up and restore the state and the project",
 };
 
 export const stateBackupCommand = defineCommand({
   name: "state backup",
-  summary: "back up the state and the stack file, encrypted",
+  summary: "back up the state and the project, encrypted",
   stack: true,
   options: { all: { description: "back up every stack of the backend" }, remote },
   needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
@@ -30,6 +30,30 @@ export const stateBackupsCommand = defineCommand({
   stopsAtOnce: true,
   examples: ["hybrid state backups"],
   load: async () => ({ run: (await import("./run")).runList }),
+});
+
+export const stateFetchCommand = defineCommand({
+  name: "state fetch",
+  summary: "restore the project into an empty folder, with the sheet",
+  details:
+    "It authenticates the backup before it writes a file, and runs nothing of it. `hybrid state restore` then restores the state.",
+  project: false,
+  arguments: [
+    {
+      name: "[sheet]",
+      description:
+        "a file with the text of `hybrid sheet`; by default questions, or standard input",
+      isPath: true,
+    },
+  ],
+  options: {
+    at: { value: "time", description: "use the last backup before this day's end or this time" },
+    replace: { description: "overwrite files that differ from the backup" },
+  },
+  needs: () => ({ tools: ["rclone"] }),
+  stopsAtOnce: true,
+  examples: ["hybrid state fetch", "hybrid state fetch ~/sheet.txt --at 2026-11-21"],
+  load: () => import("./fetch"),
 });
 
 export const stateRestoreCommand = defineCommand({

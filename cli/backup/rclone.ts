@@ -20,10 +20,11 @@ export const rclone = (
   args: readonly string[],
   input?: Buffer,
   signal?: AbortSignal,
+  variables: NodeJS.ProcessEnv = {},
 ): Promise<RunResult> =>
   run("rclone", [...flags, ...args], {
     input,
-    env: rcloneEnvironment(),
+    env: { ...rcloneEnvironment(), ...variables },
     ...(signal && { signal }),
   }).catch((error: unknown) => {
     throw error instanceof MissingProgramError ? new BackupError(error.message) : error;

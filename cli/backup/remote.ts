@@ -1,8 +1,12 @@
+import { bucketFolder } from "../../components/platform/bucketUpload";
 import { type RunResult } from "../../config/processes";
+import { maskSecrets } from "../doctor/report";
+import { withBucketAccess } from "../shared/bucketAccess";
 import { shellWord } from "../shared/shell";
 import { BackupError } from "./backupError";
 import { type BackupName, objectPath, readObjectPath } from "./objectName";
 import { rclone, rcloneCodes } from "./rclone";
+import type { StateBucket } from "./stackBucket";
 
 export type StoredBackup = BackupName & {
   /** Below the remote. */
@@ -13,18 +17,42 @@ export type StoredBackup = BackupName & {
 
 const ageFiles = "*/*/*.age*";
 
+/** The key of a bucket may lack the right to create one. The owner's configuration of rclone must not interfere. */
+const bucketOptions = {
+  RCLONE_CONFIG: "/dev/null",
+  RCLONE_S3_NO_CHECK_BUCKET: "true",
+  RCLONE_RETRIES: "1",
+  RCLONE_LOW_LEVEL_RETRIES: "3",
+  RCLONE_CONTIMEOUT: "15s",
+};
+
 /** A storage location of rclone: `gdrive:backups`, `s3:bucket/backups`, `/srv/backups`. */
 export class Remote {
   /** @param signal ends its requests */
   public constructor(
     public readonly root: string,
     private readonly signal?: AbortSignal,
+    private readonly bucket?: StateBucket,
   ) {}
+
+  /** A folder of an S3 bucket. rclone gets its key in the environment. */
+  public static ofBucket(bucket: StateBucket, signal?: AbortSignal): Remote {
+    const { endpoint, bucket: name, prefix } = bucket.settings;
+    return new Remote(`${endpoint.replace(/\/+$/, "")}/${name}/${prefix}`, signal, bucket);
+  }
 
   /** The backups of all stacks, oldest first. */
   public async list(): Promise<readonly StoredBackup[]> {
     const { code, stdout } = await this.#rclone(
-      ["lsjson", "--recursive", "--files-only", "--no-modtime", "--include", ageFiles, this.root],
+      [
+        "lsjson",
+        "--recursive",
+        "--files-only",
+        "--no-modtime",
+        "--include",
+        ageFiles,
+        this.#folder,
+      ],
       undefined,
       [rcloneCodes.directoryNotFound],
     );
@@ -58,8 +86,12 @@ export class Remote {
     await this.#rclone(["deletefile", this.#at(path)]);
   }
 
+  get #folder(): string {
+    return this.bucket === undefined ? this.root : bucketFolder(this.bucket.settings);
+  }
+
   #at(path: string): string {
-    return /[:/]$/.test(this.root) ? `${this.root}${path}` : `${this.root}/${path}`;
+    return /[:/]$/.test(this.#folder) ? `${this.#folder}${path}` : `${this.#folder}/${path}`;
   }
 
   async #rclone(
@@ -68,8 +100,20 @@ export class Remote {
     expectedCodes: readonly number[] = [],
   ): Promise<RunResult> {
     this.signal?.throwIfAborted();
-    const captured = await rclone(args, input, this.signal);
+    const { bucket, signal } = this;
+    const captured = await (bucket === undefined
+      ? rclone(args, input, signal)
+      : withBucketAccess(bucket.settings, bucket.keys, (variables) =>
+          rclone(args, input, signal, { ...variables, ...bucketOptions }),
+        ));
     if ([0, ...expectedCodes].includes(captured.code)) return captured;
+    if (bucket !== undefined) {
+      const cause = maskSecrets(captured.stderr.trim(), Object.values(bucket.keys));
+      throw new BackupError(
+        `the bucket '${this.root}' rejected 'rclone ${args[0] ?? ""}':\n${cause}\n` +
+          "Fix: check its endpoint, name, region and key",
+      );
+    }
     throw new BackupError(
       `the remote '${this.root}' rejected 'rclone ${args[0] ?? ""}':\n${captured.stderr.trim()}\n` +
         `Fix: correct the remote until this command works: rclone lsf ${shellWord(this.root)}`,

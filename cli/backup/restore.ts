@@ -3,9 +3,10 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { isEmpty, parseState } from "../../config/pulumi/state";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
+import { isAuthentic } from "./authentication";
 import { BackupError } from "./backupError";
 import { removeStaleLocks } from "./locks";
-import { stackFileOf } from "./projectFiles";
+import { projectName, stackFileOf } from "./projectFiles";
 import type { RestoreContext, RestoreRequest } from "./restoreRequest";
 import { readBackup, requireRestorable, selectBackup } from "./selectBackup";
 import { restoreFilesBeside, restoreStackFile, secretsProviderOf } from "./stackFile";
@@ -14,7 +15,7 @@ import { comparableState } from "./state";
 /** Creates the stack with the encryption settings of its stack file. */
 export async function createStack(
   stack: string,
-  { pulumi, directory, log }: Omit<RestoreContext, "remote">,
+  { pulumi, directory, log }: Omit<RestoreContext, "sources">,
 ): Promise<void> {
   const file = path.join(directory, stackFileOf(directory, stack));
   if (existsSync(file)) refuseMisreadValues(file, stack, log);
@@ -36,13 +37,21 @@ export async function createStack(
  * @throws BackupError
  */
 export async function restore(request: RestoreRequest, context: RestoreContext): Promise<void> {
-  const { log, remote } = context;
+  const { log, directory, sources, confirm } = context;
   const { stack } = request;
   const pulumi = context.pulumi.with({ stack });
-  log(`searching for backups on ${remote.root} …`);
-  const backup = await selectBackup(request, context);
-  log(`downloading ${backup.path} …`);
-  const archive = await readBackup(backup, request, context);
+  const command = `hybrid state restore --stack ${stack}`;
+  const selection = { ...request, project: projectName(directory), command };
+  const backup = await selectBackup(selection, sources, log);
+  const archive = await readBackup(backup, selection, log);
+  if (!isAuthentic(archive, request.keys)) {
+    log(
+      `warning: the backup is not authenticated. Whoever can write to ${backup.destination.store.root} can have forged it, with code that the preview runs.`,
+    );
+    if (confirm !== undefined && !(await confirm("Restore it?"))) {
+      throw new BackupError("not confirmed: nothing was changed");
+    }
+  }
   requireRestorable(archive, request, await pulumi.version());
   const archivedState = parseState(archive.state);
   const expected = comparableState(archivedState);

@@ -1,5 +1,6 @@
 import type { PulumiCli } from "../../config/pulumi/cli";
-import type { BackupStore } from "./remote";
+import type { OwnerKeys } from "./authentication";
+import type { Destinations } from "./destinations";
 
 export interface RestoreRequest {
   readonly stack: string;
@@ -7,6 +8,7 @@ export interface RestoreRequest {
   readonly at: Date;
   /** age identities. One that belongs to a recipient of the backup is enough. */
   readonly identities: readonly string[];
+  readonly keys: OwnerKeys;
   /** Overwrite a stack that has other resources. */
   readonly replaces: boolean;
   /** Drop pending operations, which an import cannot restore. */
@@ -15,7 +17,9 @@ export interface RestoreRequest {
 
 export interface RestoreContext {
   readonly pulumi: PulumiCli;
-  readonly remote: BackupStore;
+  readonly sources: Destinations;
+  /** Asks whether to restore a backup that is not authenticated. Without it, a warning is enough. */
+  readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
   readonly directory: string;
   readonly log: (line: string) => void;
 }

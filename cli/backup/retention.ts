@@ -10,7 +10,7 @@ interface Retention {
 
 const millisecondsPerDay = 86_400_000;
 
-/** The backups of one stack that can be deleted. The newest backup is always kept. */
+/** The backups of one stack that can be deleted. The newest backup is always kept. Times in the future do not count. */
 export function expiredBackups<Name extends Pick<BackupName, "time">>(
   backups: readonly Name[],
   { count, days }: Retention,
@@ -18,6 +18,7 @@ export function expiredBackups<Name extends Pick<BackupName, "time">>(
 ): readonly Name[] {
   const oldest = now.getTime() - days * millisecondsPerDay;
   return backups
+    .filter(({ time }) => time <= now)
     .toSorted((a, b) => b.time.getTime() - a.time.getTime())
     .slice(Math.max(1, count))
     .filter(({ time }) => time.getTime() < oldest);

@@ -2,17 +2,22 @@ import { existsSync, readFileSync } from "node:fs";
 import { messageOf } from "../../config/messageOf";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { runPulumi } from "../../config/pulumi/process";
+import { stackNames } from "../../config/stackNames";
 import { decodeText } from "../../config/stackText";
 import type { Invocation } from "../commandLine/definition";
 import { exitCodes } from "../commandLine/exitCodes";
+import { confirm } from "../maintenance/confirm";
 import { identityFile } from "../shared/passphrase";
+import { parseSheet, sheetFile, sheetSources } from "../sheet/sheet";
+import { passphrasesOf } from "./authentication";
 import { backUp } from "./backUp";
 import { BackupError } from "./backupError";
+import { destinationsOf, listBackups, remoteDestinations } from "./destinations";
 import { readIdentities } from "./encryption";
-import { Remote } from "./remote";
 import { restore } from "./restore";
 import { parseTime } from "./restoreTime";
 import { loadSettings } from "./settings";
+import { hasBucket } from "./stackBucket";
 
 /** An empty stack means all stacks. */
 type Request<Options> = Pick<
@@ -29,38 +34,74 @@ interface RestoreOptions {
 
 const log = (line: string): void => void process.stdout.write(`${line}\n`);
 
-export async function runBackup({ directory, stack, options }: Request<object>): Promise<number> {
-  const settings = await loadSettings(directory, options, "backup");
+/** The stacks with `hybrid:backup`, of those that a request selects. */
+const withBucket = ({ directory, stack }: Request<object>): readonly string[] =>
+  (stack === "" ? stackNames(directory) : [stack]).filter((one) => hasBucket(directory, one));
+
+const optionsOf = (request: Request<object>) => ({
+  remote: request.options.remote,
+  hasBucket: withBucket(request).length > 0,
+});
+
+export async function runBackup(request: Request<object>): Promise<number> {
+  const { directory, stack } = request;
+  const settings = await loadSettings(directory, optionsOf(request), "backup");
   await backUp(
-    { pulumi: new PulumiCli(), remote: new Remote(settings.remote), settings, directory, log },
+    {
+      pulumi: new PulumiCli(),
+      recipients: settings.recipients,
+      destinationsOf: (name) => destinationsOf(directory, name, settings),
+      directory,
+      log,
+    },
     stack === "" ? undefined : stack,
   );
   return exitCodes.success;
 }
 
-export async function runList({
-  directory,
-  options,
-}: Request<{ readonly json?: boolean }>): Promise<number> {
-  const settings = await loadSettings(directory, options, "list");
-  const backups = (await new Remote(settings.remote).list()).map(
-    ({ time, project, stack, sizeBytes, isVerified }) => ({
+export async function runList(request: Request<{ readonly json?: boolean }>): Promise<number> {
+  const { directory, options } = request;
+  const settings = await loadSettings(directory, optionsOf(request), "list");
+  const buckets = await Promise.all(
+    withBucket(request).map((stack) =>
+      destinationsOf(directory, stack, { ...settings, remote: undefined }),
+    ),
+  );
+  const listed = await listBackups({
+    all: [...remoteDestinations(settings), ...buckets.flatMap(({ all }) => all)],
+    problems: buckets.flatMap(({ problems }) => problems),
+  });
+  if (listed.errors.length > 0 && listed.backups.length === 0) {
+    throw new BackupError(listed.errors.join("\n"));
+  }
+  const backups = listed.backups.map(
+    ({ time, project, stack, sizeBytes, isVerified, destination }) => ({
       time,
       project,
       stack,
       sizeBytes,
       isVerified,
+      destination: destination.store.root,
     }),
   );
-  if (options.json === true) {
-    log(JSON.stringify(backups, null, 2));
-    return exitCodes.success;
-  }
-  for (const { time, project, stack, sizeBytes, isVerified } of backups) {
+  if (options.json === true) log(JSON.stringify(backups, null, 2));
+  for (const one of options.json === true ? [] : backups) {
+    const { time, project, stack, sizeBytes, isVerified, destination } = one;
+    const place = settings.usesBucket ? `  ${destination}` : "";
     const note = isVerified ? "" : "  not verified: the upload failed or is still running";
-    log(`${time.toISOString()}  ${project}/${stack}  ${sizeBytes} bytes${note}`);
+    log(`${time.toISOString()}  ${project}/${stack}  ${sizeBytes} bytes${place}${note}`);
   }
-  return exitCodes.success;
+  for (const error of listed.errors) process.stderr.write(`warning: ${error}\n`);
+  return listed.errors.length === 0 ? exitCodes.success : exitCodes.incomplete;
+}
+
+/** The sheet in `keys/`, unless it is incomplete. */
+function storedSheet(directory: string, stack: string) {
+  try {
+    return parseSheet(readFileSync(sheetFile(directory, stack), "utf8"));
+  } catch {
+    return undefined;
+  }
 }
 
 function identityProblems(file: string): readonly string[] {
@@ -82,22 +123,40 @@ export async function runRestore(request: Request<RestoreOptions>): Promise<numb
     ...identityProblems(identity),
     ...(at instanceof Date ? [] : [at.problem]),
   ];
-  const settings = await loadSettings(directory, options, "restore", problems);
+  const settings = await loadSettings(directory, optionsOf(request), "restore", problems);
   if (!(at instanceof Date)) throw new BackupError(at.problem);
   const identities = await readIdentities(decodeText(readFileSync(identity))).catch(
     (error: unknown) => {
       throw new BackupError(`${identity}: ${messageOf(error)}`);
     },
   );
+  const sheet = storedSheet(directory, stack);
+  const found = await destinationsOf(directory, stack, settings);
+  // Another secrets provider decrypts the key of the bucket only for a stack that exists.
+  const sources =
+    found.problems.length > 0 && sheet?.bucket !== undefined
+      ? { all: [...found.all, ...sheetSources(sheet)], problems: [] }
+      : found;
+  const ask = (question: string) => confirm(question, new AbortController().signal);
   await restore(
     {
       stack,
       identities,
+      keys: {
+        passphrases: passphrasesOf(directory, stack),
+        authenticationKey: sheet?.authenticationKey,
+      },
       at,
       replaces: options.replace ?? false,
       forgetsPending: options.forgetPending ?? false,
     },
-    { pulumi: new PulumiCli(), remote: new Remote(settings.remote), directory, log },
+    {
+      pulumi: new PulumiCli(),
+      sources,
+      directory,
+      log,
+      confirm: process.stdin.isTTY ? ask : undefined,
+    },
   );
   return previewRestored(stack);
 }

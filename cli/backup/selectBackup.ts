@@ -2,12 +2,21 @@ import { parseState, pendingOperations } from "../../config/pulumi/state";
 import { isOlder } from "../../config/versions";
 import { shellWord } from "../shared/shell";
 import { type Archive, readArchive } from "./archive";
+import { isAuthentic } from "./authentication";
 import { BackupError } from "./backupError";
 import { checksumOf } from "./checksum";
+import { type Destinations, listBackups, type ListedBackup } from "./destinations";
 import { decrypt, WrongIdentityError } from "./encryption";
-import { projectName } from "./projectFiles";
-import type { BackupStore, StoredBackup } from "./remote";
-import type { RestoreContext, RestoreRequest } from "./restoreRequest";
+import type { StoredBackup } from "./remote";
+import type { RestoreRequest } from "./restoreRequest";
+
+interface Selection extends Pick<RestoreRequest, "stack" | "at" | "identities" | "keys"> {
+  readonly project: string;
+  /** The command line to which a fix adds `--at`. */
+  readonly command: string;
+}
+
+type Log = (line: string) => void;
 
 const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOString()}  ${path}`;
 
@@ -17,12 +26,19 @@ const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOSt
  * @throws BackupError that lists the existing backups
  */
 export async function selectBackup(
-  { stack, at }: RestoreRequest,
-  { remote, directory }: RestoreContext,
-): Promise<StoredBackup> {
-  const project = projectName(directory);
-  const verified = (await remote.list()).filter(({ isVerified }) => isVerified);
+  { project, stack, at, command }: Selection,
+  sources: Destinations,
+  log: Log,
+): Promise<ListedBackup> {
+  const roots = sources.all.map(({ store }) => store.root);
+  log(`searching for backups on ${roots.join(" and ")} …`);
+  const listed = await listBackups(sources);
+  const verified = listed.backups.filter(({ isVerified }) => isVerified);
   const backups = verified.filter((one) => one.project === project && one.stack === stack);
+  if (listed.errors.length > 0 && backups.length === 0)
+    throw new BackupError(listed.errors.join("\n"));
+  for (const error of listed.errors)
+    log(`warning: a place that was not searched can have a newer backup: ${error}`);
   const selected = backups.findLast(({ time }) => time <= at);
   if (selected !== undefined) return selected;
   const [oldest] = backups;
@@ -31,29 +47,33 @@ export async function selectBackup(
       [
         `'${stack}' has no backup from ${at.toISOString()} or earlier. Its backups are:`,
         ...backups.map(formatBackup),
-        `Fix: select one with --at, for example: hybrid state restore --stack ${stack} --at ${oldest.time.toISOString()}`,
+        `Fix: select one with --at, for example: ${command} --at ${oldest.time.toISOString()}`,
       ].join("\n"),
     );
   }
   const others = [...new Set(verified.map((one) => `${one.project}/${one.stack}`))];
+  const [root = ""] = roots;
   const otherStack = others[0]?.split("/")[1];
   throw new BackupError(
     otherStack === undefined
-      ? `'${remote.root}' contains no backups. Fix: check the remote with: rclone lsf --recursive ${shellWord(remote.root)}`
-      : `'${remote.root}' has no backup of ${project}/${stack}, only of ${others.join(", ")}.\n` +
+      ? `'${root}' contains no backups. Fix: ${sources.all[0]?.isBucket ? "check the bucket and the prefix" : `check the remote with: rclone lsf --recursive ${shellWord(root)}`}`
+      : `'${root}' has no backup of ${project}/${stack}, only of ${others.join(", ")}.\n` +
           "Fix, if the stack was renamed: restore it under its old name, then rename it:\n" +
           `  hybrid state restore --stack ${otherStack}\n  pulumi stack rename ${stack} --stack ${otherStack}`,
   );
 }
 
-/** Downloads, decrypts and checks a backup. @throws BackupError */
+/** Downloads, decrypts and checks a backup. One in the bucket must be authenticated. @throws BackupError */
 export async function readBackup(
-  backup: StoredBackup,
-  { stack, identities }: Pick<RestoreRequest, "stack" | "identities">,
-  { remote }: { readonly remote: Pick<BackupStore, "download"> },
+  backup: ListedBackup,
+  { identities, keys, command }: Selection,
+  log: Log,
 ): Promise<Archive> {
+  const { store, isBucket } = backup.destination;
+  const before = new Date(backup.time.getTime() - 1).toISOString();
+  log(`downloading ${backup.path} …`);
   try {
-    const ciphertext = await remote.download(backup.path);
+    const ciphertext = await store.download(backup.path);
     if (checksumOf(ciphertext) !== backup.checksum) {
       throw new BackupError("is corrupted: its checksum differs from the one in its name");
     }
@@ -68,19 +88,23 @@ export async function readBackup(
         `is corrupted: it contains ${project}/${archivedStack} of ${time.toISOString()}`,
       );
     }
-    return archive;
+    if (isAuthentic(archive, keys) || !isBucket) return archive;
+    throw new BackupError(
+      archive.hmac === undefined
+        ? "is forged: it is not authenticated, and hybrid writes no such backup to the bucket. Nothing was changed. Fix: rotate the key of the bucket"
+        : "cannot be authenticated without the 'authenticationKey' of the sheet, or it is forged. Nothing was changed. Fix: hybrid state fetch",
+    );
   } catch (error) {
     if (error instanceof WrongIdentityError) {
       throw new BackupError(
         `${backup.path}: ${error.message}. Fix: use the identity file of one of the recipients ` +
-          "from the time of the backup: --identity <file>",
+          `from the time of the backup: --identity <file>. If the backup is forged: ${command} --at ${before}`,
       );
     }
     if (!(error instanceof BackupError)) throw error;
-    const before = new Date(backup.time.getTime() - 1).toISOString();
     throw new BackupError(
       `${backup.path}: ${error.message}\n` +
-        `To restore the previous backup: hybrid state restore --stack ${stack} --at ${before}`,
+        `To restore the previous backup: ${command} --at ${before}`,
     );
   }
 }

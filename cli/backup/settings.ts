@@ -52,7 +52,12 @@ const settingsSchema = z.strictObject({
     .prefault({}),
 });
 
-export type Settings = z.output<typeof settingsSchema>;
+const besideBucketSchema = settingsSchema.partial({ remote: true });
+
+export type Settings = z.output<typeof besideBucketSchema> & {
+  /** Whether the bucket of `hybrid:backup` has backups too. */
+  readonly usesBucket?: true;
+};
 
 type Command = "backup" | "list" | "restore";
 
@@ -94,14 +99,14 @@ async function withDefaults(
 }
 
 /**
- * @param options of the command line, which override the file
+ * @param options `remote` of the command line overrides the file and the bucket. `hasBucket`: of `hybrid:backup`
  * @param command only `backup` needs recipients
  * @param otherProblems of the command line, which are reported together with those of the file
  * @throws BackupSettingsError with all problems
  */
 export async function loadSettings(
   directory: string,
-  options: { readonly remote?: string | undefined },
+  options: { readonly remote?: string | undefined; readonly hasBucket?: boolean },
   command: Command,
   otherProblems: readonly string[] = [],
 ): Promise<Settings> {
@@ -112,7 +117,9 @@ export async function loadSettings(
   const value =
     isRecord(content) && override.length > 0 ? { ...content, remote: override[0] } : content;
 
-  const result = await settingsSchema.safeParseAsync(value, { error: expectedValue });
+  const usesBucket = options.hasBucket === true && override.length === 0;
+  const schema = usesBucket ? besideBucketSchema : settingsSchema;
+  const result = await schema.safeParseAsync(value, { error: expectedValue });
   const issues = result.error?.issues ?? [];
   const isOverride = ({ path: [key] }: z.core.$ZodIssue): boolean =>
     key === "remote" && override.length > 0;
@@ -138,5 +145,5 @@ export async function loadSettings(
       [`The ${command} has ${count}:`, ...problems.map((problem) => `  ${problem}`)].join("\n"),
     );
   }
-  return result.data;
+  return { ...result.data, ...(usesBucket && { usesBucket }) };
 }

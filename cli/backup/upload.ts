@@ -1,21 +1,10 @@
-import type { PulumiCli } from "../../config/pulumi/cli";
 import { type Archive, readArchive, writeArchive } from "./archive";
 import { BackupError } from "./backupError";
 import { checksumOf } from "./checksum";
+import type { Destination } from "./destinations";
 import { decrypt, encrypt } from "./encryption";
 import { objectPath, unverifiedPath } from "./objectName";
-import type { BackupStore } from "./remote";
 import { expiredBackups } from "./retention";
-import type { Settings } from "./settings";
-
-export interface BackupContext {
-  readonly pulumi: PulumiCli;
-  readonly remote: BackupStore;
-  readonly settings: Settings;
-  /** Directory of Pulumi.yaml and the stack files. */
-  readonly directory: string;
-  readonly log: (line: string) => void;
-}
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(2)} MB`;
 
@@ -27,10 +16,11 @@ const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(2)} MB`;
  */
 export async function uploadVerified(
   archive: Archive,
-  { remote, settings }: BackupContext,
+  { store: remote }: Destination,
+  recipients: readonly string[],
 ): Promise<string> {
   const text = writeArchive(archive);
-  const { ciphertext, oneTimeIdentity } = await encrypt(text, settings.recipients);
+  const { ciphertext, oneTimeIdentity } = await encrypt(text, recipients);
   const name = { ...archive, checksum: checksumOf(ciphertext) };
   const unverified = unverifiedPath(name);
   await remote.upload(unverified, ciphertext);
@@ -58,17 +48,17 @@ const failedUploadMilliseconds = 86_400_000;
 
 /** Deletes expired backups of a stack, and failed uploads that are more than a day old. */
 export async function removeExpired(
-  stack: string,
-  project: string,
-  { remote, settings, log }: BackupContext,
-  now: Date,
+  { project, stack }: Archive,
+  { store: remote, keep }: Destination,
+  log: (line: string) => void,
 ): Promise<void> {
+  const now = new Date();
   const backups = (await remote.list()).filter(
     (backup) => backup.project === project && backup.stack === stack,
   );
   const expired = expiredBackups(
     backups.filter(({ isVerified }) => isVerified),
-    settings.keep,
+    keep,
     now,
   );
   const failedUploads = backups.filter(

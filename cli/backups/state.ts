@@ -1,8 +1,5 @@
-import { PulumiCli } from "../../config/pulumi/cli";
-import { backUp } from "../backup/backUp";
-import { projectName } from "../backup/projectFiles";
-import { Remote } from "../backup/remote";
-import { hasSettings, loadSettings } from "../backup/settings";
+import { hasSettings } from "../backup/settings";
+import { backUpStateNow, listStateBackups } from "../backup/stackBackups";
 import type { BackupContext, Holder, HolderSearch } from "./holder";
 
 const owner = "state";
@@ -11,20 +8,13 @@ const stateHolder = ({ directory, stack, interruption }: BackupContext): Holder 
   owner,
   kind: "snapshot",
   list: async () => {
-    const { remote } = await loadSettings(directory, {}, "list");
-    const project = projectName(directory);
-    return (await new Remote(remote, interruption).list())
-      .filter((one) => one.isVerified && one.project === project && one.stack === stack)
-      .map(({ time, sizeBytes }) => ({
-        id: time.toISOString(),
-        time: time.toISOString(),
-        sizeBytes,
-      }));
+    const backups = await listStateBackups(directory, stack, interruption);
+    // Each destination has a copy.
+    const sizes = new Map(backups.map(({ time, sizeBytes }) => [time.toISOString(), sizeBytes]));
+    return [...sizes].map(([time, sizeBytes]) => ({ id: time, time, sizeBytes }));
   },
   backUp: async (log) => {
-    const settings = await loadSettings(directory, {}, "backup");
-    const remote = new Remote(settings.remote, interruption);
-    await backUp({ pulumi: new PulumiCli(), remote, settings, directory, log }, stack);
+    await backUpStateNow(directory, stack, log, interruption);
   },
 });
 

@@ -13,6 +13,7 @@ import {
 import {
   stateBackupCommand,
   stateBackupsCommand,
+  stateFetchCommand,
   stateGroup,
   stateRestoreCommand,
 } from "../backup/definition";
@@ -41,6 +42,7 @@ import {
   secretListCommand,
   secretSetCommand,
 } from "../secret/definition";
+import { sheetCommand } from "../sheet/definition";
 import { statusCommand } from "../status/definition";
 import { toolsCommand } from "../tools/definition";
 import { upCommand } from "../up/definition";
@@ -80,7 +82,9 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   stateGroup,
   stateBackupCommand,
   stateBackupsCommand,
+  stateFetchCommand,
   stateRestoreCommand,
+  sheetCommand,
   appGroup,
   appLogsCommand,
   appShellCommand,

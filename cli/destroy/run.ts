@@ -6,9 +6,7 @@ import { type ExportedState, pendingOperations } from "../../config/pulumi/state
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings, Site } from "../../config/schema";
 import { addressNote } from "../adminAddress/note";
-import { backUp } from "../backup/backUp";
-import { Remote } from "../backup/remote";
-import { loadSettings } from "../backup/settings";
+import { backUpStateNow } from "../backup/stackBackups";
 import type { Invocation } from "../commandLine/definition";
 import { exitCodes, UsageError } from "../commandLine/exitCodes";
 import { createContext } from "../doctor/createContext";
@@ -133,19 +131,13 @@ async function backUpState(
   progress: Progress,
 ): Promise<void> {
   try {
-    const settings = await loadSettings(directory, {}, "backup");
     const log = (line: string): void => {
       progress.log(`${line}\n`);
     };
-    const context = {
-      pulumi: new PulumiCli(),
-      remote: new Remote(settings.remote),
-      settings,
-      directory,
-      log,
-    };
-    await progress.phase("backing up the state", () => backUp(context, stack));
-    progress.say(`the state is backed up in ${settings.remote}`);
+    const { destinations } = await progress.phase("backing up the state", () =>
+      backUpStateNow(directory, stack, log),
+    );
+    progress.say(`the state is backed up in ${destinations.join(" and ")}`);
   } catch (error) {
     throw new Error(
       `${messageOf(error)}\nThe state has no backup, so nothing was deleted. Fix: correct this, or add --skip-backup`,

@@ -6,7 +6,7 @@ export const isTaken = (file: string): boolean =>
   lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 
 /** Writes a file completely or not at all. The next call removes what a killed one has left. */
-export function replaceFile(file: string, text: string, mode = 0o644): void {
+export function replaceFile(file: string, text: string | Buffer, mode = 0o644): void {
   const temporary = `${file}.hybrid-init`;
   mkdirSync(path.dirname(file), { recursive: true });
   rmSync(temporary, { force: true });

@@ -1,8 +1,7 @@
 import { messageOf } from "../../config/messageOf";
-import { PulumiCli } from "../../config/pulumi/cli";
-import { backUp } from "../backup/backUp";
-import { Remote } from "../backup/remote";
-import { hasSettings, loadSettings } from "../backup/settings";
+import { stackSettings } from "../backup/destinations";
+import { hasSettings } from "../backup/settings";
+import { backUpStateNow } from "../backup/stackBackups";
 import { installTools } from "../tools/ensureTools";
 import type { StackRequest } from "./stack";
 
@@ -19,11 +18,11 @@ export async function backUpState(
   };
   let timeout: AbortSignal | undefined;
   try {
-    const settings = await loadSettings(directory, {}, "backup");
+    // Without valid settings, nothing is installed.
+    await stackSettings(directory, name, "backup");
     await installTools(["rclone"], signal);
     timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
-    const remote = new Remote(settings.remote, AbortSignal.any([signal, timeout]));
-    await backUp({ pulumi: new PulumiCli(), remote, settings, directory, log: indented }, name);
+    await backUpStateNow(directory, name, indented, AbortSignal.any([signal, timeout]));
   } catch (error) {
     const cause = timeout?.aborted ? `it took more than ${timeoutSeconds} s` : messageOf(error);
     log(`warning: the state is not backed up: ${signal.aborted ? "interrupted" : cause}`);

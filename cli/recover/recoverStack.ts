@@ -1,3 +1,4 @@
+import { recoveryVariable } from "../../config/keys/recoveryRun";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { projectDirectory } from "../../config/root";
 import { secretCommands } from "../../config/secrets";
@@ -29,7 +30,8 @@ async function hetznerOf(pulumi: PulumiCli, stack: string): Promise<FindNumber> 
 
 /** A stack of the backend to which the CLI is logged in. */
 async function loggedInStack(stack: string): Promise<RecoverableStack> {
-  const pulumi = new PulumiCli({ stack, cwd: projectDirectory(), interrupts: "program" });
+  const env = { ...process.env, [recoveryVariable]: "true" };
+  const pulumi = new PulumiCli({ stack, cwd: projectDirectory(), env, interrupts: "program" });
   const url = await pulumi.backendUrl();
   return {
     pulumi,

@@ -1,12 +1,9 @@
-import path from "node:path";
 import { messageOf } from "../../config/messageOf";
-import { PulumiCli } from "../../config/pulumi/cli";
-import { backUp } from "../backup/backUp";
-import { Remote } from "../backup/remote";
-import { loadSettings } from "../backup/settings";
-import { stateBackup } from "../doctor/checks/stateBackup";
+import { destinationsOf, isOnThisMachine, stackSettings } from "../backup/destinations";
+import { backUpStateNow } from "../backup/stackBackups";
+import { checkDestinations } from "../doctor/checks/stateBackup";
 import { createContext } from "../doctor/createContext";
-import { runChecks } from "../doctor/runChecks";
+import { sheetProblem } from "../sheet/record";
 import { indented, type UpContext } from "./context";
 
 export interface BackupResult {
@@ -21,8 +18,21 @@ export interface BackupResult {
 const risk = "The keys of the cluster exist only in the state, which has no current backup.";
 
 async function isCurrent({ directory, stack, settings }: UpContext): Promise<boolean> {
-  const results = await runChecks(createContext(directory, stack, settings), [stateBackup]);
-  return results.every(({ outcome }) => outcome === "ok");
+  const checked = checkDestinations(createContext(directory, stack, settings));
+  const { findings } = await checked.catch(() => ({ findings: undefined }));
+  return findings?.every(({ outcome }) => outcome === "ok") ?? false;
+}
+
+/** What still ties a restore to this machine. */
+async function remainingTasks({ directory, stack }: UpContext, isLocal: boolean) {
+  if (isLocal) {
+    return [
+      "The state backups are in a folder of this machine. Set hybrid:backup, or 'remote' in backup.yaml (docs/state-backup.md).",
+    ];
+  }
+  const problem = await sheetProblem(directory, stack).catch(() => undefined);
+  if (problem === undefined) return [];
+  return [`Keep the keys of the backups away from this machine: hybrid sheet --stack ${stack}`];
 }
 
 /** Backs up the state. It reports a failure in its result, because the deployment before it counts all the same. */
@@ -30,20 +40,17 @@ export async function backUpState(context: UpContext, hasChanged: boolean): Prom
   const { directory, stack, progress, interruption } = context;
   const task = (cause: string): string =>
     `${risk}\n${indented(cause)}\nAfter the fix: hybrid state backup --stack ${stack}`;
-  const settings = await loadSettings(directory, {}, "backup").catch(messageOf);
+  const settings = await stackSettings(directory, stack, "backup").catch(messageOf);
   if (typeof settings === "string") return { task: task(settings) };
-  const { remote } = settings;
   const log = (line: string): void => {
     progress.log(`${line}\n`);
   };
   const wasInterrupted = interruption.aborted;
+  const tasks: string[] = [];
   try {
     await progress.phase("backing up the state", async () => {
       if (!hasChanged && (await isCurrent(context))) return;
-      await backUp(
-        { pulumi: new PulumiCli(), remote: new Remote(remote), settings, directory, log },
-        stack,
-      );
+      tasks.push(...(await backUpStateNow(directory, stack, log)).warnings);
     });
   } catch (error) {
     const isInterrupted = interruption.aborted && !wasInterrupted;
@@ -54,9 +61,11 @@ export async function backUpState(context: UpContext, hasChanged: boolean): Prom
       hasFailed: true,
     };
   }
-  if (!path.isAbsolute(remote)) return { remote };
+  const { all } = await destinationsOf(directory, stack, settings);
+  const isLocal = all.every((one) => isOnThisMachine(one, directory));
+  tasks.push(...(await remainingTasks(context, isLocal)));
   return {
-    remote,
-    task: "The state backups are in a folder. Unless it is on another machine, set 'remote' in backup.yaml (docs/state-backup.md).",
+    remote: all.map(({ store }) => store.root).join(" and "),
+    ...(tasks.length > 0 && { task: tasks.join("\n") }),
   };
 }

@@ -59,13 +59,10 @@ export async function reusedNames(
   };
   const ofName = (name: string) =>
     inheritance({ ...doctor, name, cluster, kubeconfig: "", interruption }, log);
-  let lines: readonly string[] = [];
-  await progress
-    .phase("looking for data of the new applications", async () => {
-      lines = (await Promise.all(names.map(ofName))).flat();
-    })
+  const lines = await progress
+    .phase("looking for data of the new applications", () => Promise.all(names.map(ofName)))
     .finally(() => {
       cluster.close();
     });
-  return lines;
+  return lines.flat();
 }

@@ -7,6 +7,7 @@ import { bcrypt } from "../../config/keys/bcrypt";
 import { changedKeyProblems, type LastingKey } from "../../config/keys/changedKeys";
 import { deriveKey } from "../../config/keys/derive";
 import { type KeptSecret, keptSecretsIn } from "../../config/keys/keptSecrets";
+import { isRecovery } from "../../config/keys/recoveryRun";
 import { isSeed } from "../../config/keys/seed";
 import { replacedNode } from "../../config/replaceRun";
 import { resourceType } from "../../config/resourceTypes";
@@ -77,10 +78,12 @@ class LastingSecrets {
   #accept(request: Request, opts: Options): Promise<void> {
     if (this.#batch === undefined) {
       const requests: Request[] = [];
-      const accepted = this.#kept.then(() => {
+      const checked = this.#kept.then(() => {
         this.#batch = undefined;
         return this.#refuseChanges(requests, ClusterProvider.of(opts));
       });
+      // After a refusal, the values wait until the program ends. The SDK would add a stack trace to a rejected input.
+      const accepted = new Promise<void>((resolve) => void checked.then(resolve));
       this.#batch = { requests, accepted };
     }
     this.#batch.requests.push(request);
@@ -93,7 +96,7 @@ class LastingSecrets {
       (resource) => textAt(resource, "type") === resourceType.machineSecrets,
     );
     // The replacement of a node changes no Secret.
-    if (!isDeployed || replacedNode() !== undefined) return;
+    if (!isDeployed || replacedNode() !== undefined || isRecovery()) return;
     const seedUrn = Object.keys(resources).find(isSeed);
     const seed = seedUrn && textAt(resources[seedUrn], "outputs", "base64");
     const kept = await this.#kept;
@@ -114,7 +117,10 @@ class LastingSecrets {
         return changedKeyProblems(request, { ...values, wasGenerated: false });
       }),
     );
-    if (problems.flat().length > 0) throw new ConfigError(problems.flat(), pulumi.getStack());
+    if (problems.flat().length === 0) return;
+    const error = new ConfigError(problems.flat(), pulumi.getStack());
+    // Once the program has returned its outputs, the SDK prints the stack of every error.
+    throw Object.assign(error, { stack: error.message });
   }
 }
 

@@ -61,7 +61,7 @@ const ctrlC = (command: ChildProcess): unknown => command.kill("SIGINT");
 
 /** The content of each state backup, the oldest first. */
 async function backups({ project }: Owner): Promise<readonly string[]> {
-  const { remote } = await loadBackupSettings(project, {}, "list");
+  const { remote = "" } = await loadBackupSettings(project, {}, "list");
   const identities = await readIdentities(readFileSync(identityFile(project), "utf8"));
   const files = existsSync(remote)
     ? readdirSync(remote, { recursive: true, encoding: "utf8" })

@@ -111,10 +111,15 @@ async function run(home: Home): Promise<void> {
     const end = await owner.hybrid(up(true));
     checkEnd(context, end, 1, "has 1 problem", "would change OLD in the Secret diary/program");
     const { code, output } = await pulumi.run(["up", "--yes", "--skip-preview"]);
-    context.measure("without a preview", `\n${output.slice(output.indexOf("Diagnostics"))}`);
-    checkEnd(context, { code, output }, 255, "would change OLD");
+    checkEnd(
+      context,
+      { code, output },
+      1,
+      "error: Pulumi.main.yaml has 1 problem",
+      "would change OLD",
+    );
     context.check("all values after the refusals", await values(home), first);
-    await runStep("lasting-keys#keep", { VARIABLE: "OLD", NAME: "diaryKey" });
+    await runStep("lasting-keys#keep", { VARIABLE: "OLD", STORED: "diaryKey" });
     setApps(notes, diary({ OLD: { config: "diaryKey" } }), client);
     checkEnd(context, await owner.hybrid(up(true)), 0);
     context.check("all values after the fix", await values(home), first);

@@ -1,9 +1,11 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Archive, readArchive, writeArchive } from "../../cli/backup/archive";
+import { authenticated, passphrasesOf } from "../../cli/backup/authentication";
 import { checksumOf } from "../../cli/backup/checksum";
 import { objectPath } from "../../cli/backup/objectName";
 import { decrypt, encrypt, readIdentities } from "../../cli/backup/encryption";
+import { PulumiCli } from "../../config/pulumi/cli";
 import type { DaemonStage } from "../daemons/run";
 import type { Drill } from "../drills/drill";
 import { attempt, type Finished, run } from "../daemons/command";
@@ -17,7 +19,13 @@ async function remoteWith(
   const identities = await readIdentities(readFileSync(state.places.identity, "utf8"));
   const newest = path.join(state.places.remote, state.backups().at(-1) ?? "");
   const archive = readArchive(await decrypt(readFileSync(newest), identities));
-  const changed = { ...archive, ...change(archive) };
+  const changes = change(archive);
+  const edited = { ...archive, ...changes };
+  // Unless the change is about the HMAC, the owner has created the copy.
+  const changed =
+    "hmac" in changes
+      ? edited
+      : ((await authenticated(edited, passphrasesOf(".", "prod"), new PulumiCli())) ?? edited);
   const { ciphertext } = await encrypt(writeArchive(changed), [
     await state.recipientOf(state.places.identity),
   ]);
@@ -66,6 +74,11 @@ const rejections: readonly Rejection[] = [
       (ciphertext) => ciphertext.subarray(0, -1),
     ),
     ["is corrupted", "--at "],
+  ],
+  [
+    "forged backup",
+    restoreChanged(({ files, hmac }) => ({ files: { ...files, "more.js": "" }, hmac })),
+    ["is forged", "--at "],
   ],
   [
     "renamed stack",
@@ -121,9 +134,11 @@ export const rejected: Drill<DaemonStage> = {
       });
     }
     await context.step("options that the messages name", async () => {
-      const remote = await remoteWith(withPendingOperation);
-      const { code } = await state.restore("--remote", remote, "--forget-pending");
-      context.check("exit code with --forget-pending", code, 0);
+      const ofFormat1 = { content: undefined, hmac: undefined };
+      const remote = await remoteWith((one) => ({ ...withPendingOperation(one), ...ofFormat1 }));
+      const { code, stdout } = await state.restore("--remote", remote, "--forget-pending");
+      context.check("exit code of format 1 with --forget-pending", code, 0);
+      context.check("its warning", stdout.includes("is not authenticated"), true);
       const stackFile = readFileSync(state.stackFile);
       await state.deploy("third");
       writeFileSync(state.stackFile, stackFile);

@@ -43,7 +43,7 @@ const recoveryKey: VaultDrill = {
     const { stage } = context;
     const generateRoot = async (): Promise<string> => {
       await stage.runAsAdmin(vaultRoot.recoveryKey);
-      const key = readFileSync(at("recovery-key"), "utf8");
+      const key = readFileSync(at("keys", "recovery-key"), "utf8");
       const VAULT_TOKEN = await stage.runAsAdmin(vaultRoot.makeRoot);
       const lookUp = () => stage.client(VAULT_TOKEN).request("GET", "auth/token/lookup-self");
       const policies = valueAt((await lookUp()).body, "data", "policies");

@@ -91,7 +91,7 @@ it("has the variables of login, database, bucket and secrets in one Secret", () 
     OIDC_CLIENT_SECRET: "secret-of-wiki",
     DATABASE_URL: textAt(named("wiki", "Secret", "database-credentials")[0], "stringData", "url"),
     S3_BUCKET: "app-wiki",
-    DSN: "app_wiki:generated-password@wiki.example.org",
+    DSN: `app_wiki:${textAt(named("wiki", "Secret", "program")[0], "stringData", "KEY")}@wiki.example.org`,
     TEXT: "$$ $(KEY) $(date)",
   });
   expect(values).toHaveProperty("AWS_SECRET_ACCESS_KEY");

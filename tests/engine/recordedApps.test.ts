@@ -126,6 +126,16 @@ describe("applications that 3ec78f5 deployed", () => {
     expect(steps.filter(({ urn }) => urn.includes("hybrid:app:App$kubernetes"))).toEqual([]);
   });
 
+  it("keep a generated secret whose length changes, with a plain refusal", async () => {
+    const { code, stdout, steps } = await previewWith(["generate: 32", "generate: 40"]);
+    expect(code).not.toBe(0);
+    expect(stdout).toContain("key app/api/KEY: expected the length 32, got 40");
+    expect(stdout).not.toMatch(/^\s+at |serializing|promise/m);
+    expect(steps.filter(({ op, urn }) => op === "delete" || urn.endsWith("-api-secrets"))).toEqual(
+      [],
+    );
+  });
+
   it("get all problems of a stack file in one preview", async () => {
     const { code, stdout } = await previewWith(
       ["replicas: 2", "replicas: 2, volumes: { /data: 100 }"],

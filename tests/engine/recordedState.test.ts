@@ -95,6 +95,18 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     expect(preview.stdout.includes("rotate the key")).toBe(hadBackups);
   });
 
+  it("changes no generated value on which data depends", () => {
+    const lasting = /:Secret::.*(-app-.*-secrets|-grafana-admin|-authentik-variables)$/;
+    const changed = preview.steps
+      .filter(({ urn }) => lasting.test(urn))
+      .filter(
+        ({ op, detailedDiff }) =>
+          !["same", "update"].includes(op) ||
+          Object.keys(detailedDiff ?? {}).some((key) => !key.startsWith("metadata")),
+      );
+    expect(changed.map(({ urn }) => urn)).toEqual([]);
+  });
+
   it("gives no application a database or another volume size", () => {
     const isOfData = ({ urn, op }: Step): boolean =>
       op === "create" ? urn.includes(":Database::") : /App\$.*:PersistentVolumeClaim::/.test(urn);

@@ -37,7 +37,7 @@ describe("an archive", () => {
     );
   });
 
-  it.each(["", "[]", "{}", writeArchive(archive).replace("hybrid-state-1", "hybrid-state-2")])(
+  it.each(["", "[]", "{}", writeArchive(archive).replace("hybrid-state-1", "hybrid-state-3")])(
     "with an unknown format is rejected",
     (text) => {
       expect(() => readArchive(text)).toThrow("has an unknown format");

@@ -3,11 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { readArchive } from "../../../cli/backup/archive";
-import { backUp } from "../../../cli/backup/backUp";
+import { backUp, type BackupContext } from "../../../cli/backup/backUp";
 import { decrypt } from "../../../cli/backup/encryption";
 import { objectPath, readObjectPath, unverifiedPath } from "../../../cli/backup/objectName";
 import type { BackupStore } from "../../../cli/backup/remote";
-import type { BackupContext } from "../../../cli/backup/upload";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import { fakeBackend } from "../../support/fakePulumi";
 
@@ -69,11 +68,11 @@ const earlier = objectPath({
 
 function contextWith(pulumi: PulumiCli, remote: BackupStore) {
   const logged: string[] = [];
-  const settings = { remote: "memory:", recipients: [...recipients], keep: { count: 1, days: 0 } };
+  const all = [{ store: remote, keep: { count: 1, days: 0 }, isBucket: false }];
   const context: BackupContext = {
     pulumi,
-    remote,
-    settings,
+    recipients,
+    destinationsOf: () => Promise.resolve({ all, problems: [] }),
     directory,
     log: (line) => logged.push(line),
   };
@@ -137,6 +136,18 @@ describe("hybrid state backup", () => {
     const [content = Buffer.alloc(0)] = [...remote.objects.values()];
     expect(readArchive(await decrypt(content, [identity])).files["a.conf"]).toBe("a");
     expect(logged.join()).toContain('got "b", which does not exist');
+  });
+
+  it("writes no backup without an HMAC to the bucket, and still serves the remote", async () => {
+    const [bucket, remote] = [new MemoryRemote(), new MemoryRemote()];
+    const { context } = contextWith(pulumiWith([{ name: "prod" }]), remote);
+    const { all } = await context.destinationsOf("prod");
+    const both = [{ store: bucket, keep: { count: 1, days: 1 }, isBucket: true }, ...all];
+    const destinationsOf = () => Promise.resolve({ all: both, problems: [] });
+    await expect(backUp({ ...context, destinationsOf })).rejects.toThrow(
+      "needs the stack's passphrase",
+    );
+    expect([bucket.objects.size, remote.objects.size]).toEqual([0, 1]);
   });
 
   it("deletes expired backups after the new one is verified", async () => {

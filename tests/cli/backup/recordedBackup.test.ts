@@ -49,17 +49,19 @@ describe.each(releasesWith("backups"))("a state backup of version %s", (release)
     rmSync(directory, { recursive: true });
   });
 
-  it("restores the whole state and the stack file", async () => {
+  async function restoreWith(isBucket: boolean, answer?: boolean): Promise<PulumiCli> {
     writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
     const pulumi = emptyPulumi();
     const identities = await readIdentities(
       readFileSync(recordedFile(release, "age-identity.txt"), "utf8"),
     );
+    const store = readOnlyRemote(recordedFile(release, "backups"));
     await restore(
       {
         stack: "prod",
         at: new Date(),
         identities,
+        keys: { passphrases: [] },
         replaces: false,
         forgetsPending: false,
       },
@@ -67,9 +69,21 @@ describe.each(releasesWith("backups"))("a state backup of version %s", (release)
         pulumi,
         directory,
         log: () => undefined,
-        remote: readOnlyRemote(recordedFile(release, "backups")),
+        sources: { all: [{ store, keep: { count: 1, days: 0 }, isBucket }], problems: [] },
+        confirm: answer === undefined ? undefined : () => Promise.resolve(answer),
       },
     );
+    return pulumi;
+  }
+
+  it("is refused in the bucket, and after a no", async () => {
+    await expect(restoreWith(true, true)).rejects.toThrow("is forged");
+    await expect(restoreWith(false, false)).rejects.toThrow("not confirmed");
+    expect(readdirSync(directory)).toEqual(["Pulumi.yaml"]);
+  });
+
+  it("restores the whole state and the stack file", async () => {
+    const pulumi = await restoreWith(false);
     const restored = resourcesOf(await pulumi.stateText());
     expect(restored.length).toBeGreaterThan(100);
     expect(restored).toEqual(

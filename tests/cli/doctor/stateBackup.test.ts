@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { objectPath, unverifiedPath } from "../../../cli/backup/objectName";
+import { recordSheet } from "../../../cli/sheet/record";
 import { checkContext, runCheck } from "./checkContext";
 
 const checksum = "0".repeat(64);
@@ -30,12 +31,17 @@ describe("the check of the state backups", () => {
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, "sealed");
   };
-  const check = async (lastUpdate?: string) => {
+  const findings = async (lastUpdate?: string) => {
     const stacks = JSON.stringify([{ name: "organization/hybrid/test", lastUpdate }]);
     const pulumi = () => ({ stdout: stacks });
     const context = { ...checkContext({ origin: "http://127.0.0.1", pulumi }), directory };
-    const [only] = await runCheck(context, "state-backup");
-    return only;
+    return runCheck(context, "state-backup");
+  };
+  const check = async (lastUpdate?: string) => (await findings(lastUpdate))[0];
+  /** The same folder, as a remote that may be on another machine. */
+  const useRemote = (): void => {
+    const settings = { remote: `:local:${remote()}`, recipients: [recipient] };
+    writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify(settings));
   };
 
   it("expects no backup before the first deployment", async () => {
@@ -43,9 +49,32 @@ describe("the check of the state backups", () => {
   });
 
   it("accepts a backup that is newer than the last update", async () => {
+    useRemote();
     put("2026-11-20T10:00:00Z");
     put("2026-11-21T10:00:00Z");
     expect(await check("2026-11-21T09:59:00Z")).toMatchObject({ outcome: "ok" });
+  });
+
+  it("reports a current backup in a folder of this machine", async () => {
+    put("2026-11-21T10:00:00Z");
+    expect(await findings("2026-11-21T09:59:00Z")).toMatchObject([
+      { outcome: "problem", seen: expect.stringContaining("only on this machine") as string },
+    ]);
+  });
+
+  it("reports keys without a sheet, and with an outdated one", async () => {
+    useRemote();
+    put("2026-11-21T10:00:00Z");
+    mkdirSync(path.join(directory, "keys"));
+    writeFileSync(path.join(directory, "keys", "test.passphrase"), "passphrase");
+    const stackFile = path.join(directory, "Pulumi.test.yaml");
+    writeFileSync(stackFile, "encryptionsalt: v1:a\n");
+    const ofKeys = async () => (await findings("2026-11-21T09:59:00Z"))[1]?.seen;
+    expect(await ofKeys()).toContain("no sheet was printed");
+    await recordSheet(directory, "test");
+    expect(await ofKeys()).toBeUndefined();
+    writeFileSync(stackFile, "encryptionsalt: v1:b\n");
+    expect(await ofKeys()).toContain("has changed since the sheet");
   });
 
   it.each([
@@ -58,11 +87,12 @@ describe("the check of the state backups", () => {
       "after the backup of 2026-11-21T09:00:00.000Z",
     ],
     [
-      "a newer backup that belongs to another stack or was not verified",
+      "a newer backup that belongs to another stack, was not verified or is in the future",
       () => {
         put("2026-11-21T09:00:00Z");
         put("2026-11-21T11:00:00Z", objectPath, "other");
         put("2026-11-21T11:00:00Z", unverifiedPath);
+        put("2999-01-01T00:00:00Z");
       },
       "after the backup of 2026-11-21T09:00:00.000Z",
     ],
