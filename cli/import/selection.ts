@@ -44,6 +44,8 @@ export function byProfile({ services, variables }: ComposeFile, given: readonly 
   };
 }
 
+const documentRoot = /\/(html|htdocs)$|^\/(srv|usr\/share\/caddy)$/;
+
 /** A web server that only ends TLS for another service. One that serves the files of a volume stays. */
 const isTlsProxy = (service: Service, services: readonly Service[]): boolean => {
   const others = services.filter(
@@ -52,6 +54,7 @@ const isTlsProxy = (service: Service, services: readonly Service[]): boolean => 
   return (
     isWebServer(service) &&
     endsTls(service) &&
+    !service.mounts.some(({ target }) => documentRoot.test(target)) &&
     others.length > 0 &&
     !others.some((other) => sharesVolume(other, service))
   );

@@ -168,6 +168,17 @@ describe("ports", () => {
     expect(result.text).toContain("front: the Gateway ends TLS");
   });
 
+  it("keeps a web server that has pages of its own", async () => {
+    const { apps } = await of([
+      'site: { image: "caddy:2", ports: ["80:80", "443:443"], volumes: ["pages:/srv"] }',
+      web(""),
+    ]);
+    expect(apps).toMatchObject([
+      { image: "caddy:2", port: mark("without a redirect") },
+      { port: 8080 },
+    ]);
+  });
+
   it("asks about an unknown image with 80 and 443", async () => {
     const { apps } = await of(['front: { image: "me/front:1", ports: ["80:80", "443:443"] }']);
     expect(apps).toMatchObject([{ port: mark("without a redirect to HTTPS") }]);
