@@ -185,6 +185,6 @@ export const namespaceOwners = (
 
 /** Every namespace that the core can create. */
 export const coreNamespaces: readonly string[] = [
-  ...[cluster, inferencePart({})].flatMap(namespacesOf),
+  ...[cluster, inferencePart({}), backupPart].flatMap(namespacesOf),
   ...Object.values(charts).map(({ namespace }) => namespace),
 ];

@@ -74,7 +74,7 @@ const restores: Drill<VolumeStage> = {
     await runsWith("Enter changes nothing", newer);
     await restore(0, [], answer("replace\n"));
     await runsWith("'replace' returns to the backup", files);
-    const [saved = "none"] = /\w{8}(?= .*before a restore)/.exec(await list()) ?? [];
+    const saved = (await list()).match(/\w{8}(?= .*before a restore)/g)?.at(-1) ?? "none";
     const replaced = await restic("wiki", "dump", saved, "/volumes/data/my pages/draft");
     context.check("replaced files are saved", replaced, "new");
   },

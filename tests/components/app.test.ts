@@ -3,7 +3,7 @@ import { App } from "../../components/app";
 import { reservedNamespaces } from "../../config/checks/apps";
 import type { AppSettings } from "../../config/appSchema";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { recordGraph } from "../support/programGraph";
+import { everything, recordGraph } from "../support/programGraph";
 import { record } from "../support/record";
 import { settings } from "../support/settings";
 
@@ -248,7 +248,8 @@ it("accepts connections from applications that call it", async () => {
 });
 
 it("reserves every namespace that the program creates", async () => {
-  const graph = await recordGraph();
+  const appBackups = { bucket: "backups", endpoint: "https://s3.example.net/" };
+  const graph = await recordGraph({ ...everything, appBackups });
   const namespaces = graph.resources
     .filter(({ type }) => type.endsWith(":Namespace"))
     .map(({ properties }) => textAt(properties, "metadata", "name"));
