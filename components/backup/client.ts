@@ -47,6 +47,11 @@ export const clientPolicy = (site?: Site) => ({
  * minutes, but not after a refused login, which a server learns with the delay of the kubelet.
  */
 export const hasRepository = `
+server_fails() {
+  server=\${RESTIC_REPOSITORY#*//}
+  echo "The backup server does not open the repository. Fix: kubectl -n ${backupNamespace} logs deployment/\${server%%.*}"
+  exit 1
+}
 has_repository() {
   for attempt in $(seq 36); do
     answer=$(timeout 60 restic cat config --no-lock 2>&1 >/dev/null) && return 0
@@ -54,15 +59,13 @@ has_repository() {
     case $answer in *"(401)"*) sleep 5 ;; *) break ;; esac
   done
   echo "$answer" | tail -n 3
-  server=\${RESTIC_REPOSITORY#*//}
-  echo "The backup server does not open the repository. Fix: kubectl -n ${backupNamespace} logs deployment/\${server%%.*}"
-  exit 1
+  server_fails
 }
 `;
 
 /** The start of a script that writes: creates the repository, and removes the locks of interrupted runs. */
 export const openRepository = `${hasRepository}
-has_repository || restic init --quiet || has_repository
+has_repository || timeout 60 restic init --quiet || has_repository || server_fails
 restic unlock
 `;
 

@@ -46,7 +46,10 @@ const bucketAccess = (bucket: VolumeBucket) => [
   { name: "RCLONE_CONFIG", value: "/dev/null" },
 ];
 
-/** rclone reads the file of logins again when its time changes. It has no cache, because the maintenance deletes beside it. */
+/**
+ * rclone reads the file of logins again when its time changes. It has no cache, because the maintenance deletes beside
+ * it. With the last slash, it starts without a request, so a bucket that is away holds back no run of the program.
+ */
 const serverScript = (bucket: VolumeBucket): string => `${trustScript(bucket)}
 merge() {
   awk 1 $(find /logins/*/ -maxdepth 1 ! -type d ! -name '.*' | sort) >/tmp/next || return 0
@@ -55,7 +58,7 @@ merge() {
 merge
 while sleep 5; do merge; done &
 exec rclone serve restic --addr :${serverPort} --htpasswd /tmp/htpasswd --private-repos --append-only \\
-  --cache-objects=false ${bucketFolder(bucket)}/${repositoriesFolder}
+  --cache-objects=false ${bucketFolder(bucket)}/${repositoriesFolder}/
 `;
 
 /** The placement of a pod at a site, also if all nodes there have a taint. */
