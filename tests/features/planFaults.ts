@@ -17,7 +17,12 @@ export function planFaults(
   const installed = (plan.releases ?? []).map(({ chart }) => chart.name);
   const objects = objectsOf(plan).map(({ kind, metadata }) => `${kind} ${qualifiedName(metadata)}`);
   const hasBucket = (plan.backups ?? []).some(({ bucket }) => bucket !== undefined);
+  const hasVolume =
+    /"kind":"PersistentVolumeClaim"|"volumeClaimTemplates":|"storageClass(Name)?":"/.test(
+      JSON.stringify([objectsOf(plan), plan.releases?.map(({ values }) => values)]),
+    );
   return [
+    ...(hasVolume && plan.data === undefined ? ["volumes: are not in 'data'"] : []),
     ...installed
       .filter((name) => !charts.some((chart) => chart.name === name))
       .map((name) => `chart ${name}: is not in 'charts'`),
