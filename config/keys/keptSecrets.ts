@@ -27,6 +27,7 @@ export function keptSecretsIn(
   const isKept = (urn: string): boolean => {
     const isChildOf = (type: string): boolean => urn.includes(`${type}$${passwordType}::`);
     if (isChildOf(resourceType.persistentAuth)) return !nameOf(urn).startsWith(`${auth}-`);
+    if (urn.endsWith("-digest-salt")) return false;
     // No variable has a hyphen in its name.
     if (isChildOf(resourceType.app)) return apps.has(nameOf(urn).replace(/-[^-]+$/, ""));
     return urn.includes(passwordType) && ofFeatures.test(urn);

@@ -54,6 +54,18 @@ describe("a key of an application", () => {
   });
 });
 
+it("does not take the digest salt of news for a key of the application news-digest", () => {
+  const app = "urn:pulumi:main::hybrid::hybrid:app:App";
+  const urns = [
+    `${app}::c-app-news`,
+    `${app}::c-app-news-digest`,
+    `${app}$random:index/randomPassword:RandomPassword::c-app-news-digest-salt`,
+    `${app}$random:index/randomPassword:RandomPassword::c-app-news-digest-KEY`,
+  ];
+  const kept = keptSecretsIn(Object.fromEntries(urns.map((urn) => [urn, {}])), "c-auth");
+  expect([...kept.keys()]).toEqual(["c-app-news-digest-KEY"]);
+});
+
 it("keeps the passwords of 0.3.0 on which data depends, and no others", () => {
   const { resources } = parseState(recordedText("f328bef9", "state.json")).deployment;
   const byUrn = Object.fromEntries(resources.map(({ urn, type }) => [urn, { type }]));
