@@ -93,7 +93,17 @@ export async function recover(session: Session, cluster: Cluster, own: Postgres,
 export async function removeRecovery(session: Session, cluster: Cluster): Promise<void> {
   const name = recoveryName(cluster);
   const deletable = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Delete" } });
-  for (const claim of await session.list("pvc", `cnpg.io/cluster=${name}`)) {
+  let claims: readonly JsonObject[] = [];
+  // A disk that is created after the deletion of its claim would stay.
+  const isCreating = (claim: JsonObject): boolean =>
+    textAt(claim, "metadata", "annotations", "volume.kubernetes.io/selected-node") !== "" &&
+    textAt(claim, "spec", "volumeName") === "";
+  const haveDisks = async (): Promise<boolean> => {
+    claims = await session.list("pvc", `cnpg.io/cluster=${name}`);
+    return !claims.some(isCreating);
+  };
+  await session.waitFor(`the disk of ${name}`, haveDisks, 120);
+  for (const claim of claims) {
     const volume = textAt(claim, "spec", "volumeName");
     if (volume !== "") await session.kubectl(["patch", "pv", volume, "-p", deletable]);
   }
