@@ -29,7 +29,7 @@ export async function run({
   const at = parseTime(options.at);
   if (!(at instanceof Date)) throw new UsageError(at.problem);
   const sheet = await readSheet(file);
-  const archive = await fetchArchive({ sheet, at }, log);
+  const archive = await fetchArchive({ sheet, at, file }, log);
   const time = archive.time.toISOString();
   const { version = "", isClone = false } = archive.content?.hybrid ?? {};
   log(`the backup of ${time} is authentic; hybrid ${version} has created it`);

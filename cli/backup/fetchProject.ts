@@ -4,6 +4,7 @@ import { staysInside } from "../../config/projectFile";
 import { createKeysFolder, privateMode } from "../init/keys";
 import { createFile, replaceFile } from "../init/newFile";
 import { identityFile, passphraseFile } from "../shared/passphrase";
+import { shellWord } from "../shared/shell";
 import { formatSheet, type Sheet, sheetFile, sheetSources } from "../sheet/sheet";
 import type { Archive } from "./archive";
 import { isAuthentic } from "./authentication";
@@ -17,6 +18,8 @@ export interface FetchRequest {
   readonly at: Date;
   /** Overwrite files that differ. */
   readonly replaces: boolean;
+  /** Of the sheet, for the commands in messages. */
+  readonly file?: string | undefined;
 }
 
 interface Context {
@@ -26,7 +29,7 @@ interface Context {
 
 /** Downloads and authenticates the backup that a sheet leads to. It writes nothing. @throws BackupError */
 export async function fetchArchive(
-  { sheet, at }: Omit<FetchRequest, "replaces">,
+  { sheet, at, file }: Omit<FetchRequest, "replaces">,
   log: Context["log"],
 ): Promise<Archive> {
   const { project, stack, passphrase, authenticationKey } = sheet;
@@ -36,7 +39,7 @@ export async function fetchArchive(
     );
   });
   const keys = { passphrases: passphrase ? [passphrase] : [], authenticationKey };
-  const command = "hybrid state fetch";
+  const command = `hybrid state fetch${file === undefined ? "" : ` ${shellWord(file)}`}`;
   const request = { project, stack, at, identities, keys, command };
   const backup = await selectBackup(request, { all: sheetSources(sheet), problems: [] }, log);
   const archive = await readBackup(backup, request, log);
@@ -81,8 +84,18 @@ export function writeProject(
     );
   }
   createKeysFolder(directory);
-  if (passphrase) createFile(passphraseFile(directory, stack), `${passphrase}\n`, privateMode);
-  createFile(identityFile(directory), `${identity}\n`, privateMode);
+  const keys = [
+    [passphraseFile(directory, stack), passphrase],
+    [identityFile(directory), identity],
+  ] as const;
+  for (const [file, key] of keys) {
+    // Other data can depend on a key that exists.
+    if (!key || createFile(file, `${key}\n`, privateMode)) continue;
+    if (`\n${readFileSync(file, "utf8").replaceAll("\r", "")}\n`.includes(`\n${key}\n`)) continue;
+    log(
+      `warning: ${path.relative(directory, file)}: has another key than the sheet, and is kept. Fix: rename it, then run the command again`,
+    );
+  }
   replaceFile(sheetFile(directory, stack), formatSheet(sheet), privateMode);
   for (const { name, bytes, mode } of wanted) replaceFile(path.join(directory, name), bytes, mode);
   log(`${wanted.length} files are restored, and keys/ has the keys of the sheet`);

@@ -3,6 +3,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { isEmpty, parseState } from "../../config/pulumi/state";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
+import { shellWord } from "../shared/shell";
 import { isAuthentic } from "./authentication";
 import { BackupError } from "./backupError";
 import { removeStaleLocks } from "./locks";
@@ -48,6 +49,13 @@ export async function restore(request: RestoreRequest, context: RestoreContext):
     log(
       `warning: the backup is not authenticated. Whoever can write to ${backup.destination.store.root} can have forged it, with code that the preview runs.`,
     );
+    // Whoever can write to the remote could otherwise take the place of the authenticated backups.
+    const hasBucket = sources.problems.length > 0 || sources.all.some(({ isBucket }) => isBucket);
+    if (confirm === undefined && hasBucket) {
+      throw new BackupError(
+        `${backup.path}: needs a confirmation. Nothing was changed. Fix: run the command on a terminal, or add --remote ${shellWord(backup.destination.store.root)}`,
+      );
+    }
     if (confirm !== undefined && !(await confirm("Restore it?"))) {
       throw new BackupError("not confirmed: nothing was changed");
     }

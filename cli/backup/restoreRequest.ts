@@ -18,7 +18,7 @@ export interface RestoreRequest {
 export interface RestoreContext {
   readonly pulumi: PulumiCli;
   readonly sources: Destinations;
-  /** Asks whether to restore a backup that is not authenticated. Without it, a warning is enough. */
+  /** Asks whether to restore a backup that is not authenticated. Without it, only a stack without a bucket does so. */
   readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
   readonly directory: string;
   readonly log: (line: string) => void;

@@ -90,6 +90,18 @@ describe("the project in a backup", () => {
     fetch(true)();
     expect(text()).toBe("restored");
   });
+
+  it("keeps the keys of another project, and says that they are not those of the sheet", () => {
+    const log = jest.fn();
+    const fetch = (): string => {
+      writeProject(archive, { sheet, replaces: true }, { directory, log: log.mockClear() });
+      return log.mock.calls.join("\n");
+    };
+    expect(fetch() + fetch()).not.toContain("warning");
+    write({ "keys/age-identity.txt": "AGE-SECRET-KEY-2\n" });
+    expect(fetch()).toContain("warning: keys/age-identity.txt: has another key than the sheet");
+    expect(readFileSync(path.join(directory, "keys/age-identity.txt"), "utf8")).toContain("KEY-2");
+  });
 });
 
 it("a stack without a passphrase authenticates its backups with a key from the seed", async () => {

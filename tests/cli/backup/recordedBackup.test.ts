@@ -49,13 +49,23 @@ describe.each(releasesWith("backups"))("a state backup of version %s", (release)
     rmSync(directory, { recursive: true });
   });
 
-  async function restoreWith(isBucket: boolean, answer?: boolean): Promise<PulumiCli> {
+  async function restoreWith(
+    isBucket: boolean,
+    answer?: boolean,
+    besideBucket = false,
+  ): Promise<PulumiCli> {
     writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
     const pulumi = emptyPulumi();
     const identities = await readIdentities(
       readFileSync(recordedFile(release, "age-identity.txt"), "utf8"),
     );
     const store = readOnlyRemote(recordedFile(release, "backups"));
+    const keep = { count: 1, days: 0 };
+    const emptyBucket = {
+      store: { ...store, list: () => Promise.resolve([]) },
+      keep,
+      isBucket: true,
+    };
     await restore(
       {
         stack: "prod",
@@ -69,16 +79,22 @@ describe.each(releasesWith("backups"))("a state backup of version %s", (release)
         pulumi,
         directory,
         log: () => undefined,
-        sources: { all: [{ store, keep: { count: 1, days: 0 }, isBucket }], problems: [] },
+        sources: {
+          all: [{ store, keep, isBucket }, ...(besideBucket ? [emptyBucket] : [])],
+          problems: [],
+        },
         confirm: answer === undefined ? undefined : () => Promise.resolve(answer),
       },
     );
     return pulumi;
   }
 
-  it("is refused in the bucket, and after a no", async () => {
+  it("is refused in the bucket, after a no, and in a script of a stack with a bucket", async () => {
     await expect(restoreWith(true, true)).rejects.toThrow("is forged");
     await expect(restoreWith(false, false)).rejects.toThrow("not confirmed");
+    await expect(restoreWith(false, undefined, true)).rejects.toThrow(
+      "run the command on a terminal",
+    );
     expect(readdirSync(directory)).toEqual(["Pulumi.yaml"]);
   });
 
