@@ -15,6 +15,8 @@ import { kubeconfigFiles } from "../shared/kubeconfigFiles";
 import { useStoredPassphrase } from "../shared/passphrase";
 import { printableLines } from "../shared/printable";
 import { shellWord } from "../shared/shell";
+import { requireOwnNodes } from "../status/connect";
+import type { Wanted } from "../status/context";
 import { wantedOf } from "../status/settings";
 import { type AppInvocation, type Application, withApplication } from "./application";
 import { appsWithBackups, appVolumes, volumeHolder } from "./volumes";
@@ -48,14 +50,29 @@ async function confirmsReplacement(signal: AbortSignal): Promise<boolean> {
   throw new Error("cancelled; the volumes are unchanged");
 }
 
-/** Everything but the volumes of an application, which need no stack file. */
-async function otherHolders(app: Application, directory: string, given?: string): Promise<Found> {
+/**
+ * Everything but the volumes of an application, which need no stack file.
+ *
+ * @param given `--stack`
+ * @throws Error if its stack file cannot be read, or the cluster is that of another stack
+ */
+export async function otherHolders(
+  app: Application,
+  directory: string,
+  given?: string,
+): Promise<Found> {
   const { name, connection: cluster, interruption } = app;
-  try {
-    const stack = selectStack(directory, given);
+  const kubeconfig = kubeconfigFiles();
+  const read = (stack: string): Wanted => {
     useStoredPassphrase(stack, directory);
-    const settings = await deployedSettings(wantedOf(directory, stack), cluster);
-    const kubeconfig = kubeconfigFiles();
+    return wantedOf(directory, stack);
+  };
+  const named = given === undefined ? undefined : read(given);
+  try {
+    const wanted = named ?? read(selectStack(directory));
+    const { stack } = wanted;
+    if (named) await requireOwnNodes(cluster, named.settings, kubeconfig);
+    const settings = await deployedSettings(wanted, cluster);
     const context = backupContext(
       { directory, stack, cluster, kubeconfig, interruption },
       settings,
@@ -64,6 +81,7 @@ async function otherHolders(app: Application, directory: string, given?: string)
     return await findHolders(context, [name], searches);
   } catch (error) {
     interruption.throwIfAborted();
+    if (named && error instanceof UsageError) throw error;
     return { holders: [], failures: [messageOf(error)] };
   }
 }

@@ -39,6 +39,17 @@ const order: readonly Holder["kind"][] = ["volumes", "bucket", "database"];
 
 const wordOf = ({ kind, name }: Holder): string => name ?? kind;
 
+/** The values of `--only` that select a holder. The last one selects no other. */
+const wordsOf = ({ kind, name }: Holder): readonly string[] =>
+  name === undefined ? [kind] : [kind, name, `${kind}/${name}`];
+
+/** A claim and a database can have the same name. */
+function exactWord(holder: Holder, all: readonly Holder[]): string {
+  const word = wordOf(holder);
+  const isShared = all.some((one) => one !== holder && wordsOf(one).includes(word));
+  return isShared ? (wordsOf(holder).at(-1) ?? word) : word;
+}
+
 function named(holders: readonly Holder[], { only, volume }: Wish): readonly Holder[] | undefined {
   if (volume !== undefined) {
     const all = holders.filter(({ kind }) => kind === "volumes");
@@ -48,15 +59,15 @@ function named(holders: readonly Holder[], { only, volume }: Wish): readonly Hol
     const fix = all.length > 0 ? `choose from ${all.map(wordOf).join(", ")}` : "omit it";
     throw new UsageError(`--volume: expected a volume with a backup, got '${volume}'. Fix: ${fix}`);
   }
-  const words = [...new Set(holders.flatMap((one) => [one.kind, wordOf(one)]))];
-  const other = only.find((word) => !words.includes(word));
+  const words = [...new Set(holders.flatMap((one) => [one.kind, exactWord(one, holders)]))];
+  const other = only.find((word) => !holders.flatMap(wordsOf).includes(word));
   if (other !== undefined) {
     throw new UsageError(
       `--only: expected a part with a backup, got '${other}'. Fix: choose from ${words.join(", ")}`,
     );
   }
   if (only.length === 0) return undefined;
-  return holders.filter((one) => only.includes(one.kind) || only.includes(wordOf(one)));
+  return holders.filter((one) => wordsOf(one).some((word) => only.includes(word)));
 }
 
 const atMoment = (time: string): Backup => ({ id: time, time });
@@ -87,7 +98,7 @@ function offerOf({ holder, backup }: Part, anchor: Backup): string {
 function flagsOf(all: readonly Holder[], parts: readonly Part[], { volume }: Wish): string {
   if (volume !== undefined) return ` --volume ${shellWord(volume)}`;
   if (parts.length < all.length)
-    return parts.map(({ holder }) => ` --only ${shellWord(wordOf(holder))}`).join("");
+    return parts.map(({ holder }) => ` --only ${shellWord(exactWord(holder, all))}`).join("");
   return all.every(({ kind }) => kind === "volumes") ? "" : " --all";
 }
 

@@ -23,7 +23,11 @@ const commandOf = ({ command, choice }: Restore, at: string): string =>
   `${command} --at ${shortId(at)} --replace${choice.flags}`;
 
 /** Everything between the stop and the first write. @returns whether to replace what differs */
-async function save(restore: Restore, prepared: readonly PreparedRestore[]): Promise<boolean> {
+async function save(
+  restore: Restore,
+  prepared: readonly PreparedRestore[],
+  isRepeated: boolean,
+): Promise<boolean> {
   const { isConfirmed, log } = restore;
   for (const users of restore.users) await users.stop();
   const differences: string[] = [];
@@ -31,23 +35,32 @@ async function save(restore: Restore, prepared: readonly PreparedRestore[]): Pro
     differences.push(...((await compare?.()) ?? []));
   for (const line of differences) log(line);
   const asks = differences.length > 0;
+  if (asks && prepared.some(({ compare }) => compare === undefined))
+    log("The database is set back in any case, so files that are kept may not match it.");
   const replaces = asks ? await restore.confirmsReplacement() : isConfirmed;
   if (asks && !replaces) log("Files that exist are kept. --replace replaces them.");
   const saved: string[] = [];
   for (const part of prepared) saved.push(await part.save());
   restore.interruption.throwIfAborted();
   // The others follow the time of the first.
-  log(`To undo the restore: ${commandOf(restore, saved[0] ?? "")}`);
+  const undo = commandOf(restore, saved[0] ?? "");
+  log(
+    isRepeated
+      ? `An earlier restore has not finished. The undo that it has printed still works. To return to the data as it is now: ${undo}`
+      : `To undo the restore: ${undo}`,
+  );
   return replaces;
 }
 
 async function write(restore: Restore, prepared: readonly PreparedRestore[]): Promise<void> {
   const { name, choice, users, log } = restore;
   const wereRunning = await Promise.all(users.map((one) => one.isRunning()));
-  const replaces = await save(restore, prepared).catch(async (error: unknown) => {
-    for (const [index, one] of users.entries()) if (wereRunning[index]) await one.start();
-    throw error;
-  });
+  const replaces = await save(restore, prepared, wereRunning.includes(false)).catch(
+    async (error: unknown) => {
+      for (const [index, one] of users.entries()) if (wereRunning[index]) await one.start();
+      throw error;
+    },
+  );
   try {
     for (const part of prepared) await part.write(replaces || part.compare === undefined);
   } catch (error) {

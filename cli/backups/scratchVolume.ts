@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, textAt } from "../../config/json";
+import { type Json, objectsAt, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import { parseQuantity } from "../../config/quantity";
-import { type PurgeContext, read, remove, waitUntilGone } from "../purge/leftover";
+import { nameOf } from "../maintenance/objects";
+import { list, type PurgeContext, read, remove, waitUntilGone } from "../purge/leftover";
 import { volumesOf } from "../purge/volumes";
 import type { BackupContext, Log } from "./holder";
 
@@ -16,6 +17,17 @@ const creationSeconds = 120;
 const claimsPath = (namespace: string): string =>
   `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
 
+/** A killed test leaves its Job, whose pod keeps the claim even after its end. */
+async function removeJobs(context: PurgeContext): Promise<void> {
+  const jobs = `/apis/batch/v1/namespaces/${context.name}/jobs`;
+  const mountsIt = (job: Json): boolean =>
+    objectsAt(job, "spec", "template", "spec", "volumes").some(
+      (volume) => textAt(volume, "persistentVolumeClaim", "claimName") === scratchClaim,
+    );
+  for (const job of (await list(context, jobs)).filter(mountsIt))
+    await remove(context, `${jobs}/${nameOf(job)}`, { propagationPolicy: "Background" });
+}
+
 /** Deletes the claim and its disk, which the storage class would retain. */
 async function removeScratchVolume(context: PurgeContext): Promise<void> {
   const path = `${claimsPath(context.name)}/${scratchClaim}`;
@@ -26,6 +38,7 @@ async function removeScratchVolume(context: PurgeContext): Promise<void> {
     if (textAt(await read(context, path), "metadata", "annotations", node) === "") break;
     await sleep(1_000);
   }
+  await removeJobs(context);
   await remove(context, path);
   await waitUntilGone(context, path, "a pod still uses it, perhaps on a node that is down");
   for (const disk of await disks()) await disk.delete();

@@ -40,8 +40,10 @@ export const read = ({ cluster }: PurgeContext, path: string): Promise<Json | un
 export const list = async (context: PurgeContext, path: string): Promise<readonly JsonObject[]> =>
   objectsAt(await read(context, path), "items");
 
-export async function remove({ cluster }: PurgeContext, path: string): Promise<void> {
-  await cluster.ask({ method: "DELETE", path }).catch(unlessMissing);
+export async function remove({ cluster }: PurgeContext, path: string, body?: Json): Promise<void> {
+  await cluster
+    .ask({ method: "DELETE", path, ...(body !== undefined && { body }) })
+    .catch(unlessMissing);
 }
 
 const waitSeconds = 300;

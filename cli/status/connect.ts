@@ -22,7 +22,12 @@ function otherContexts({ cluster, nodes }: Settings, files: string, current: str
   });
 }
 
-async function requireOwnNodes(connection: Connection, { nodes }: Settings, files: string) {
+/** @throws UsageError in the cluster of another stack */
+export async function requireOwnNodes(
+  connection: Pick<Connection, "ask">,
+  { nodes }: Settings,
+  files: string,
+) {
   const list = await connection.ask({ method: "GET", path: "/api/v1/nodes" });
   const names = objectsAt(list, "items").map(nameOf);
   if (names.length === 0 || nodes.some(({ name }) => names.includes(name))) return;

@@ -1,12 +1,19 @@
 import { Application } from "../../../cli/appBackups/application";
-import { type Options, restoreApp, type Terminal } from "../../../cli/appBackups/restoreApp";
+import {
+  type Options,
+  otherHolders,
+  restoreApp,
+  type Terminal,
+} from "../../../cli/appBackups/restoreApp";
 import { appVolumes } from "../../../cli/appBackups/volumes";
+import { choose } from "../../../cli/backups/choice";
 import type { Backup, Holder } from "../../../cli/backups/holder";
 import { scratchClaim } from "../../../cli/backups/scratchVolume";
 import { selectBackup } from "../../../cli/backups/selection";
 import { Workloads } from "../../../cli/backups/workloads";
 import * as scripts from "../../../components/apps/backupScripts";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { root } from "../../../config/root";
 import { backupAt, BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
 
 /* `make drill NAME=pods`, `volumes` and `postgres` run the real programs. */
@@ -261,8 +268,52 @@ describe("hybrid app restore", () => {
     expect(
       (await restored({ name, cluster, options: all, failing: "save database" })).replicas,
     ).toBe(0);
-    expect((await restored({ name, cluster, options: all })).replicas).toBe(count);
+    const last = await restored({ name, cluster, options: all });
+    expect(last.replicas).toBe(count);
+    expect([output, last.output].map((text) => text.includes("To undo the restore"))).toEqual([
+      true,
+      false,
+    ]);
+    expect(last.output).toContain("The undo that it has printed still works");
   });
+
+  it.each<[Case, boolean]>([
+    [{ options: { all: true } }, true],
+    [{ answers: [false, true] }, true],
+    [{ answers: [false, false] }, false],
+    [{ options: all }, false],
+  ])("says in the case %j that kept files will not match the database: %s", async (given, says) => {
+    const { output } = await restored(given);
+    expect(output.includes("The database is set back in any case")).toBe(says);
+  });
+});
+
+it.each([
+  ["blog", "volumes/blog"],
+  ["database", "volumes/database"],
+  ["files", "files"],
+])("the undo for a claim %s leaves a tenant's database as it is", async (name, word) => {
+  const list = () => Promise.resolve(volumes);
+  const holders = [
+    holder("alice", "volumes", { name, list }),
+    holder("alice", "database", { name: "blog", list }),
+  ];
+  const wish = { at: "latest", all: false, only: [], volume: undefined };
+  const chooser = { log: jest.fn(), confirm: () => Promise.resolve(false) };
+  expect((await choose(holders, wish, chooser)).flags).toBe(` --only ${word}`);
+  const { parts } = await choose(holders, { ...wish, only: [word] }, chooser);
+  expect(parts.map((part) => part.holder)).toEqual([holders[0]]);
+});
+
+it.each([
+  ["prod", "expected the cluster of this stack, got one with the nodes staging-0"],
+  ["prud", "prud"],
+])("--stack %s restores nothing in the cluster of another stack", async (stack, message) => {
+  const cluster = new BackupCluster(settings);
+  cluster.set("/api/v1/nodes/staging-0", {});
+  jest.replaceProperty(process, "env", { ...process.env, KUBECONFIG: __filename });
+  const app = new Application("wiki", cluster, cluster.interruption.signal);
+  await expect(otherHolders(app, root, stack)).rejects.toThrow(message);
 });
 
 it("stops only the workloads of a claim, pauses Flux for them, and leaves them as they were", async () => {
@@ -361,8 +412,14 @@ describe("the volumes of an application", () => {
       spec: { claimRef: { namespace: "wiki", name }, persistentVolumeReclaimPolicy: "Retain" },
     });
     cluster.set("/api/v1/persistentvolumes/own", disk("data"));
+    cluster.set("/apis/batch/v1/namespaces/wiki/jobs/other", {});
     const before = [...cluster.objects.keys()];
     cluster.set("/api/v1/persistentvolumes/of-a-killed-run", disk(scratchClaim));
+    // Kubernetes keeps a claim while a pod names it, also one that has ended.
+    const ended = { volumes: [{ persistentVolumeClaim: { claimName: scratchClaim } }] };
+    cluster.set("/apis/batch/v1/namespaces/wiki/jobs/of-a-killed-run", {
+      spec: { template: { spec: ended } },
+    });
     cluster.afterChange = ({ path, body }) => {
       if (textAt(body, "spec", "persistentVolumeReclaimPolicy") === "Delete")
         cluster.objects.delete(path);
