@@ -1,5 +1,6 @@
 import { findClaims, keyOf } from "../../../cli/backups/claims/search";
 import { writerOf } from "../../../cli/backups/claims/claimHolder";
+import { inTurns } from "../../../cli/backups/claims/holders";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
 import { backupMark } from "../../../config/backups/claims";
 import { reportsOf } from "../../../config/backups/reports";
@@ -162,5 +163,28 @@ it("still lists a deleted claim that has backups, and ignores a corrupted report
   const reports = reportsOf({ data: { a: JSON.stringify(report), b: "{" } });
   expect(findClaims({ namespaces, claims: [], reports }, settings)).toMatchObject([
     { name: "old", isBackedUp: false },
+  ]);
+});
+
+it("runs one Job of a namespace at a time, also after one has failed", async () => {
+  const events: string[] = [];
+  const holders = ["a1", "a2", "b1"].map((name) => ({
+    owner: name.charAt(0),
+    kind: "volumes" as const,
+    list: () => Promise.resolve([]),
+    backUp: async () => {
+      events.push(`start ${name}`);
+      await new Promise(setImmediate);
+      events.push(`end ${name}`);
+      throw new Error(name);
+    },
+  }));
+  await Promise.allSettled(inTurns(holders).map(({ backUp }) => backUp(() => undefined)));
+  expect(events.indexOf("start b1")).toBeLessThan(events.indexOf("end a1"));
+  expect(events.filter((one) => !one.endsWith("b1"))).toEqual([
+    "start a1",
+    "end a1",
+    "start a2",
+    "end a2",
   ]);
 });
