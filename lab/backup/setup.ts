@@ -30,7 +30,7 @@ const operators = [cloudNativePg.name, "plugin-barman-cloud"];
 export const options = {
   images: [
     shellImage,
-    { name: images.restic, conda: ["restic>=0.18"], debian: ["jq"] },
+    { name: images.restic, conda: ["restic>=0.18"], debian: ["jq", "util-linux"] },
     { name: images.rclone, conda: ["rclone"] },
     { name: images.age, debian: ["bash", "curl", "jq"] },
     postgresImage,
@@ -45,13 +45,13 @@ export const options = {
   },
 };
 
-/** The real node changes the class of a claim to its own. A tenant's claim gets this one from the API server. */
-const homeClass = {
+/** For the claims that the API server and the commands create. The drill's own get the class of the real node. */
+const classes = ["proxmox", "local-path"].map((name) => ({
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
-  metadata: { name: "proxmox" },
+  metadata: { name },
   reclaimPolicy: "Retain",
-};
+}));
 
 export const setup: Drill<RealNodeStage> = {
   name: "setup",
@@ -68,7 +68,7 @@ export const setup: Drill<RealNodeStage> = {
       .flatMap(({ plan }) => plan.releases ?? [])
       .filter(({ chart }) => operators.includes(chart.name));
     const namespaces = objects.filter(({ kind }) => kind === "Namespace");
-    await stage.apply([homeClass, ...otherDefinitions(), ...namespaces]);
+    await stage.apply([...classes, ...otherDefinitions(), ...namespaces]);
     await stage.apply(releases.flatMap(manifestOf));
     await Promise.all([startS3Server(), writeProject(), startCrossplane(stage)]);
     await becomesReady(context, cloudNativePg.namespace, releases.length);

@@ -272,7 +272,7 @@ export const areApplied = (context: Context, count = Object.keys(apps).length): 
   context.eventually("users and databases", "true ".repeat(2 * count), () =>
     context.stage.kubectl(
       "get",
-      "databaseroles,databases",
+      "databaseroles,databases.postgresql.cnpg.io",
       "-n",
       namespace,
       "-o=jsonpath={range .items[*]}{.status.applied}{.status.message} {end}",
