@@ -1,4 +1,5 @@
 import {
+  nodeAnnotation,
   provisionerAnnotation,
   provisionerSites,
   type SearchSettings,
@@ -54,7 +55,7 @@ export interface Listed {
 /** What `searchProgram` selects in the nightly job, and what that job has saved before in a namespace that exists. */
 export function findClaims(
   { namespaces, claims, reports }: Listed,
-  { skipped, defaultSite }: SearchSettings,
+  { skipped, nodeSites, defaultSite }: SearchSettings,
 ): readonly Found[] {
   const byName = new Map(namespaces.map((one) => [nameOf(one), one]));
   const former = reports
@@ -71,11 +72,12 @@ export function findClaims(
     .map((claim): Found => {
       const cluster = textAt(claim, "metadata", "labels", databaseLabel);
       const driver = textAt(claim, "metadata", "annotations", provisionerAnnotation);
+      const node = textAt(claim, "metadata", "annotations", nodeAnnotation);
       return {
         kind: cluster === "" ? "volumes" : "database",
         namespace: namespaceOf(claim),
         name: cluster || nameOf(claim),
-        site: ownValue(provisionerSites, driver) ?? defaultSite,
+        site: ownValue(provisionerSites, driver) ?? ownValue(nodeSites, node) ?? defaultSite,
         isBackedUp: true,
       };
     });

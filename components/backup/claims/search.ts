@@ -1,4 +1,5 @@
 import { backupMark, databaseLabel, skippedNamespaces } from "../../../config/backups/claims";
+import { backupSites } from "../../../config/backups/server";
 import { placementOf } from "../../../config/planning/placement";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { tenantBackupClass, tenantLabel } from "../../../config/tenantLabel";
@@ -15,15 +16,25 @@ export const provisionerSites: Readonly<Record<string, Site>> = {
 
 export const provisionerAnnotation = "volume.kubernetes.io/storage-provisioner";
 
+/** The scheduler notes the node of a claim's first pod. A volume of `local-path` stays there. */
+export const nodeAnnotation = "volume.kubernetes.io/selected-node";
+
 export interface SearchSettings {
   /** Namespaces in which only a claim with the mark `true` is backed up. */
   readonly skipped: readonly string[];
-  /** For the volumes of other drivers. */
+  /** By the name of the node, for the volumes of other drivers. */
+  readonly nodeSites: Readonly<Record<string, Site>>;
+  /** For a volume that belongs to no driver or node of a site. */
   readonly defaultSite: Site;
 }
 
 export const searchSettings = (settings: Settings): SearchSettings => ({
   skipped: skippedNamespaces(settings),
+  nodeSites: Object.fromEntries(
+    settings.nodes
+      .filter(({ site }) => backupSites(settings).includes(site))
+      .map(({ name, site }) => [name, site]),
+  ),
   defaultSite: placementOf(settings).bulkSite,
 });
 
@@ -61,7 +72,8 @@ def writers($claim):
   | [$neighbours[] | select(any(.spec.volumes[]?; .persistentVolumeClaim.claimName == $name))] as $users
   | .metadata.labels["${databaseLabel}"] as $cluster
   | {namespace: $namespace, claim: (.metadata | {name, uid}), isTenant: ($space.metadata.labels["${tenantLabel}"] != null),
-     site: (${JSON.stringify(provisionerSites)}[.metadata.annotations["${provisionerAnnotation}"] // ""] // $settings.defaultSite),
+     site: (${JSON.stringify(provisionerSites)}[.metadata.annotations["${provisionerAnnotation}"] // ""]
+       // $settings.nodeSites[.metadata.annotations["${nodeAnnotation}"] // ""] // $settings.defaultSite),
      size: (.status.capacity.storage // .spec.resources.requests.storage), class: .spec.storageClassName, mode: .spec.accessModes[0]}
   + if $cluster != null then
       ([$neighbours[] | select(isLive and .metadata.labels["${databaseLabel}"] == $cluster)

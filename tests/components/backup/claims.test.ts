@@ -8,7 +8,8 @@ import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../
 import { outputOf } from "../../../config/processes";
 import { tenantBackupClass, tenantLabel } from "../../../config/tenantLabel";
 
-const settings = { skipped: ["monitoring"], defaultSite: "home" } as const;
+const nodeSites = { "vps-0": "vps", "home-1": "home" } as const;
+const settings = { skipped: ["monitoring"], defaultSite: "home", nodeSites } as const;
 const restricted = { "pod-security.kubernetes.io/enforce": "restricted" };
 
 const namespaces = Object.entries({
@@ -64,8 +65,10 @@ async function search(claims: readonly Json[], pods: readonly Json[] = []) {
 it("the nightly job and the commands select the same claims, at the same sites", async () => {
   const ofDatabase = { metadata: { labels: { "cnpg.io/cluster": "db" } } };
   const driver = { "volume.kubernetes.io/storage-provisioner": "csi.hetzner.cloud" };
+  const onNode = { "volume.kubernetes.io/selected-node": "vps-0" };
   const claims = [
     claim("blog", "plain"),
+    claim("blog", "local", { metadata: { annotations: onNode } }),
     claim("blog", "on-vps", { metadata: { annotations: driver } }),
     claim("blog", "out", marked("false")),
     claim("blog", "out-too", marked("False", "annotations")),
@@ -83,6 +86,7 @@ it("the nightly job and the commands select the same claims, at the same sites",
   ];
   const expected = [
     "database.alice.db home",
+    "volumes.blog.local vps",
     "volumes.blog.on-vps vps",
     "volumes.blog.plain home",
     "volumes.blog.shared-in home",
