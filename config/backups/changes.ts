@@ -1,7 +1,9 @@
 import type { BucketSettings } from "../bucketSchema";
-import { type JsonObject, objectAt, textAt } from "../json";
+import { type Json, type JsonObject, objectAt, textAt } from "../json";
 import type { Settings } from "../schema";
+import { claimsJobName } from "./claims";
 import { settingOf } from "./schema";
+import { backupNamespace } from "./server";
 
 /** A setting for backups, and where a state has its retention. */
 export interface DeployedBackup {
@@ -76,6 +78,19 @@ export function backupChange(
 
 const uploadRetention = /--min-age (\d+)(d)/;
 
+/** The single settings do not back up all that `hybrid:backup` does. */
+function endOfOneSetting({ backup }: Settings, resources: JsonObject): readonly string[] {
+  const isClaimsJob = (resource: Json): boolean =>
+    textAt(resource, "outputs", "metadata", "namespace") === backupNamespace &&
+    [claimsJobName("home"), claimsJobName("vps")].includes(
+      textAt(resource, "outputs", "metadata", "name"),
+    );
+  if (backup !== undefined || !Object.values(resources).some(isClaimsJob)) return [];
+  return [
+    "hybrid:backup: is no longer set, so this run ends the backups of buckets, tenants, Harbor and the claims of Git and Helm. To keep them running, restore it; the other settings win over it",
+  ];
+}
+
 /** The same for the backups of the core. A service that the run removes has its own message. */
 export function backupWarnings(settings: Settings, resources: JsonObject): readonly string[] {
   const { cluster, vault, dns, appBackups } = settings;
@@ -95,8 +110,9 @@ export function backupWarnings(settings: Settings, resources: JsonObject): reado
     dns.zones.length > 0 && {
       path: "dns.backup",
       wanted: dns.backup,
-      jobs: /:GaleraDns\$.*Backup::/,
-      retention: /"maxRetention":"(\d+)(h)/,
+      // Up to 0.3.0, the operator took them.
+      jobs: /:GaleraDns\$.*(?:Backup|:CronJob)::/,
+      retention: /(?:"maxRetention":"|--min-age )(\d+)([hd])/,
     },
     {
       path: "appBackups",
@@ -107,5 +123,6 @@ export function backupWarnings(settings: Settings, resources: JsonObject): reado
     },
   ];
   // Those that follow from `hybrid:backup` have one retention.
-  return [...new Set(backups.flatMap((backup) => (backup ? backupChange(backup, resources) : [])))];
+  const changes = backups.flatMap((backup) => (backup ? backupChange(backup, resources) : []));
+  return [...new Set(changes), ...endOfOneSetting(settings, resources)];
 }
