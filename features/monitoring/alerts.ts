@@ -2,6 +2,7 @@ import { stringify } from "yaml";
 import { backupNamespace, maintenanceName } from "../../config/backups/server";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
+import { namespace as bucketsNamespace } from "../buckets/requests";
 import { hasGalera, hasGpu, tunnelMetric } from "./collection/targets";
 import { lanPeers } from "./collection/tunnelProbe";
 import { type Alert, backupTooOld, quorumAtRisk } from "./requests";
@@ -159,8 +160,8 @@ function quorumAlerts(core: CoreSettings): readonly Alert[] {
   ];
 }
 
-const lastSuccess = (selector: string): string =>
-  `max by (namespace) (kube_cronjob_status_last_successful_time{${selector}} or kube_cronjob_created{${selector}})`;
+const lastSuccess = (selector: string, by = "namespace"): string =>
+  `max by (${by}) (kube_cronjob_status_last_successful_time{${selector}} or kube_cronjob_created{${selector}})`;
 
 const lastGaleraBackup = lastSuccess('namespace="dns",cronjob="galera-backup"');
 
@@ -179,6 +180,16 @@ function backupAlerts(core: CoreSettings): readonly Alert[] {
       "volumes with a complete verification",
       lastSuccess(`namespace="${backupNamespace}",cronjob="${maintenanceName}"`),
       core.appBackups,
+    ],
+    [
+      "every claim of the job {{ $labels.cronjob }}",
+      lastSuccess(`namespace="${backupNamespace}",cronjob=~"claims-.+"`, "cronjob"),
+      core.backup && core.appBackups,
+    ],
+    [
+      "every bucket of the job {{ $labels.cronjob }}",
+      lastSuccess(`namespace="${bucketsNamespace}",cronjob=~"backup-.+"`, "cronjob"),
+      core.backup && core.appBackups,
     ],
   ] as const;
   return backups.flatMap(([name, newest, bucket]) =>

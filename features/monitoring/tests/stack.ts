@@ -41,6 +41,7 @@ export const completeStack: Sections = {
     port: 8080,
     database: "postgres",
   })),
+  backup: bucket,
   postgres: { backup: bucket },
   scan: {},
   monitoring: { hostname: "grafana.example.org", alerts: { heartbeat: true } },

@@ -274,6 +274,27 @@ export const scenarios: readonly Scenario[] = [
     summary: `No backup of the volumes of wiki ${age}`,
   },
   {
+    rule: ["BackupTooOld", "maintenance"],
+    series: { [cron(success, "hybrid-backup", "maintenance")]: stale },
+    summary: `No backup of volumes with a complete verification ${age}`,
+  },
+  {
+    rule: ["BackupTooOld", "claims-"],
+    series: {
+      [cron(success, "hybrid-backup", "claims-home")]: stale,
+      [cron(success, "hybrid-backup", "claims-vps")]: ["time"],
+    },
+    summary: `No backup of every claim of the job claims-home ${age}`,
+  },
+  {
+    rule: ["BackupTooOld", "seaweedfs"],
+    series: {
+      [cron(success, "seaweedfs", "backup-wiki")]: stale,
+      [cron(success, "seaweedfs", "backup-blog")]: ["time"],
+    },
+    summary: `No backup of every bucket of the job backup-wiki ${age}`,
+  },
+  {
     rule: ["BackupTooOld", "barman"],
     // The plugin reports 0 until the first backup.
     series: {
