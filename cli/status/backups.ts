@@ -1,3 +1,4 @@
+import { ownerLabel } from "../../config/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../config/backups/reports";
 import { backupNamespace, maintenanceName } from "../../config/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
@@ -59,7 +60,7 @@ function subjectOf(
   if (isVolumeBackup(cronJob)) return { owner: namespace, kind: "volumes" };
   if (qualifiedName(cronJob) === `${backupNamespace}/${maintenanceName}`)
     return { owner: namespace, kind: maintenanceName };
-  const owner = labelOf(cronJob, "hybrid.cluster/backup-of");
+  const owner = labelOf(cronJob, ownerLabel);
   if (owner === "" || isOfTenant(cluster, namespace)) return undefined;
   return { owner, kind: labelOf(cronJob, "hybrid.cluster/backup-kind") };
 }

@@ -8,5 +8,8 @@ export const bucketJobName = (owner: string): string =>
     ? `backup-${owner}`
     : `backup-${owner.slice(0, 36)}-${createHash("sha256").update(owner).digest("hex").slice(0, 8)}`;
 
+/** On that CronJob: the namespace of the owner. */
+export const ownerLabel = "hybrid.cluster/backup-of";
+
 /** `hybrid app purge` deletes it together with the repository of the application. */
 export const bucketRepository = (owner: string): string => `${owner}.buckets`;

@@ -8,6 +8,7 @@ import { endOf } from "../../backupServer/maintenance";
 import { maximumAgeHours } from "../backupAge";
 import { type Check, type Finding, ok, problem, unknown } from "../check";
 import { checkMaintenance } from "./backupMaintenance";
+import { checkOtherBackups } from "./otherBackups";
 
 /** Reads the Jobs, not the bucket: a failed run can also have written a snapshot. */
 export async function checkAppBackup(
@@ -32,7 +33,7 @@ export async function checkAppBackup(
   return ageHours <= limit ? ok(app, seen) : problem(app, seen, fix);
 }
 
-/** Checks that the volumes of each application have a recent, intact backup. */
+/** Checks that the volumes of each application, the other claims and the buckets have a recent, intact backup. */
 export const appBackups: Check = {
   name: "app-backups",
   run: async ({ settings, outputs, now }) => {
@@ -60,6 +61,11 @@ export const appBackups: Check = {
       checkMaintenance(connection, now).catch((error: unknown) =>
         unknown("verification", messageOf(error), `kubectl -n ${backupNamespace} get jobs`),
       ),
+      settings.backup === undefined
+        ? []
+        : checkOtherBackups(connection, now).catch((error: unknown) =>
+            unknown("claims and buckets", messageOf(error), "hybrid status"),
+          ),
     ]);
     return findings.flat();
   },

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { bucketJobName, bucketRepository } from "../../../config/backups/buckets";
+import { bucketJobName, bucketRepository, ownerLabel } from "../../../config/backups/buckets";
 import { ciliumPolicy } from "../../../config/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../../config/networkRules";
 import type { FeatureContext } from "../../features/context";
@@ -47,7 +47,7 @@ export function bucketBackups(
     };
     const id = `${name}-backup.${owner}`;
     const secret = new k8s.core.v1.Secret(id, { metadata, stringData }, opts);
-    const labels = { "hybrid.cluster/backup-of": owner, "hybrid.cluster/backup-kind": "bucket" };
+    const labels = { [ownerLabel]: owner, "hybrid.cluster/backup-kind": "bucket" };
     new k8s.batch.v1.CronJob(
       id,
       { metadata: { ...metadata, labels }, spec: bucketJob({ ...store, owner, buckets, cron }) },

@@ -1,0 +1,72 @@
+import { checkOtherBackups } from "../../../cli/doctor/checks/otherBackups";
+import { reportsPath } from "../../../config/backups/reports";
+import type { Json, JsonObject } from "../../../config/json";
+import { BackupCluster, bucket, stackWith } from "../backups/cluster";
+
+const now = new Date("2026-03-10T12:00:00Z");
+const [today, old] = ["2026-03-10T03:20:00Z", "2026-03-01T03:20:00Z"];
+const cronJobs = (namespace: string): string => `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
+
+const cronJob = (name: string, lastSuccessfulTime: string, labels: JsonObject = {}) => ({
+  metadata: { name, labels, creationTimestamp: old },
+  spec: { schedule: "13 3 * * *" },
+  status: { lastSuccessfulTime },
+});
+
+async function findings(objects: Readonly<Record<string, JsonObject>>) {
+  const cluster = new BackupCluster(stackWith({ backup: bucket }));
+  for (const [path, object] of Object.entries(objects)) cluster.set(path, object);
+  const all = await checkOtherBackups(cluster, now);
+  return all.map(({ outcome, subject, seen, fix = "" }) => [outcome, subject, seen, fix].join("|"));
+}
+
+const reports = (...all: readonly JsonObject[]) => ({
+  data: Object.fromEntries(
+    all.map((one, index): [string, Json] => [
+      String(index),
+      JSON.stringify({ kind: "volumes", namespace: "blog", ...one }),
+    ]),
+  ),
+});
+
+const ofClaims = (lastSuccess: string, ...all: readonly JsonObject[]) => ({
+  [`${cronJobs("hybrid-backup")}/claims-home`]: cronJob("claims-home", lastSuccess),
+  [reportsPath]: reports(...all),
+});
+
+it("finds nothing before the deployment", async () => {
+  expect(await findings({})).toEqual([]);
+});
+
+it("names each claim whose backup has failed or is too old, but no deleted one", async () => {
+  const objects = ofClaims(
+    old,
+    { name: "good", lastSuccess: today },
+    { name: "full", error: "exceeded\u001b quota" },
+    { name: "stale", lastSuccess: old },
+    { name: "deleted", lastSuccess: old, isGone: true },
+  );
+  expect(await findings(objects)).toEqual([
+    expect.stringMatching(/^problem\|blog\/full\|.* failed: exceeded[ -~]+\|hybrid backup blog$/),
+    expect.stringMatching(/^problem\|blog\/stale\|.* 224.7 hours old\|hybrid backup blog$/),
+  ]);
+});
+
+it("reports a job that has never written a report", async () => {
+  expect(await findings(ofClaims(today))).toEqual([expect.stringMatching(/^ok\|claims-home\|/)]);
+  expect(await findings(ofClaims(""))).toEqual([
+    expect.stringMatching(/^problem\|claims-home\|no backup yet\|kubectl -n hybrid-backup /),
+  ]);
+});
+
+it("reports the buckets of each owner", async () => {
+  const ofBuckets = (owner: string, time: string) => ({
+    [`${cronJobs("seaweedfs")}/backup-${owner}`]: cronJob(`backup-${owner}`, time, {
+      "hybrid.cluster/backup-of": owner,
+    }),
+  });
+  expect(await findings({ ...ofBuckets("wiki", today), ...ofBuckets("shop", old) })).toEqual([
+    expect.stringMatching(/^ok\|buckets of wiki\|/),
+    expect.stringMatching(/^problem\|buckets of shop\|.*\|hybrid backup shop$/),
+  ]);
+});
