@@ -14,6 +14,8 @@ export interface Task<Result> {
   readonly work: (holder: Holder, log: Log) => Promise<Result>;
   /** The number of holders at a time. Each can start a pod. */
   readonly width: number;
+  /** It takes backups. One run can save several names, each in a series of its own. */
+  readonly isBackup?: true;
   /** The line that is printed when a holder is done. */
   readonly done?: (titles: string, result: Result) => string;
 }
@@ -21,26 +23,29 @@ export interface Task<Result> {
 const quotedLines = 15;
 
 /** The holders that share their backups are one group. */
-function groupsOf(holders: readonly Holder[]): readonly (readonly Holder[])[] {
+function groupsOf(holders: readonly Holder[], isBackup: boolean): readonly (readonly Holder[])[] {
   const groups = new Map<Holder | string, readonly Holder[]>();
   for (const holder of holders) {
-    const key = holder.sharedAs ?? holder;
+    const key = isBackup || holder.name === undefined ? (holder.sharedAs ?? holder) : holder;
     groups.set(key, [...(groups.get(key) ?? []), holder]);
   }
   return [...groups.values()];
 }
 
 const titlesOf = (first: Holder, group: readonly Holder[]): string =>
-  [titleOf(first), ...group.slice(1).map(({ owner }) => owner)].join(", ");
+  [
+    titleOf(first),
+    ...group.slice(1).map((one) => (one.name === undefined ? one.owner : titleOf(one))),
+  ].join(", ");
 
 /** Runs a task for each holder. A failure is printed with the end of its log, and does not stop the others. */
 export async function forEachHolder<Result>(
   holders: readonly Holder[],
-  { title, work, width, done }: Task<Result>,
+  { title, work, width, done, isBackup }: Task<Result>,
   progress: Progress,
   interruption: AbortSignal,
 ): Promise<readonly Outcome<Result>[]> {
-  const waiting = [...groupsOf(holders)];
+  const waiting = [...groupsOf(holders, isBackup === true)];
   const total = waiting.length;
   const outcomes: Outcome<Result>[] = [];
   /** The last line of each that runs. */

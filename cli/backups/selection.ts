@@ -27,6 +27,11 @@ export function momentOf(at: string): Date | undefined {
 const precisionOf = (at: string): number =>
   at.includes(".") ? 1 : /T\d\d:\d\d:\d\d/.test(at) ? 1_000 : 60_000;
 
+export const isId = (at: string): boolean => at !== "latest" && !/^\d{4}-/.test(at);
+
+export const hasId = ({ id, originalId }: Backup, start: string): boolean =>
+  id.startsWith(start) || originalId?.startsWith(start) === true;
+
 /** @param at `latest`, a day such as `2026-12-24`, a time, or the start of an id */
 export function selectBackup(backups: readonly Backup[], at: string): Backup {
   const moment = momentOf(at);
@@ -34,9 +39,7 @@ export function selectBackup(backups: readonly Backup[], at: string): Backup {
     moment === undefined
       ? at === "latest" || time.startsWith(`${at}T`)
       : Date.parse(time) < moment.getTime() + precisionOf(at);
-  const byId = backups.filter(
-    ({ id, originalId }) => id.startsWith(at) || originalId?.startsWith(at),
-  );
+  const byId = backups.filter((backup) => hasId(backup, at));
   const selected = byId.length === 1 ? byId[0] : regularOf(backups).findLast(matches);
   if (selected !== undefined) return selected;
   throw new Error(

@@ -1,7 +1,7 @@
 import type { Progress } from "../shared/progress";
 import { forEachHolder, type Outcome, type Task } from "./each";
 import type { Holder } from "./holder";
-import { selectBackup } from "./selection";
+import { hasId, isId, selectBackup } from "./selection";
 import { shortId, sizeText, timeText } from "./text";
 
 /**
@@ -21,6 +21,7 @@ export async function takeBackups(
       title,
       work: ({ backUp, flush = backUp }, log) => (isQuick ? flush : backUp)(log),
       width: 3,
+      isBackup: true,
       done: (titles) => `${titles}: backed up`,
     };
     const own = holders.filter((holder) => (holder.isContinuous === true) === isContinuous);
@@ -29,8 +30,26 @@ export async function takeBackups(
   return [...(await run("backing up the databases", true)), ...(await run("backing up", false))];
 }
 
+/** An id names a backup of one part. If no part has it, all remain, and their errors list the ids. */
+async function withId(
+  holders: readonly Holder[],
+  id: string,
+  progress: Progress,
+  interruption: AbortSignal,
+): Promise<readonly Holder[]> {
+  const task: Task<boolean> = {
+    title: "listing the backups",
+    width: 6,
+    work: async ({ list }, log) => (await list(log)).some((backup) => hasId(backup, id)),
+  };
+  const found = (await forEachHolder(holders, task, progress, interruption))
+    .filter(({ result }) => result)
+    .map(({ holder }) => holder);
+  return found.length > 0 ? found : holders;
+}
+
 /** One at a time, because each needs the room of its data. */
-export function testBackups(
+export async function testBackups(
   holders: readonly Holder[],
   at: string,
   progress: Progress,
@@ -51,5 +70,6 @@ export function testBackups(
     },
     done: (titles, backup) => `${titles}: restored and verified (${backup})`,
   };
-  return forEachHolder(holders, task, progress, interruption);
+  const tested = isId(at) ? await withId(holders, at, progress, interruption) : holders;
+  return forEachHolder(tested, task, progress, interruption);
 }

@@ -107,6 +107,40 @@ describe("hybrid backup", () => {
     );
   });
 
+  it("backs up the buckets of a tenant in one run, but lists and tests each", async () => {
+    const calls: string[] = [];
+    const bucketOf = (name: string): Holder =>
+      holder("alice", "bucket", {
+        name,
+        sharedAs: "one CronJob",
+        backUp: () => Promise.resolve(void calls.push("backup")),
+        list: () => Promise.resolve([backupAt(`of-${name}`, "01T03:13")]),
+        test: ({ id }) => Promise.resolve(void calls.push(id)),
+      });
+    const { args, printed } = await commandWith([searchOf(bucketOf("a"), bucketOf("b"))], "alice");
+    await backUpScope(...args);
+    expect(printed()).toContain("  bucket a of alice, bucket b of alice: backed up\n");
+    await testScope(...args);
+    expect(calls).toEqual(["backup", "of-a", "of-b"]);
+    expect((await listScope(...args, false)).text).toMatch(/bucket b of alice\n +of-b/);
+  });
+
+  it.each([
+    ["a1", 0, "1 of 1 verified"],
+    ["c3", 1, "0 of 2 verified"],
+    ["2024-12-01", 1, "1 of 2 verified"],
+  ])("tests with --at %s the parts that can have such a backup", async (at, code, result) => {
+    const part = (kind: Holder["kind"], id: string, time: string): Holder =>
+      holder("wiki", kind, {
+        list: () => Promise.resolve([backupAt(id, time)]),
+        test: () => Promise.resolve(),
+      });
+    const search = searchOf(part("volumes", "a1", "01T03:13"), part("database", "b2", "02T03:13"));
+    const { args, printed } = await commandWith([search], "wiki");
+    expect(await testScope(...args, at)).toBe(code);
+    expect(printed()).toContain(result);
+  });
+
   it("finds what the cluster backs up, and refuses the databases of another stack", async () => {
     const cluster = new BackupCluster(settings);
     const own = settings.features?.find(({ key }) => key === "postgres")?.own;
