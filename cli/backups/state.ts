@@ -21,5 +21,8 @@ const stateHolder = ({ directory, stack, interruption }: BackupContext): Holder 
 /** It needs no cluster. */
 export const state: HolderSearch = {
   what: "the state",
-  find: (context) => Promise.resolve(hasSettings(context.directory) ? [stateHolder(context)] : []),
+  find: (context) => {
+    const hasDestination = context.settings.backup !== undefined || hasSettings(context.directory);
+    return Promise.resolve(hasDestination ? [stateHolder(context)] : []);
+  },
 };

@@ -69,12 +69,25 @@ async function errorsOf(session: Session, pod: string): Promise<string> {
   return [...new Set(errors ?? [log])].join("; ");
 }
 
+/** Why the scheduler finds no node. */
+const obstacleOf = (pod: JsonObject): string =>
+  textAt(
+    objectsAt(pod, "status", "conditions").find(({ reason }) => reason === "Unschedulable"),
+    "message",
+  );
+
 /** @throws Error with the reason for which the recovery has failed */
 export async function recover(session: Session, cluster: Cluster, own: Postgres, source: Source) {
   const name = recoveryName(cluster);
   await session.create(...recoveryObjects(cluster, own, source));
+  const reported = new Set([""]);
   await session.waitFor(`the pods of ${name} in the namespace ${namespace}`, async () => {
     const pods = await session.list("pods", `cnpg.io/cluster=${name}`);
+    // Such as a lack of memory, which no wait mends.
+    for (const obstacle of pods.map(obstacleOf).filter((one) => !reported.has(one))) {
+      reported.add(obstacle);
+      session.log(`  ${obstacle}`);
+    }
     const failed = pods.find((pod) => textAt(pod, "status", "phase") === "Failed");
     if (failed !== undefined) {
       const reason = await errorsOf(session, textAt(failed, "metadata", "name"));

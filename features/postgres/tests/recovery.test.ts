@@ -1,6 +1,8 @@
 import type { JsonObject } from "../../../config/json";
-import type { Cluster } from "../clusters";
-import { removeRecovery } from "../recovery";
+import { settings } from "../../../tests/support/settings";
+import { type Cluster, clustersOf } from "../clusters";
+import { recover, removeRecovery } from "../recovery";
+import { postgresSchema } from "../schema";
 import { Session } from "../session";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
@@ -24,4 +26,22 @@ it.each<[string, readonly JsonObject[], readonly string[]]>([
     ...patches,
     expect.stringMatching(/^delete clusters.* main-past$/),
   ]);
+});
+
+it("names once why the pod of a recovery finds no node", async () => {
+  const log = jest.fn();
+  const session = new Session("", undefined, log);
+  const conditions = [{ reason: "Unschedulable", message: "1 Insufficient memory" }];
+  jest.spyOn(session, "list").mockResolvedValue([{ status: { conditions } }]);
+  jest.spyOn(session, "create").mockResolvedValue();
+  const ready = { status: { conditions: [{ type: "Ready", status: "True" }] } };
+  const kubectl = jest.spyOn(session, "kubectl").mockResolvedValue(JSON.stringify(ready));
+  kubectl.mockResolvedValueOnce("{}");
+  const own = postgresSchema.parse({
+    backup: { bucket: "backups", endpoint: "https://s3.example.net" },
+  });
+  const [cluster] = clustersOf(own, settings(), []);
+  if (cluster === undefined || own.backup === undefined) throw new Error("no cluster");
+  await recover(session, cluster, own, { bucket: own.backup, time: undefined, image: undefined });
+  expect(log.mock.calls).toEqual([["  1 Insufficient memory"]]);
 });
