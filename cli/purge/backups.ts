@@ -1,8 +1,9 @@
-import { bucketFolder, bucketVariables } from "../../components/platform/bucketUpload";
+import { bucketFolder } from "../../components/platform/bucketUpload";
 import { repositoriesFolder } from "../../config/backups/server";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { rcloneCodes } from "../backup/rclone";
 import { maskSecrets } from "../doctor/report";
+import { withBucketAccess } from "../shared/bucketAccess";
 import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
 
 /** The bucket of a setting for backups, below its prefix. */
@@ -40,7 +41,9 @@ export class BackupFolders {
     const keys = { accessKeyId: backupAccessKeyId, secretKey: backupSecretKey };
     const quiet = ["--retries=1", "--low-level-retries=2", "--log-level=ERROR"];
     const args = [verb, `${bucketFolder(this.bucket)}/${folder}`, ...options, ...quiet];
-    const result = await this.context.run("rclone", args, bucketVariables(this.bucket, keys));
+    const result = await withBucketAccess(this.bucket, keys, (variables) =>
+      this.context.run("rclone", args, variables),
+    );
     this.context.interruption.throwIfAborted();
     if (result.code === 0 || result.code === rcloneCodes.directoryNotFound) return result.stdout;
     throw new Error(

@@ -31,7 +31,7 @@ export async function inheritance(
   const found = await Promise.all(
     searches.map(({ kind, find }) =>
       find(context).catch((error: unknown) => {
-        log(`${name}: ${kind}: cannot be checked: ${messageOf(error)}\n`);
+        log(`${name}: ${kind}: cannot be checked for data of this name: ${messageOf(error)}`);
         return [];
       }),
     ),
@@ -55,7 +55,7 @@ export async function reusedNames(
   if (typeof kubeconfig !== "string") return [];
   const cluster = Connection.fromKubeconfig(kubeconfig);
   const log = (text: string): void => {
-    progress.log(text);
+    progress.say(`warning: ${text}`);
   };
   const ofName = (name: string) =>
     inheritance({ ...doctor, name, cluster, kubeconfig: "", interruption }, log);

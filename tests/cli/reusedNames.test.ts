@@ -1,5 +1,8 @@
+import { readFileSync } from "node:fs";
+import { backups } from "../../cli/purge/backups";
 import type { LeftoverSearch, PurgeContext } from "../../cli/purge/leftover";
 import { inheritance } from "../../cli/up/reusedNames";
+import { privateRoot } from "../support/privateRoot";
 
 /* `make drill NAME=lasting-keys` runs the whole command. */
 
@@ -18,5 +21,26 @@ it("lists the backups of a name, also if another search fails", async () => {
   const log = jest.fn();
   const lines = await inheritance(context, log, [failing, finding("backups in b/wiki")]);
   expect(lines.join("\n")).toMatch(/takes over.*\n {2}backups in b\/wiki\n.*hybrid app purge wiki/);
-  expect(log).toHaveBeenCalledWith("wiki: volumes: cannot be checked: down\n");
+  expect(log).toHaveBeenCalledWith("wiki: volumes: cannot be checked for data of this name: down");
+});
+
+it("finds the backups on a NAS with a private root", async () => {
+  const ca = await privateRoot();
+  const run: PurgeContext["run"] = (_, __, { RCLONE_CA_CERT: file } = {}) =>
+    Promise.resolve(
+      file !== undefined && readFileSync(file, "utf8") === ca
+        ? { code: 0, stdout: "config\n", stderr: "" }
+        : { code: 1, stdout: "", stderr: "certificate signed by unknown authority" },
+    );
+  const appBackups = { bucket: "b", prefix: "apps", endpoint: "https://nas.example.org", ca };
+  const onNas = {
+    ...context,
+    settings: { appBackups },
+    secrets: () => Promise.resolve({}),
+    run,
+    interruption: new AbortController().signal,
+  } as PurgeContext;
+  expect(await inheritance(onNas, jest.fn(), [backups])).toContain(
+    "  backups in b/apps/wiki at https://nas.example.org",
+  );
 });
