@@ -2,6 +2,7 @@ import { repairScript } from "../../components/apps/backupScripts";
 import { dropDamageScript, repairSnapshotsScript } from "../../components/backup/scripts";
 import { isNotFound } from "../../components/kubernetes/connection";
 import type { Application } from "../appBackups/application";
+import { isVolumeBackup } from "../appBackups/cronJob";
 import { runStep } from "../appBackups/job";
 import { runBesideServer, serverTemplate } from "./jobs";
 import { recordRepair } from "./maintenance";
@@ -18,6 +19,7 @@ export async function repairRepository(app: Application): Promise<boolean> {
   const template = await serverTemplate(app);
   const backup = await app.connection
     .ask({ method: "GET", path: app.path("batch", "cronjobs/backup") })
+    .then((cronJob) => (isVolumeBackup(cronJob) ? cronJob : undefined))
     .catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
       throw error;
