@@ -155,10 +155,8 @@ export class App extends pulumi.ComponentResource {
       void warnWithoutGuard(app.name, settings);
     }
 
-    const needs: pulumi.Resource[] = [
-      namespace,
-      ...volumeClaims(name, app, inNamespace, settings.backup !== undefined),
-    ];
+    const isMarked = settings.backup !== undefined && args.backupSecrets !== undefined;
+    const needs: pulumi.Resource[] = [namespace, ...volumeClaims(name, app, inNamespace, isMarked)];
     if (app.gpu === true) needs.push(gpuRuntime(name, app, inNamespace));
     if (sharedStorage !== undefined && sharedMounts(app).length > 0) {
       needs.push(sharedClaim(name, app.name, sharedStorage, inNamespace));

@@ -69,6 +69,14 @@ it.each([
   );
 });
 
+it("leaves the claims of an App without backupSecrets to the job for other claims", async () => {
+  const settings = withBackupSettings(settingsWith({ backup: appBackups }));
+  const recorded = await record((opts) => new App("wiki", { app: wiki, settings }, opts));
+  const text = JSON.stringify(recorded.map(({ inputs }) => inputs));
+  expect(text).toContain("PersistentVolumeClaim");
+  expect(text).not.toContain('"hybrid.cluster/backup"');
+});
+
 it("a stack without a bucket has no object of the server", async () => {
   expect(JSON.stringify((await cluster({ apps: [wiki] })).objects)).not.toContain("hybrid-backup");
 });
