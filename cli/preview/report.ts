@@ -35,6 +35,7 @@ const titles: Readonly<Record<string, string>> = {
   ProviderDns: "DNS",
   HomeAccess: "Home access",
   Vault: "Vault",
+  Server: "Backup server",
   EtcdSnapshots: "etcd snapshots",
   GpuInference: "Language models",
   VaultLogin: "Vault",

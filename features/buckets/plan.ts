@@ -9,7 +9,7 @@ import { appUsers, bucketOf, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
 import { type BucketKey, type Buckets, refusals } from "./schema";
 import { serverObjects } from "./server";
-import { stagingObjects, volumeOf } from "./volumes";
+import { stagingClaimOf, stagingObjects, volumeOf } from "./volumes";
 
 /** The Secret with the key of an application, in its namespace. */
 export const appSecret = "bucket-credentials";
@@ -76,6 +76,9 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     outputs: { url: url ?? endpointVariables.AWS_ENDPOINT_URL_S3 },
     summary: [
       `${sizeGiB} GiB on one volume${promisedGiB > 0 ? `; tenants can fill ${promisedGiB} GiB of it` : ""}`,
+      ...(hasBackups && stagingClaimOf({ site, sizeGiB }) !== undefined
+        ? [`Their backup needs a second volume of ${sizeGiB} GiB (docs/buckets.md#backups)`]
+        : []),
       ...(url === undefined && quotas.some(({ gitlab }) => gitlab)
         ? ["Pipelines cannot upload without hybrid:buckets.hostname"]
         : []),

@@ -115,6 +115,7 @@ export class CiliumPolicies {
     return terms.every(([key, term]) => {
       const [value, operator] = [this.#labelOf(pod, key), textAt(term, "operator")];
       if (operator === "Exists") return value !== undefined;
+      if (operator === "DoesNotExist") return value === undefined;
       if (operator === "In") return toStrings(valueAt(term, "values")).some((one) => one === value);
       throw new Error(`unknown operator ${operator}`);
     });

@@ -5,6 +5,7 @@ import type { PlannedObject } from "../../../config/features/plan";
 import { ciliumPolicy, clusterwidePolicy } from "../../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject, type RoleRule } from "../../../config/kubernetes/object";
 import { dns, tcp } from "../../../config/networkRules";
+import { tenantLabel } from "../../../config/tenantLabel";
 import { clientRule } from "../client";
 import { admittedConfigMap, backupLabel } from "../names";
 import { claimClientLabel, claimClientName, databaseSecretSuffix, readsAll } from "./pods";
@@ -133,6 +134,12 @@ const databases = {
   toPorts: [tcp(5_432)],
 };
 
+/** A tenant can open a shell in the pods of its namespace. Its own policy admits them to its databases. */
+const outsideTenants = {
+  key: `k8s:io.cilium.k8s.namespace.labels.${tenantLabel}`,
+  operator: "DoesNotExist",
+};
+
 /** In the order of their creation: the job has no right without its guard. */
 export const accessObjects = (): readonly PlannedObject[] => [
   ...guard(),
@@ -157,7 +164,14 @@ export const accessObjects = (): readonly PlannedObject[] => [
     metadata: { name: clusterName },
     spec: {
       endpointSelector: { matchLabels: claimClientLabel },
-      egress: [dns, clientRule(), databases],
+      egress: [dns, clientRule()],
+    },
+  }),
+  clusterwidePolicy({
+    metadata: { name: `${clusterName}-databases` },
+    spec: {
+      endpointSelector: { matchLabels: claimClientLabel, matchExpressions: [outsideTenants] },
+      egress: [databases],
     },
   }),
 ];

@@ -1,10 +1,13 @@
-import { backupMark, skippedNamespaces } from "../../../config/backups/claims";
+import { podTemplates } from "../../../components/backup/claims/search";
+import { serverLabelsAt } from "../../../components/backup/client";
+import { backupMark, databaseLabel, skippedNamespaces } from "../../../config/backups/claims";
 import { inventoryOf } from "../../../config/backups/inventory";
-import { type Json, objectAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";
+import { CiliumPolicies } from "../../support/ciliumPolicies";
 import { exampleInput } from "../../support/examples";
 import { recordStack, type Sections } from "../../support/featureExamples";
 
@@ -51,6 +54,31 @@ it("skips the claims of the platform, and not those of applications, tenants and
     expect(skipped).not.toContain(name);
 });
 
+it("the preview names the second volume of the buckets", () => {
+  const summaryOf = (written: Sections) =>
+    settingsOf(written)
+      .features?.find(({ key }) => key === "buckets")
+      ?.plan.summary?.join();
+  expect(summaryOf(sections)).toContain("a second volume of 100 GiB");
+  expect(summaryOf(without)).not.toContain("second volume");
+});
+
+/** A tenant can open a shell in the pod that backs up its claim. */
+function expectOnlyNeededFlows(objects: readonly JsonObject[]): void {
+  const network = new CiliumPolicies(objects.filter((one) => "kind" in one));
+  const { labels } = podTemplates("home").user.metadata;
+  const reached = (namespace: string): readonly string[] =>
+    [
+      { namespace: "hybrid-backup", labels: serverLabelsAt("home"), port: 8_000 },
+      { namespace: "tenant-alice", labels: { [databaseLabel]: "db" }, port: 5_432 },
+      { namespace: "from-git", labels: { [databaseLabel]: "db" }, port: 5_432 },
+    ]
+      .filter((server) => network.connects({ namespace, labels }, server, server.port))
+      .map((server) => server.namespace);
+  expect(reached("tenant-alice")).toEqual(["hybrid-backup", "tenant-alice"]);
+  expect(reached("from-git")).toEqual(["hybrid-backup", "from-git"]);
+}
+
 it("creates the jobs, marks the claims, gives a tenant no key, and passes the pack", async () => {
   const { requests } = await recordStack(sections, features);
   const ofKind = (kind: string): readonly Json[] =>
@@ -78,5 +106,6 @@ it("creates the jobs, marks the claims, gives a tenant no key, and passes the pa
       .map(nameOf)
       .filter((name) => name.startsWith("tenant-")),
   ).toEqual([]);
+  expectOnlyNeededFlows(requests.map(({ properties }) => properties));
   expect(await packViolations(sections, requests)).toEqual([]);
 });
