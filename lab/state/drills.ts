@@ -1,11 +1,15 @@
 import type { Needs } from "../daemons/prerequisites";
 import { busy, killed } from "./interruptions";
 import { rejected } from "./rejections";
+import { sheetDrill } from "./sheet";
 import { totalLoss } from "./totalLoss";
 
 export const stateNeeds: Needs = {
-  commands: { rclone: "rclone", age: "age", "age-keygen": "age", jq: "jq" },
+  commands: { rclone: "rclone", age: "age", "age-keygen": "age", jq: "jq", openssl: "openssl" },
   programs: ["gofakes3"],
 };
 
-export const drills = [totalLoss, rejected, busy, killed];
+/** Those of `make test-lab`. */
+export const quickDrills = [totalLoss, rejected, busy, killed];
+
+export const drills = [sheetDrill, ...quickDrills];

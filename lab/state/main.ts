@@ -1,16 +1,16 @@
 import { runInside } from "../daemons/inside";
 import { missingPrerequisites } from "../daemons/prerequisites";
 import { runDrills } from "../daemons/run";
-import { drills, stateNeeds } from "./drills";
+import { drills, quickDrills, stateNeeds } from "./drills";
 import { openStage } from "./stage";
 
 /*
- * `node start.js lab/state/main.ts [--only <part of a name>] [--report <file>]`: the drill of state
+ * `node start.js lab/state/main.ts [--quick] [--only <part of a name>] [--report <file>]`: the drill of state
  * backups. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
 runInside(
   __filename,
   () => missingPrerequisites(stateNeeds),
-  async () => runDrills(await openStage(), drills),
+  async () => runDrills(await openStage(), process.argv.includes("--quick") ? quickDrills : drills),
 );

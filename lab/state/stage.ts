@@ -34,7 +34,7 @@ export const places = {
   program: `${directory}/backup.js`,
 } as const;
 
-const s3 = "127.0.0.1:9440";
+export const s3 = "127.0.0.1:9440";
 export const backends = {
   files: `file://${places.backend}`,
   s3: `s3://drill?endpoint=${s3}&disableSSL=true&s3ForcePathStyle=true`,

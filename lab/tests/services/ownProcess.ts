@@ -30,11 +30,11 @@ export function startDrill(name: string, ...options: readonly string[]): ChildPr
 }
 
 /** Runs a drill. @throws Error with its output when it ends without a report */
-export async function reportOf(name: string): Promise<Report> {
+export async function reportOf(name: string, ...options: readonly string[]): Promise<Report> {
   const directory = mkdtempSync(path.join(tmpdir(), `${name}-drill-`));
   try {
     const file = path.join(directory, "report.json");
-    const child = startDrill(name, "--report", file);
+    const child = startDrill(name, "--report", file, ...options);
     let progress = "";
     for (const stream of [child.stdout, child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => (progress += text));
@@ -77,12 +77,17 @@ export async function leftAfter(
 }
 
 /** Tests that a drill runs and passes all its scenarios. */
-export function describeScenarios(name: string, scenarioCount: number, needs: Needs): void {
+export function describeScenarios(
+  name: string,
+  scenarioCount: number,
+  needs: Needs,
+  ...options: readonly string[]
+): void {
   describeDrill(
     `the ${name} drill`,
     () => {
       it("passes every scenario", async () => {
-        const { outcomes } = await reportOf(name);
+        const { outcomes } = await reportOf(name, ...options);
         expect(outcomes.filter(({ problems }) => problems.length > 0)).toEqual([]);
         expect(outcomes).toHaveLength(scenarioCount);
       });

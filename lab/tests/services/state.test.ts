@@ -1,4 +1,4 @@
-import { drills, stateNeeds } from "../../state/drills";
+import { quickDrills, stateNeeds } from "../../state/drills";
 import { describeScenarios } from "./ownProcess";
 
-describeScenarios("state", drills.length, stateNeeds);
+describeScenarios("state", quickDrills.length, stateNeeds, "--quick");
