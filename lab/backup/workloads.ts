@@ -20,7 +20,8 @@ const sleeps = ["sh", "-c", "trap exit TERM; sleep 99999 & wait"];
 
 /** Mounts each claim at `/<its name>`. */
 const podOf = (claims: readonly string[], securityContext: JsonObject, container = {}) => ({
-  securityContext,
+  // By default, the kubelet changes the modes of all files at each start.
+  securityContext: { ...securityContext, fsGroupChangePolicy: "OnRootMismatch" },
   containers: [
     {
       name: "main",
