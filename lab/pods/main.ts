@@ -2,6 +2,7 @@ import { options, runDrills } from "../daemons/run";
 import { runOnRealNode } from "../realNode/run";
 import { bucketHost } from "../volumes/bucket";
 import { drills, podNeeds } from "./drills";
+import { vault } from "./vault";
 
 /*
  * `node start.js lab/pods/main.ts [--only <part of a name>] [--logs <directory>]`: the program's own pods on a real
@@ -10,7 +11,10 @@ import { drills, podNeeds } from "./drills";
 
 const chosen = drills.filter(({ name }) => name.includes(options.only));
 const images = [...new Set(chosen.flatMap((drill) => drill.images))];
+// OpenBao takes long to build, and only one scenario runs it.
+const programs = podNeeds.programs.filter((name) => name !== "bao" || chosen.includes(vault));
+const needs = { ...podNeeds, programs };
 
-runOnRealNode(__filename, { images, hostnames: [bucketHost], needs: podNeeds }, (stage) =>
+runOnRealNode(__filename, { images, hostnames: [bucketHost], needs }, (stage) =>
   runDrills(stage, drills),
 );
