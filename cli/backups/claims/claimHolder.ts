@@ -1,6 +1,10 @@
 import { compareScript, restoreScript, verifyScript } from "../../../components/apps/backupScripts";
 import { type ClaimAccess, claimPod, nobody } from "../../../components/backup/claims/pods";
-import { claimBackupScript, claimPath } from "../../../components/backup/claims/podScripts";
+import {
+  claimBackupScript,
+  claimPath,
+  listGroupsScript,
+} from "../../../components/backup/claims/podScripts";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
 import { readObject } from "../../app/deployedApp";
 import { runStep } from "../../appBackups/job";
@@ -26,8 +30,14 @@ const idsIn = (tags: readonly string[], key: string): readonly number[] =>
  * The user that has read the files writes them too.
  *
  * @param isNew the volume is empty, and only root could write to it without `fsGroup`
+ * @param fileGroups the groups of the files in the backup
  */
-export function writerOf(tags: readonly string[], isRestricted: boolean, isNew: boolean) {
+export function writerOf(
+  tags: readonly string[],
+  isRestricted: boolean,
+  isNew: boolean,
+  fileGroups: readonly number[] = [],
+) {
   const [recorded = nobody] = idsIn(tags, "user");
   if (recorded === 0 && !isRestricted) return { isRoot: true, securityContext: {} };
   const [group = nobody] = idsIn(tags, "group");
@@ -35,7 +45,7 @@ export function writerOf(tags: readonly string[], isRestricted: boolean, isNew: 
   const securityContext = {
     runAsUser: recorded || nobody,
     runAsGroup: group,
-    supplementalGroups: idsIn(tags, "groups"),
+    supplementalGroups: [...new Set([...idsIn(tags, "groups"), ...fileGroups])],
     ...(fsGroup !== undefined && { fsGroup, fsGroupChangePolicy: "OnRootMismatch" }),
   };
   return { isRoot: false, securityContext };
@@ -71,8 +81,17 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     return all.find((one) => one === newest)?.tags ?? [];
   };
 
-  const writable = async (log: Log, isNew: boolean, access?: Pick<ClaimAccess, "claimName">) => {
-    const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, isNew);
+  const writable = async (
+    log: Log,
+    isNew: boolean,
+    access: Pick<ClaimAccess, "claimName"> & { readonly groups?: readonly number[] },
+  ) => {
+    const { isRoot, securityContext } = writerOf(
+      await newestTags(log),
+      jobs.isRestricted,
+      isNew,
+      access.groups,
+    );
     const pod = claimPod(found, { ...access, isRoot, mount: "write" });
     return jobs.template(pod, { securityContext, tolerations: await tolerationsOf(jobs, log) });
   };
@@ -91,14 +110,18 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     const app = jobs.app(log);
     const isNew = textAt(await existingClaim(log), "status", "phase") !== "Bound";
     const variables = { SNAPSHOT: backup.id, CLAIMS: name };
-    const target = { template: await writable(log, isNew), variables, givesUp: true } as const;
-    await runStep(app, {
-      ...target,
+    const lines = await runStep(app, {
       template: unmounted,
+      variables,
       title: `verifying the backup of ${name}`,
-      script: verifyScript,
+      script: `${verifyScript}\n${listGroupsScript}`,
       fix: anotherBackup,
+      results: /^group \d{1,9}$/,
+      givesUp: true,
     });
+    const groups = lines.map((line) => Number(line.split(" ")[1]));
+    const template = await writable(log, isNew, { groups });
+    const target = { template, variables, givesUp: true } as const;
     const tags = (await newestTags(log)).filter((tag) => /^\w+=[\w.:-]+$/.test(tag));
     return {
       compare: async () =>

@@ -49,3 +49,6 @@ set -eu
   ${dumpAsSql} && touch /tmp/complete
 } | psql --no-psqlrc --quiet --set ON_ERROR_STOP=1 >/dev/null
 test -e /tmp/complete`;
+
+/** Prints `group <id>` for the groups of the files in `$SNAPSHOT`. A user can give a file only one of its own groups. */
+export const listGroupsScript = `restic ls --no-lock --json "$SNAPSHOT" | jq -r '.gid | numbers | "group \\(.)"' | sort -u | head -n 64`;
