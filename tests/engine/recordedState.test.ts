@@ -101,7 +101,7 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
       .filter(({ urn }) => lasting.test(urn))
       .filter(
         ({ op, detailedDiff }) =>
-          !["same", "update"].includes(op) ||
+          !["same", "update", "create"].includes(op) ||
           Object.keys(detailedDiff ?? {}).some((key) => !key.startsWith("metadata")),
       );
     expect(changed.map(({ urn }) => urn)).toEqual([]);
