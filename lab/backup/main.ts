@@ -1,5 +1,6 @@
 import { runDrills } from "../daemons/run";
 import { runOnRealNode } from "../realNode/run";
+import { commands } from "./commands";
 import { drills } from "./drills";
 import { options } from "./setup";
 
@@ -8,4 +9,4 @@ import { options } from "./setup";
  * failed; 3: a prerequisite is missing.
  */
 
-runOnRealNode(__filename, options, (stage) => runDrills(stage, drills));
+runOnRealNode(__filename, options, (stage) => runDrills(stage, [...drills, ...commands]));

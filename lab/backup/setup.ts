@@ -41,7 +41,7 @@ export const options = {
   nodes: [{ name: nodeName, labels: onSite("home") }],
   needs: {
     programs: [...operators, "weed", "crossplane", "function-go-templating", "pulumi"],
-    commands: { curl: "curl", rclone: "rclone" },
+    commands: { curl: "curl", rclone: "rclone", script: "bsdutils" },
   },
 };
 

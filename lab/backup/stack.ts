@@ -47,8 +47,10 @@ const sections = {
   selfService: {},
 };
 
-export function stackSettings(): Settings {
-  const { settings, problems } = validate(sections, features);
+/** @param more keys for the application */
+export function stackSettings(more: object = {}): Settings {
+  const apps = sections.apps.map((app) => ({ ...app, ...more }));
+  const { settings, problems } = validate({ ...sections, apps }, features);
   if (settings === undefined) throw new Error(JSON.stringify(problems));
   return settings;
 }
@@ -77,10 +79,10 @@ export async function rendered(settings: Settings): Promise<readonly JsonObject[
 }
 
 /** `/run` is the drill's own. */
-const directory = "/run/project";
+export const directory = "/run/project";
 const passphrase = "drill";
 
-const variables = {
+export const variables = {
   PULUMI_HOME: `${directory}/.pulumi`,
   PULUMI_BACKEND_URL: `file://${directory}`,
   PULUMI_CONFIG_PASSPHRASE: passphrase,
