@@ -24,13 +24,13 @@ const legacy: SampleApp = {
   volumes: { "/data": 1 },
 };
 
-export async function deployWithBackups(context: Context, app: SampleApp): Promise<void> {
+async function deployWithBackups(context: Context, app: SampleApp): Promise<void> {
   await deploy(context, [app], { appBackups: { ...appBackups, cron } });
   await serverIsReady(context.stage);
 }
 
 /** Runs a command of `hybrid app`, and checks that it succeeds. */
-export async function command(context: Context, ...args: readonly string[]): Promise<void> {
+async function command(context: Context, ...args: readonly string[]): Promise<void> {
   const env = { ...process.env, KUBECONFIG: context.stage.kubeconfigFile };
   const { code, output } = await run(process.execPath, [...program("cli/main.ts"), ...args], {
     env,

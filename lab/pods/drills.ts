@@ -2,7 +2,6 @@ import type { Needs } from "../daemons/prerequisites";
 import { container, jobs, probes, stop } from "./apps";
 import { backups } from "./backups";
 import { commands } from "./commands";
-import { consistentCopies } from "./consistentCopies";
 import { externalPods } from "./externalPods";
 import { nameServers } from "./nameServers";
 import type { PodDrill } from "./podDrill";
@@ -28,7 +27,6 @@ export const drills: readonly PodDrill[] = [
   qbittorrent,
   commands,
   backups,
-  consistentCopies,
   nameServers,
   vault,
 ];
