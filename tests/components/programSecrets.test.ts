@@ -123,6 +123,7 @@ describe("the secrets of the program", () => {
           .map(([key]) => `${kind} of ${type}: ${key}`),
       );
     expect(marked).toEqual([
+      "outputs of pulumi:pulumi:Stack: backupIdentity",
       "outputs of pulumi:pulumi:Stack: kubeconfig",
       "outputs of pulumi:pulumi:Stack: talosconfig",
     ]);
