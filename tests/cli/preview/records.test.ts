@@ -9,7 +9,7 @@ const provider = { name: "cloudflare", zones: ["example.org"] };
 const managed = "DNS records that the cluster manages";
 const manual = "DNS records to create";
 
-/** The report of a run with one route, without its headline. */
+/** The report of a run with one route, between its headline and the backups. */
 function linesOf(
   example: string,
   changes: object,
@@ -24,7 +24,8 @@ function linesOf(
     { resourcePreEvent: { metadata: { op: "same", type, new: { inputs } } } },
     { resOutputsEvent: { metadata: { type: "pulumi:pulumi:Stack", new: { outputs } } } },
   ].map((event) => JSON.stringify(event));
-  return previewReport("prod", log.join("\n"), {}, [], settings).split(/\n\s*/).slice(1);
+  const lines = previewReport("prod", log.join("\n"), {}, [], settings).split(/\n\s*/);
+  return lines.slice(1, lines.indexOf("Backups"));
 }
 
 it.each<readonly [string, string, object, readonly unknown[]]>([
