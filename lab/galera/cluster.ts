@@ -11,6 +11,9 @@ import { waitFor } from "../daemons/command";
 import { galeraNodeLost, galeraRestore } from "../runbooks/services";
 import type { GaleraSettings } from "./settings";
 
+/** Later reads of the session see every acknowledged write. With dirty reads, MariaDB would skip the wait. */
+export const readLatest = "SET wsrep_dirty_reads = OFF, wsrep_sync_wait = 1";
+
 export const passwords = {
   root: "root-of-the-drill",
   "pdns-writer": "writer-of-the-drill",

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import type { Drill, DrillContext } from "../drills/drill";
 import { galeraFullStop, galeraNodeLost, galeraRestore } from "../runbooks/services";
-import type { Member } from "./cluster";
+import { type Member, readLatest } from "./cluster";
 import { answersOf, type GaleraStage } from "./stage";
 
 type GaleraDrill = Drill<GaleraStage>;
@@ -9,7 +9,7 @@ type GaleraDrill = Drill<GaleraStage>;
 /** Numbers of the records on a Galera node, once it has the writes of all others. */
 async function recordsOn(member: Member): Promise<ReadonlySet<number>> {
   const rows = await member.query(
-    "SET wsrep_sync_wait = 1; SELECT content FROM powerdns.records WHERE type = 'TXT'",
+    `${readLatest}; SELECT content FROM powerdns.records WHERE type = 'TXT'`,
   );
   return new Set(rows.map(([content = ""]) => Number(content.replaceAll('"', ""))));
 }

@@ -8,7 +8,7 @@ import { ageKeyPair } from "../../config/backups/ageIdentity";
 import type { Drill } from "../drills/drill";
 import { runCommands } from "../runbooks/runCommands";
 import { galeraDump } from "../runbooks/services";
-import { type Member, passwords } from "./cluster";
+import { type Member, passwords, readLatest } from "./cluster";
 import type { GaleraStage } from "./stage";
 
 const directory = "/run/dump";
@@ -24,7 +24,7 @@ const variables = {
 };
 
 const rowsOn = (member: Member): Promise<unknown> =>
-  member.query(`SET NAMES utf8mb4; SET wsrep_sync_wait = 1; USE powerdns;
+  member.query(`SET NAMES utf8mb4; ${readLatest}; USE powerdns;
     SELECT * FROM domains; SELECT * FROM records ORDER BY id; SELECT * FROM cryptokeys; SELECT * FROM comments`);
 
 /** Runs the three containers of the CronJob. */
