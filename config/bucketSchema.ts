@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { rootKeys } from "./certificates/rootKeys";
 import { isPrivateHost } from "./backups/privateHost";
 import { cronSchedule, dnsLabel } from "./formats";
 
@@ -18,19 +19,7 @@ export const bucketKeys = {
     .describe("Bucket of an S3 service."),
   endpoint: endpoint.describe("URL of the S3 service. `http://` only with a private address."),
   region: z.string().min(1).default("us-east-1").describe("Region of the bucket."),
-  caFile: z
-    .string()
-    .min(1)
-    .optional()
-    .describe(
-      "File beside the stack file with the roots of its certificate in PEM. Default: `ca`.",
-    ),
-  ca: z
-    .string()
-    .optional()
-    .describe(
-      "The roots of its certificate in PEM, in place of `caFile`. Default: the public roots.",
-    ),
+  ...rootKeys,
 };
 
 export const retentionDays = z

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { rootKeys } from "./certificates/rootKeys";
 import { dnsLabel, httpsUrl } from "./formats";
 import { backupSchedules } from "./backups/schema";
 import { bucket } from "./bucketSchema";
@@ -146,19 +147,7 @@ const oidc = z.strictObject({
 
 const external = z.strictObject({
   url: httpsUrl.describe("Its address, such as `https://bao.example.org:8200`."),
-  caFile: z
-    .string()
-    .min(1)
-    .optional()
-    .describe(
-      "File beside the stack file with the roots of its certificate in PEM. Default: `ca`.",
-    ),
-  ca: z
-    .string()
-    .optional()
-    .describe(
-      "The roots of its certificate in PEM, in place of `caFile`. Default: the public roots.",
-    ),
+  ...rootKeys,
   mount: dnsLabel
     .default("services")
     .describe("Its KV mount for this cluster, which can read and write every entry there."),
