@@ -7,7 +7,7 @@ import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { bucketUpload } from "../platform/bucketUpload";
 import { derivedRecipient, recipientVariable, sealScript } from "../platform/sealBackup";
-import { snapshotJob } from "../platform/snapshotJob";
+import { snapshotJob, snapshotUser } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { backupSecret } from "./databaseObjects";
 import { powerDnsDatabase } from "./galera/accounts";
@@ -79,13 +79,7 @@ export function dnsBackupSpec({
   const spec = {
     automountServiceAccountToken: false,
     nodeSelector: onSite(site),
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 65_532,
-      runAsGroup: 65_532,
-      fsGroup: 65_532,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: snapshotUser,
     initContainers: [
       {
         name: "save",

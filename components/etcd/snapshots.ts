@@ -6,7 +6,7 @@ import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { controlPlaneToleration } from "../platform/placement";
 import { derivedRecipient, recipientVariable, sealScript } from "../platform/sealBackup";
-import { snapshotJob } from "../platform/snapshotJob";
+import { snapshotJob, snapshotUser } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { onSite } from "../../config/siteLabel";
 import { runsWorkloads, type Topology, type TopologyNode } from "../../config/planning/topology";
@@ -56,13 +56,7 @@ export function snapshotSpec(
     // The snapshot comes from the control plane on which the pod runs.
     nodeSelector: { ...onSite(core), [controlPlaneToleration.key]: "" },
     ...(!api.every(runsWorkloads) && { tolerations: [controlPlaneToleration] }),
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 65_532,
-      runAsGroup: 65_532,
-      fsGroup: 65_532,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: snapshotUser,
     initContainers: [
       {
         name: "save",

@@ -25,3 +25,12 @@ export const snapshotJob = (
     },
   },
 });
+
+/** Security context of a pod whose containers pass a snapshot on as one user. */
+export const snapshotUser = {
+  runAsNonRoot: true,
+  runAsUser: 65_532,
+  runAsGroup: 65_532,
+  fsGroup: 65_532,
+  seccompProfile: { type: "RuntimeDefault" },
+} as const;
