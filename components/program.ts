@@ -17,6 +17,7 @@ import { keepRemovedNamespaces } from "./apps/keptNamespaces";
 import { registryCredentials } from "./apps/registry";
 import { prepareVolumeBackups } from "./apps/volumeBackups";
 import { claimBackups } from "./backup/claims/claimBackups";
+import { objectBackups } from "./backup/objects";
 import { type CustomContext, runCustom } from "./custom";
 import { EtcdSnapshots } from "./etcdSnapshots";
 import { createFeatures } from "./features/createFeatures";
@@ -110,7 +111,10 @@ export function createProgram(features: Features): StackOutputs {
     prepareVolumeBackups(settings, backupSecrets, { ...inCluster, dependsOn: [...platform] });
   }
 
-  if (settings.backup !== undefined) claimBackups(settings);
+  if (settings.backup !== undefined) {
+    claimBackups(settings);
+    objectBackups(settings, auth.keys);
+  }
 
   const enabled = createFeatures(
     { settings, secrets, seed: auth.unsealKeys[0], keys: auth.keys, namespaceOwners: { dns } },

@@ -15,7 +15,7 @@ export interface Gap {
 
 export const notDeployed = "its backup is not deployed yet";
 
-const parts: readonly DataEntry["kind"][] = ["state", "etcd", "vault", "dns"];
+const parts: readonly DataEntry["kind"][] = ["state", "etcd", "objects", "vault", "dns"];
 
 const holderKinds: Partial<Record<DataEntry["kind"], Holder["kind"]>> = {
   volume: "volumes",

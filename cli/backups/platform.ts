@@ -1,5 +1,8 @@
 import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/dns/names";
 import { etcdBackupNamespace, snapshotPattern } from "../../components/etcd/names";
+import { backupFolder } from "../../config/backups/destination";
+import { objectsJob, objectsSuffix } from "../../config/backups/objects";
+import { backupNamespace } from "../../config/backups/server";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { Json } from "../../config/json";
 import type { Settings } from "../../config/schema";
@@ -10,7 +13,7 @@ import { namespaceOf } from "../maintenance/objects";
 import { bucketFiles } from "./bucketFiles";
 import type { BackupContext, Holder, HolderSearch, Log } from "./holder";
 
-/* etcd, Vault and the DNS database. Each backup is one file, and a runbook restores it. */
+/* etcd, the objects, Vault and the DNS database. Each backup is one file. */
 
 interface Part {
   readonly owner: string;
@@ -40,6 +43,12 @@ const parts: readonly Part[] = [
     bucketOf: ({ cluster }) => cluster.etcd.snapshots,
     pattern: snapshotPattern,
     path: cronJob(etcdBackupNamespace, "etcd-snapshot"),
+  },
+  {
+    owner: "objects",
+    bucketOf: (settings) => backupFolder(settings, "objects"),
+    pattern: `*${objectsSuffix}`,
+    path: cronJob(backupNamespace, objectsJob),
   },
   {
     owner: "vault",

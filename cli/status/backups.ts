@@ -1,4 +1,5 @@
 import { ownerLabel } from "../../config/backups/buckets";
+import { objectsJob } from "../../config/backups/objects";
 import { reportsConfigMap, reportsOf } from "../../config/backups/reports";
 import { backupNamespace, maintenanceName } from "../../config/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
@@ -32,6 +33,7 @@ const platformJobs: ReadonlyMap<string, string> = new Map([
   ["etcd-backup/etcd-snapshot", "etcd"],
   ["vault/vault-snapshot", "vault"],
   ["dns/galera-backup", "dns"],
+  [`${backupNamespace}/${objectsJob}`, "objects"],
 ]);
 
 const latest = (times: readonly string[]): string => times.toSorted().at(-1) ?? "";
@@ -153,6 +155,7 @@ function byRow(
   return groupBy(all, ({ owner, state }) => {
     if (rows.has(owner) || isOfTenant(cluster, owner)) return owner;
     if (owner === "etcd") return "kubernetes";
+    if (owner === "objects") return backupNamespace;
     const part = parts.find(({ namespaces }) => namespaces.includes(owner));
     return part?.name ?? (["failed", "overdue"].includes(state) ? backupNamespace : owner);
   });

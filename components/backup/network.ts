@@ -7,6 +7,13 @@ import { routesFor } from "../apps/routes";
 import { clientRule } from "./client";
 import { backupLabel, serverLabels } from "./names";
 
+const portOf = (url: URL): number => Number(url.port) || (url.protocol === "http:" ? 80 : 443);
+
+export const bucketRule = ({ endpoint }: Pick<BucketSettings, "endpoint">) => ({
+  toEntities: ["world", "host", "remote-node"],
+  toPorts: [tcp(portOf(new URL(endpoint)))],
+});
+
 /**
  * Lets the pods beside the servers connect to the bucket and to the servers, and accept no connection.
  *
@@ -17,15 +24,14 @@ export function namespacePolicy(
   routes: readonly Route[],
 ) {
   const url = new URL(endpoint);
-  const port = Number(url.port) || (url.protocol === "http:" ? 80 : 443);
   return {
     endpointSelector: {},
     // An empty rule allows nothing. Without any rule, Cilium would allow all ingress.
     ingress: [{}],
     egress: [
       dns,
-      { toEntities: ["world", "host", "remote-node"], toPorts: [tcp(port)] },
-      ...(port === 443 ? backendRules(routesFor([url.hostname], routes)) : []),
+      bucketRule({ endpoint }),
+      ...(portOf(url) === 443 ? backendRules(routesFor([url.hostname], routes)) : []),
       clientRule(),
     ],
   };

@@ -107,7 +107,7 @@ export const serverService = (site: Site): k8s.types.input.core.v1.ServiceSpec =
 });
 
 /** Any site with a server, so that it runs while the other one is away. Home has more memory to spare. */
-function nodesOfMaintenance(sites: readonly Site[], settings: Nodes) {
+export function nodesOfMaintenance(sites: readonly Site[], settings: Nodes) {
   const [site] = sites;
   if (site !== undefined && sites.length === 1) return nodesOfServer(site, settings);
   const at = (values: readonly Site[]) => ({

@@ -23,4 +23,4 @@ export const useCopiedPrograms = 'export PATH="$PATH:/tmp/bin"';
 /** Prints the snapshots of the path `$SERIES_PATH` as JSON, or nothing before the first backup. */
 export const listSeriesScript = (kind: SeriesKind): string => `${hasRepository}
 has_repository || exit 0
-restic snapshots --no-lock --json --host ${kind} --host ${undoHost(kind)} --path "$SERIES_PATH"`;
+restic snapshots --no-lock --json --host ${kind} --host ${undoHost(kind)} \${SERIES_PATH:+--path "$SERIES_PATH"}`;

@@ -22,13 +22,16 @@ export const scratchGiB = 2;
 /** The platform has no claims in these, and an owner can. */
 const openNamespaces = ["default", "kube-system", "flux-system"];
 
-/** The namespaces whose claims have another backup, or hold caches, models, metrics and logs. */
-export function skippedNamespaces(settings: Settings): readonly string[] {
-  const ofTenants = (settings.features ?? []).flatMap(({ plan }) =>
+export const tenantNamespacesOf = (settings: Settings): readonly string[] =>
+  (settings.features ?? []).flatMap(({ plan }) =>
     Object.entries(plan.namespaceLabels ?? {}).flatMap(([name, labels]) =>
       tenantLabel in labels ? [name] : [],
     ),
   );
+
+/** The namespaces whose claims have another backup, or hold caches, models, metrics and logs. */
+export function skippedNamespaces(settings: Settings): readonly string[] {
+  const ofTenants = tenantNamespacesOf(settings);
   return [...namespaceOwners(settings).keys()]
     .filter((name) => !openNamespaces.includes(name) && !ofTenants.includes(name))
     .sort();

@@ -27,7 +27,7 @@ export interface DataEntry {
   /** As the preview names it: `volumes of gitea`. */
   readonly name: string;
   readonly kind:
-    "state" | "etcd" | "vault" | "dns" | "database" | "volume" | "bucket" | "directory";
+    "state" | "etcd" | "objects" | "vault" | "dns" | "database" | "volume" | "bucket" | "directory";
   /** That of the application or tenant to which it belongs. */
   readonly namespace?: string;
   /** The size that the stack file allows, if it states one. */

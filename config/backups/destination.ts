@@ -26,7 +26,7 @@ export function backupFolder(
     region,
     ...(ca !== undefined && { ca }),
     prefix: `${backupPrefix(settings)}/${folder}`,
-    cron: (folder === "etcd" ? undefined : cron) ?? backupSchedules[folder],
+    cron: (["etcd", "objects"].includes(folder) ? undefined : cron) ?? backupSchedules[folder],
     retentionDays,
     isFilled: true,
   };

@@ -86,6 +86,15 @@ const otherClaims = (settings: Settings): DataEntry => ({
   backup: savedByServer(settings, "<namespace>"),
 });
 
+const objectData = (settings: Settings): DataEntry => ({
+  name: "objects of tenants, and the list of claims",
+  kind: "objects",
+  backup: savedIn(backupFolder(settings, "objects"), "backup", {
+    by: "age",
+    restore: "hybrid restore",
+  }),
+});
+
 const sharedData: DataEntry = {
   name: "shared directories",
   kind: "directory",
@@ -105,7 +114,7 @@ const coreData = (settings: Settings): readonly DataEntry[] => [
   vaultData(settings),
   ...(settings.dns.zones.length > 0 ? [dnsData(settings)] : []),
   ...appsIn(settings).flatMap((app) => appData(app, settings)),
-  ...(settings.backup === undefined ? [] : [otherClaims(settings)]),
+  ...(settings.backup === undefined ? [] : [otherClaims(settings), objectData(settings)]),
   ...(settings.sharedStorage === undefined ? [] : [sharedData]),
   ...(settings.inference.hostname === undefined ? [] : [modelData(settings)]),
 ];

@@ -5,6 +5,7 @@ import { ageRecipient, cronSchedule, dnsLabel } from "../formats";
 /** The folders below the prefix of `hybrid:backup`, with the default schedule of each, in UTC. */
 export const backupSchedules = {
   etcd: "23 */6 * * *",
+  objects: "37 * * * *",
   postgres: "41 2 * * *",
   vault: "47 2 * * *",
   volumes: "13 3 * * *",
@@ -34,7 +35,7 @@ export const backupSchema = z.strictObject({
   cron: cronSchedule
     .optional()
     .describe(
-      "Schedule as a cron line of five fields, in UTC. etcd keeps its six hours. Default: every night between 02:41 and 03:17.",
+      "Schedule as a cron line of five fields, in UTC. etcd keeps its six hours, and the objects their hour. Default: every night between 02:41 and 03:17.",
     ),
   retentionDays,
   verifyRuns,

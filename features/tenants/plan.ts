@@ -10,8 +10,15 @@ import { backupPriorityClass, defaults } from "./defaults";
 import { guards } from "./guards";
 import { limitsOf, storageClasses } from "./namespace";
 import { repositoryOf } from "./repository";
-import { completeTenants, type Tenant, tenantAnnotations, tenantLabel } from "./requests";
+import {
+  completeTenants,
+  type RoleRule,
+  type Tenant,
+  tenantAnnotations,
+  tenantLabel,
+} from "./requests";
 import { bindingOf, roleName, tenantRole } from "./role";
+import { backupAccess } from "./savedObjects";
 import type { Tenants } from "./schema";
 
 /** The people, the agent and Flux have the same rights. */
@@ -43,6 +50,7 @@ export function planTenants(
   const tenants = completeTenants(own, core);
   const requests = contentsOf(received);
   const routesFrom = requests.flatMap((one) => one.routesFrom ?? []);
+  const role = tenantRole(requests.flatMap(({ rules = [] }) => rules));
   const withAgent = tenants.filter(({ gitlab }) => gitlab !== undefined);
   const byNamespace = (values: (tenant: Tenant) => Record<string, string>) =>
     Object.fromEntries(tenants.map((tenant) => [tenant.namespace, values(tenant)]));
@@ -66,7 +74,10 @@ export function planTenants(
       ...defaults,
       ...guards,
       ...(core.backup === undefined ? [] : [backupPriorityClass]),
-      tenantRole(requests.flatMap(({ rules = [] }) => rules)),
+      role,
+      ...(core.backup === undefined
+        ? []
+        : backupAccess(tenants, role["rules"] as readonly RoleRule[])),
       ...(withAgent.length > 0 ? [agentRole] : []),
       ...limitsOf(tenants, core, requests),
     ],

@@ -1,0 +1,38 @@
+import { objectsJob, tenantObjectsRole } from "../../config/backups/objects";
+import { backupNamespace } from "../../config/backups/server";
+import type { PlannedObject } from "../../config/features/plan";
+import { kubernetesObject } from "../../config/kubernetes/object";
+import type { RoleRule, Tenant } from "./requests";
+import { rbacGroup } from "./role";
+
+/** A restore must not run them again. */
+const passing = ["pods", "jobs"];
+
+/** Lets the backup of objects read what tenants can create, and nothing outside their namespaces. */
+export function backupAccess(
+  tenants: readonly Tenant[],
+  rules: readonly RoleRule[],
+): readonly PlannedObject[] {
+  const apiVersion = `${rbacGroup}/v1` as const;
+  const name = tenantObjectsRole;
+  const readable = rules
+    .filter(({ verbs }) => verbs.includes("create"))
+    .map(({ apiGroups, resources }) => ({
+      apiGroups,
+      resources: resources.filter((one) => !one.includes("/") && !passing.includes(one)),
+      verbs: ["list"],
+    }))
+    .filter(({ resources }) => resources.length > 0);
+  return [
+    kubernetesObject({ apiVersion, kind: "ClusterRole", metadata: { name }, rules: readable }),
+    ...tenants.map(({ namespace }) =>
+      kubernetesObject({
+        apiVersion,
+        kind: "RoleBinding",
+        metadata: { name, namespace },
+        roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name },
+        subjects: [{ kind: "ServiceAccount", name: objectsJob, namespace: backupNamespace }],
+      }),
+    ),
+  ];
+}
