@@ -24,6 +24,7 @@ const featureFiles: Readonly<Record<string, readonly string[]>> = {
   command: ["cli"],
   purge: ["cli"],
   backup: ["cli"],
+  loss: ["cli"],
 };
 
 interface Pattern {

@@ -78,12 +78,12 @@ const readableId = async (app: Application, { id, isOld }: Backup): Promise<stri
 
 async function prepareRestore(
   app: Application,
-  { backup, volume }: RestoreRequest,
+  { backup, volume, isAfterLoss }: RestoreRequest,
 ): Promise<PreparedRestore> {
   const template = await app.cronJob("restore");
   const claims = selectClaims(claimsOf(template), volume);
   const variables = { SNAPSHOT: await readableId(app, backup), CLAIMS: claims.join(" ") };
-  const target = { template, claims, variables };
+  const target = { template, claims, variables, ...(isAfterLoss && { givesUp: true as const }) };
   await runStep(app, {
     ...target,
     claims: [],

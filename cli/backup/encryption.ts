@@ -31,15 +31,15 @@ const noMatch = "no identity matched";
  * @throws WrongIdentityError if none of the identities belongs to a recipient
  * @throws BackupError if the ciphertext is corrupted
  */
-export async function decrypt(
+export async function decryptBytes(
   ciphertext: Uint8Array,
   identities: readonly string[],
-): Promise<string> {
+): Promise<Uint8Array> {
   const { Decrypter } = await age();
   const decrypter = new Decrypter();
   for (const identity of identities) decrypter.addIdentity(identity);
   try {
-    return await decrypter.decrypt(ciphertext, "text");
+    return await decrypter.decrypt(ciphertext);
   } catch (error) {
     const reason = messageOf(error);
     if (reason.includes(noMatch)) {
@@ -48,6 +48,11 @@ export async function decrypt(
     throw new BackupError(`is corrupted: ${reason}`);
   }
 }
+
+export const decrypt = async (
+  ciphertext: Uint8Array,
+  identities: readonly string[],
+): Promise<string> => new TextDecoder().decode(await decryptBytes(ciphertext, identities));
 
 /** Whether a text is a valid age recipient, including its checksum. */
 export async function isRecipient(text: string): Promise<boolean> {

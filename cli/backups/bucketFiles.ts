@@ -13,7 +13,7 @@ import type { Backup, BackupContext } from "./holder";
  * @param folder below the prefix
  */
 export async function bucketFiles(
-  context: BackupContext,
+  context: Pick<BackupContext, "secrets" | "run" | "interruption">,
   bucket: BucketSettings,
   pattern: string,
   folder = "",

@@ -37,6 +37,8 @@ export interface RestoreRequest {
   readonly backup: Backup;
   /** `--volume`: a path or a claim. */
   readonly volume?: string | undefined;
+  /** Its volume is new, and other restores wait for the end of this one. */
+  readonly isAfterLoss?: boolean;
   readonly log: Log;
 }
 

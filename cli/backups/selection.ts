@@ -7,7 +7,7 @@ import { backupTable } from "./text";
 const skewMilliseconds = 3_600_000;
 
 /** The backups that a day, a time or `latest` can select. One with a time in the future would always be the newest. */
-export const regularOf = (backups: readonly Backup[]): readonly Backup[] =>
+export const regularOf = <One extends Backup>(backups: readonly One[]): readonly One[] =>
   backups.filter(
     ({ time, isBeforeRestore }) =>
       !isBeforeRestore && Date.parse(time) < Date.now() + skewMilliseconds,

@@ -1,5 +1,13 @@
 import { listSeriesScript, type SeriesKind, undoHost } from "../../components/backup/series";
-import { isList, type Json, numberAt, objectsAt, textAt, valueAt } from "../../config/json";
+import {
+  isList,
+  type Json,
+  numberAt,
+  objectsAt,
+  templateText,
+  textAt,
+  valueAt,
+} from "../../config/json";
 import type { Application } from "../appBackups/application";
 import { runStep, type Step } from "../appBackups/job";
 import { bucketFix } from "../appBackups/snapshots";
@@ -9,6 +17,7 @@ import type { Backup } from "./holder";
 
 export interface TaggedBackup extends Backup {
   readonly tags: readonly string[];
+  readonly path: string;
 }
 
 function backupOf(snapshot: Json, kind: SeriesKind): TaggedBackup {
@@ -21,11 +30,12 @@ function backupOf(snapshot: Json, kind: SeriesKind): TaggedBackup {
     sizeBytes: numberAt(snapshot, "summary", "total_bytes_processed"),
     isBeforeRestore: textAt(snapshot, "hostname") === undoHost(kind),
     isIncomplete: tags.includes("repaired"),
+    path: templateText([valueAt(snapshot, "paths")].flat()[0]),
     tags,
   };
 }
 
-/** Oldest first. */
+/** Oldest first. @param path empty for all of the kind */
 export async function listSeries(
   app: Application,
   target: Pick<Step, "template" | "claims">,

@@ -29,18 +29,20 @@ export interface LeftoverSearch {
   readonly find: (context: PurgeContext) => Promise<readonly Leftover[]>;
 }
 
+type Api = Pick<PurgeContext, "cluster">;
+
 const unlessMissing = (error: unknown): undefined => {
   if (!isNotFound(error)) throw error;
   return undefined;
 };
 
-export const read = ({ cluster }: PurgeContext, path: string): Promise<Json | undefined> =>
+export const read = ({ cluster }: Api, path: string): Promise<Json | undefined> =>
   cluster.ask({ method: "GET", path }).catch(unlessMissing);
 
-export const list = async (context: PurgeContext, path: string): Promise<readonly JsonObject[]> =>
+export const list = async (context: Api, path: string): Promise<readonly JsonObject[]> =>
   objectsAt(await read(context, path), "items");
 
-export async function remove({ cluster }: PurgeContext, path: string, body?: Json): Promise<void> {
+export async function remove({ cluster }: Api, path: string, body?: Json): Promise<void> {
   await cluster
     .ask({ method: "DELETE", path, ...(body !== undefined && { body }) })
     .catch(unlessMissing);
@@ -50,7 +52,7 @@ const waitSeconds = 300;
 
 /** @param reason why the wait can last, for the error after five minutes */
 export async function waitUntil(
-  { interruption }: PurgeContext,
+  { interruption }: Pick<PurgeContext, "interruption">,
   isDone: () => Promise<boolean>,
   reason: string,
 ): Promise<void> {
@@ -61,5 +63,9 @@ export async function waitUntil(
   }
 }
 
-export const waitUntilGone = (context: PurgeContext, path: string, reason: string): Promise<void> =>
+export const waitUntilGone = (
+  context: Pick<PurgeContext, "cluster" | "interruption">,
+  path: string,
+  reason: string,
+): Promise<void> =>
   waitUntil(context, async () => (await read(context, path)) === undefined, reason);

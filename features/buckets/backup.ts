@@ -3,6 +3,7 @@ import type { BackupContext, Holder, HolderSearch } from "../../cli/backups/hold
 import { bucketJobName } from "../../config/backups/buckets";
 import { objectsAt, textAt } from "../../config/json";
 import { type User, usersIn } from "./access";
+import { declaredBuckets } from "./declared";
 import { namespace, serverName } from "./requests";
 import { shellScript } from "./server";
 
@@ -12,15 +13,6 @@ async function listedBuckets({ run, kubeconfig }: BackupContext): Promise<readon
   const command = [...exec, "sh", "-c", shellScript("s3.bucket.list")];
   const { stdout } = await run("kubectl", command, { KUBECONFIG: kubeconfig });
   return stdout.match(/\S+(?=\s+size:)/g) ?? [];
-}
-
-/** Those for which a tenant has a `Bucket`, also if it has deleted them since. */
-async function declaredBuckets({ cluster }: BackupContext, user: User): Promise<readonly string[]> {
-  const path = `/apis/hybrid.cluster/v1/namespaces/${user.namespace}/buckets`;
-  const list = await cluster.ask({ method: "GET", path }).catch(() => null);
-  return objectsAt(list, "items").map((one) =>
-    user.buckets.replace("*", textAt(one, "metadata", "name")),
-  );
 }
 
 async function findBuckets(context: BackupContext, owner?: string): Promise<readonly Holder[]> {

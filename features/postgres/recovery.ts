@@ -76,10 +76,11 @@ const obstacleOf = (pod: JsonObject): string =>
     "message",
   );
 
+const startMinutes = 15;
+
 /** @throws Error with the reason for which the recovery has failed */
-export async function recover(session: Session, cluster: Cluster, own: Postgres, source: Source) {
-  const name = recoveryName(cluster);
-  await session.create(...recoveryObjects(cluster, own, source));
+export async function awaitRecovery(session: Session, name: string, fix: string): Promise<void> {
+  let activeAt = Date.now();
   const reported = new Set([""]);
   await session.waitFor(`the pods of ${name} in the namespace ${namespace}`, async () => {
     const pods = await session.list("pods", `cnpg.io/cluster=${name}`);
@@ -88,18 +89,29 @@ export async function recover(session: Session, cluster: Cluster, own: Postgres,
       reported.add(obstacle);
       session.log(`  ${obstacle}`);
     }
+    const isRunning = (pod: JsonObject): boolean => textAt(pod, "status", "phase") === "Running";
+    if (pods.some(isRunning) && !pods.some(obstacleOf)) activeAt = Date.now();
+    if (Date.now() - activeAt > startMinutes * 60_000) {
+      throw new Error(
+        `${name}: a pod has not started in ${startMinutes} minutes. Fix: kubectl -n ${namespace} get events`,
+      );
+    }
     const failed = pods.find((pod) => textAt(pod, "status", "phase") === "Failed");
     if (failed !== undefined) {
       const reason = await errorsOf(session, textAt(failed, "metadata", "name"));
-      throw new Error(
-        `${cluster.name}: the recovery failed: ${reason}. Fix: choose a moment that 'kubectl -n ${namespace} describe objectstore backups' covers`,
-      );
+      throw new Error(`${name.replace(/-past$/, "")}: the recovery failed: ${reason}. Fix: ${fix}`);
     }
     const object = await session.kubectl(["get", `clusters.postgresql.cnpg.io/${name}`, "-o=json"]);
     return objectsAt(JSON.parse(object) as JsonObject, "status", "conditions").some(
       ({ type, status }) => type === "Ready" && status === "True",
     );
   });
+}
+
+export async function recover(session: Session, cluster: Cluster, own: Postgres, source: Source) {
+  await session.create(...recoveryObjects(cluster, own, source));
+  const fix = `choose a moment that 'kubectl -n ${namespace} describe objectstore backups' covers`;
+  await awaitRecovery(session, recoveryName(cluster), fix);
 }
 
 /** Deletes the temporary cluster with its volume, which the storage class would retain. */

@@ -106,9 +106,13 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     );
   }
 
-  async function prepareRestore({ backup, log }: RestoreRequest): Promise<PreparedRestore> {
+  async function prepareRestore({
+    backup,
+    log,
+    isAfterLoss = false,
+  }: RestoreRequest): Promise<PreparedRestore> {
     const app = jobs.app(log);
-    const isNew = textAt(await existingClaim(log), "status", "phase") !== "Bound";
+    const isNew = textAt(await existingClaim(log), "status", "phase") !== "Bound" || isAfterLoss;
     const variables = { SNAPSHOT: backup.id, CLAIMS: name };
     const lines = await runStep(app, {
       template: unmounted,

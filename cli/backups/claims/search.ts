@@ -46,6 +46,15 @@ function isSelected(claim: Json, namespace: Json | undefined, skipped: readonly 
   );
 }
 
+export function siteOfClaim(
+  claim: Json | undefined,
+  { nodeSites, defaultSite }: Omit<SearchSettings, "skipped">,
+): Site {
+  const driver = textAt(claim, "metadata", "annotations", provisionerAnnotation);
+  const node = textAt(claim, "metadata", "annotations", nodeAnnotation);
+  return ownValue(provisionerSites, driver) ?? ownValue(nodeSites, node) ?? defaultSite;
+}
+
 export interface Listed {
   readonly namespaces: readonly Json[];
   readonly claims: readonly Json[];
@@ -71,13 +80,12 @@ export function findClaims(
     .filter((claim) => isSelected(claim, byName.get(namespaceOf(claim)), skipped))
     .map((claim): Found => {
       const cluster = textAt(claim, "metadata", "labels", databaseLabel);
-      const driver = textAt(claim, "metadata", "annotations", provisionerAnnotation);
-      const node = textAt(claim, "metadata", "annotations", nodeAnnotation);
+
       return {
         kind: cluster === "" ? "volumes" : "database",
         namespace: namespaceOf(claim),
         name: cluster || nameOf(claim),
-        site: ownValue(provisionerSites, driver) ?? ownValue(nodeSites, node) ?? defaultSite,
+        site: siteOfClaim(claim, { nodeSites, defaultSite }),
         isBackedUp: true,
       };
     });

@@ -1,0 +1,67 @@
+import { ApiError } from "../../../components/kubernetes/connection";
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { managedLabel, reservedPrefix } from "../../../features/tenants/requests";
+import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../maintenance/objects";
+import { waitUntil } from "../../purge/leftover";
+import { printable } from "../../shared/printable";
+import { clusterOf, type DataContext } from "./loss";
+import { apply, createIfMissing, manifestOf } from "./manifest";
+import { savedObjects } from "./storage";
+
+/** The others return with their owner, or with the program. */
+const isTenantsOwn = (object: JsonObject): boolean =>
+  (controllerOf(object) === undefined || object["kind"] === "PersistentVolumeClaim") &&
+  clusterOf(object) === "" &&
+  textAt(object, "metadata", "deletionTimestamp") === "" &&
+  !nameOf(object).startsWith(reservedPrefix) &&
+  !(managedLabel in objectAt(object, "metadata", "labels")) &&
+  nameOf(object) !== "kube-root-ca.crt";
+
+/** A new cluster needs time for the kinds of self-service, and for counting them in a quota. */
+const isEarly = ({ status, message }: ApiError): boolean =>
+  status === 404 || status === 409 || status >= 500 || message.includes("status unknown for quota");
+
+/**
+ * Creates the objects of a tenant again: its routes, or all others.
+ *
+ * @returns a line for each that the cluster refuses
+ */
+export async function restoreObjects(
+  context: DataContext,
+  file: string,
+  namespace: string,
+  areRoutes: boolean,
+): Promise<readonly string[]> {
+  const manifests = [...(await savedObjects(context, file))]
+    .filter(
+      ([path]) =>
+        path.includes(`/namespaces/${namespace}/`) && path.endsWith("/httproutes") === areRoutes,
+    )
+    .flatMap(([path, objects]) =>
+      objects
+        .filter((object) => namespaceOf(object) === namespace && isTenantsOwn(object))
+        .map((object) => manifestOf(object, path.replace(/.*\//, ""))),
+    );
+  const refusals: string[] = [];
+  for (const manifest of manifests) {
+    const { object } = manifest;
+    const title = `${textAt(object, "kind")} ${qualifiedName(object)}`;
+    const isDecided = async (): Promise<boolean> => {
+      try {
+        // Kubernetes has created the ServiceAccount `default`, without the tenant's pull secrets.
+        await (object["kind"] === "ServiceAccount" ? apply : createIfMissing)(context, manifest);
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        if (isEarly(error)) return false;
+        refusals.push(`${title} is not restored: ${printable(error.message)}`);
+      }
+      return true;
+    };
+    await waitUntil(
+      context,
+      isDecided,
+      `the cluster does not accept ${title} yet. Fix: hybrid status`,
+    );
+  }
+  return refusals;
+}

@@ -1,0 +1,84 @@
+import { readObject } from "../../cli/app/deployedApp";
+import { Application } from "../../cli/appBackups/application";
+import { bucketHolder } from "../../cli/backups/bucketHolder";
+import type { Holder, Log } from "../../cli/backups/holder";
+import { regularOf } from "../../cli/backups/selection";
+import { listSeries } from "../../cli/backups/series";
+import { controllerOf, nameOf } from "../../cli/maintenance/objects";
+import { list, remove, waitUntil } from "../../cli/purge/leftover";
+import { lastUntil } from "../../cli/restore/data/files";
+import type { DataContext } from "../../cli/restore/data/loss";
+import type { FeatureLoss } from "../../cli/restore/data/store";
+import { bucketJobName } from "../../config/backups/buckets";
+import { numberAt, textAt } from "../../config/json";
+import { usersIn } from "./access";
+import { declaredBuckets } from "./declared";
+import { namespace, serverName } from "./requests";
+
+/** The longest run of the CronJob. A bucket with an older last backup had been deleted. */
+const runMilliseconds = 23 * 3_600_000;
+
+/** A client can create a bucket without Kubernetes, so only the repository knows those of a tenant. */
+async function savedBuckets(
+  context: DataContext,
+  owner: string,
+  at: string | undefined,
+  log: Log,
+): Promise<readonly string[]> {
+  const { cluster, interruption } = context;
+  const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(owner)}`;
+  const template = await cluster.ask({ method: "GET", path });
+  const all = await listSeries(
+    new Application(namespace, cluster, interruption, log),
+    { template },
+    "bucket",
+    "",
+  );
+  const end = Date.parse(lastUntil(all, at)?.time ?? "");
+  const recent = regularOf(all).filter(
+    ({ time }) => end - Date.parse(time) < runMilliseconds && Date.parse(time) <= end,
+  );
+  return recent.map((one) => one.path.replace(/.*\//, ""));
+}
+
+/** Crossplane creates the Jobs again that make buckets public. */
+async function repeatSetup(context: DataContext, owner: string): Promise<void> {
+  const path = `/apis/batch/v1/namespaces/${owner}/jobs`;
+  for (const job of await list(context, path)) {
+    if (textAt(controllerOf(job), "kind") === "Bucket" && numberAt(job, "status", "succeeded") > 0)
+      await remove(context, `${path}/${nameOf(job)}`, { propagationPolicy: "Background" });
+  }
+}
+
+async function holders(
+  context: DataContext,
+  owner: string,
+  at: string | undefined,
+  log: Log,
+): Promise<readonly Holder[]> {
+  const user = usersIn(context.settings).find((one) => one.namespace === owner);
+  if (user === undefined)
+    throw new Error(`${owner}: has no bucket in the stack file. Fix: give it one again`);
+  const runs = async (): Promise<boolean> =>
+    numberAt(
+      await readObject(
+        context.cluster,
+        `/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`,
+      ),
+      "status",
+      "readyReplicas",
+    ) > 0;
+  await waitUntil(context, runs, "SeaweedFS does not run. Fix: hybrid status");
+  if (!user.buckets.endsWith("*"))
+    return [bucketHolder(context, { owner, namespace, bucket: user.buckets }, true)];
+  await repeatSetup(context, owner);
+  const names = new Set([
+    ...(await savedBuckets(context, owner, at, log)),
+    ...(await declaredBuckets(context, user)),
+  ]);
+  return [...names].map((bucket) => bucketHolder(context, { owner, namespace, bucket }, false));
+}
+
+const loss: FeatureLoss = { buckets: { claim: { namespace, name: serverName }, holders } };
+
+export default loss;
