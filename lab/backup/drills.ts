@@ -60,12 +60,12 @@ async function compare(context: Context, all: readonly Data[], expected = saved)
 }
 
 /** Runs kubectl as the administrator. @returns both outputs, also of a refusal */
-async function kubectl({ stage }: Context, args: string, input = ""): Promise<string> {
+export async function kubectl({ stage }: Context, args: string, input = ""): Promise<string> {
   const env = { KUBECONFIG: stage.kubeconfigFile, HOME: nodesDirectory };
   return (await run(programOf("kubectl"), args.split(" "), { env, input })).output.trim();
 }
 
-const applyRepository = (context: Context): Promise<string> =>
+export const applyRepository = (context: Context): Promise<string> =>
   kubectl(
     context,
     "apply -n blog --server-side --field-manager=kustomize-controller -f -",

@@ -1,6 +1,7 @@
 import { images } from "../../catalog/images";
 import { backupNamespace } from "../../config/backups/server";
 import { type JsonObject, mergeJson } from "../../config/json";
+import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { namespace as storageNamespace } from "../../features/buckets/requests";
 import { cloudNativePg } from "../../features/postgres/chart";
@@ -16,7 +17,7 @@ import {
 import { paused, startCrossplane } from "../../features/selfService/drill/crossplane";
 import { bucketImages, otherDefinitions, recount } from "../../features/selfService/drill/setup";
 import type { Drill } from "../drills/drill";
-import { becomesReady } from "../pods/podDrill";
+import { becomesReady, type Context } from "../pods/podDrill";
 import type { Image } from "../realNode/images";
 import type { RealNodeStage } from "../realNode/stage";
 import { startS3Server } from "./s3Server";
@@ -32,7 +33,7 @@ export const options = {
     shellImage,
     { name: images.restic, conda: ["restic>=0.18"], debian: ["jq", "util-linux"] },
     { name: images.rclone, conda: ["rclone"] },
-    { name: images.age, debian: ["bash", "curl", "jq"] },
+    { name: images.age, debian: ["age", "bash", "curl", "jq"] },
     postgresImage,
     archiverImage,
     ...operators.map(operatorImage),
@@ -53,25 +54,40 @@ const classes = ["proxmox", "local-path"].map((name) => ({
   reclaimPolicy: "Retain",
 }));
 
+export const withoutDownload = (object: JsonObject): JsonObject =>
+  object["kind"] === "Function"
+    ? (mergeJson(object, { metadata: { annotations: paused } }) as JsonObject)
+    : object;
+
+/** Starts CloudNativePG and Crossplane in place of their releases. @param objects have their namespaces */
+export async function installOperators(
+  context: Context,
+  settings: Settings,
+  objects: readonly JsonObject[],
+): Promise<void> {
+  const { stage } = context;
+  const releases = (settings.features ?? [])
+    .flatMap(({ plan }) => plan.releases ?? [])
+    .filter(({ chart }) => operators.includes(chart.name));
+  const namespaces = objects.filter(({ kind }) => kind === "Namespace");
+  await stage.apply([...classes, ...otherDefinitions(), ...namespaces]);
+  await stage.apply(releases.flatMap(manifestOf));
+  await startCrossplane(stage);
+  await becomesReady(context, cloudNativePg.namespace, releases.length);
+}
+
 export const setup: Drill<RealNodeStage> = {
   name: "setup",
   description: "the backup server, PostgreSQL, SeaweedFS and Crossplane run as rendered",
   run: async (context) => {
     const { stage } = context;
     const settings = stackSettings();
-    const objects = (await rendered(settings)).map((one) =>
-      one["kind"] === "Function"
-        ? (mergeJson(one, { metadata: { annotations: paused } }) as JsonObject)
-        : one,
-    );
-    const releases = (settings.features ?? [])
-      .flatMap(({ plan }) => plan.releases ?? [])
-      .filter(({ chart }) => operators.includes(chart.name));
-    const namespaces = objects.filter(({ kind }) => kind === "Namespace");
-    await stage.apply([...classes, ...otherDefinitions(), ...namespaces]);
-    await stage.apply(releases.flatMap(manifestOf));
-    await Promise.all([startS3Server(), writeProject(), startCrossplane(stage)]);
-    await becomesReady(context, cloudNativePg.namespace, releases.length);
+    const objects = (await rendered(settings)).map(withoutDownload);
+    await Promise.all([
+      startS3Server(),
+      writeProject(),
+      installOperators(context, settings, objects),
+    ]);
     await context.eventually("the webhooks accept the objects", undefined, () =>
       stage.apply(objects),
     );

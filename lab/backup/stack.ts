@@ -29,7 +29,7 @@ export const tenant = "alice";
 const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
 
 /** The example `one-vm`, with one setting for all backups. */
-const sections = {
+export const sections = {
   ...exampleInput("one-vm"),
   backup: { bucket: bucketName, endpoint, cron },
   apps: [
@@ -91,10 +91,10 @@ export const variables = {
 };
 
 /** Writes the owner's project, in which the commands find the stack file and the key of the bucket. */
-export async function writeProject(): Promise<void> {
+export async function writeProject(written: object = sections): Promise<void> {
   const cipher = new PassphraseCipher(passphrase);
   const secure = { secure: cipher.encrypt(bucketKey) };
-  const values = { ...sections, backupAccessKeyId: secure, backupSecretKey: secure };
+  const values = { ...written, backupAccessKeyId: secure, backupSecretKey: secure };
   const config = Object.fromEntries(
     Object.entries(values).map(([key, value]) => [`hybrid:${key}`, value]),
   );

@@ -55,6 +55,11 @@ export const serviceDrills: readonly Drill[] = [
     programDrill(name, description, `lab/${name}/main.ts`),
   ),
   programDrill(
+    "restore-data",
+    "a real node loses its cluster, its disks or both, and no pod starts before its data is back",
+    "lab/restoreData/main.ts",
+  ),
+  programDrill(
     "real-node",
     "two real kubelets: confinement, pod network, DNS, memory limits, a killed node",
     "lab/realNode/main.ts",

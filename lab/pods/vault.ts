@@ -28,7 +28,10 @@ import {
 import { vaultChartObjects } from "./vaultChart";
 
 const flavor = flavors.openbao;
-const image: Image = { name: imageOf(flavor), files: { "/usr/bin/bao": programOf("bao") } };
+export const vaultImage: Image = {
+  name: imageOf(flavor),
+  files: { "/usr/bin/bao": programOf("bao") },
+};
 const servers = "component=server";
 
 /** The objects in the namespace of Vault, and those of its chart. */
@@ -52,7 +55,7 @@ async function render(keyNumber: number): Promise<readonly JsonObject[]> {
 }
 
 /** Runs a command after a login as administrator, which is a write. */
-async function runAs(context: Context, account: string, command: string): Promise<string> {
+export async function runAs(context: Context, account: string, command: string): Promise<string> {
   const jwt = await context.stage.kubectl("create", "token", "-n", vaultNamespace, account);
   const inVault = shellOf(context, vaultNamespace, "openbao-0");
   return inVault(`export BAO_ADDR=${activeUrl(flavor)}
@@ -149,7 +152,7 @@ export const vault: PodDrill = {
   name: "vault servers",
   description:
     "three OpenBao pods initialize, are ready only while they replicate, and rotate their key",
-  images: [image],
+  images: [vaultImage],
   run: async (context) => {
     const { stage } = context;
     await context.step("the first start", () => initialize(context));

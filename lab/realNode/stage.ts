@@ -1,5 +1,6 @@
-import { cpSync, mkdirSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { UnreachableError } from "../../components/kubernetes/connection";
 import type { JsonObject } from "../../config/json";
 import { outputOf, run } from "../../config/processes";
 import { Authority } from "../../simulation/certificates";
@@ -48,16 +49,31 @@ const manager = "drill";
 /** Other objects need these. */
 const firstKinds = new Set(["CustomResourceDefinition", "Namespace"]);
 
+const oneNode: NonNullable<RealNodeOptions["nodes"]> = [{ name: "node" }];
+
+/** A kubelet may not give itself every label. */
+async function registerNodes(
+  { nodes = oneNode }: RealNodeOptions,
+  { client }: ControlPlane,
+): Promise<void> {
+  for (const [index, { name, labels = {} }] of nodes.entries()) {
+    const node = { metadata: { name, labels }, spec: { podCIDR: podSubnet(index) } };
+    await client.request("POST", "/api/v1/nodes", node);
+  }
+}
+
 /** A real control plane with real nodes, cluster DNS and volumes. It ends with the drill's namespaces. */
 export class RealNodeStage implements DaemonStage {
   public readonly signal = new AbortController().signal;
-  public readonly client: ApiClient;
+  /** Each ends a process of the drill that belongs to the cluster. */
+  public readonly atLoss: (() => unknown)[] = [];
+  public client: ApiClient;
   /** The administrator's kubeconfig, for `KUBECONFIG`. */
   public readonly kubeconfigFile: string;
 
   private constructor(
     private readonly options: RealNodeOptions,
-    controlPlane: ControlPlane,
+    private controlPlane: ControlPlane,
     /** Every image trusts it. It signs the certificates of the drill's own servers. */
     public readonly authority: Authority,
     public readonly nodes: readonly [RealNode, ...RealNode[]],
@@ -71,17 +87,15 @@ export class RealNodeStage implements DaemonStage {
     options: RealNodeOptions,
     cgroups: readonly Cgroup[],
   ): Promise<RealNodeStage> {
-    const { nodes: wanted = [{ name: "node" }], podMtuBytes } = options;
+    const { nodes: wanted = oneNode, podMtuBytes } = options;
     const nodeCount = wanted.length;
     mkdirSync(nodesDirectory);
     await createBridge(nodeCount);
     const [secrets, other] = await Promise.all([newSecrets(), newSecrets()]);
     const [controlPlane] = await Promise.all([startControlPlane(secrets), unpackSystem()]);
     const nodes: RealNode[] = [];
-    for (const [index, { name, labels = {} }] of wanted.entries()) {
-      // A kubelet may not give itself every label.
-      const node = { metadata: { name, labels }, spec: { podCIDR: podSubnet(index) } };
-      await controlPlane.client.request("POST", "/api/v1/nodes", node);
+    await registerNodes(options, controlPlane);
+    for (const [index, { name }] of wanted.entries()) {
       const credentials = await nodeCredentials(name, secrets, controlPlane);
       nodes.push(
         await RealNode.create({ name, index, nodeCount, podMtuBytes, cgroups, credentials }),
@@ -93,16 +107,44 @@ export class RealNodeStage implements DaemonStage {
 
   /** Boots the nodes, and waits until each runs its pod of CoreDNS. */
   public async start(): Promise<void> {
-    const { images, hostnames = [] } = this.options;
+    const { images } = this.options;
     await Promise.all(this.nodes.map((node) => node.start()));
     for (const image of [...systemImages, ...images]) {
       const layout = await assemble(image, this.authority.certificatePem, nodesDirectory);
       await Promise.all(this.nodes.map((node) => node.importImage(layout)));
     }
+    void this.#provisionVolumes();
+    await this.#startDns();
+  }
+
+  /** Kills the cluster, and starts an empty one with other authorities. The nodes keep their images, and the files of volumes. */
+  public async replaceCluster(): Promise<void> {
+    await Promise.all([
+      ...this.atLoss.splice(0).map((end) => end()),
+      ...this.nodes.map((node) => node.kill()),
+    ]);
+    await this.controlPlane.stop();
+    const secrets = await newSecrets();
+    this.controlPlane = await startControlPlane(secrets);
+    this.client.close();
+    this.client = ApiClient.fromKubeconfig(this.controlPlane.kubeconfig);
+    await registerNodes(this.options, this.controlPlane);
+    for (const node of this.nodes) {
+      const files = await nodeCredentials(node.name, secrets, this.controlPlane);
+      for (const [file, text] of Object.entries(files))
+        writeFileSync(path.join(node.directory, file), text);
+      rmSync(path.join(node.directory, "var/lib/kubelet"), { recursive: true });
+      await node.start();
+    }
+    await this.#startDns();
+  }
+
+  async #startDns(): Promise<void> {
+    const { hostnames = [] } = this.options;
     for (const object of [storageClass, ...clusterDns(hostnames)]) {
       await this.client.apply(object, { manager });
     }
-    void this.#provisionVolumes();
+
     const hasDns = async (): Promise<boolean> =>
       (await this.pods("kube-system")).filter(isReady).length === this.nodes.length;
     if ((await until(hasDns, readySeconds)) === undefined) {
@@ -112,7 +154,9 @@ export class RealNodeStage implements DaemonStage {
 
   async #provisionVolumes(): Promise<never> {
     for (;;) {
-      await provision(this.client, this.nodes).catch(console.error);
+      await provision(this.client, this.nodes).catch((error: unknown) => {
+        if (!(error instanceof UnreachableError)) console.error(error);
+      });
       await seconds(1);
     }
   }

@@ -2,10 +2,10 @@ import { ApiError } from "../../../components/kubernetes/connection";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { managedLabel, reservedPrefix } from "../../../features/tenants/requests";
 import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../maintenance/objects";
-import { waitUntil } from "../../purge/leftover";
+import { list, waitUntil } from "../../purge/leftover";
 import { printable } from "../../shared/printable";
 import { clusterOf, type DataContext } from "./loss";
-import { apply, createIfMissing, manifestOf } from "./manifest";
+import { apply, createIfMissing, manifestOf, patch } from "./manifest";
 import { savedObjects } from "./storage";
 
 /** The others return with their owner, or with the program. */
@@ -17,9 +17,25 @@ const isTenantsOwn = (object: JsonObject): boolean =>
   !(managedLabel in objectAt(object, "metadata", "labels")) &&
   nameOf(object) !== "kube-root-ca.crt";
 
+const isUncounted = ({ message }: ApiError): boolean =>
+  message.includes("status unknown for quota");
+
+/** A quota counts a new kind only after five minutes, or after a change of its limits. */
+export async function recountQuotas(context: DataContext, namespace: string): Promise<void> {
+  const path = `/api/v1/namespaces/${namespace}/resourcequotas`;
+  for (const quota of await list(context, path)) {
+    if (!Object.keys(objectAt(quota, "spec", "hard")).some((key) => key.startsWith("count/")))
+      continue;
+    for (const limit of ["0", null])
+      await patch(context, `${path}/${nameOf(quota)}`, {
+        spec: { hard: { "count/podtemplates": limit } },
+      });
+  }
+}
+
 /** A new cluster needs time for the kinds of self-service, and for counting them in a quota. */
-const isEarly = ({ status, message }: ApiError): boolean =>
-  status === 404 || status === 409 || status >= 500 || message.includes("status unknown for quota");
+const isEarly = (error: ApiError): boolean =>
+  [404, 409].includes(error.status) || error.status >= 500 || isUncounted(error);
 
 /**
  * Creates the objects of a tenant again: its routes, or all others.
@@ -52,6 +68,7 @@ export async function restoreObjects(
         await (object["kind"] === "ServiceAccount" ? apply : createIfMissing)(context, manifest);
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
+        if (isUncounted(error)) await recountQuotas(context, namespace);
         if (isEarly(error)) return false;
         refusals.push(`${title} is not restored: ${printable(error.message)}`);
       }

@@ -88,7 +88,7 @@ export async function startCrossplane(stage: RealNodeStage): Promise<void> {
   await stage.apply(access);
   await registerFunction(stage);
   const directory = path.join(nodesDirectory, "crossplane");
-  mkdirSync(directory);
+  mkdirSync(directory, { recursive: true });
   const signed = await stage.authority.sign({ subject: "CN=crossplane", names: ["127.0.0.1"] });
   writeFileSync(path.join(directory, "ca.crt"), stage.authority.certificatePem);
   writeFileSync(path.join(directory, "tls.crt"), signed.certificatePem);
@@ -111,7 +111,8 @@ export async function startCrossplane(stage: RealNodeStage): Promise<void> {
       TLS_CLIENT_CERTS_DIR: directory,
       TLS_SERVER_CERTS_DIR: directory,
     };
-    spawn(programOf(program), args, { env, stdio: ["ignore", log, log] });
+    const child = spawn(programOf(program), args, { env, stdio: ["ignore", log, log] });
+    stage.atLoss.push(() => child.kill("SIGKILL"));
   };
   start("function", templating.name, [`--address=${functionAddress}`]);
   const own = kubeconfigFor(stage, { token: token.trim() });

@@ -1,3 +1,4 @@
+import { commands } from "../../backup/commands";
 import { drills } from "../../backup/drills";
 import { options } from "../../backup/setup";
 import { missingForRealNode } from "../../realNode/prerequisites";
@@ -8,7 +9,9 @@ describeDrill(
   () => {
     it("passes every scenario", async () => {
       const { outcomes } = await reportOf("backup");
-      expect(outcomes).toEqual(drills.map(({ name }) => ({ name, problems: [] })));
+      expect(outcomes).toEqual(
+        [...drills, ...commands].map(({ name }) => ({ name, problems: [] })),
+      );
     });
   },
   options.needs,

@@ -1,0 +1,103 @@
+import { randomBytes } from "node:crypto";
+import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { backupContext } from "../../cli/backups/context";
+import { exitCodes } from "../../cli/commandLine/exitCodes";
+import type { DataContext } from "../../cli/restore/data/loss";
+import { identityFile } from "../../cli/shared/passphrase";
+import { sheetFile } from "../../cli/sheet/sheet";
+import { settingsOf } from "../../cli/up/settings";
+import { Connection } from "../../components/kubernetes/connection";
+import { ageKey, ageKeyPair } from "../../config/backups/ageIdentity";
+import { deriveKey } from "../../config/keys/derive";
+import { readSeed } from "../../config/keys/seed";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { resourceType } from "../../config/resourceTypes";
+import { root } from "../../config/root";
+import { images } from "../../features/postgres/chart";
+import { directory, hybrid, sections as ofBackups, variables, writeProject } from "../backup/stack";
+import { programOf } from "../daemons/prerequisites";
+import type { Context } from "../pods/podDrill";
+
+const stack = "drill";
+const port = 8_080;
+export const tenantHostname = "alice.example.net";
+
+/** Its page has what it has found at its start. */
+const script = `mkdir /tmp/www && cd /tmp/www
+until psql -c ''; do sleep 1; done
+{ find /data/pages | wc -l; psql -Atc 'SELECT count(*) FROM notes'; echo "$KEY" | sha256sum; } >index.html 2>&1
+trap exit TERM; busybox httpd -f -p ${port} & wait`;
+
+const sections = {
+  ...ofBackups,
+  tenants: ofBackups.tenants.map((one) => ({ ...one, hostnames: [tenantHostname] })),
+  apps: [
+    {
+      name: "wiki",
+      image: images.postgres,
+      user: 26,
+      port,
+      hostname: "wiki.example.org",
+      command: ["sh", "-c", script],
+      volumes: { "/data": 1 },
+      database: "postgres",
+      bucket: true,
+      secrets: { KEY: { generate: 32 } },
+    },
+  ],
+};
+
+const pulumi = new PulumiCli({ stack, cwd: directory });
+
+/** A project whose state has a new seed. Every key and password of the drill's cluster follows from it. */
+export async function createProject(): Promise<void> {
+  Object.assign(process.env, variables, {
+    PATH: `${path.dirname(programOf("pulumi"))}:${process.env["PATH"] ?? ""}`,
+  });
+  await writeProject(sections);
+  const type = "random:index/randomBytes:RandomBytes";
+  const seed = {
+    urn: `urn:pulumi:${stack}::hybrid::${resourceType.persistentAuth}$${type}::auth-seed`,
+    type,
+    outputs: { base64: randomBytes(32).toString("base64") },
+  };
+  const state = await pulumi.state();
+  await pulumi.importState({ ...state, deployment: { ...state.deployment, resources: [seed] } });
+  mkdirSync(path.dirname(identityFile(directory)));
+  writeFileSync(identityFile(directory), ageKeyPair(randomBytes(32).toString("hex")).identity);
+}
+
+/** Deletes the project with its state, and gets both back with nothing but the sheet. */
+export async function loseProject(context: Context): Promise<void> {
+  const paper = "/run/sheet.txt";
+  await hybrid(context, "sheet --save");
+  renameSync(sheetFile(directory, stack), paper);
+  rmSync(directory, { recursive: true });
+  mkdirSync(directory);
+  symlinkSync(path.join(root, ".tools"), path.join(directory, ".tools"));
+  await hybrid(context, `state fetch ${paper}`);
+  // The project has no program for the preview.
+  await hybrid(context, "state restore", exitCodes.incomplete);
+}
+
+export interface Project {
+  readonly seed: string;
+  readonly data: DataContext;
+}
+
+/** Reads the stack file and the state, and connects to the present cluster. */
+export async function openProject({ stage }: Context): Promise<Project> {
+  const seed = (await readSeed(pulumi)) ?? "";
+  const kubeconfig = stage.kubeconfigFile;
+  const given = {
+    directory,
+    stack,
+    kubeconfig,
+    cluster: Connection.fromKubeconfigFiles(kubeconfig),
+    interruption: stage.signal,
+  };
+  const { identity } = ageKeyPair(deriveKey(seed, ...ageKey).toString("hex"));
+  process.chdir(directory);
+  return { seed, data: { ...backupContext(given, settingsOf(directory, stack)), identity } };
+}
