@@ -39,7 +39,9 @@ const searchOf = (...holders: readonly Holder[]): HolderSearch => ({
   what: "all",
   find: () => Promise.resolve(holders),
 });
-const parts = ["state", "etcd", "vault", "dns"].map((owner) => holder(owner, "snapshot"));
+const parts = ["state", "etcd", "objects", "vault", "dns"].map((owner) =>
+  holder(owner, "snapshot"),
+);
 
 async function commandWith(searches: readonly HolderSearch[], ...names: readonly string[]) {
   const { progress, printed } = recordedProgress();
@@ -74,7 +76,7 @@ describe("hybrid backup", () => {
   const complete = searchOf(...parts, volumes, holder("wiki", "database"));
 
   it.each<[readonly HolderSearch[], readonly string[], number, string]>([
-    [[complete], [], 0, "6 of 6 backed up"],
+    [[complete], [], 0, "7 of 7 backed up"],
     [[complete], ["wiki", "etcd"], 0, "3 of 3 backed up"],
     [[complete], ["wiki", "cache"], 1, "/data of cache: in skipBackup"],
     [[searchOf(volumes)], ["wiki"], 3, "database of wiki: its backup is not deployed yet"],
