@@ -97,6 +97,7 @@ const asPrimaryIp = (address: PrimaryIp): Named & JsonObject => ({
 const asVolume = (volume: Volume): object => ({
   protection: { delete: false },
   ...volume,
+  location: { name: volume.location },
   size: volume.sizeGb,
   server: volume.serverId,
 });

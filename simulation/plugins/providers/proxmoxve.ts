@@ -82,8 +82,8 @@ const image: ClusterResource = {
   create: (requests, { inputs }) =>
     requests.send(
       "create",
-      (api) =>
-        download(api, {
+      (api) => {
+        const file = {
           node: text(inputs["nodeName"]) ?? "",
           datastoreId: text(inputs["datastoreId"]) ?? "",
           contentType: text(inputs["contentType"]) ?? "",
@@ -93,7 +93,12 @@ const image: ClusterResource = {
             text(inputs["fileName"]) ??
             text(inputs["url"])?.split(/[?#]/, 1)[0]?.split("/").at(-1) ??
             "",
-        }),
+        };
+        const id = `${file.datastoreId}:${file.contentType}/${file.fileName}`;
+        if (inputs["overwriteUnmanaged"] === true && findFile(api, id, file.node))
+          deleteFile(api, id, file.node);
+        return download(api, file);
+      },
       startingTask,
     ),
   destroy: (requests, { id, inputs }) =>
