@@ -302,6 +302,10 @@ const rules = {
 
   "dns.provider.name": recordsStay,
   "dns.provider.zones": recordsStay,
+  "dns.provider.ownerId": {
+    ...inPlace,
+    note: "The records of the former ID stay, and are no longer updated.",
+  },
   "dns.provider.zoneIds": inPlace,
   "dns.provider.server": inPlace,
   "dns.provider.port": inPlace,

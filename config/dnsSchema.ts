@@ -117,10 +117,17 @@ const providerZones = z
   .min(1)
   .describe("Zones at the provider, such as `example.org`. They must exist.");
 
+const providerOwner = dnsLabel
+  .optional()
+  .describe(
+    "Marks the records of this cluster. That of a former cluster takes its records over. Default: the name of the cluster.",
+  );
+
 const provider = z.discriminatedUnion("name", [
   z.strictObject({
     name: z.literal("cloudflare"),
     zones: providerZones,
+    ownerId: providerOwner,
     zoneIds: z
       .array(z.string().regex(/^[0-9a-f]{32}$/, "a zone id of 32 hexadecimal digits"))
       .default([])
@@ -129,6 +136,7 @@ const provider = z.discriminatedUnion("name", [
   z.strictObject({
     name: z.literal("rfc2136"),
     zones: providerZones,
+    ownerId: providerOwner,
     server: addressOrName.describe("Primary name server of the zones."),
     port: z.int().min(1).max(65_535).default(53).describe("Its TCP port."),
     keyName: spelt(

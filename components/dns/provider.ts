@@ -47,7 +47,7 @@ export function providerDnsValues(
 ) {
   const { cluster, dns } = settings;
   // Several clusters may share a zone, and each deletes the records with its owner id.
-  const owner = { ...dns.externalDns, ownerId: cluster.name };
+  const owner = { ...dns.externalDns, ownerId: provider.ownerId ?? cluster.name };
   const common = externalDnsValues(owner, provider.zones, tokenHash, placementOf(settings));
   const { variable, flags } = providerSettings(provider);
   const delegated = planZones(dns)

@@ -39,6 +39,11 @@ describe("a stack with only Cloudflare", () => {
     graph = await run(sections);
   });
 
+  it("takes the records of a former cluster by its owner ID", async () => {
+    const moved = await run({ ...sections, dns: { provider: { ...provider, ownerId: "former" } } });
+    expect(valuesOf(moved, "hybrid-dns-provider")).toMatchObject({ txtOwnerId: "former" });
+  });
+
   it("has ExternalDNS and its secret before the Gateway, and no database", () => {
     expect(valuesOf(graph, "hybrid-dns-provider")).toMatchObject({
       provider: { name: "cloudflare" },
