@@ -7,6 +7,7 @@ import { PulumiError } from "../../config/pulumi/error";
 import { isEmpty, parseState, pendingOperations } from "../../config/pulumi/state";
 import { readStackFileAt } from "../../config/stackFile";
 import { decodeText } from "../../config/stackText";
+import { journalName } from "../restore/journal";
 import type { Archive } from "./archive";
 import { authenticated, passphrasesOf } from "./authentication";
 import { BackupError } from "./backupError";
@@ -47,7 +48,7 @@ function filesBeside(file: string, log: (line: string) => void): Readonly<Record
   }
 }
 
-/** Pulumi.yaml, the stack file and the files that it names, as far as they exist. */
+/** Pulumi.yaml, the stack file, the files that it names and the plan of an unfinished restore, as far as they exist. */
 function projectFiles(directory: string, stack: string, log: (line: string) => void) {
   const names = [projectFile(directory), stackFileOf(directory, stack)];
   const existing = names.filter((name) => existsSync(path.join(directory, name)));
@@ -55,7 +56,8 @@ function projectFiles(directory: string, stack: string, log: (line: string) => v
     log(`${stack}: ${name} does not exist, so the backup does not contain it`);
   }
   const stackFile = path.join(directory, stackFileOf(directory, stack));
-  const texts = existing.map(
+  const journal = [journalName(stack)].filter((name) => existsSync(path.join(directory, name)));
+  const texts = [...existing, ...journal].map(
     (name) => [name, decodeText(readFileSync(path.join(directory, name)))] as const,
   );
   return {

@@ -79,3 +79,12 @@ export const stateRestoreCommand = defineCommand({
   ],
   load: async () => ({ run: (await import("./run")).runRestore }),
 });
+
+export const stateForgetHomeCommand = defineCommand({
+  name: "state forget-home",
+  summary: "let the next deployment drop an unreachable home, without a call to Proxmox",
+  stack: true,
+  needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+  examples: ["hybrid state forget-home"],
+  load: () => import("./forget"),
+});

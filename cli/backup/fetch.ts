@@ -13,7 +13,7 @@ import { localRemote } from "./settings";
 const log = (line: string): void => void process.stdout.write(`${line}\n`);
 
 /** `hybrid init` has written a folder of the lost machine into `backup.yaml`. */
-async function warnOfLostFolder(directory: string, stack: string): Promise<void> {
+export async function warnOfLostFolder(directory: string, stack: string): Promise<void> {
   const { remote = "" } = await stackSettings(directory, stack, "list").catch(() => ({
     remote: "",
   }));

@@ -20,6 +20,7 @@ export interface FetchRequest {
   readonly replaces: boolean;
   /** Of the sheet, for the commands in messages. */
   readonly file?: string | undefined;
+  readonly command?: string;
 }
 
 interface Context {
@@ -29,7 +30,7 @@ interface Context {
 
 /** Downloads and authenticates the backup that a sheet leads to. It writes nothing. @throws BackupError */
 export async function fetchArchive(
-  { sheet, at, file }: Omit<FetchRequest, "replaces">,
+  { sheet, at, file, command: name = "hybrid state fetch" }: Omit<FetchRequest, "replaces">,
   log: Context["log"],
 ): Promise<Archive> {
   const { project, stack, passphrase, authenticationKey } = sheet;
@@ -39,7 +40,7 @@ export async function fetchArchive(
     );
   });
   const keys = { passphrases: passphrase ? [passphrase] : [], authenticationKey };
-  const command = `hybrid state fetch${file === undefined ? "" : ` ${shellWord(file)}`}`;
+  const command = `${name}${file === undefined ? "" : ` ${shellWord(file)}`}`;
   const request = { project, stack, at, identities, keys, command };
   const backup = await selectBackup(request, { all: sheetSources(sheet), problems: [] }, log);
   const archive = await readBackup(backup, request, log);
@@ -49,6 +50,25 @@ export async function fetchArchive(
   );
 }
 
+/** Writes the sheet and its keys to `keys/`. */
+export function writeKeys(sheet: Sheet, { directory, log }: Context): void {
+  const { stack, passphrase, identity = "" } = sheet;
+  createKeysFolder(directory);
+  const keys = [
+    [passphraseFile(directory, stack), passphrase],
+    [identityFile(directory), identity],
+  ] as const;
+  for (const [file, key] of keys) {
+    // Other data can depend on a key that exists.
+    if (!key || createFile(file, `${key}\n`, privateMode)) continue;
+    if (`\n${readFileSync(file, "utf8").replaceAll("\r", "")}\n`.includes(`\n${key}\n`)) continue;
+    log(
+      `warning: ${path.relative(directory, file)}: has another key than the sheet, and is kept. Fix: rename it, then run the command again`,
+    );
+  }
+  replaceFile(sheetFile(directory, stack), formatSheet(sheet), privateMode);
+}
+
 /** `npm install` has written them into the empty folder. */
 const ofInstallation = ["package.json", "package-lock.json"];
 
@@ -56,9 +76,8 @@ const ofInstallation = ["package.json", "package-lock.json"];
 export function writeProject(
   { files, content }: Archive,
   { sheet, replaces }: Omit<FetchRequest, "at">,
-  { directory, log }: Context,
+  { directory, log, beforeWriting }: Context & { readonly beforeWriting?: () => void },
 ): void {
-  const { stack, passphrase, identity = "" } = sheet;
   const isProjectFile = (name: string): boolean => /^Pulumi\.ya?ml$/.test(name);
   const wanted = [
     ...Object.entries(content?.files ?? {}).map(([name, { base64, isExecutable }]) => ({
@@ -83,20 +102,8 @@ export function writeProject(
       `${differing.map(({ name }) => name).join(", ")}: exist, and differ from the backup. Nothing was changed. Fix: use an empty folder, or add --replace`,
     );
   }
-  createKeysFolder(directory);
-  const keys = [
-    [passphraseFile(directory, stack), passphrase],
-    [identityFile(directory), identity],
-  ] as const;
-  for (const [file, key] of keys) {
-    // Other data can depend on a key that exists.
-    if (!key || createFile(file, `${key}\n`, privateMode)) continue;
-    if (`\n${readFileSync(file, "utf8").replaceAll("\r", "")}\n`.includes(`\n${key}\n`)) continue;
-    log(
-      `warning: ${path.relative(directory, file)}: has another key than the sheet, and is kept. Fix: rename it, then run the command again`,
-    );
-  }
-  replaceFile(sheetFile(directory, stack), formatSheet(sheet), privateMode);
+  beforeWriting?.();
+  writeKeys(sheet, { directory, log });
   for (const { name, bytes, mode } of wanted) replaceFile(path.join(directory, name), bytes, mode);
   log(`${wanted.length} files are restored, and keys/ has the keys of the sheet`);
   for (const name of content?.omitted ?? []) log(`warning: ${name}: is not in the backup`);

@@ -9,14 +9,14 @@ import { exitCodes } from "../commandLine/exitCodes";
 import { confirm } from "../maintenance/confirm";
 import { identityFile } from "../shared/passphrase";
 import { parseSheet, sheetFile, sheetSources } from "../sheet/sheet";
-import { passphrasesOf } from "./authentication";
+import { type OwnerKeys, passphrasesOf } from "./authentication";
 import { backUp } from "./backUp";
 import { BackupError } from "./backupError";
-import { destinationsOf, listBackups, remoteDestinations } from "./destinations";
+import { type Destinations, destinationsOf, listBackups, remoteDestinations } from "./destinations";
 import { readIdentities } from "./encryption";
 import { restore } from "./restore";
 import { parseTime } from "./restoreTime";
-import { loadSettings } from "./settings";
+import { loadSettings, type Settings } from "./settings";
 import { hasBucket } from "./stackBucket";
 
 /** An empty stack means all stacks. */
@@ -96,12 +96,32 @@ export async function runList(request: Request<{ readonly json?: boolean }>): Pr
 }
 
 /** The sheet in `keys/`, unless it is incomplete. */
-function storedSheet(directory: string, stack: string) {
+export function storedSheet(directory: string, stack: string) {
   try {
     return parseSheet(readFileSync(sheetFile(directory, stack), "utf8"));
   } catch {
     return undefined;
   }
+}
+
+/** Where the backups of a stack are, and what authenticates them. */
+export async function restoreAccess(
+  directory: string,
+  stack: string,
+  settings: Settings,
+): Promise<{ readonly sources: Destinations; readonly keys: OwnerKeys }> {
+  const sheet = storedSheet(directory, stack);
+  const found = await destinationsOf(directory, stack, settings);
+  // Another secrets provider decrypts the key of the bucket only for a stack that exists.
+  const sources =
+    found.problems.length > 0 && sheet?.bucket !== undefined
+      ? { all: [...found.all, ...sheetSources(sheet)], problems: [] }
+      : found;
+  const keys = {
+    passphrases: passphrasesOf(directory, stack),
+    authenticationKey: sheet?.authenticationKey,
+  };
+  return { sources, keys };
 }
 
 function identityProblems(file: string): readonly string[] {
@@ -130,22 +150,13 @@ export async function runRestore(request: Request<RestoreOptions>): Promise<numb
       throw new BackupError(`${identity}: ${messageOf(error)}`);
     },
   );
-  const sheet = storedSheet(directory, stack);
-  const found = await destinationsOf(directory, stack, settings);
-  // Another secrets provider decrypts the key of the bucket only for a stack that exists.
-  const sources =
-    found.problems.length > 0 && sheet?.bucket !== undefined
-      ? { all: [...found.all, ...sheetSources(sheet)], problems: [] }
-      : found;
+  const { sources, keys } = await restoreAccess(directory, stack, settings);
   const ask = (question: string) => confirm(question, new AbortController().signal);
   await restore(
     {
       stack,
       identities,
-      keys: {
-        passphrases: passphrasesOf(directory, stack),
-        authenticationKey: sheet?.authenticationKey,
-      },
+      keys,
       at,
       replaces: options.replace ?? false,
       forgetsPending: options.forgetPending ?? false,

@@ -10,14 +10,15 @@ import {
   appGroup,
   appRestoreCommand,
 } from "../appBackups/definition";
+import { appCopyCommand } from "../appCopy/definition";
 import {
   stateBackupCommand,
   stateBackupsCommand,
   stateFetchCommand,
+  stateForgetHomeCommand,
   stateGroup,
   stateRestoreCommand,
 } from "../backup/definition";
-import { appCopyCommand } from "../appCopy/definition";
 import { backupCommand, backupsCommand } from "../backups/definition";
 import { completionCommand } from "../completion/definition";
 import { credentialsCommand } from "../credentials/definition";
@@ -36,6 +37,7 @@ import { appPurgeCommand } from "../purge/definition";
 import { recoverCommand } from "../recover/definition";
 import { renderCommand } from "../render/definition";
 import { replaceNodeCommand } from "../replaceNode/definition";
+import { restoreCommand } from "../restore/definition";
 import {
   secretGenerateCommand,
   secretGroup,
@@ -75,6 +77,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   upgradeCommand,
   replaceNodeCommand,
   recoverCommand,
+  restoreCommand,
   destroyCommand,
   importCommand,
   renderCommand,
@@ -84,6 +87,7 @@ export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
   stateBackupsCommand,
   stateFetchCommand,
   stateRestoreCommand,
+  stateForgetHomeCommand,
   sheetCommand,
   appGroup,
   appLogsCommand,

@@ -11,6 +11,7 @@ import type { Invocation } from "../commandLine/definition";
 import { exitCodes, UsageError } from "../commandLine/exitCodes";
 import { createContext } from "../doctor/createContext";
 import { removeCorruptAttributes, unlock } from "../recover/lock";
+import { removeJournal } from "../restore/journal";
 import { askLine } from "../shared/askLine";
 import { printable } from "../shared/printable";
 import { Progress } from "../shared/progress";
@@ -261,6 +262,7 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
   await requireName(invocation, destruction.cluster)
     .then(() => begin(invocation, context, found))
     .catch(beforeStart);
+  removeJournal(invocation);
   await destroy(context, plan, options.skipSite === undefined);
   return report(context, found, options.skipSite);
 }

@@ -51,6 +51,10 @@ function fixedBackend(
   return typeof url === "string" ? [url, "backend.url in Pulumi.yaml"] : undefined;
 }
 
+/** Whether Pulumi has a backend without a further login. */
+export const hasBackend = (directory: string, env: NodeJS.ProcessEnv): boolean =>
+  (fixedBackend(directory, env) ?? lastLogin(env)) !== undefined;
+
 function urlIn(answer: string): string {
   if (answer.includes("@") && !answer.startsWith("file:")) {
     throw new InvalidAnswer(

@@ -57,6 +57,7 @@ export const projectFiles: Readonly<Record<string, string>> = {
     ".tools/",
     ".lab/",
     "dist/",
+    "/restore.*.json",
     "",
     "# Secrets that commands write here.",
     "/etcd-snapshots/",

@@ -31,6 +31,8 @@ export interface StackRequest {
   readonly log: (line: string) => void;
   /** Shows the log of the engine. */
   readonly isVerbose?: boolean;
+  /** By default, the stack file is read, and its warnings are printed. */
+  readonly settings?: Settings;
 }
 
 /** A deployed stack with administrator credentials. */
@@ -63,7 +65,7 @@ export async function withStack<T>(
   request: StackRequest,
   work: (stack: Stack) => Promise<T>,
 ): Promise<T> {
-  const settings = loadSettings(".", request.name, features);
+  const settings = request.settings ?? loadSettings(".", request.name, features);
   const state = await new PulumiCli({ stack: request.name, explain: withFix }).decryptedState();
   const { nodes, authorities } = clusterFromState(request.name, settings.nodes, state);
   const controlPlanes = nodes.filter(({ role }) => role === "controlplane");

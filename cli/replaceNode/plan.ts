@@ -155,6 +155,9 @@ export function describePlan({
   return [
     `${node.name} ${responds ? "responds" : "is lost"}. Plan:`,
     ...steps.map((step, index) => `  ${index + 1}. ${step}`),
+    ...(node.site === "vps" && node.backups
+      ? ["Hetzner deletes its backups of the server with it."]
+      : []),
     ...(isOnlyEntry === true
       ? ["It is the only entry: no client reaches the cluster until the new node is ready."]
       : []),

@@ -49,18 +49,13 @@ function installation({ source, clone, version = "" }: Sheet): readonly string[]
   const paths = "$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH";
   if (clone === undefined) {
     const from = source === undefined ? `<hybrid ${version}>` : shellWord(source);
-    return [
-      `npm install --prefix . ${from}`,
-      `export PATH="${paths}"`,
-      "hybrid state fetch",
-      "npm ci",
-    ];
+    return [`npm install --prefix . ${from}`, `export PATH="${paths}"`, "hybrid restore"];
   }
   const [url = "", commit = ""] = clone.split("#");
   return [
     `git clone ${shellWord(url)} . && git checkout ${commit}`,
     `export PATH="$PWD:${paths}"`,
-    "hybrid state fetch --replace",
+    "hybrid restore --replace",
   ];
 }
 
@@ -87,12 +82,12 @@ export function formatSheet(sheet: Sheet): string {
     ...values,
     ...(sheet.ca ? [sheet.ca.trim()] : []),
     "",
-    "To restore project and state, run this in an empty folder, with Node.js and Git.",
-    "'state fetch' asks for the values above, or takes a file with this text.",
+    "After any loss, run this in an empty folder, with Node.js and Git.",
+    "'hybrid restore' asks for the values above, or takes a file with this text.",
     ...(sheet.bucket === undefined ? ["Create the remote with 'rclone config' before it."] : []),
-    ...[...installation(sheet), ...restoreSteps(sheet)].map((command) => `  ${command}`),
-    "If the cluster still runs, continue with 'hybrid up'. Otherwise follow",
-    "docs/runbooks/lost-nodes.md or rebuild.md of the package.",
+    ...installation(sheet).map((command) => `  ${command}`),
+    "It shows its plan, and asks. If home will never return, add --lost home.",
+    "docs/runbooks/disaster.md of the package has the details.",
     "",
   ].join("\n");
 }

@@ -53,7 +53,10 @@ function explainFailure(
  *
  * @throws Error after a failure or an interruption, when the state is backed up
  */
-export async function deploy(context: UpContext, { report, plan }: Prepared): Promise<void> {
+export async function deploy(
+  context: UpContext,
+  { report, plan }: Pick<Prepared, "report" | "plan">,
+): Promise<void> {
   const { stack, settings, progress, interruption, logFile } = context;
   const announce = (): void => {
     progress.say(

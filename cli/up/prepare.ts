@@ -13,6 +13,7 @@ import type { CheckResult } from "../doctor/runChecks";
 import { requireSecret } from "../doctor/secrets";
 import type { Plan } from "../planGuard/plan";
 import { validateMachineConfigs } from "../render/machineConfigs";
+import { refuseDuringRestore } from "../restore/unfinished";
 import { checkCharts } from "./charts";
 import { checkRequirements } from "./checks";
 import type { UpContext } from "./context";
@@ -111,6 +112,7 @@ export async function prepare(
     state = await exportedState(stack);
     refuseDuringDestruction(state, stack);
     refusePlaceholders(context, state);
+    await refuseDuringRestore(doctor);
     const note = await validateMachineConfigs(settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
     return Promise.all([checkRequirements(doctor, skipped, interruption), silentServers(state)]);

@@ -67,9 +67,9 @@ async function markFolder({ directory, stack, settings, progress }: UpContext): 
 }
 
 /** The backup comes first: it alone cannot be repeated after the state is lost. */
-async function finish(
+export async function finish(
   context: UpContext,
-  { hasChanges, findings, plan }: Prepared,
+  { hasChanges, findings, plan }: Pick<Prepared, "hasChanges" | "findings" | "plan">,
 ): Promise<number> {
   const { directory, stack, settings, progress, interruption } = context;
   const backup = await backUpState(context, hasChanges);

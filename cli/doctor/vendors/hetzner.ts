@@ -80,7 +80,14 @@ const metaSchema = z.object({
 export async function list<T>(
   access: HetznerAccess,
   token: string,
-  key: "images" | "primary_ips" | "server_types" | "servers" | "volumes",
+  key:
+    | "firewalls"
+    | "images"
+    | "placement_groups"
+    | "primary_ips"
+    | "server_types"
+    | "servers"
+    | "volumes",
   entry: z.ZodType<T>,
   filter = "",
 ): Promise<readonly T[]> {

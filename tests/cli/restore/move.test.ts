@@ -1,0 +1,92 @@
+import { parseDocument } from "yaml";
+import { isReal, keyOf, nameOf, type Resource } from "../../../cli/destroy/resources";
+import { carriedResources, carriedSettings } from "../../../cli/restore/move/keys";
+import { moveProblems } from "../../../cli/restore/move/move";
+import { root } from "../../../config/root";
+import type { Settings } from "../../../config/schema";
+import { parseSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import { exampleText } from "../../support/examples";
+import { recordedState } from "./recorded";
+
+const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
+
+function stackOf(name: string, sections: object = {}): Settings {
+  const file = parseDocument(exampleText("hybrid"));
+  for (const [key, value] of Object.entries({ cluster: { name }, backup, ...sections }))
+    file.setIn(["config", `hybrid:${key}`], value);
+  return parseSettings(file.toString(), name, () => undefined, root, features);
+}
+
+const wiki = (database: unknown): object => ({
+  apps: [
+    {
+      name: "wiki",
+      image: "ghcr.io/me/wiki:1.0.0",
+      site: "home",
+      user: 1_000,
+      port: 8_080,
+      database,
+    },
+  ],
+});
+
+describe("a move", () => {
+  it("carries each generated key under its new name, and no authority", () => {
+    const carried = carriedResources(
+      recordedState,
+      { stack: "prod", cluster: "hybrid" },
+      { stack: "next", cluster: "big" },
+    );
+    const isKey = ({ type }: Resource): boolean => type.startsWith("random:");
+    const keys = recordedState.deployment.resources.filter(isKey);
+    expect(carried.filter(isReal).map((key) => [nameOf(key), key.outputs])).toEqual(
+      keys.filter(isReal).map((key) => [nameOf(key).replace(/^hybrid/, "big"), key.outputs]),
+    );
+    const known = carried.flatMap((resource) => [resource.urn, keyOf(resource)]);
+    expect(
+      carried
+        .flatMap(({ parent, provider }) => [parent, provider])
+        .filter((link) => link && !known.includes(link)),
+    ).toEqual([]);
+    expect(JSON.stringify(carried)).not.toMatch(/urn:pulumi:prod|kubeconfig/);
+  });
+
+  it("replaces the sealing key, adds missing secrets, and copies no token of a vendor", () => {
+    const settings = stackOf("old");
+    const secrets = {
+      sealingPrivateKey: "old",
+      "apps:a": "old",
+      "apps:b": "old",
+      hcloudToken: "old",
+    };
+    const edits = carriedSettings(
+      { settings, secrets },
+      { settings, secrets: { sealingPrivateKey: "new", "apps:b": "new" } },
+    );
+    expect(edits).toEqual({ changes: [], secrets: { sealingPrivateKey: "old", "apps:a": "old" } });
+  });
+
+  it("accepts a prefix that only starts like the old one", () => {
+    expect(
+      moveProblems(stackOf("old", wiki("postgres")), stackOf("older", wiki("postgres"))),
+    ).toEqual([]);
+  });
+
+  it.each([
+    ["hybrid:backup.prefix", {}, { backup: { ...backup, prefix: "old" } }],
+    ["hybrid:appBackups.prefix", { appBackups: { ...backup } }, { appBackups: { ...backup } }],
+    [
+      "hybrid:cluster.name",
+      {},
+      { cluster: { name: "old" }, backup: { ...backup, prefix: "other" } },
+    ],
+    ["remove 'site'", wiki("postgres"), wiki({ site: "home" })],
+    ["set it to false", wiki(false), wiki("postgres")],
+    ["hybrid:vault.unseal.by", {}, { vault: { unseal: { by: "shamir" } } }],
+  ])("refuses with %s", (text, from, to) => {
+    expect(moveProblems(stackOf("old", from), stackOf("new", to))).toEqual([
+      expect.stringContaining(text),
+    ]);
+  });
+});
