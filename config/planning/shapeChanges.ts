@@ -56,7 +56,7 @@ function unsupportedChange(settings: Settings, deployed: DeployedStack): Problem
   const [before, after] = [deployedSites(deployed), topologyOf(settings)];
   const refused = (change: string, fix: string): Problem => ({
     path: "nodes",
-    message: `a running cluster cannot ${change}.\n    to change it: create another cluster, and move the data there (docs/runbooks/leave.md#export)`,
+    message: `a running cluster cannot ${change}.\n    to change it: create another cluster, and move the data there (docs/runbooks/disaster.md#move-to-another-stack)`,
     ...editFix(fix),
   });
   if (before === undefined) return undefined;

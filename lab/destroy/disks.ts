@@ -10,8 +10,8 @@ import type { Cluster } from "../drills/cluster";
 import type { Lab } from "../lab";
 
 /** Creates a disk as the CSI driver of a site does. @returns its handle */
-function createDisk(
-  { world, adopted }: Lab,
+export function createDisk(
+  { world, adopted }: Pick<Lab, "world" | "adopted">,
   site: "vps" | "home",
   name: string,
   isAttached: boolean,

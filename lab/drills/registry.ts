@@ -7,6 +7,10 @@ import { removeApp } from "../firstCluster/removeApp";
 import { mapDrill } from "../map/drill";
 import { packageDrill } from "../package/drill";
 import { replaceSwitches } from "../replaceNode/drill";
+import { restoreEntry } from "../restore/entry";
+import { restoreHome } from "../restore/home";
+import { restoreMove } from "../restore/move";
+import { restoreNode } from "../restore/node";
 import { completeDrills } from "../shapes/complete";
 import { shapeDrills, shapes } from "../shapes/drill";
 import { upgrade } from "../upgrade/drill";
@@ -67,6 +71,10 @@ export const drills: readonly Drill[] = [
   leave,
   destroyAll,
   ...destroyDrills,
+  restoreHome,
+  restoreNode,
+  restoreEntry,
+  restoreMove,
   grow,
   growHome,
   shrink,

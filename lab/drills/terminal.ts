@@ -37,7 +37,7 @@ export class Terminal {
         // The other checks would call the real vendors. A drill reads the report, also with problems.
         `doctor) (${hybrid} --only certificates) || [ $? = 1 ] ;;`,
         `replace-node) : "$HCLOUD_ENDPOINT"; ${hybrid} 1>&2 ;;`,
-        `destroy | render | credentials | secret) ${hybrid} ;;`,
+        `destroy | render | credentials | secret | state) ${hybrid} ;;`,
         "*) exit 2 ;; esac",
       ].join("\n"),
     };

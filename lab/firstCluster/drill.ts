@@ -106,7 +106,7 @@ async function init(first: FirstCluster): Promise<void> {
   prepareForLab(context, owner);
 }
 
-export function prepareForLab(context: DrillContext, owner: Owner): void {
+export function prepareForLab(context: DrillContext, owner: Owner, name = stack): void {
   // The simulated public network is on loopback, and simulated nodes do not reboot.
   const privateCidrs = [`${context.stage.lab.networks.homePrefix}.0/24`];
   owner.edit((file) => {
@@ -116,7 +116,7 @@ export function prepareForLab(context: DrillContext, owner: Owner): void {
     };
     file.setIn(["config", "hybrid:policy", "rules"], structuredClone(rules));
     file.setIn(["config", "hybrid:cluster", "gate"], { pollSeconds: 0.2, settleSeconds: 0.2 });
-  });
+  }, name);
 }
 
 async function snapshot({ context, owner, cloud }: FirstCluster): Promise<void> {

@@ -38,16 +38,17 @@ export class Owner {
   public constructor(
     private readonly stage: Stage,
     endpoints: NodeJS.ProcessEnv,
+    project = "project",
   ) {
     const { directory, forOperators } = stage.lab;
     const folder = (name: string): string => {
       mkdirSync(path.join(directory, name), { recursive: true });
       return path.join(directory, name);
     };
-    this.project = folder("project");
+    this.project = folder(project);
     for (const [name, file] of Object.entries(entryPoints)) {
       const source = JSON.stringify(path.join(stage.options.root, file));
-      const entry = path.join(folder("project/node_modules/hybrid"), name);
+      const entry = path.join(folder(`${project}/node_modules/hybrid`), name);
       writeFileSync(entry, `module.exports = require(${source});\n`);
     }
     // The language host looks for the SDK in the project.
@@ -121,8 +122,8 @@ export class Owner {
   }
 
   /** Edits the section `config` of the stack file. @returns the function that undoes it */
-  public edit(change: (file: Document) => void): () => void {
-    const name = path.join(this.project, `Pulumi.${stack}.yaml`);
+  public edit(change: (file: Document) => void, edited = stack): () => void {
+    const name = path.join(this.project, `Pulumi.${edited}.yaml`);
     const text = readFileSync(name, "utf8");
     const file = parseDocument(text);
     change(file);

@@ -1,7 +1,7 @@
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { protectPrimaryIp } from "../../simulation/hetzner/primaryIps";
 import { powerOn } from "../../simulation/hetzner/serverActions";
-import { protectServer } from "../../simulation/hetzner/servers";
+import { deleteServer, protectServer } from "../../simulation/hetzner/servers";
 import { Store } from "../../simulation/store";
 
 /*
@@ -31,6 +31,9 @@ switch (args.toSpliced(2, 1).join(" ")) {
     break;
   case "server disable-protection delete rebuild":
     protectServer(cloud, idOf("server", name), { delete: false, rebuild: false });
+    break;
+  case "server delete":
+    deleteServer(cloud, idOf("server", name));
     break;
   case "primary-ip disable-protection delete":
     protectPrimaryIp(cloud, idOf("primary_ip", name), false);

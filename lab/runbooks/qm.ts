@@ -1,6 +1,7 @@
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { migrateVm } from "../../simulation/proxmox/migration";
-import { getVm, updateVm } from "../../simulation/proxmox/vms";
+import { stopVm } from "../../simulation/proxmox/vmPower";
+import { deleteVm, getVm, updateVm } from "../../simulation/proxmox/vms";
 import { Store } from "../../simulation/store";
 
 /*
@@ -21,6 +22,10 @@ if (command === "set" && rest[0] === "--net0") {
   updateVm(cluster, vmId, { nics: [nic] });
 } else if (command === "migrate") {
   migrateVm(cluster, vmId, rest[0] ?? "");
+} else if (command === "stop") {
+  stopVm(cluster, vmId);
+} else if (command === "destroy") {
+  deleteVm(cluster, vmId, { destroysUnreferencedDisks: false });
 } else {
   throw new Error(`qm: unknown command: ${process.argv.slice(3).join(" ")}`);
 }

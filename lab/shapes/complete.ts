@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import { parseDocument } from "yaml";
 import { defaultVersions } from "../../catalog/images";
+import { fingerprintOf, forgetLost, lostResourcesOf } from "../../cli/restore/lostResources";
 import { fieldManager } from "../../config/fieldManager";
 import { objectAt, objectsAt, textAt } from "../../config/json";
 import { completeNames, completeText } from "../../tests/support/examples";
@@ -11,6 +12,7 @@ import { converge, vendorObjects } from "../drills/scenarios/convergence";
 import { withStateBackups } from "../drills/stateBackups";
 import { Terminal } from "../drills/terminal";
 import { uidOf } from "../kubernetes/apiObject";
+import type { Lab } from "../lab";
 import { checkEnd, runUpgrade } from "../upgrade/command";
 import { surviveLosses } from "./drill";
 
@@ -47,12 +49,19 @@ async function secretsOf(cluster: Cluster): Promise<ReadonlyMap<string, string>>
   );
 }
 
-/** The edits that the runbook asks for. */
-function afterLoss(text: string): string {
-  const file = parseDocument(text.replaceAll(/, orderedOn: "[\d-]+"/g, ""));
-  file.setIn(["config", "hybrid:postgres", "backup", "prefix"], "postgres-2");
-  return file.toString();
+/** The edit of the state by `hybrid restore`. The command itself would contact the buckets of the examples. */
+async function forgetMachines({ cli, adopted }: Lab): Promise<void> {
+  const { resources } = (await cli.decryptedState()).deployment;
+  const nodes = (adopted?.nodes ?? []).map((node) => ({ ...node, fate: "lost" as const }));
+  const lost = lostResourcesOf(
+    resources,
+    { nodes, replacedSites: [], isNewCluster: true },
+    { silence: {} },
+  );
+  await forgetLost(cli, lost.map(fingerprintOf));
 }
+
+const afterLoss = (text: string): string => text.replaceAll(/, orderedOn: "[\d-]+"/g, "");
 
 async function rebuild(context: DrillContext, cluster: Cluster, text: string): Promise<void> {
   const { stage } = context;
@@ -62,11 +71,12 @@ async function rebuild(context: DrillContext, cluster: Cluster, text: string): P
   const [secrets, namespaces] = [await secretsOf(cluster), await uids()];
   const { nodes } = await lab.outputs();
   const terminal = await Terminal.open(context);
-  await terminal.run("complete-hybrid#forget");
-  for (const NODE of cluster.named(({ site }) => site === "vps")) {
-    await terminal.run("complete-hybrid#unprotect", { NODE });
+  for (const node of lab.adopted?.nodes ?? []) {
+    await (node.site === "vps"
+      ? terminal.run("complete-hybrid#delete-server", { NODE: node.name })
+      : terminal.run("complete-hybrid#delete-vm", { VM: `${node.vmId}` }));
   }
-  await terminal.run("complete-hybrid#destroy");
+  await forgetMachines(lab);
   const machines = vendorObjects(lab).filter((one) => /^(server|vm) /.test(one));
   context.check("machines that are left", machines, []);
 

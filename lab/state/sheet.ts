@@ -16,7 +16,7 @@ import { decrypt, encrypt, readIdentities } from "../../cli/backup/encryption";
 import { objectPath } from "../../cli/backup/objectName";
 import { rclone } from "../../cli/backup/rclone";
 import { shellWord } from "../../cli/shared/shell";
-import { parseSheet, sheetFields } from "../../cli/sheet/sheet";
+import { parseSheet, restoreSteps, sheetFields } from "../../cli/sheet/sheet";
 import { run } from "../../config/processes";
 import { program, root } from "../../config/root";
 import { fillToolCache } from "../../tests/support/toolCache";
@@ -197,7 +197,13 @@ async function followSheet(context: Context, sheet: string): Promise<void> {
   const expected = await state.decryptedState();
   // In place of `npm install` and `npm ci`.
   symlinkSync(path.join(root, "node_modules"), path.join(newProject, "node_modules"));
-  const steps = readFileSync(sheet, "utf8").match(/^ {2}(export|hybrid|pulumi) .*$/gm) ?? [];
+  // `hybrid restore` needs a cluster, which this program lacks.
+  const text = readFileSync(sheet, "utf8");
+  const steps = [
+    ...(text.match(/^ {2}export .*$/gm) ?? []),
+    "hybrid state fetch",
+    ...restoreSteps(parseSheet(text)),
+  ];
   const script = [`hybrid() { ${hybridWords.map(shellWord).join(" ")} "$@"; }`, ...steps].join(
     "\n",
   );

@@ -1,0 +1,224 @@
+import type { ChildProcess } from "node:child_process";
+import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { qualifiedName } from "../../cli/maintenance/objects";
+import { parseSheet, sheetFile } from "../../cli/sheet/sheet";
+import { type JsonObject, textAt } from "../../config/json";
+import { readStackFile } from "../../config/stackFile";
+import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
+import type { HetznerTokens } from "../../simulation/http/hetzner";
+import { hostNetworkSetting } from "../../simulation/http/proxmox";
+import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
+import { networkSettings } from "../../simulation/network/network";
+import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
+import { stopVm } from "../../simulation/proxmox/vmPower";
+import { changeSetting } from "../../simulation/settings";
+import { ApiClient } from "../kubernetes/apiClient";
+import { createDisk } from "../destroy/disks";
+import type { DrillContext } from "../drills/drill";
+import { checkEnd, prepareForLab } from "../firstCluster/drill";
+import { up } from "../firstCluster/home";
+import { serveImageFactory } from "../firstCluster/imageFactory";
+import { Owner, stack } from "../firstCluster/owner";
+import type { ApiObject } from "../kubernetes/apiObject";
+import type { Finished } from "../lab";
+import { startSupervisor } from "../supervisor/control";
+import { DrillBucket } from "./bucket";
+
+/** Neither is contacted. */
+export const domain = "restore.test";
+const publicAddress = "5.6.7.8";
+
+export const hetznerToken = (number: number): string => `RestoreDrill${number}`.padEnd(64, "0");
+export const proxmoxToken = (number: number): string =>
+  `hybrid@pve!pulumi=00000000-0000-4000-8000-00000000f1d${number}`;
+
+/** All that an owner can lose, and the bucket. */
+export interface Estate {
+  readonly context: DrillContext;
+  readonly vendors: ServedVendors;
+  readonly bucket: DrillBucket;
+  /** The tokens that the vendors accept. */
+  readonly accounts: { hetznerTokens: HetznerTokens; proxmoxTokens: readonly string[] };
+  /** The file of the sheet. */
+  readonly sheet: string;
+  /** A machine with an empty folder and an empty backend. */
+  readonly newLaptop: () => Owner;
+}
+
+export async function withEstate(
+  context: DrillContext,
+  work: (estate: Estate) => Promise<void>,
+): Promise<void> {
+  const { directory, world, networks } = context.stage.lab;
+  const host = (number: number): string => `${networks.homePrefix}.${number}`;
+  changeSetting(world, hostNetworkSetting, {
+    addresses: [`${host(253)}/24`],
+    gateway: host(254),
+    nameservers: [host(254)],
+  });
+  changeSetting(world, networkSettings.homeAddress, publicAddress);
+  const bucket = new DrillBucket(host(250));
+  await startSupervisor(directory, "fast");
+  const accounts = {
+    hetznerTokens: { [hetznerToken(1)]: "read and write" as const },
+    proxmoxTokens: [proxmoxToken(1)],
+    publicAddress,
+  };
+  const [vendors, factory] = await Promise.all([
+    serveVendors(world, accounts),
+    serveImageFactory(world),
+  ]);
+  const laptops: Owner[] = [];
+  const newLaptop = (): Owner => {
+    const backend = path.join(directory, `state-${laptops.length}`);
+    mkdirSync(backend);
+    const variables = {
+      HCLOUD_ENDPOINT: vendors.hetzner,
+      HYBRID_IMAGE_FACTORY: factory.url,
+      HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
+      PULUMI_BACKEND_URL: `file://${backend}`,
+    };
+    const owner = new Owner(context.stage, variables, `project-${laptops.length}`);
+    laptops.push(owner);
+    return owner;
+  };
+  try {
+    const sheet = path.join(directory, "sheet.txt");
+    await work({ context, vendors, bucket, accounts, sheet, newLaptop });
+    const {
+      passphrase = "",
+      identity = "",
+      secretKey = "",
+    } = parseSheet(readFileSync(sheet, "utf8"));
+    const secrets = [
+      passphrase,
+      identity,
+      secretKey,
+      ...[1, 2].flatMap((number) => [hetznerToken(number), proxmoxToken(number)]),
+    ];
+    const shown = secrets.filter((secret) =>
+      laptops.some(({ transcript }) => transcript.includes(secret)),
+    );
+    context.check("secrets in the output", shown.length, 0);
+  } finally {
+    for (const server of [vendors, factory, bucket]) server.close();
+  }
+}
+
+/** The later steps build on this result. */
+export function requireEnd(
+  context: DrillContext,
+  end: Finished,
+  code: number,
+  ...texts: string[]
+): void {
+  if (end.code !== code)
+    throw new Error(`expected the exit code ${code}, got ${end.code}:\n${end.output}`);
+  checkEnd(context, end, code, ...texts);
+}
+
+export interface StackChoice {
+  readonly name?: string;
+  readonly shape: string;
+  /** By their keys. */
+  readonly sections: JsonObject;
+}
+
+export async function initStack(
+  { context, vendors, bucket }: Estate,
+  owner: Owner,
+  { name = stack, shape, sections }: StackChoice,
+): Promise<void> {
+  const args = [
+    [
+      "init",
+      "--defaults",
+      "--stack",
+      name,
+      "--shape",
+      shape,
+      "--domain",
+      domain,
+      "--email",
+      `ops@${domain}`,
+    ],
+    ["--backup-endpoint", bucket.endpoint, "--backup-bucket", "drill"],
+    shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox],
+  ].flat();
+  const env = {
+    HCLOUD_TOKEN: hetznerToken(1),
+    PROXMOX_VE_API_TOKEN: proxmoxToken(1),
+    BACKUP_ACCESS_KEY_ID: `key-of-${name}`,
+    BACKUP_SECRET_KEY: "secret-of-the-bucket",
+  };
+  requireEnd(context, await owner.hybrid(args, { env }), 0);
+  prepareForLab(context, owner, name);
+  owner.edit((file) => {
+    for (const [key, value] of Object.entries(sections))
+      file.setIn(["config", `hybrid:${key}`], JSON.parse(JSON.stringify(value)));
+  }, name);
+}
+
+/** With the kubeconfig in the owner's project. */
+export async function objectsOf(
+  { project }: Owner,
+  kind: string,
+  apiVersion = "v1",
+): Promise<readonly ApiObject[]> {
+  const client = ApiClient.fromKubeconfig(readFileSync(path.join(project, "kubeconfig"), "utf8"));
+  return client.list(apiVersion, kind).finally(() => {
+    client.close();
+  });
+}
+
+/** A field of one object; empty if it does not exist. @param name with its namespace */
+export async function fieldOf(
+  owner: Owner,
+  kind: string,
+  name: string,
+  ...field: string[]
+): Promise<string> {
+  return textAt(
+    (await objectsOf(owner, kind)).find((object) => qualifiedName(object) === name),
+    ...field,
+  );
+}
+
+export const volumeOf = (owner: Owner, app: string): Promise<string> =>
+  fieldOf(owner, "PersistentVolumeClaim", `${app}/data`, "spec", "volumeName");
+
+/** Deploys the stack, gives its volumes disks at the vendors, and keeps the sheet. */
+export async function deployFirst({ context, sheet }: Estate, owner: Owner): Promise<void> {
+  requireEnd(context, await owner.hybrid(up(true)), 0);
+  const lab = {
+    world: context.stage.lab.world,
+    adopted: parseSettings(
+      readStackFile(owner.project, stack),
+      stack,
+      () => undefined,
+      owner.project,
+      features,
+    ),
+  };
+  for (const volume of await objectsOf(owner, "PersistentVolume")) {
+    const [, driver] = /^(hcloud|proxmox)/.exec(textAt(volume, "spec", "storageClassName")) ?? [];
+    if (driver) createDisk(lab, driver === "hcloud" ? "vps" : "home", volume.metadata.name, true);
+  }
+  requireEnd(context, await owner.hybrid(["sheet", "--save"]), 0);
+  copyFileSync(sheetFile(owner.project, stack), sheet);
+}
+
+/** Leaves a Proxmox VE as after its installation. */
+export function burnHome({ context }: Estate): void {
+  const proxmox = new ProxmoxCluster(context.stage.lab.world);
+  for (const { vmId } of proxmox.all("vm")) stopVm(proxmox, vmId);
+  for (const kind of ["vm", "volume", "file", "role", "user", "token", "acl"] as const) {
+    for (const [id] of proxmox.objects(kind).entries()) proxmox.objects(kind).remove(id);
+  }
+}
+
+export const agree = {
+  "[yes/no]": (command: ChildProcess): unknown => command.stdin?.write("yes\n"),
+};
