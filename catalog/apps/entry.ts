@@ -111,6 +111,8 @@ export interface ReadyMade {
   readonly metrics?: unknown;
   /** Variables whose value it stores in its data, each with the consequence of a change, as a sentence. */
   readonly identity?: Values<string>;
+  /** Variables that make it trust a private authority, besides those of `roots.ts`. */
+  readonly rootVariables?: Values<string>;
   /** Whether it needs its own URL. */
   readonly needsHostname?: boolean;
   /** Completes "anyone could …". A public host name is then refused, unless the proxy of the login is in front. */

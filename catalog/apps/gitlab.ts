@@ -1,4 +1,5 @@
 import type { EntryFacts, ReadyMade, Relay } from "./entry";
+import { rootFiles } from "./roots";
 
 const marker = "/var/opt/gitlab/sign-up-closed";
 
@@ -74,6 +75,10 @@ export const gitlab: ReadyMade = {
   repositories: ["docker.io/gitlab/gitlab-ce"],
   tagSuffix: "-ce.0",
   login: { mode: "oidc", redirects: ["/users/auth/openid_connect/callback"] },
+  // Its services start without the container's variables. Unlike /etc/gitlab/trusted-certs, this file keeps no former root.
+  rootVariables: {
+    GITLAB_PRE_RECONFIGURE_SCRIPT: `cat ${rootFiles.private} >>/opt/gitlab/embedded/ssl/certs/cacert.pem`,
+  },
   needsHostname: true,
   firstLogin: { user: "root", secret: "GITLAB_ROOT_PASSWORD" },
   settings: (facts) => ({

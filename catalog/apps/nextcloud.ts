@@ -1,4 +1,5 @@
 import { type ReadyMade, type Relay, untilStopped } from "./entry";
+import { rootFiles } from "./roots";
 
 const wwwData = 33;
 const occ = "php /var/www/html/occ";
@@ -59,6 +60,8 @@ export const nextcloud: ReadyMade = {
   tagSuffix: "-apache",
   database: "postgres",
   login: { mode: "oidc", redirects: ["/apps/user_oidc/code", "/index.php/apps/user_oidc/code"] },
+  // It ships its own public roots.
+  rootVariables: { NC_default_certificates_bundle_path: rootFiles.all },
   needsHostname: true,
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", path: "/login?direct=1" },
   settings: ({ login, relay, own }) => ({

@@ -13,6 +13,7 @@ import { appVolumes, volumeMounts } from "./mounts";
 import { labelsOf, pullSecret } from "./names";
 import { affinityOf, chosenNodes, gpuVariables } from "./nodes";
 import { drainDelay, proxyContainer, proxyVolumes, variables } from "./proxy";
+import { withRoots } from "./roots";
 import { stepsBeforeRoute, stepsBeforeStart } from "./setup";
 import { templateStep } from "./templates";
 
@@ -115,7 +116,7 @@ export function podSpec(app: App): PodSpec {
     ...otherContainers(app, "sidecar"),
     ...stepsBeforeStart(app),
   ];
-  return {
+  return withRoots(app, {
     affinity: affinityOf(app),
     ...(app.home && resolvedAtHome(name, app.home)),
     ...nodes,
@@ -146,7 +147,7 @@ export function podSpec(app: App): PodSpec {
       ...templates.volumes,
       ...beforeRoute.volumes,
     ],
-  };
+  });
 }
 
 /** Annotations of pods, which restart them when they change. */

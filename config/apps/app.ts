@@ -46,6 +46,8 @@ export type App = Omit<
     readonly setupScript?: string;
     /** A ready-made application that starts as root, and sets the owners in its volumes. */
     readonly setsOwners?: true;
+    /** The private roots that a ready-made application trusts, and the variables that name their files. */
+    readonly roots?: { readonly pem: string; readonly variables: Readonly<Record<string, string>> };
     /** The export that has the directories of `shared`. */
     readonly sharedStorage?: Settings["sharedStorage"];
     /** Default: that of a hybrid cluster. */

@@ -11,10 +11,11 @@ import { smtpExtension, smtpOf } from "../smtp";
 import { defaultClusterNetworks } from "../specialNetworks";
 import { type App, defaults, type FeatureExtension, type ResolvedApp } from "./app";
 import { isExternal, withoutPods } from "./external";
+import { rootsOf } from "./roots";
 
 /** The sections that an application depends on. */
 export type ClusterFacts = Partial<
-  Pick<Settings, "apps" | "features" | "network" | "sharedStorage" | "smtp">
+  Pick<Settings, "apps" | "certificates" | "features" | "network" | "sharedStorage" | "smtp">
 > &
   Pick<TopologySettings, "nodes">;
 
@@ -121,12 +122,13 @@ export function resolveApp(
     clusterNetworks: { podCidr: network.podCidr, serviceCidr: network.serviceCidr },
   };
   const extensions = extend(app);
+  const roots = rootsOf(own, cluster.certificates?.acme?.ca, extensions);
   return {
     entry:
       use === undefined
         ? withOnlySite(own, cluster)
         : withClusterKeys({ ...own, ...(site && { site }) }, merged),
-    app: extended(app, extensions, cluster),
+    app: extended({ ...app, ...roots }, extensions, cluster),
     extensions,
   };
 }

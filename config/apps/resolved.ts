@@ -15,8 +15,8 @@ interface WithApps {
 
 const inputsOf = (settings: WithApps): string =>
   JSON.stringify(
-    ["apps", "inference", "network", "nodes", "sharedStorage", "sites", "smtp"].map((key) =>
-      valueAt(settings, key),
+    ["apps", "certificates", "inference", "network", "nodes", "sharedStorage", "sites", "smtp"].map(
+      (key) => valueAt(settings, key),
     ),
   );
 

@@ -1,5 +1,5 @@
 import { containersOf } from "../planning/appContainers";
-import { fileKey, filesName, templatesName, volumeName } from "../planning/appNames";
+import { fileKey, filesName, rootsName, templatesName, volumeName } from "../planning/appNames";
 import type { App } from "../planning/apps";
 import { isFromVault, secretsOf } from "../planning/appSecrets";
 import { type Problem, formatValue } from "../problem";
@@ -33,6 +33,7 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
   const fixed = [
     ...(app.setupScript === undefined ? [] : [`${app.name}-setup`]),
     ...(paths.templates.length === 0 ? [] : [templatesName]),
+    ...(app.roots === undefined ? [] : [rootsName]),
     ...[app.extension?.proxy?.name ?? []].flat(),
   ].map((name) => ({ name, key: "" }));
   const containers = duplicates([...fixed, ...containersOf(app)], ({ name }) => name).map(

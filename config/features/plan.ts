@@ -233,6 +233,8 @@ export interface AppExtension extends Variables {
   /** Created in the namespace of the application before its pods, such as an ExternalSecret. */
   readonly objects?: readonly PlannedObject[];
   readonly proxy?: AppProxy;
+  /** The private roots of `hosts` in canonical PEM. A ready-made application trusts them. */
+  readonly roots?: string;
 }
 
 /** An entry of `Plan.asks`, as its provider gets it. */

@@ -19,5 +19,8 @@ export const programSecret = "program";
 /** The container that fills in `templates`, and the ConfigMap with its script. */
 export const templatesName = "templates";
 
+/** The container that writes the files with the private roots. */
+export const rootsName = "private-roots";
+
 /** The RuntimeClass of an application with `gpu`. */
 export const gpuRuntimeName = (app: string): string => `nvidia-${app}`;

@@ -35,12 +35,17 @@ config:
   # Outside the cluster. Yours: all values
   hybrid:certificates:
     email: ops@example.org
-    acme: { directory: "https://ca.example.org/acme/acme/directory" } # for a private root, see docs/examples.md
+    acme:
+      directory: https://ca.example.org/acme/acme/directory
+      # A sample root. Replace both lines 'ca' by 'caFile: root_ca.crt', your root beside this file.
+      ca: "-----BEGIN CERTIFICATE----- MIIBVTCB+6ADAgECAgEBMAoGCCqGSM49BAMCMBIxEDAOBgNVBAMMB0V4YW1wbGUw IBcNMjYxMjI5MDU1MzM4WhgPMjEyNjEyMDUwNTUzMzhaMBIxEDAOBgNVBAMMB0V4 YW1wbGUwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAT197mNaavRC1CcoblPt4Uv TxBw8ot8BTOcY1FONElrbLUX3rNbEQPocVf/Pn6LWxFRH7sljR4spr755pU472pg o0AwPjAPBgNVHRMBAf8EBTADAQH/MCsGA1UdHgEB/wQhMB+gDzANggtleGFtcGxl Lm9yZ6EMMAqHCAAAAAAAAAAAMAoGCCqGSM49BAMCA0kAMEYCIQDdRA1Z+tRmGl52 vD9pwwOfG4avSENSpNz9/Uv1QdOAFQIhAKBsRz6mqv/M2H/WrreeYbITMYAUGteg I0ygUz0r9yd0 -----END CERTIFICATE-----"
   hybrid:vault:
     csi: true
     external: { url: "https://bao.example.org:8200" }
   hybrid:login:
-    provider: { issuer: "https://auth.example.org/realms/main" }
+    provider:
+      issuer: https://auth.example.org/realms/main
+      ca: "-----BEGIN CERTIFICATE----- MIIBVTCB+6ADAgECAgEBMAoGCCqGSM49BAMCMBIxEDAOBgNVBAMMB0V4YW1wbGUw IBcNMjYxMjI5MDU1MzM4WhgPMjEyNjEyMDUwNTUzMzhaMBIxEDAOBgNVBAMMB0V4 YW1wbGUwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAT197mNaavRC1CcoblPt4Uv TxBw8ot8BTOcY1FONElrbLUX3rNbEQPocVf/Pn6LWxFRH7sljR4spr755pU472pg o0AwPjAPBgNVHRMBAf8EBTADAQH/MCsGA1UdHgEB/wQhMB+gDzANggtleGFtcGxl Lm9yZ6EMMAqHCAAAAAAAAAAAMAoGCCqGSM49BAMCA0kAMEYCIQDdRA1Z+tRmGl52 vD9pwwOfG4avSENSpNz9/Uv1QdOAFQIhAKBsRz6mqv/M2H/WrreeYbITMYAUGteg I0ygUz0r9yd0 -----END CERTIFICATE-----"
   hybrid:telemetry: { endpoint: "https://otel.example.org:4318" }
   hybrid:sharedStorage: { server: 10.0.2.4, path: /tank/shared }
   hybrid:postgres:

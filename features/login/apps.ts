@@ -7,8 +7,6 @@ import { appBindings } from "./kubernetes";
 import { proxyOf } from "./proxy";
 import type { LoginKey, LoginSettings } from "./schema";
 
-export const rootsVariable = "OIDC_CA_PEM";
-
 function variablesOf({ login, groups, redirectUris }: Client): Readonly<Record<string, string>> {
   const redirect = redirectUris.find((uri) => !uri.endsWith("*"));
   return {
@@ -26,7 +24,7 @@ function variablesOf({ login, groups, redirectUris }: Client): Readonly<Record<s
     OIDC_USER_GROUP: login.userGroup,
     OIDC_ALLOWED_GROUPS: groups.join(","),
     ...(redirect !== undefined && { OIDC_REDIRECT_URI: redirect }),
-    ...(login.roots !== undefined && { [rootsVariable]: login.roots }),
+    ...(login.roots !== undefined && { OIDC_CA_PEM: login.roots }),
   };
 }
 
@@ -39,9 +37,14 @@ function loginExtension(
   const wanted = wantedLogin(app);
   if (wanted === undefined) return undefined;
   const client = appClient(wanted, own, core);
-  const { destinations: hosts, secret } = client.login;
+  const { destinations: hosts, secret, roots } = client.login;
   if (wanted.mode === "oidc") {
-    return { env: variablesOf(client), secrets: { OIDC_CLIENT_SECRET: secret }, hosts };
+    return {
+      env: variablesOf(client),
+      secrets: { OIDC_CLIENT_SECRET: secret },
+      hosts,
+      ...(roots && { roots }),
+    };
   }
   const { container, configMap } = proxyOf(client, upstreamOf(app), wanted.open);
   return { proxy: container, objects: [configMap], hosts };

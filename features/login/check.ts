@@ -1,15 +1,14 @@
 import { certificatesIn } from "../../config/certificates/roots";
 import { duplicates } from "../../config/checks/appEntries";
+import { rootProblems as fileProblems } from "../../config/checks/certificateAuthority";
 import { contains } from "../../config/cidr";
 import { editFix, placeholder, removalFix, settingFix } from "../../config/fix";
 import { isAddress } from "../../config/planning/hostnames";
-import { entryOf, loginModeOf } from "../../config/planning/readyMadeSettings";
 import { topologyOf } from "../../config/planning/topology";
 import { formatValue, type Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
 import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../config/specialNetworks";
 import type { ValidParts } from "../../config/validParts";
-import { rootsVariable } from "./apps";
 import { appLoginsOf, type LoginOfApp } from "./clients";
 import { groupsInJson } from "./groupsInJson";
 import { kubectlProblems } from "./kubernetesCheck";
@@ -95,7 +94,12 @@ function providerProblems({ provider }: Own, core: Core): readonly Problem[] {
 }
 
 function rootProblems({ provider }: Own): readonly Problem[] {
-  const number = certificatesIn(provider?.ca ?? "").indexOf(undefined) + 1;
+  const { ca, caFile } = provider ?? {};
+  if (ca === undefined) return [];
+  const roots = certificatesIn(ca);
+  // `ca` also takes the certificate of the server itself.
+  if (caFile !== undefined || roots.length === 0) return fileProblems("login.provider", ca, caFile);
+  const number = roots.indexOf(undefined) + 1;
   if (number === 0) return [];
   const path = "login.provider.ca";
   const message = `expected certificates in PEM, got a text whose certificate ${number} is corrupted`;
@@ -154,32 +158,13 @@ function bypasses({ entry, path, open = [] }: LoginOfApp): readonly Problem[] {
     }));
 }
 
-/** No ready-made application reads the roots. An owner who refers to their variable has passed them on. */
-function untrustedRoots({ path, entry }: LoginOfApp, own: Own, core: Core): readonly Problem[] {
-  const { title, login } = entryOf(entry) ?? {};
-  if (loginModeOf(login) !== "oidc" || JSON.stringify(entry).includes(rootsVariable)) return [];
-  const [key, roots] =
-    own.provider === undefined
-      ? ["certificates.acme.ca", core.certificates?.acme?.ca]
-      : ["login.provider.ca", own.provider.ca];
-  if (roots === undefined) return [];
-  return [
-    {
-      path: `${path}.login`,
-      message: `cannot work: ${title} trusts only public roots, not those of hybrid:${key} (docs/ready-made.md#a-private-authority)`,
-      isWarning: true,
-      ...settingFix(`${path}.login`, false),
-    },
-  ];
-}
-
 function appProblems(one: LoginOfApp, own: Own, core: Core): readonly Problem[] {
   const { path, mode, hostnames, groups } = one;
   const otherKeys = mode === "oidc" ? (["open"] as const) : (["redirects", "scopes"] as const);
   const problems = otherKeys
     .filter((key) => one[key] !== undefined)
     .map((key) => unused(`${path}.login.${key}`, `with 'mode: ${mode}'`));
-  problems.push(...(mode === "proxy" ? bypasses(one) : untrustedRoots(one, own, core)));
+  problems.push(...(mode === "proxy" ? bypasses(one) : []));
   if (hostnames.length === 0) {
     problems.push({
       path: `${path}.hostname`,

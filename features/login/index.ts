@@ -48,6 +48,7 @@ export const login: Feature<LoginSettings, LoginKey> = {
     "login.provider.endpoints.logout": inPlace,
     "login.provider.groupsClaim": nodeByNode,
     "login.provider.scopes": inPlace,
+    "login.provider.caFile": nodeByNode,
     "login.provider.ca": nodeByNode,
     "login.adminGroup": {
       ...inPlace,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { rootKeys } from "../../config/certificates/rootKeys";
 import { dnsLabel, dnsName, httpsUrl } from "../../config/formats";
 import { spelt, words } from "../../config/spellings";
 
@@ -38,11 +39,13 @@ const provider = z.strictObject({
     .array(scope)
     .default([])
     .describe("Scopes that every client requests besides `openid`, `profile` and `email`."),
+  caFile: rootKeys.caFile,
   ca: z
     .string()
-    .regex(/-----BEGIN CERTIFICATE-----/, "certificates in PEM")
     .optional()
-    .describe("Root certificates of the provider in PEM. Default: the public roots."),
+    .describe(
+      "Root certificates of the provider in PEM, in place of `caFile`. Default: the public roots.",
+    ),
 });
 
 const person = z.strictObject({

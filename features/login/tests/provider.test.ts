@@ -4,7 +4,6 @@ import { appSecretKeys } from "../../../config/planning/apps";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack } from "../../../tests/support/featureExamples";
-import { privateRoot } from "../../../tests/support/privateRoot";
 import type { Request } from "../../../tests/support/recordProgram";
 import { proxyPort } from "../proxy";
 import { namespace } from "../requests";
@@ -64,31 +63,6 @@ describe("the key login", () => {
     [{ login: "proxy", routes: { "/a": 81 } }, "apps[0].routes"],
   ])("rejects %j", (keys, message) => {
     expect(problemsOf({ login: keycloak, apps: [{ ...wiki, ...keys }] })).toContain(message);
-  });
-
-  it("warns of a ready-made application that does not trust the provider's roots", async () => {
-    const ca = await privateRoot();
-    const acme = { directory: "https://ca.example.org/acme/directory", ca };
-    const certificates = { email: "me@example.org", acme };
-    const withCa = { login: { provider: { ...keycloak.provider, ca } } };
-    const warningsOf = (sections: object, keys: object = {}): string => {
-      const apps = [{ use: "vaultwarden", hostname: "vault.example.org", ...keys }];
-      const { warnings } = validate(sectionsWith({ ...sections, apps }), features);
-      return warnings.map(({ path, message }) => `${path}: ${message}`).join("\n");
-    };
-    const warning = "apps[0].login: cannot work: Vaultwarden trusts only public roots";
-    expect(warningsOf(withCa)).toContain(`${warning}, not those of hybrid:login.provider.ca`);
-    expect(warningsOf({ login: { hostname: "login.example.org" }, certificates })).toContain(
-      `${warning}, not those of hybrid:certificates.acme.ca`,
-    );
-    for (const warnings of [
-      warningsOf({ login: keycloak, certificates }),
-      warningsOf(withCa, { login: false }),
-      warningsOf(withCa, { login: "proxy" }),
-      warningsOf(withCa, { templates: { "/etc/login/ca.pem": "$(OIDC_CA_PEM)" } }),
-    ]) {
-      expect(warnings).not.toContain("cannot work");
-    }
   });
 
   it("names each published port beside the proxy once, and no other", () => {
