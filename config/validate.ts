@@ -11,6 +11,7 @@ import type { PartialSettings } from "./checks/check";
 import { featureHelmValues } from "./checks/helmValues";
 import { withMarkedValues } from "./checks/markedValues";
 import { unknownServerTypes } from "./checks/serverLocations";
+import { unreadMetrics } from "./checks/unreadKeys";
 import { cleanForm } from "./cleanForm";
 import {
   enabledFeatures,
@@ -97,6 +98,7 @@ function evaluate(
     ...ofSchema.map((one) => ofTypes.find(({ path }) => path === one.path) ?? one),
     ...checks.flatMap((check) => check(settings)),
     ...featureHelmValues(settings, enabled, features),
+    ...(enabled.some(({ feature }) => feature.scrapesApps) ? [] : unreadMetrics(settings)),
     // An invalid value is not missing.
     ...modelProviderProblems(
       settings,

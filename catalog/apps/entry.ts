@@ -57,6 +57,8 @@ export interface EntryFacts extends AppFacts {
   readonly database: boolean;
   /** Whether it has the login of its entry, and so its variables. */
   readonly login: boolean;
+  /** `login.groups`, if the owner names them. */
+  readonly groups?: readonly string[];
   /** Whether the stack has `hybrid:smtp`, and the owner has not written `smtp: false`. */
   readonly smtp: boolean;
   /** Set with `smtp`. */
@@ -80,6 +82,14 @@ export interface MissingValue {
   readonly expected: string;
   /** Completes "Fix: … at hybrid:apps[0]". */
   readonly edit: string;
+}
+
+/** Why an application admits people outside the groups of its login. */
+export interface GroupGap {
+  /** A clause without a full stop. */
+  readonly reason: string;
+  /** Completes "Fix: … at hybrid:apps[0].login". */
+  readonly edit?: string;
 }
 
 /** A ready-made application: the content of one file in this folder. */
@@ -107,6 +117,10 @@ export interface ReadyMade {
   readonly wasReleasedWithoutDatabase?: boolean;
   /** Its key `login`. It applies with `hybrid:login` and a host name, unless the owner writes `login: false`. */
   readonly login?: "oidc" | "proxy" | Values<unknown>;
+  /** Only an entry whose settings enforce the groups of `oidc` has it. Undefined if they enforce these. */
+  groupGap?(facts: EntryFacts, groups: readonly string[], adminGroup: string): GroupGap | undefined;
+  /** Variables of features that its program reads without a setting. */
+  readonly reads?: readonly string[];
   /** Its key `metrics`. It applies with `hybrid:monitoring`. */
   readonly metrics?: unknown;
   /** Variables whose value it stores in its data, each with the consequence of a change, as a sentence. */

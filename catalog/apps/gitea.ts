@@ -86,15 +86,24 @@ fi
 gitea migrate
 ${createAdministrator}`;
 
+/** Exists while the required claim is ours. One that the owner has set in Gitea stays beside several groups. */
+const claimMarker = "/etc/gitea/login-requires-group";
+
 /** Gitea stores a provider only after it has read its discovery document. It has no API for that, so the secret is an argument. */
 const storeLogin = `store_login() {
   set -- --name login --provider openidConnect --key "$OIDC_CLIENT_ID" --secret "$OIDC_CLIENT_SECRET" \\
     --auto-discover-url "$OIDC_DISCOVERY_URL" --scopes "$OIDC_SCOPES" \\
     --group-claim-name "$OIDC_GROUPS_CLAIM" --admin-group "$OIDC_ADMIN_GROUP"
+  case $OIDC_ALLOWED_GROUPS in
+    *,*) [ ! -e ${claimMarker} ] || set -- "$@" --required-claim-name "" --required-claim-value "" ;;
+    *) set -- "$@" --required-claim-name "$OIDC_GROUPS_CLAIM" --required-claim-value "$OIDC_ALLOWED_GROUPS"
+      touch ${claimMarker} ;;
+  esac
   sources=$(gitea admin auth list) || return
   id=$(echo "$sources" | awk '$2 == "login" { print $1 }')
   if [ -n "$id" ]; then set -- update-oauth --id "$id" "$@"; else set -- add-oauth "$@"; fi
-  timeout 30 gitea admin auth "$@"
+  timeout 30 gitea admin auth "$@" || return
+  case $OIDC_ALLOWED_GROUPS in *,*) rm -f ${claimMarker} ;; esac
 }`;
 
 /** The server reads a changed secret only at its start. It also starts while the provider is down. */
@@ -120,6 +129,10 @@ export const gitea: ReadyMade = {
   wasReleasedWithoutDatabase: true,
   hasOwnDatabase: (facts) => hasOwnIni(facts) || setsSection(facts, "database"),
   login: { mode: "oidc", redirects: ["/user/oauth2/login/callback"] },
+  groupGap: (_facts, groups) =>
+    groups.length === 1
+      ? undefined
+      : { reason: "Gitea can require only one group", edit: "list one group in 'groups'" },
   firstLogin: { user: administrator, secret: "ADMIN_PASSWORD", path: "/user/login" },
   volumesAreReplaced: true,
   settings(facts) {

@@ -19,6 +19,9 @@ const loginVariables = {
   OAUTH_ADMIN_ROLES: "$(OIDC_ADMIN_GROUP)",
 };
 
+/** They decide who gets a role. Without one, an account is pending, and can do nothing. */
+const roleVariables = /^(ENABLE_OAUTH_ROLE_MANAGEMENT|OAUTH_\w*ROLES\w*|DEFAULT_USER_ROLE)$/i;
+
 function webVariables(facts: EntryFacts): Record<string, string> {
   const search = searxngUrl(facts);
   const crawler = siblingOf(facts, "firecrawl")?.name;
@@ -47,6 +50,15 @@ export const openWebUi: ReadyMade = {
   isDatabaseOptional: true,
   hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),
   login: { mode: "oidc", redirects: ["/oauth/oidc/login/callback"] },
+  groupGap({ variables }, groups, adminGroup) {
+    const own = variables.find((name) => roleVariables.test(name));
+    if (own !== undefined) return { reason: `your ${own} decides whom Open WebUI admits` };
+    if (groups.includes(adminGroup)) return undefined;
+    return {
+      reason: `Open WebUI also admits ${adminGroup}`,
+      edit: `add ${adminGroup} to 'groups'`,
+    };
+  },
   firstLogin: { user: administrator, secret: "WEBUI_ADMIN_PASSWORD" },
   staysAwake: (facts) =>
     isStateless(facts)

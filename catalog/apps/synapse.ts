@@ -25,6 +25,21 @@ const provider = {
   },
 };
 
+const defaultGroups = ["$(OIDC_ADMIN_GROUP|json)", "$(OIDC_USER_GROUP|json)"];
+
+/** No group has a control character. This one stands for `$`, which the template would take for a reference. */
+const dollar = "\u007f";
+
+const providerFor = ({ groups }: EntryFacts): object => ({
+  ...provider,
+  attribute_requirements: [
+    {
+      attribute: "$(OIDC_GROUPS_CLAIM|json)",
+      one_of: groups?.map((group) => group.replaceAll("$", dollar)) ?? defaultGroups,
+    },
+  ],
+});
+
 function configuration(facts: EntryFacts): object {
   const element = siblingOf(facts, "element")?.hostname;
   const resources = [{ names: ["client", "federation"] }];
@@ -45,7 +60,7 @@ function configuration(facts: EntryFacts): object {
     enable_registration: false,
     report_stats: false,
     suppress_key_server_warning: true,
-    ...(facts.login && { oidc_providers: [provider] }),
+    ...(facts.login && { oidc_providers: [providerFor(facts)] }),
     ...(element !== undefined && {
       web_client_location: `https://${element}/`,
       sso: { client_whitelist: [`https://${element}/`] },
@@ -63,6 +78,12 @@ export const synapse: ReadyMade = {
   tested: "1.163.2: message, PostgreSQL, login",
   database: { locale: "C" },
   login: { mode: "oidc", redirects: ["/_synapse/client/oidc/callback"] },
+  groupGap({ own }) {
+    const files = JSON.stringify([own["files"], own["templates"]]);
+    return files.includes("oidc_providers") && !files.includes("attribute_requirements")
+      ? { reason: "your 'oidc_providers' has no 'attribute_requirements'" }
+      : undefined;
+  },
   identity: {
     SERVER_NAME:
       "Every user ID has the server name, and Synapse refuses to start on a database of another one.",
@@ -76,7 +97,9 @@ export const synapse: ReadyMade = {
     // Synapse reads each YAML file of the directory, in the order of their names.
     env: { SYNAPSE_CONFIG_PATH: "/config", SERVER_NAME: "$(HYBRID_HOSTNAME)" },
     secrets: { ADMIN_PASSWORD: { generate: 24 } },
-    templates: { [configFile]: JSON.stringify(configuration(facts), null, 2) },
+    templates: {
+      [configFile]: JSON.stringify(configuration(facts), null, 2).replaceAll(dollar, "\\u0024"),
+    },
     setup: [{ name: "administrator", when: "beforeRoute", script: administrator }],
     volumes: { "/data": 20 },
     user: 991,

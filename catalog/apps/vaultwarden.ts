@@ -11,6 +11,7 @@ export const vaultwarden: ReadyMade = {
     "quay.io/vaultwarden/server",
   ],
   login: { mode: "oidc", redirects: ["/identity/connect/oidc-signin"] },
+  reads: ["DATABASE_URL"],
   needsHostname: true,
   firstLogin: {
     secret: "ADMIN_TOKEN",

@@ -59,6 +59,7 @@ import { talosPatches } from "./talosPatches";
 import { tenantHostnames } from "./tenantHostnames";
 import { timeouts } from "./timeouts";
 import { uniqueValues } from "./uniqueValues";
+import { unreadKeys } from "./unreadKeys";
 import { externalVault } from "./externalVault";
 import { appSecretFiles } from "./appSecretFiles";
 import { vault } from "./vault";
@@ -113,6 +114,7 @@ const inOrder: readonly Check[] = [
   appReferences,
   appContainers,
   readyMade,
+  unreadKeys,
   appSites,
   appHostnames,
   homeAccess,

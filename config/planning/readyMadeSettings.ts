@@ -57,6 +57,7 @@ function relayOf(section: unknown): Relay | undefined {
 export function factsOf(own: Keys, cluster: object): EntryFacts {
   const { name, hostname } = identityOf(own);
   const mode = loginModeOf(own["login"]);
+  const groups = listOf(valueAt(own, "login", "groups")).map((one) => String(one).trim());
   const relay = own["smtp"] === false ? undefined : relayOf(valueAt(cluster, "smtp"));
   return {
     name,
@@ -67,6 +68,7 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
     gatewayNetworks: gatewayNetworks(cluster),
     database: isOn(own["database"]),
     login: mode !== undefined && mode === loginModeOf(entryOf(own)?.login),
+    ...(groups.length > 0 && { groups }),
     smtp: relay !== undefined,
     ...(relay && { relay }),
     sharedStorage: valueAt(cluster, "sharedStorage") !== undefined,

@@ -1,9 +1,9 @@
 // @lazyImports
 import type { Feature } from "../../config/features/feature";
 import { lazy } from "../../config/features/lazy";
-import { checkSite } from "../../config/features/siteCheck";
 import { postgres } from "../postgres";
 import { harborChart } from "./chart";
+import { checkHarbor } from "./check";
 import { planHarbor } from "./plan";
 import { type Harbor, harborSchema, refusals } from "./schema";
 
@@ -20,6 +20,6 @@ export const harbor: Feature<Harbor> = {
     "harbor.sizeGiB": { kind: "in place", refusal: refusals.sizeGiB },
     "harbor.site": { kind: "refused", refusal: refusals.site },
   },
-  check: ({ site }, core) => checkSite("harbor.site", site, core),
+  check: lazy(() => checkHarbor),
   plan: lazy(() => planHarbor),
 };

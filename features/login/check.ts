@@ -12,6 +12,7 @@ import type { ValidParts } from "../../config/validParts";
 import { appLoginsOf, type LoginOfApp } from "./clients";
 import { groupsInJson } from "./groupsInJson";
 import { kubectlProblems } from "./kubernetesCheck";
+import { oidcProblems } from "./oidcCheck";
 import { clientPlaceholder, discoveryOf, endpointsOf, isAuthentik } from "./provider";
 import type { LoginSettings } from "./schema";
 
@@ -159,28 +160,18 @@ function bypasses({ entry, path, open = [] }: LoginOfApp): readonly Problem[] {
 }
 
 function appProblems(one: LoginOfApp, own: Own, core: Core): readonly Problem[] {
-  const { path, mode, hostnames, groups } = one;
+  const { path, mode, hostnames } = one;
   const otherKeys = mode === "oidc" ? (["open"] as const) : (["redirects", "scopes"] as const);
   const problems = otherKeys
     .filter((key) => one[key] !== undefined)
     .map((key) => unused(`${path}.login.${key}`, `with 'mode: ${mode}'`));
-  problems.push(...(mode === "proxy" ? bypasses(one) : []));
+  problems.push(...(mode === "proxy" ? bypasses(one) : oidcProblems(one, own, core)));
   if (hostnames.length === 0) {
     problems.push({
       path: `${path}.hostname`,
       message: "is missing, expected the host name to which the login returns",
       cause: "missing",
       ...settingFix(`${path}.hostname`, placeholder("host name")),
-    });
-  }
-  if (own.provider !== undefined && mode === "oidc" && groups !== undefined) {
-    problems.push({
-      path: `${path}.login.groups`,
-      message: "only the provider or the application can enforce it; hybrid configures neither",
-      isWarning: true,
-      ...editFix(
-        `keep it, and admit only these groups to the client app-${one.app} at the provider, or pass on OIDC_ALLOWED_GROUPS`,
-      ),
     });
   }
   return problems;

@@ -15,7 +15,8 @@ export interface WantedLogin extends AppLogin {
   readonly hostnames: readonly string[];
 }
 
-export type LoginOfApp = WantedLogin & Pick<ResolvedApp, "entry" | "path">;
+export type LoginOfApp = WantedLogin &
+  Pick<ResolvedApp, "entry" | "path"> & { readonly resolved: App };
 
 /** A client at the provider. */
 export interface Client {
@@ -47,7 +48,7 @@ export function wantedLogin({
 export const appLoginsOf = (core: ValidParts<Pick<CoreSettings, "apps">>): readonly LoginOfApp[] =>
   resolvedAppsOf<LoginKey>(core).flatMap(({ app, entry, path }) => {
     const wanted = wantedLogin(app);
-    return wanted === undefined ? [] : { ...wanted, entry, path };
+    return wanted === undefined ? [] : { ...wanted, entry, path, resolved: app };
   });
 
 type Wanted = Omit<Client, "login" | "groups"> & Pick<AppLogin, "scopes">;

@@ -32,8 +32,9 @@ export const login: Feature<LoginSettings, LoginKey> = {
   readyMadeKeys({ login: ofEntry }, { own: { login: own }, hostname }, hasSection) {
     if (own === undefined) return hasSection && hostname !== undefined ? { login: ofEntry } : {};
     const mode = loginModeOf(ofEntry);
+    if (mode === undefined) return { login: overridden({ mode: "proxy" }, own) };
     // With another mode, nothing of the entry applies.
-    if (mode === undefined || (loginModeOf(own) ?? mode) !== mode) return {};
+    if ((loginModeOf(own) ?? mode) !== mode) return {};
     return {
       login: own === mode ? ofEntry : overridden(ofEntry === mode ? { mode } : ofEntry, own),
     };
@@ -48,6 +49,7 @@ export const login: Feature<LoginSettings, LoginKey> = {
     "login.provider.endpoints.logout": inPlace,
     "login.provider.groupsClaim": nodeByNode,
     "login.provider.scopes": inPlace,
+    "login.provider.restrictedClients": inPlace,
     "login.provider.caFile": nodeByNode,
     "login.provider.ca": nodeByNode,
     "login.adminGroup": {

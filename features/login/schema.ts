@@ -39,6 +39,12 @@ const provider = z.strictObject({
     .array(scope)
     .default([])
     .describe("Scopes that every client requests besides `openid`, `profile` and `email`."),
+  restrictedClients: z
+    .array(z.string().trim().min(1))
+    .optional()
+    .describe(
+      "Ids of the clients that you have restricted to their groups at the provider, such as `app-gitlab`. It only ends the preview's warning (docs/login.md#restrict-a-client).",
+    ),
   caFile: rootKeys.caFile,
   ca: z
     .string()

@@ -4,17 +4,18 @@ import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
 import { firstAdministrator } from "./authentik/blueprint";
 import { appLoginsOf, type Client, storedSecretOf } from "./clients";
+import { hasOwnOidc } from "./oidcCheck";
 import { issuerOf } from "./provider";
 import type { LoginSettings } from "./schema";
 
 function clientToCreate(client: Client): readonly string[] {
-  const { login, redirectUris, groups, isPublic, mode } = client;
+  const { login, redirectUris, groups, isPublic } = client;
   const secret = `secret: hybrid secret set apps:${storedSecretOf(client)}`;
   return [
     `  ${login.clientId}: ${isPublic ? "public, with PKCE" : secret}`,
     `    redirect URIs: ${redirectUris.join(" ")}`,
     `    scopes: ${login.scopes.join(" ")}`,
-    `    groups${mode === "proxy" ? "" : " to admit at the provider"}: ${groups.join(", ")}`,
+    `    groups: ${groups.join(", ")}`,
   ];
 }
 
@@ -31,12 +32,18 @@ function notesOf(own: LoginSettings, core: CoreSettings): readonly string[] {
           "No login works yet: clients reject staging certificates. Set 'environment: production' in hybrid:certificates",
         ]
       : []),
-    ...appLoginsOf(core).flatMap(({ app: name, mode }) => {
+    ...appLoginsOf(core).flatMap((one) => {
+      const { app: name, mode } = one;
       const { access, ports = [] } = core.apps.find((app) => app.name === name) ?? {};
       const published = ports
         .filter(({ publish = false }) => publish !== false)
         .map(({ port, to }) => (to === undefined ? String(port) : `${port}-${to}`));
       return [
+        ...(mode === "oidc" && !hasOwnOidc(one)
+          ? [
+              `${name}: 'login: oidc' keeps nobody out unless the application asks for the login. If it does not, use 'proxy'`,
+            ]
+          : []),
         ...(isAway && access === "home"
           ? [`${name} has 'access: home', but nobody can log in while the internet is down`]
           : []),
@@ -63,7 +70,7 @@ export function summaryOf(
           `A link that sets a password: hybrid login link ${people[0]?.username ?? firstAdministrator}`,
         ]
       : [
-          `Create these clients at ${provider.issuer}, with RS256 and the claim '${provider.groupsClaim}' in the ID token:`,
+          `Create these clients at ${provider.issuer}, with RS256 and the claim '${provider.groupsClaim}' in the ID token and the user info:`,
           ...clients.flatMap(clientToCreate),
         ];
   return [...lines, ...notesOf(own, core)];

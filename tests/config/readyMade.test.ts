@@ -21,7 +21,8 @@ import { homeNode, prodNodes, settingsInput } from "../support/settings";
 /* What holds for every file of `catalog/apps/`. */
 
 const entries = Object.entries<ReadyMade>(readyMadeEntries);
-const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
+const restrictedClients = entries.map(([use]) => `app-${use}`);
+const login = { provider: { issuer: "https://sso.example.net/realms/main", restrictedClients } };
 const smtp = { host: "smtp.example.net", username: "cluster", from: "cluster@example.org" };
 const sharedStorage = { server: "10.2.0.2", path: "/tank/shared" };
 

@@ -1,7 +1,6 @@
 import { declareApp } from "../../../components/apps/fromTypeScript";
 import { objectsAt, textAt } from "../../../config/json";
 import { appSecretKeys } from "../../../config/planning/apps";
-import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack } from "../../../tests/support/featureExamples";
 import type { Request } from "../../../tests/support/recordProgram";
@@ -90,12 +89,6 @@ describe("the key login", () => {
     expect(() => declareApp(app, settingsWith({ login: keycloak }))).toThrow(
       "login: works only in the stack file",
     );
-  });
-
-  it("warns that another provider must enforce the groups of an OIDC client", () => {
-    const apps = [{ ...wiki, login: { mode: "oidc", groups: ["family"] } }];
-    const { warnings } = validate(sectionsWith({ login: keycloak, apps }), features);
-    expect(warnings.map(({ path }) => path)).toContain("apps[0].login.groups");
   });
 });
 

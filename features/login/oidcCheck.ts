@@ -1,0 +1,69 @@
+import type { GroupGap, ReadyMade } from "../../catalog/apps/entry";
+import { mentions } from "../../config/apps/mentions";
+import { editFix } from "../../config/fix";
+import { entryOf, factsOf, loginModeOf } from "../../config/planning/readyMadeSettings";
+import type { Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import type { ValidParts } from "../../config/validParts";
+import type { LoginOfApp } from "./clients";
+import { unrestricted } from "./restrictedClients";
+import type { LoginSettings } from "./schema";
+
+/* With `mode: oidc`, nothing is in front of an application. These checks find whom it lets in. */
+
+const readsClient = ({ resolved }: LoginOfApp): boolean => mentions(resolved, String.raw`OIDC_\w+`);
+
+/** Whether the catalogue, and not the owner, makes the application ask for the login. */
+export const hasOwnOidc = ({ entry }: LoginOfApp): boolean =>
+  loginModeOf(entryOf(entry)?.login) === "oidc";
+
+function unusedClient(one: LoginOfApp, { title, firstLogin }: ReadyMade): readonly Problem[] {
+  const hasAccounts = firstLogin !== undefined;
+  // The owner has set up a plugin on the application's pages.
+  const hasPlugin = hasAccounts && !hasOwnOidc(one) && one.redirects !== undefined;
+  if (hasPlugin || readsClient(one)) return [];
+  const path = `${one.path}.login`;
+  const result = hasAccounts ? "only its own accounts protect it" : "everyone would get in";
+  const edit = hasOwnOidc(one)
+    ? `use $(OIDC_CLIENT_ID) and the other variables (docs/login.md#oidc) in your settings at hybrid:${one.path}, or write 'login: false'`
+    : `write 'proxy' in place of 'oidc' at hybrid:${path}${hasAccounts ? ", or list the 'redirects' of its OIDC plugin there" : ""}`;
+  return [
+    {
+      path,
+      message: `has no effect with 'oidc': no setting of ${title} refers to an OIDC_ variable, so ${result}`,
+      ...(hasAccounts && { isWarning: true }),
+      ...editFix(edit),
+    },
+  ];
+}
+
+function gapOf(
+  one: LoginOfApp,
+  groups: readonly string[],
+  adminGroup: string,
+  core: ValidParts<CoreSettings>,
+): GroupGap | undefined {
+  const entry = entryOf(one.entry);
+  if (entry?.groupGap) return entry.groupGap(factsOf(one.entry, core), groups, adminGroup);
+  if (mentions(one.resolved, "OIDC_ALLOWED_GROUPS")) return undefined;
+  return entry && hasOwnOidc(one)
+    ? { reason: `${entry.title} gives each of them an account` }
+    : { reason: "no setting refers to $(OIDC_ALLOWED_GROUPS)", edit: "use the mode 'proxy'" };
+}
+
+export function oidcProblems(
+  one: LoginOfApp,
+  { provider, adminGroup = "admins", userGroup = "users" }: ValidParts<LoginSettings>,
+  core: ValidParts<CoreSettings>,
+): readonly Problem[] {
+  const entry = entryOf(one.entry);
+  const unused = entry === undefined ? [] : unusedClient(one, entry);
+  if (unused.length > 0) return unused;
+  const groups = [...new Set(one.groups ?? [adminGroup, userGroup])];
+  const gap = gapOf(one, groups, adminGroup, core);
+  if (gap === undefined) return [];
+  return unrestricted(
+    { path: `${one.path}.login`, client: `app-${one.app}`, groups, ...gap },
+    provider,
+  );
+}
