@@ -12,6 +12,7 @@ import { type JsonObject, textAt } from "../../config/json";
 import { factsOf } from "../../config/planning/readyMadeSettings";
 import { outputOf } from "../../config/processes";
 import { program } from "../../config/root";
+import type { Settings } from "../../config/schema";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { record } from "../../tests/support/record";
@@ -26,9 +27,11 @@ export type Entry = JsonObject & { readonly use: ReadyMadeName };
 export const imageOf = (use: ReadyMadeName): string =>
   readyMadeEntries[use].settings(factsOf({ use }, {})).image;
 
-const sectionsOf = (apps: readonly Entry[]) => ({
+const stubLogin = { provider: { issuer } };
+
+const sectionsOf = (apps: readonly Entry[], login: object = stubLogin) => ({
   ...settingsInput(),
-  login: { provider: { issuer } },
+  login,
   apps,
 });
 
@@ -40,10 +43,14 @@ const generated = ({ name, inputs }: pulumi.runtime.MockResourceArgs) => ({
     .slice(0, (inputs as { readonly length?: number }).length),
 });
 
-/** The objects of the applications, and of the features that they switch on. */
-async function render(apps: readonly Entry[]): Promise<readonly JsonObject[]> {
-  const { settings, problems } = validate(sectionsOf(apps), features);
+export function settingsOf(login: object, apps: readonly Entry[]): Settings {
+  const { settings, problems } = validate(sectionsOf(apps, login), features);
   if (settings === undefined) throw new Error(JSON.stringify(problems));
+  return settings;
+}
+
+/** The objects of the applications, and of the features that they switch on. */
+async function render(settings: Settings): Promise<readonly JsonObject[]> {
   const stored = settings.apps.map(
     ({ name }) => [`apps:login-app-${name}`, pulumi.secret(clientSecret)] as const,
   );
@@ -66,10 +73,13 @@ async function render(apps: readonly Entry[]): Promise<readonly JsonObject[]> {
 }
 
 /** Applies the rendered objects of these entries, in a cluster with the login. */
-export async function deploy(context: Context, ...apps: readonly Entry[]): Promise<void> {
-  const objects = await render(apps);
+export const deploy = (context: Context, ...apps: readonly Entry[]): Promise<void> =>
+  deploySettings(context, settingsOf(stubLogin, apps));
+
+export async function deploySettings(context: Context, settings: Settings): Promise<void> {
+  const objects = await render(settings);
   await createDatabases(context, objects);
-  const names = apps.map(({ name, use }) => name ?? use);
+  const names = settings.apps.map(({ name }) => name);
   const isOfApp = (object: JsonObject): boolean =>
     names.includes(
       textAt(object, "metadata", object["kind"] === "Namespace" ? "name" : "namespace"),

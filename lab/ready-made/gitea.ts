@@ -19,7 +19,7 @@ mkdir -p "$HOME" "$GITEA_CUSTOM"
 env | sed -n 's/^GITEA__\([a-z0-9_]*\)__\([A-Z_]*\)=/[\1]\n\2 = /p' >>/etc/gitea/app.ini
 `;
 
-const image: Image = {
+export const giteaImage: Image = {
   name: imageOf("gitea"),
   debian: ["bash", "curl"],
   conda: ["gitea=1.25.5", "git"],
@@ -70,7 +70,7 @@ export const gitea: PodDrill = {
   name: "gitea",
   description:
     "Gitea has its administrator, no registration, PostgreSQL and the login, and takes a push",
-  images: [image, postgresImage],
+  images: [giteaImage, postgresImage],
   run: async (context) => {
     await deploy(context, entry);
     await context.step("it starts while the provider is down", () =>

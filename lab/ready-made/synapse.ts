@@ -11,7 +11,7 @@ const hostname = "matrix.example.org";
 const entry: Entry = { use: "synapse", hostname };
 const api = "/_matrix/client/v3";
 
-const image: Image = {
+export const synapseImage: Image = {
   name: imageOf("synapse"),
   pypi: ["matrix-synapse[oidc]==1.163.2", "psycopg2-binary"],
   // What the image's /start.py runs for a user other than root.
@@ -47,7 +47,7 @@ export const synapse: PodDrill = {
   name: "synapse",
   description:
     "Synapse has its administrator, no registration, PostgreSQL and the login, and delivers a message",
-  images: [image, busyboxImage, postgresImage],
+  images: [synapseImage, busyboxImage, postgresImage],
   run: async (context) => {
     await deploy(context, entry);
     await context.step("it starts while the provider is down", () =>

@@ -25,9 +25,10 @@ export const basic = (user = "", password = ""): Record<string, string> => ({
 export class Visitor {
   readonly #cookies = new Map<string, string>();
 
-  private constructor(
+  public constructor(
     private readonly address: string,
     private readonly hostname: string,
+    private readonly port = 80,
   ) {}
 
   public static async of(context: Context, name: string, hostname: string): Promise<Visitor> {
@@ -55,6 +56,7 @@ export class Visitor {
     };
     const options = {
       host: this.address,
+      port: this.port,
       path: pathname + search,
       method,
       headers: all,

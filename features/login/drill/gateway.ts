@@ -28,6 +28,14 @@ export async function createAuthority(): Promise<string> {
 /** Stands for the Gateway. It passes on paths and headers unchanged, and returns 503 without a backend. */
 export async function startGateway(backends: Readonly<Record<string, Backend>>): Promise<void> {
   await run("ip", ["address", "add", `${gatewayAddress}/24`, "dev", "segment"]);
+  await serveTls(gatewayAddress, backends);
+}
+
+/** The same at an address that the drill has. */
+export async function serveTls(
+  address: string,
+  backends: Readonly<Record<string, Backend>>,
+): Promise<void> {
   const tls = { key: readFileSync(at("gateway.key")), cert: readFileSync(at("gateway.crt")) };
   const server = createServer(tls, (incoming, outgoing) => {
     const { method, url, headers } = incoming;
@@ -52,5 +60,5 @@ export async function startGateway(backends: Readonly<Record<string, Backend>>):
     });
     incoming.pipe(forwarded);
   });
-  await once(server.listen(443, gatewayAddress), "listening");
+  await once(server.listen(443, address), "listening");
 }

@@ -117,6 +117,45 @@ export class Keycloak {
     });
   }
 
+  /** The steps of "Restrict a client" in docs/login.md. */
+  public async restrict({ login: { clientId }, groups }: Client): Promise<void> {
+    const send = (method: string, target: string, body?: object) =>
+      this.#request(method, `/${realm}/${target}`, body);
+    const name = "members";
+    await send("POST", "roles", { name });
+    const role = await send("GET", `roles/${name}`);
+    for (const group of groups) {
+      const id = textAt(await send("GET", `group-by-path/${group}`), "id");
+      await send("POST", `groups/${id}/role-mappings/realm`, [role]);
+    }
+    const flows = "authentication/flows";
+    await send("POST", flows, { id: name, alias: name, providerId: "basic-flow", topLevel: true });
+    const add = async (parent: string, step: object, requirement: string): Promise<string> => {
+      const steps = `${flows}/${parent}/executions`;
+      await send("POST", `${steps}/${"alias" in step ? "flow" : "execution"}`, step);
+      const added = objectsAt(await send("GET", steps)).at(-1);
+      await send("PUT", steps, { ...added, requirement });
+      return textAt(added, "id");
+    };
+    const type = "basic-flow";
+    await add(name, { alias: "identify", type }, "REQUIRED");
+    await add("identify", { provider: "auth-cookie" }, "ALTERNATIVE");
+    await add("identify", { alias: "password", type }, "ALTERNATIVE");
+    await add("password", { provider: "auth-username-password-form" }, "REQUIRED");
+    await add(name, { alias: "refuse", type }, "CONDITIONAL");
+    const condition = await add("refuse", { provider: "conditional-user-role" }, "REQUIRED");
+    await send("POST", `authentication/executions/${condition}/config`, {
+      alias: name,
+      config: { condUserRole: name, negate: "true" },
+    });
+    await add("refuse", { provider: "deny-access-authenticator" }, "REQUIRED");
+    await send("PUT", `clients/${clientId}`, {
+      clientId,
+      directAccessGrantsEnabled: false,
+      authenticationFlowBindingOverrides: { browser: name },
+    });
+  }
+
   /** Keycloak renews one more token for each connection in its pool. Logins use these connections up. */
   public async stopDatabase(): Promise<void> {
     await this.#database.end("SIGTERM");

@@ -32,6 +32,7 @@ export const people = {
   bob: ["users", "family"],
   carol: ["users"],
   mallory: ["system:masters"],
+  oscar: [],
   // These three may use everything.
   dave: ["admins", "family"],
   erin: ["admins", "family"],
