@@ -4,6 +4,7 @@ import { metricsPort, modelServerPort, oauth2Port, proxyPort } from "./names";
 import { caddyConfiguration } from "./proxy/caddy";
 import { keyScript } from "./proxy/keyScript";
 import { nginxConfiguration } from "./proxy/nginx";
+import { sessionScript } from "./proxy/sessionCookie";
 import type { ProxyEnvironment } from "./proxy/settings";
 
 export type Proxy = Settings["inference"]["proxy"];
@@ -57,6 +58,7 @@ export function proxyFileTexts(proxy: Proxy, login?: CoreLogin): Readonly<Record
           adminGroup,
           socket: `${directories.state}/models.sock`,
         }),
+        [sessionScript.name]: sessionScript.text,
       };
     }
   }

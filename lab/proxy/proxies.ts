@@ -1,6 +1,7 @@
 import { caddyConfiguration } from "../../components/inference/proxy/caddy";
 import { keyScript } from "../../components/inference/proxy/keyScript";
 import { nginxConfiguration } from "../../components/inference/proxy/nginx";
+import { sessionScript } from "../../components/inference/proxy/sessionCookie";
 import type { ClientLimits } from "../../components/inference/proxy/settings";
 import { host, ports } from "./client";
 
@@ -48,6 +49,7 @@ export const nginx: Proxy = {
   name: "nginx",
   files: (at, options) => ({
     "keys.js": keyScript(at.keys),
+    [sessionScript.name]: sessionScript.text,
     "nginx.conf": nginxConfiguration(
       {
         ...common(options),

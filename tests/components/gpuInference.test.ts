@@ -234,7 +234,7 @@ describe("GpuInference", () => {
     ]);
     recorded = await recordInference({ proxy: oidc });
     expect(summary()).toEqual([
-      ["nginx.conf"],
+      ["nginx.conf", "sessions.js"],
       ["ollama", "proxy", "oauth2-proxy"],
       ["inference-oauth2"],
     ]);
@@ -269,7 +269,7 @@ describe("GpuInference", () => {
     const [, , oauth2Proxy] = containersOf(only("Deployment"));
     const args = (oauth2Proxy?.["args"] ?? []) as readonly string[];
     expect(args.filter((argument) => /^--cookie-(name|expire|refresh)/.test(argument))).toEqual([
-      "--cookie-name=_oauth2_proxy",
+      "--cookie-name=__Host-models",
       "--cookie-expire=12h",
       "--cookie-refresh=5m",
     ]);

@@ -85,9 +85,7 @@ export function nginxConfiguration(
   const { limits, origins, requestMiB, silenceSeconds } = settings;
   const { headerTimeoutSeconds, bodyTimeoutSeconds } = settings;
   return nginxText([
-    ...(authentication.by === "keys"
-      ? [directive("load_module", "/usr/lib/nginx/modules/ngx_http_js_module.so")]
-      : []),
+    directive("load_module", "/usr/lib/nginx/modules/ngx_http_js_module.so"),
     directive("daemon", "off"),
     directive("worker_processes", "2"),
     directive("pid", `${environment.stateDirectory}/nginx.pid`),

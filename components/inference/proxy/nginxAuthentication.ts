@@ -2,7 +2,12 @@ import { keyDirectories } from "./keyScript";
 import { block, directive, type Directive } from "./nginxDocument";
 import { errorPages, preflight } from "./nginxServer";
 import { healthPaths } from "./routes";
-import { passSessionCookies, sessionBuffers, sessionCookieHeaders } from "./sessionCookie";
+import {
+  passSessionCookies,
+  sessionBuffers,
+  sessionCookieHeaders,
+  sessionReaders,
+} from "./sessionCookie";
 
 /** How nginx authenticates clients: by API keys, or by sessions of oauth2-proxy. */
 export type Authentication =
@@ -55,6 +60,7 @@ export function clientIdVariable(authentication: Authentication): readonly Direc
         directive("~^[A-Za-z0-9@._|:+-]+$", `$role/${variableOf(sessionHeaders.user)}`),
       ],
     ),
+    ...sessionReaders,
     ...sessionCookieHeaders,
   ];
 }
