@@ -115,7 +115,11 @@ function evaluate(
     planned,
     resolvedAppsOf(core).map((app) => inOrderOfFeatures(app, planned)),
   );
-  const found = problemsOf(settings);
+  const warnings = plans.flatMap(({ plan }) => plan.warnings ?? []);
+  const found = [
+    ...problemsOf(settings),
+    ...warnings.map((one): Problem => ({ ...one, isWarning: true })),
+  ];
   if (failures.length > 0 && !found.some(isError)) throw failures[0];
   if (features !== undefined) rememberFeatures(settings, features);
   return { found, settings: withAbsentHome(settings) };

@@ -40,6 +40,12 @@ function createSecret(
   );
 }
 
+/** A release as a resource of another feature. */
+const aliasIn = (key: string, cluster: string, release: string): pulumi.Alias => ({
+  name: `${cluster}-${key}-${release}`,
+  parent: pulumi.createUrn(`${cluster}-${key}`, featureType(key)),
+});
+
 function annotated(object: PlannedObject, annotations: pulumi.Inputs | undefined): PlannedObject {
   if (annotations === undefined || object.apiVersion !== "apps/v1") return object;
   return mergeValues(object, {
@@ -102,10 +108,14 @@ export class FeatureResources extends pulumi.ComponentResource {
     // A resource of `component.ts` need not depend on the namespaces.
     append(...dependsOn, ...dependencies, ...created);
     createInOrder(plan.prerequisites);
-    for (const { chart, values } of plan.releases ?? []) {
+    for (const { chart, values, sharedWith } of plan.releases ?? []) {
       const release = installChart(`${name}-${chart.release}`, chart, values, {
         ...child(),
         protect: false,
+        aliases:
+          sharedWith === undefined
+            ? []
+            : [aliasIn(sharedWith, settings.cluster.name, chart.release)],
         transformations: [withHelmValues(settings.helmValues, [chart])],
       });
       const overrides = settings.helmValues[chart.name];

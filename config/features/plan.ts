@@ -4,6 +4,7 @@ import type { ChartValues } from "../../catalog/values";
 import type { DataEntry } from "../backups/dataEntry";
 import type { BucketSettings } from "../bucketSchema";
 import type { JsonObject } from "../json";
+import type { Problem } from "../problem";
 import type { CoreLogins } from "./coreLogin";
 
 /** An object with this annotation stays in the cluster when its feature is switched off. */
@@ -17,6 +18,8 @@ export interface PlannedRelease {
   readonly chart: InstalledChart;
   /** In addition to the resources and replicas of the chart's entry. */
   readonly values: ChartValues;
+  /** The key of a feature that installs it in other stacks. It moves between both without an uninstallation. */
+  readonly sharedWith?: string;
 }
 
 /**
@@ -190,6 +193,8 @@ export interface Plan {
   readonly requests?: Readonly<Record<string, readonly unknown[]>>;
   /** For `hybrid app password <key of the feature>`. */
   readonly firstLogin?: PlannedAccount;
+  /** Warnings that `check` cannot give, because they depend on requests or on other sections. */
+  readonly warnings?: readonly Problem[];
   /** Lines for the summary of a preview. */
   readonly summary?: readonly string[];
 }
