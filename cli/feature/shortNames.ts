@@ -42,13 +42,21 @@ const dashboards = (key: string): CommandDefinition =>
   });
 
 export const featureCommands: readonly (CommandDefinition | GroupDefinition)[] = [
-  { name: "login", summary: "the passwords of people" },
+  { name: "login", summary: "the passwords and second factors of people" },
   shortName({
     name: "login link",
     summary: "print a link that sets the password of a person",
-    details: "The link works once, and within 24 hours.",
+    details: "The link works once, and within 24 hours. Earlier links of the person stop working.",
     arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
     examples: ["hybrid login link alice"],
+  }),
+  shortName({
+    name: "login reset-factor",
+    summary: "delete the second factors of a person who has lost one",
+    details:
+      "It also ends the person's sessions at Authentik. It needs the kubeconfig, and no login.",
+    arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
+    examples: ["hybrid login reset-factor alice"],
   }),
   { name: "postgres", summary: "the backups of the databases" },
   shortName({

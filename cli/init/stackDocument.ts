@@ -7,7 +7,7 @@ import { packageDirectory } from "../../config/root";
 import type { NodeSettings, Site } from "../../config/schema";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
-import { suggestedApps } from "./suggestions";
+import { suggestedApps, suggestedLogin } from "./suggestions";
 
 type Path = readonly [section: string, ...keys: (string | number)[]];
 
@@ -153,6 +153,7 @@ export class StackDocument {
       // Above `config`, so that a new section can be added at the end.
       ...(secrets ? [`encryptionsalt: ${secrets.cipher.encryptionSalt}`] : []),
       document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd(),
+      ...suggestedLogin(this.sections),
       ...suggestedApps(this.sections),
       ...(secrets ? encryptedLines(secrets.values, secrets.cipher) : []),
       "",

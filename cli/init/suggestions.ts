@@ -7,10 +7,17 @@ import { features } from "../../features";
 
 type Sections = Readonly<Record<string, unknown>>;
 
-function candidates(sections: Sections): readonly object[] {
+const lineOf = (value: object): string =>
+  stringify(value, { collectionStyle: "flow", lineWidth: 0, flowCollectionPadding: false }).trim();
+
+function domainOf(sections: Sections): string {
   const [www] = [valueAt(sections, "gateway", "hostnames")].flat();
   const isPublic = privateNameMessage(textOrEmpty(www)) === undefined;
-  const domain = (isPublic && textOrEmpty(www).replace(/^www\./, "")) || "example.org";
+  return (isPublic && textOrEmpty(www).replace(/^www\./, "")) || "example.org";
+}
+
+function candidates(sections: Sections): readonly object[] {
+  const domain = domainOf(sections);
   const vaultwarden = { use: "vaultwarden", hostname: `passwords.${domain}` };
   // The default budget allows few volumes on a VPS.
   if (topologyOf(sections).bulkSite === "vps") {
@@ -33,11 +40,24 @@ export function suggestedApps(sections: Sections): readonly string[] {
     if (validate({ ...sections, apps: [...apps, app] }, features).settings) apps.push(app);
   }
   if (apps.length === 0) return [];
-  const lineOf = (app: object): string =>
-    stringify(app, { collectionStyle: "flow", lineWidth: 0, flowCollectionPadding: false }).trim();
   return [
     "  # Applications: remove the # from the next lines, and run 'hybrid up'. docs/ready-made.md lists all.",
     "  # hybrid:apps:",
     ...apps.map((app) => `  #   - ${lineOf(app)}`),
+  ];
+}
+
+/** A section `hybrid:login` as a comment, if it passes the checks in this stack. */
+export function suggestedLogin(sections: Sections): readonly string[] {
+  const email = valueAt(sections, "certificates", "email");
+  const login = {
+    hostname: `login.${domainOf(sections)}`,
+    secondFactor: "admins",
+    people: [{ username: "me", email, groups: ["admins"] }],
+  };
+  if (!validate({ ...sections, login }, features).settings) return [];
+  return [
+    "  # One login for applications and kubectl, with a second factor for administrators: docs/login.md",
+    `  # hybrid:login: ${lineOf(login)}`,
   ];
 }

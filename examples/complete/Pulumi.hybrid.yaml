@@ -57,6 +57,7 @@ config:
   # The platform
   hybrid:login:
     hostname: login.example.org
+    secondFactor: admins
     people:
       - { username: me, email: me@example.org, groups: [admins] }
   hybrid:monitoring:

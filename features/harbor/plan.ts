@@ -60,6 +60,7 @@ export function planHarbor(
     mode: "oidc",
     client,
     title: "Harbor",
+    localUser: "admin",
     url,
     redirectUris: [`${url}/c/oidc/callback`],
     scopes: ["offline_access"],

@@ -120,6 +120,7 @@ function sectionProblems(own: Own, core: Core): readonly Problem[] {
     const reason = "beside 'provider', which takes the place of Authentik";
     if (hostname !== undefined) problems.push(unused("login.hostname", reason));
     if (people.length > 0) problems.push(unused("login.people", reason));
+    if (own.secondFactor !== undefined) problems.push(unused("login.secondFactor", reason));
   } else if (hostname === undefined) {
     const [first] = appLoginsOf(core);
     problems.push({

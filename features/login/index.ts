@@ -24,7 +24,7 @@ export const login: Feature<LoginSettings, LoginKey> = {
   title: "Login",
   schema: loginSchema,
   example:
-    "hostname: login.example.org\npeople:\n  - { username: alice, email: alice@example.org, groups: [admins] }\n",
+    "hostname: login.example.org\nsecondFactor: admins\npeople:\n  - { username: alice, email: alice@example.org, groups: [admins] }\n",
   charts: [authentik],
   needs: [{ feature: postgres, when: (written) => valueAt(written, "provider") === undefined }],
   role: "provider",
@@ -57,6 +57,7 @@ export const login: Feature<LoginSettings, LoginKey> = {
       note: "In Authentik, delete the former group: it keeps its rights there.",
     },
     "login.userGroup": inPlace,
+    "login.secondFactor": { ...inPlace, note: "Logs out those who need a factor and have none." },
     "login.people[].username": { ...inPlace, note: "Deactivates the former person." },
     "login.people[].email": inPlace,
     "login.people[].name": inPlace,

@@ -3,9 +3,11 @@ import type { Plan } from "../../config/features/plan";
 import type { Received } from "../../config/features/requests";
 import type { CoreSettings } from "../../config/schema";
 import { monitored } from "../monitoring/requests";
+import { missingSecondFactor, takenNames } from "./accounts";
 import { planAuthentik } from "./authentik/plan";
 import { clientsOf, requestedClient, requestsOf, storedSecretOf } from "./clients";
 import { coreLoginsOf } from "./coreClients";
+import { groupWarnings } from "./groups";
 import { kubectlBindings, kubectlClient, kubectlPatches } from "./kubernetes";
 import { loginFor, namespace } from "./requests";
 import type { LoginSettings } from "./schema";
@@ -19,7 +21,8 @@ export function planLogin(
   enabled?: readonly EnabledSection[],
 ): Plan {
   const clients = clientsOf(own, core, received);
-  const proxies = requestsOf(own, core, received)
+  const requests = requestsOf(own, core, received);
+  const proxies = requests
     .filter((request) => request.mode === "proxy")
     .map((request) => serviceProxy(request, requestedClient(request, own, core), core));
   const authentik: Plan =
@@ -41,6 +44,11 @@ export function planLogin(
     storedSecrets: clients
       .filter(({ login, isPublic }) => !login.isOwn && !isPublic)
       .map(storedSecretOf),
+    warnings: [
+      ...missingSecondFactor(own),
+      ...groupWarnings(own, core, clients),
+      ...takenNames(own, core, requests),
+    ],
     summary: summaryOf(own, core, clients),
   };
 }

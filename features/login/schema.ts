@@ -92,6 +92,10 @@ export const loginSchema = z
     provider: provider.optional().describe("Another OIDC provider in place of Authentik."),
     adminGroup: groupName.default("admins").describe("The group of administrators."),
     userGroup: groupName.default("users").describe("The group of all other people."),
+    secondFactor: z
+      .enum(["admins", "everyone", "optional"])
+      .optional()
+      .describe("Who needs a passkey or a code at Authentik. Default: `optional`, with a warning."),
     people: z.array(person).default([]).describe("People in Authentik."),
     kubectl: kubectl.prefault({}).describe("`kubectl` by person (docs/kubectl.md)."),
   })

@@ -1,7 +1,8 @@
 import type { Client } from "../clients";
 import type { LoginSettings } from "../schema";
-import { blueprintText, type Entry, find, keyOf, Tag } from "./entries";
+import { blueprintText, type Entry, find, isMember, keyOf, Tag } from "./entries";
 import { defaults, flowModel, passwordFlows } from "./flows";
+import { loginFlow } from "./loginFlow";
 
 export const firstAdministrator = "akadmin";
 /** The account whose token applies the blueprint. */
@@ -16,16 +17,13 @@ export const managedScopes = ["openid", "profile", "offline_access"].map(
   (scope) => `goauthentik.io/providers/oauth2/scope-${scope}`,
 );
 
+/** Authentik gives it to its first administrator. Applications know that account by it. */
+const firstAddress = "root@example.com";
+
 const groupModel = "authentik_core.group";
 const userModel = "authentik_core.user";
 const mappingModel = "authentik_providers_oauth2.scopemapping";
 const groupKey = (name: string): Tag => keyOf(`group ${name}`);
-
-/** A Python expression. A JSON text is a valid literal there. */
-const isMember = (groups: readonly string[]): string =>
-  groups
-    .map((name) => `ak_is_group_member(request.user, name=${JSON.stringify(name)})`)
-    .join(" or ");
 
 function accounts(own: LoginSettings, clients: readonly Client[]): readonly Entry[] {
   const { adminGroup, userGroup, people } = own;
@@ -43,6 +41,15 @@ function accounts(own: LoginSettings, clients: readonly Client[]): readonly Entr
       identifiers: { username: firstAdministrator },
       attrs: { groups: [groupKey(adminGroup)] },
     },
+    // Anyone could have a link mailed to that address. One that the owner has set stays.
+    {
+      model: userModel,
+      conditions: [
+        new Tag("Find", [userModel, ["username", firstAdministrator], ["email", firstAddress]]),
+      ],
+      identifiers: { username: firstAdministrator },
+      attrs: { email: "" },
+    },
     // Without `is_active`: a person whom an administrator has deactivated stays so.
     ...people.map(({ username, email, name = username, groups = [userGroup] }) => ({
       model: userModel,
@@ -55,7 +62,8 @@ function accounts(own: LoginSettings, clients: readonly Client[]): readonly Entr
 /** People cannot change their address, so it counts as verified. */
 const mappings = ({ adminGroup }: LoginSettings): readonly Entry[] =>
   Object.entries({
-    email: 'return {"email": request.user.email, "email_verified": True}',
+    email: `default = "${firstAddress}" if request.user.username == "${firstAdministrator}" else ""
+return {"email": request.user.email or default, "email_verified": True}`,
     profile: `return {"roles": ["admin" if ${isMember([adminGroup])} else "user"]}`,
   }).map(([scope, expression]) => ({
     model: mappingModel,
@@ -145,6 +153,7 @@ export const blueprintOf = (
   blueprintText("hybrid", [
     ...accounts(own, clients),
     ...passwordFlows(hasRelay),
+    ...loginFlow(own),
     ...mappings(own),
     ...clients.flatMap(clientEntries),
   ]);

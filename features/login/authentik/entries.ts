@@ -27,6 +27,12 @@ export const keyOf = (id: string): Tag => new Tag("KeyOf", id);
 export const find = (model: string, field: string, value: string): Tag =>
   new Tag("Find", [model, [field, value]]);
 
+/** A Python expression. A JSON text is a valid literal there. */
+export const isMember = (groups: readonly string[]): string =>
+  groups
+    .map((name) => `ak_is_group_member(request.user, name=${JSON.stringify(name)})`)
+    .join(" or ");
+
 /** YAML in flow style. Every text is quoted, so none becomes a tag, a date or a number. */
 function yamlOf(value: unknown): string {
   if (value instanceof Tag) return `!${value.name} ${yamlOf(value.value)}`;

@@ -2,9 +2,11 @@ import { type Entry, find, keyOf, type Tag } from "./entries";
 
 /** What the default blueprints of Authentik create, and ours refers to. */
 export const defaults = {
+  authentication: "default-authentication-flow",
   authorization: "default-provider-authorization-implicit-consent",
   invalidation: "default-provider-invalidation-flow",
   identification: "default-authentication-identification",
+  password: "default-authentication-password",
   prompt: "default-password-change-prompt",
   write: "default-password-change-write",
 } as const;

@@ -14,6 +14,7 @@ import { authentikPods, namespace } from "../requests";
 import type { LoginSettings } from "../schema";
 import { blueprintOf } from "./blueprint";
 import { authentik, image, serverName } from "./chart";
+import { secondFactorGroups } from "./loginFlow";
 import { applyScript } from "./scripts";
 
 /** The Secrets that `component.ts` creates. */
@@ -145,7 +146,8 @@ function applierObjects(
 ): readonly PlannedObject[] {
   const declared = {
     people: own.people.map(({ username }) => username),
-    clients: clients.map(({ login }) => login.clientId),
+    clients: Object.fromEntries(clients.map(({ login, groups }) => [login.clientId, groups])),
+    secondFactor: secondFactorGroups(own),
   };
   const data = {
     "apply.py": applyScript,

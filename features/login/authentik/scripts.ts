@@ -1,7 +1,7 @@
 import { managedScopes, peoplePath, prefix, signingKey } from "./blueprint";
 import { defaults } from "./flows";
 
-/* Python for the image of Authentik, with the standard library only. Both scripts call its API in the cluster. */
+/* Python for the image of Authentik, with the standard library only. The scripts call its API in the cluster. */
 
 const api = String.raw`import json, os, sys, time, urllib.error, urllib.parse, urllib.request
 
@@ -27,12 +27,32 @@ def listed(collection, **query):
         found += answer["results"]
         page = answer["pagination"]["next"]
     return found
+
+def delete(path):
+    try:
+        call("DELETE", path)
+    except Failure as failure:
+        # It has expired meanwhile, or was deleted with its session.
+        if getattr(failure.__context__, "code", None) != 404:
+            raise
+
+def factors_of(user):
+    return call("GET", f"/authenticators/admin/all/?user={user['pk']}")
+
+def log_out(user):
+    for session in listed("/core/authenticated_sessions/", user__username=user["username"]):
+        delete(f"/core/authenticated_sessions/{session['uuid']}/")
+    for token in listed("/oauth2/refresh_tokens/", user=user["pk"]):
+        delete(f"/oauth2/refresh_tokens/{token['pk']}/")
 `;
 
 /** What the blueprint refers to, as queries of the API. */
 const prerequisites = [
-  ...[defaults.authorization, defaults.invalidation].map((slug) => ["/flows/instances/", { slug }]),
-  ...[defaults.identification, defaults.prompt, defaults.write].map((name) => [
+  ...[defaults.authentication, defaults.authorization, defaults.invalidation].map((slug) => [
+    "/flows/instances/",
+    { slug },
+  ]),
+  ...[defaults.identification, defaults.password, defaults.prompt, defaults.write].map((name) => [
     "/stages/all/",
     { name },
   ]),
@@ -41,7 +61,7 @@ const prerequisites = [
 ];
 
 /**
- * Applies `blueprint.yaml` of a directory, then withdraws the people and clients that `declared.json` lacks. Its
+ * Applies `blueprint.yaml` of a directory, then withdraws the people, clients and access that `declared.json` lacks. Its
  * arguments are the directory, and the seconds to wait for Authentik. The import reports its result at once, unlike
  * a mounted blueprint.
  */
@@ -78,6 +98,17 @@ def import_blueprint():
         events = [log["event"] for log in result["logs"] if log["log_level"] not in ("debug", "info")]
         raise Failure("the blueprint is rejected: " + "; ".join(events))
 
+# A refresh checks neither the groups of its client nor the second factor, and renews its token without end.
+def withdraw_access(user):
+    groups = {group["name"] for group in user["groups_obj"]}
+    needs_factor = declared["secondFactor"] == "everyone" or groups.intersection(declared["secondFactor"])
+    if needs_factor and not any(factor["confirmed"] for factor in factors_of(user)):
+        return log_out(user)
+    closed = [PREFIX + client for client, admitted in declared["clients"].items() if groups.isdisjoint(admitted)]
+    for token in listed("/oauth2/refresh_tokens/", user=user["pk"]) if closed else []:
+        if token["provider"]["name"] in closed:
+            delete(f"/oauth2/refresh_tokens/{token['pk']}/")
+
 def apply():
     for collection, query in ${JSON.stringify(prerequisites)}:
         wait_for(collection, query)
@@ -92,6 +123,8 @@ def apply():
         if user["username"] in declared["people"]:
             call("PATCH", f"/core/users/{user['pk']}/", {"is_active": True, "path": PEOPLE})
     import_blueprint()
+    for user in listed("/core/users/", is_active="true", include_groups="true"):
+        withdraw_access(user)
     for provider in listed("/providers/oauth2/"):
         if provider["name"].startswith(PREFIX) and provider["client_id"] not in declared["clients"]:
             if provider.get("assigned_application_slug"):
@@ -111,15 +144,31 @@ except Failure as failure:
     sys.exit(f"hybrid:login: {message[:1500]}. Fix: see docs/login.md#when-the-blueprint-fails")
 `;
 
-/** Prints the path and query of a link that sets the password of the user in its argument. */
-export const linkScript = String.raw`${api}
+/** A script for the user in its argument. `steps` is indented once. */
+const forUser = (steps: string): string => String.raw`${api}
 try:
-    users = [user for user in listed("/core/users/", username=sys.argv[1]) if user["is_active"]]
-    if not users:
+    user = next((one for one in listed("/core/users/", username=sys.argv[1]) if one["is_active"]), None)
+    if not user:
         sys.exit(f"username: expected an active user of Authentik, got {json.dumps(sys.argv[1])}. Fix: add the person to hybrid:login.people, and run 'hybrid up'")
-    link = call("POST", f"/core/users/{users[0]['pk']}/recovery/", {"token_duration": "hours=24"})["link"]
+${steps}
 except Failure as failure:
     sys.exit(f"hybrid:login: {str(failure)[:500]}. Fix: run 'hybrid up'; if it fails, see docs/login.md#when-the-blueprint-fails")
-parts = urllib.parse.urlsplit(link)
-print(parts.path + "?" + parts.query)
 `;
+
+/** Prints the path and query of a link that sets the password. Authentik would extend an earlier link. */
+export const linkScript = forUser(`
+    for token in listed("/core/tokens/", user__username=user["username"]):
+        if token["identifier"].startswith((user["uid"] + "-password-reset", "ak-email-stage-")):
+            delete(f"/core/tokens/{token['identifier']}/")
+    link = call("POST", f"/core/users/{user['pk']}/recovery/", {"token_duration": "hours=24"})["link"]
+    parts = urllib.parse.urlsplit(link)
+    print(parts.path + "?" + parts.query)`);
+
+/** Deletes the second factors, and prints their number. A lost device can have a session too. */
+export const resetFactorScript = forUser(`
+    factors = factors_of(user)
+    for factor in factors:
+        kind = factor["type"].split(".")[1].lower().removesuffix("device")
+        call("DELETE", f"/authenticators/admin/{kind}/{factor['pk']}/")
+    log_out(user)
+    print(len(factors))`);

@@ -150,6 +150,30 @@ describe("the blueprint", () => {
     expect(hosts.filter((host) => pattern.test(`https://${host}/cb`))).toEqual([wiki.hostname]);
   });
 
+  it("removes the address that Authentik gives to akadmin, and no other", () => {
+    expect(entries.filter((one) => valueAt(one, "attrs", "email") === "")).toMatchObject([
+      {
+        conditions: [
+          ["authentik_core.user", ["username", "akadmin"], ["email", "root@example.com"]],
+        ],
+      },
+    ]);
+  });
+
+  it("gives the second factor and the groups of each client to Authentik and to the script", () => {
+    const more = { login: { ...login, secondFactor: "admins" }, apps };
+    expect(textAt(attrsOf(entriesWith(more), "condition second-factor"), "expression")).toContain(
+      'name="admins"',
+    );
+    const [files] = planOf(settingsWith(more)).objects ?? [];
+    expect(
+      JSON.parse(textAt(files as unknown as JsonObject, "data", "declared.json")),
+    ).toMatchObject({
+      clients: { "app-wiki": [group], vault: ["admins"] },
+      secondFactor: ["admins"],
+    });
+  });
+
   it("offers a password reset only with a relay", () => {
     const isReset = (one: JsonObject) =>
       textAt(one, "identifiers", "slug") === "hybrid-reset-password";

@@ -15,15 +15,54 @@ jest.mock("../../../cli/tools/ensureTools");
 
 /* Real Python runs the scripts against a model of Authentik's API, which has one result on a page. */
 
-type Item = Readonly<Record<string, string | number | boolean>>;
+type Item = Readonly<Record<string, unknown>>;
+
+const user = (pk: number, username: string, folder: string, group = "users"): Item => ({
+  pk,
+  username,
+  uid: `uid${pk}`,
+  path: folder,
+  is_active: folder !== "hybrid-removed",
+  groups_obj: [{ name: group }],
+});
+const totp = { type: "authentik_stages_authenticator_totp.TOTPDevice", confirmed: true };
+const ofVault = { provider: { name: "hybrid: vault" } };
 
 const collections: Readonly<Record<string, readonly Item[]>> = {
   "/core/users/": [
-    { pk: 1, username: "akadmin", path: "users", is_active: true },
-    { pk: 2, username: "alice", path: "hybrid", is_active: true },
-    { pk: 3, username: "bob", path: "hybrid", is_active: true },
-    { pk: 4, username: "carol", path: "hybrid-removed", is_active: false },
-    { pk: 5, username: "dave", path: "hybrid-removed", is_active: false },
+    user(1, "akadmin", "users", "admins"),
+    user(2, "alice", "hybrid", "admins"),
+    user(3, "bob", "hybrid"),
+    user(4, "carol", "hybrid-removed"),
+    user(5, "dave", "hybrid-removed"),
+    user(6, "erin", "hybrid"),
+  ],
+  "/authenticators/admin/all/": [
+    { pk: "1", user: 1, ...totp, confirmed: false },
+    { pk: "2", user: 2, ...totp },
+    {
+      pk: "3",
+      user: 2,
+      type: "authentik_stages_authenticator_webauthn.WebAuthnDevice",
+      confirmed: true,
+    },
+  ],
+  "/core/authenticated_sessions/": ["akadmin", "alice", "erin"].map((name) => ({
+    uuid: name,
+    user__username: name,
+  })),
+  "/oauth2/refresh_tokens/": [
+    { pk: "expired", user: 1, ...ofVault },
+    { pk: "admitted", user: 2, ...ofVault },
+    { pk: "left-group", user: 6, ...ofVault },
+    { pk: "other-client", user: 6, provider: { name: "by hand" } },
+  ],
+  "/core/tokens/": [
+    ...["uid3-password-reset", "ak-email-stage-1", "script"].map((identifier) => ({
+      identifier,
+      user__username: "bob",
+    })),
+    { identifier: "ak-email-stage-2", user__username: "alice" },
   ],
   "/providers/oauth2/": [
     { pk: 1, name: "by hand", client_id: "other", assigned_application_slug: "other" },
@@ -39,8 +78,11 @@ const collections: Readonly<Record<string, readonly Item[]>> = {
 
 function page(collection: string, query: URLSearchParams): object {
   const found = collections[collection]?.filter((item) =>
-    [...query].every(([key, value]) => key === "page" || item[key] === value),
+    [...query].every(
+      ([key, value]) => ["page", "include_groups"].includes(key) || String(item[key]) === value,
+    ),
   ) ?? [{}];
+  if (collection === "/authenticators/admin/all/") return found;
   const number = Number(query.get("page"));
   const next = number < found.length ? number + 1 : 0;
   return { results: found.slice(number - 1, number), pagination: { next } };
@@ -50,7 +92,11 @@ const directory = mkdtempSync(path.join(tmpdir(), "hybrid-login-"));
 beforeAll(() => {
   const files = {
     "blueprint.yaml": "version: 1\n",
-    "declared.json": JSON.stringify({ people: ["alice", "carol"], clients: ["vault"] }),
+    "declared.json": JSON.stringify({
+      people: ["alice", "carol", "erin"],
+      clients: { vault: ["admins"] },
+      secondFactor: ["admins"],
+    }),
     "secrets.json": JSON.stringify({ vault: "hunter2" }),
   };
   for (const [name, content] of Object.entries(files))
@@ -77,7 +123,8 @@ async function withApi<Result>(
       if (request.method === "GET")
         return response.end(JSON.stringify(page(target, url.searchParams)));
       changes.set(`${request.method ?? ""} ${target}`, body);
-      if (request.method === "DELETE") return response.writeHead(204).end();
+      if (request.method === "DELETE")
+        return response.writeHead(target.includes("expired") ? 404 : 204).end();
       const link = "http://127.0.0.1:9000/if/flow/hybrid-set-password/?flow_token=abc";
       return response.end(JSON.stringify(target.endsWith("/import/") ? imported : { link }));
     });
@@ -107,6 +154,10 @@ describe("the script that applies the blueprint", () => {
       "PATCH /core/users/3/",
       "PATCH /core/users/4/",
       "POST /managed/blueprints/import/",
+      // An administrator without a second factor
+      "DELETE /core/authenticated_sessions/akadmin/",
+      "DELETE /oauth2/refresh_tokens/expired/",
+      "DELETE /oauth2/refresh_tokens/left-group/",
       "DELETE /core/applications/app-old/",
       "DELETE /policies/expression/b/",
       "DELETE /providers/oauth2/3/",
@@ -135,32 +186,50 @@ describe("the script that applies the blueprint", () => {
   });
 });
 
-describe("hybrid login link", () => {
+describe("hybrid login", () => {
   const people = [{ username: "bob", email: "bob@example.org" }];
   const own = loginSchema.parse({ hostname: "login.example.org", people });
   const context = { own, directory, stack: "prod", settings: settingsWith({}) };
-  const link = (name: string) =>
+  const login = (...args: readonly string[]) =>
     withApi(async (env) => {
       const PATH = `${directory}:${env["PATH"] ?? ""}`;
       jest.replaceProperty(process, "env", { ...env, PATH });
       const interruption = new AbortController().signal;
-      return { code: await command({ ...context, args: ["link", name], interruption }) };
+      return { code: await command({ ...context, args, interruption }) };
     });
   afterEach(() => {
     jest.restoreAllMocks();
   });
 
-  it("prints a link at the host name, for a user name or an address", async () => {
+  it("prints a link at the host name, for a user name or an address, and withdraws earlier ones", async () => {
     const log = jest.spyOn(console, "log").mockImplementation();
     jest.spyOn(console, "error").mockImplementation();
-    const { changes } = await link("Bob@example.org");
+    const { changes } = await login("link", "Bob@example.org");
     expect(log.mock.calls).toEqual([
       ["https://login.example.org/if/flow/hybrid-set-password/?flow_token=abc"],
     ]);
-    expect([...changes.keys()]).toEqual(["POST /core/users/3/recovery/"]);
+    expect([...changes.keys()]).toEqual([
+      "DELETE /core/tokens/uid3-password-reset/",
+      "DELETE /core/tokens/ak-email-stage-1/",
+      "POST /core/users/3/recovery/",
+    ]);
+  });
+
+  it("deletes the factors, sessions and tokens of one person", async () => {
+    const log = jest.spyOn(console, "log").mockImplementation();
+    const { changes } = await login("reset-factor", "alice");
+    expect([...changes.keys()]).toEqual([
+      "DELETE /authenticators/admin/totp/2/",
+      "DELETE /authenticators/admin/webauthn/3/",
+      "DELETE /core/authenticated_sessions/alice/",
+      "DELETE /oauth2/refresh_tokens/admitted/",
+    ]);
+    expect(log.mock.calls.join("")).toContain("factors of alice (2)");
   });
 
   it("refuses a removed person", async () => {
-    await expect(link("dave")).rejects.toThrow(/^username: expected an active user.*got "dave"/);
+    await expect(login("link", "dave")).rejects.toThrow(
+      /^username: expected an active user.*got "dave"/,
+    );
   });
 });

@@ -150,6 +150,10 @@ describe("the suggestions in the stack file", () => {
     ]);
   });
 
+  it("have a login with a second factor", async () => {
+    expect(await uncommented("hybrid", { domain })).toHaveProperty("login.secondFactor", "admins");
+  });
+
   it("stay within the default budget of a VPS", async () => {
     await expectAccepted({ sections: await uncommented("one-vps", { domain }) });
   });

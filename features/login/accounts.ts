@@ -1,0 +1,47 @@
+import { changesFix, placeholder, settingFix } from "../../config/fix";
+import { entryOf } from "../../config/planning/readyMadeSettings";
+import { formatValue, type Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import { appLoginsOf } from "./clients";
+import type { LoginRequest } from "./requests";
+import type { LoginSettings } from "./schema";
+
+/* Warnings about the accounts in Authentik. */
+
+export function missingSecondFactor({ provider, secondFactor }: LoginSettings): readonly Problem[] {
+  if (provider !== undefined || secondFactor !== undefined) return [];
+  const path = "login.secondFactor";
+  return [
+    {
+      path,
+      message:
+        "is missing, so a password alone makes an administrator (docs/login.md#second-factor)",
+      cause: "missing",
+      ...changesFix([{ path, value: "admins" }], "accept that with 'secondFactor: optional'"),
+    },
+  ];
+}
+
+/** People with the name or the address of a program's own first account. */
+export function takenNames(
+  { people }: LoginSettings,
+  core: CoreSettings,
+  requests: readonly LoginRequest[],
+): readonly Problem[] {
+  const programs = [
+    ...requests.filter((one) => one.mode === "oidc"),
+    ...appLoginsOf(core)
+      .filter(({ mode }) => mode === "oidc")
+      .map(({ app, entry }) => ({ title: app, localUser: entryOf(entry)?.firstLogin?.user })),
+  ];
+  return people.flatMap((person, index) =>
+    (["username", "email"] as const).flatMap((key) => {
+      const taken = programs.filter(({ localUser }) => localUser === person[key].toLowerCase());
+      if (taken.length === 0) return [];
+      const path = `login.people[${index}].${key}`;
+      const titles = taken.map(({ title }) => title).join(" and ");
+      const message = `expected another ${key}, got ${formatValue(person[key])}, which the administrator of ${titles} has; the person can be refused there, or get that account`;
+      return { path, message, ...settingFix(path, placeholder(`another ${key}`)) };
+    }),
+  );
+}
