@@ -29,7 +29,11 @@ export function planAdmission(
 ): Plan {
   const platform = platformNamespaces(enabled);
   const { requiredLabels: labels } = own;
-  const rules = [...mirroredRules(core), ...(labels.length > 0 ? [requiredLabels(labels)] : [])];
+  const hasTenants = enabled.some(({ key }) => key === "tenants");
+  const rules = [
+    ...mirroredRules(core),
+    ...(labels.length > 0 ? [requiredLabels(labels, hasTenants)] : []),
+  ];
   return {
     precedesApps: true,
     prerequisites: rules.flatMap((rule) => policyOf(rule, platform)),

@@ -32,6 +32,8 @@ export interface AdmissionPolicy {
   readonly variables?: Readonly<Record<string, string>>;
   /** An error in an expression admits the request. Default: it refuses it. */
   readonly failsOpen?: true;
+  /** It admits the request, and returns each refusal that holds as a warning. */
+  readonly onlyWarns?: true;
   /** The API server reports the first that holds. */
   readonly refusals: readonly Refusal[];
 }
@@ -89,7 +91,7 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
       apiVersion,
       kind: "ValidatingAdmissionPolicyBinding",
       metadata,
-      spec: { policyName: name, validationActions: ["Deny"] },
+      spec: { policyName: name, validationActions: [policy.onlyWarns ? "Warn" : "Deny"] },
     }),
   ];
 }

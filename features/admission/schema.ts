@@ -8,7 +8,9 @@ export const admissionSchema = z
     requiredLabels: z
       .array(z.string().trim().regex(labelKey, "the key of a label, such as 'owner'"))
       .default([])
-      .describe("Labels that each new pod and pod template must have."),
+      .describe(
+        "Labels that each new pod and pod template must have. A tenant's pods get its name for a missing one.",
+      ),
     gatekeeper: z
       .boolean()
       .default(false)

@@ -14,7 +14,7 @@ export const images = {
   grafana: "docker.io/grafana/grafana:13.2.4",
 } as const;
 
-/** Serves `kubectl top`. */
+/** Serves `kubectl top` and autoscalers. */
 export const metricsServer = {
   name: "metrics-server",
   source: "3.13.1, kubernetes-sigs.github.io/metrics-server",

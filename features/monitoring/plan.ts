@@ -4,13 +4,12 @@ import type { Plan, PlannedFixedSetting } from "../../config/features/plan";
 import { contentsOf, type Received } from "../../config/features/requests";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings, Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
 import { type LoginRequest, loginOf } from "../login/requests";
 import { collectionPlan } from "./collection/collection";
 import { collector } from "./collection/collectors";
 import { appName } from "./collection/targets";
 import { adminSecret, grafana, grafanaName, grafanaPort } from "./grafana";
-import { metricsServer } from "./images";
+import { metricsRelease } from "./metricsRelease";
 import { loki, lokiUrl } from "./loki";
 import { ownTargets, prometheus, prometheusName, watcher, watcherSite } from "./prometheus";
 import { type Monitoring, namespace, nodePort, refusals } from "./schema";
@@ -78,13 +77,7 @@ export const planMonitoring = (
   const route = { namespace, service: grafanaName, port: grafanaPort, pods };
   return {
     ...collectionPlan({ scraper, requests, workloads, openPort: grafanaPort }, core),
-    releases: [
-      {
-        chart: metricsServer,
-        // The kubelets of Talos sign their own certificates.
-        values: { args: ["--kubelet-insecure-tls"], nodeSelector: onSite(placement.core) },
-      },
-    ],
+    releases: [metricsRelease(core, "tenants")],
     routes: hostnames.map((name) => ({ hostname: name, ...route })),
     ...(client && { asks: { login: [client] } }),
     ...(own.alerts.email !== undefined && {

@@ -113,11 +113,17 @@ function gitProblems({ path, git }: Entry, enabled: readonly string[]): readonly
   ];
 }
 
-/** Every person without `groups` is in the group of users. */
+/** The name of a tenant is its group, and can be one of the two groups of the login. */
 function groupProblems({ path, name, group }: Entry, login: unknown): readonly Problem[] {
-  const everybody = textOrEmpty(valueAt(login, "userGroup")).trim() || "users";
-  if (login === undefined || group !== undefined || name !== everybody) return [];
-  const message = `is missing, so it is ${formatValue(name)}: all users of hybrid:login can use kubectl in this tenant`;
+  if (login === undefined || group !== undefined || name === undefined) return [];
+  const isNamedLike = (key: string, fallback: string): boolean =>
+    name === (textOrEmpty(valueAt(login, key)).trim() || fallback);
+  const isAdmins = isNamedLike("adminGroup", "admins");
+  if (!isAdmins && !isNamedLike("userGroup", "users")) return [];
+  const effect = isAdmins
+    ? "each person of this tenant administers the whole cluster"
+    : "all users of hybrid:login can use kubectl in this tenant";
+  const message = `is missing, so it is ${formatValue(name)}: ${effect}`;
   const edit = `add 'group' at hybrid:${path}: another group, or ${name} to confirm it`;
   return [{ ...problem(`${path}.group`, message, edit), isWarning: true }];
 }

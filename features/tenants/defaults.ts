@@ -8,8 +8,9 @@ import {
 import { siteLabelKey } from "../../config/siteLabel";
 import { tenantBackupClass, tenantPriorityClass } from "../../config/tenantLabel";
 import { cel } from "../admission/policy";
+import { add, mutation } from "./mutation";
 import { storageClasses } from "./namespace";
-import { annotationCel, matchesCel, tenantNamespaces } from "./requests";
+import { annotationCel, matchesCel, tenantLabel } from "./requests";
 
 /* What the API server fills in for a tenant. `guards.ts` checks the results. */
 
@@ -31,9 +32,6 @@ export const backupPriorityClass = kubernetesObject({
 export const parentsCel = `${annotationCel("hostnames")}.split(',')
   .filter(own, object.spec.?hostnames.orValue([]).exists(name, ${matchesCel("own", "name")}))
   .map(own, own.startsWith('*.') ? own.substring(2) + '${wildcardSuffix}' : own)`;
-
-const add = (pointer: string, value: string): string =>
-  `JSONPatch{op: 'add', path: ${pointer}, value: ${value}}`;
 
 const pointerOf = (fields: readonly string[]): string =>
   fields.map((field) => `/${field.replaceAll("/", "~1")}`).join("");
@@ -90,34 +88,15 @@ const routePatches = `[${add(
   `${parentsCel}.map(section, {'name': '${gatewayName}', 'namespace': '${gatewayNamespace}', 'sectionName': section})`,
 )}]`;
 
-function mutation(
-  noun: string,
-  [group, resource]: readonly [string, string],
-  operations: readonly string[],
-  patches: string,
-): readonly PlannedObject[] {
-  const apiVersion = "admissionregistration.k8s.io/v1";
-  const name = `hybrid-tenant-${noun}`;
-  const metadata = { name, annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } };
-  const rule = { apiGroups: [group], apiVersions: ["v1"], resources: [resource], operations };
-  const spec = {
-    failurePolicy: "Fail",
-    reinvocationPolicy: "Never",
-    matchConstraints: { namespaceSelector: tenantNamespaces, resourceRules: [rule] },
-    mutations: [
-      { patchType: "JSONPatch", jsonPatch: { expression: patches.replaceAll(/\s+/g, " ") } },
-    ],
-  };
-  return [
-    kubernetesObject({ apiVersion, kind: "MutatingAdmissionPolicy", metadata, spec }),
-    kubernetesObject({
-      apiVersion,
-      kind: "MutatingAdmissionPolicyBinding",
-      metadata,
-      spec: { policyName: name },
-    }),
-  ];
-}
+/** Many charts have no value for the labels of their pods. */
+const labelPatches = (labels: readonly string[]): string =>
+  `(has(object.metadata.labels) ? [] : [${add("'/metadata/labels'", "{}")}])
+  + ${cel(labels)}.filter(key, !object.metadata.?labels[?key].hasValue())
+    .map(key, ${add("'/metadata/labels/' + jsonpatch.escapeKey(key)", `namespaceObject.metadata.labels['${tenantLabel}']`)})`;
+
+/** Gives a pod the name of its tenant for each required label that it lacks. */
+export const defaultLabels = (labels: readonly string[]): readonly PlannedObject[] =>
+  labels.length === 0 ? [] : mutation("labels", ["", "pods"], ["CREATE"], labelPatches(labels));
 
 export const defaults: readonly PlannedObject[] = [
   kubernetesObject(priorityClass),

@@ -6,6 +6,7 @@ import { tenantBackupClass } from "../../config/tenantLabel";
 import { type AdmissionPolicy, admissionPolicy, cel, type Refusal } from "../admission/policy";
 import { changesPods, workloadResources, workloadVariables } from "../admission/workloads";
 import { parentsCel, priorityClass } from "./defaults";
+import { releasedPrefix } from "./releasedVolumes";
 import {
   annotationCel,
   isOwnHostnameCel,
@@ -97,7 +98,7 @@ const metadataOf = (object: string): string =>
 
 const reservedIn = (metadata: string): string =>
   `${metadata}.map(m, [m.?labels.orValue({}), m.?annotations.orValue({})].map(entries,
-    entries.transformList(key, value, key.matches('${reservedKey}') && key != '${backupMark}', key + ': ' + value)).flatten()).flatten()`;
+    entries.transformList(key, value, key.matches('${reservedKey}') && key != '${backupMark}' && !key.startsWith('${releasedPrefix}'), key + ': ' + value)).flatten()).flatten()`;
 
 const objects: AdmissionPolicy = {
   name: "objects",
@@ -157,7 +158,7 @@ const claims: AdmissionPolicy = {
   ],
 };
 
-/** The classes retain the volume of a deleted claim, and no quota counts it any more. */
+/** A tenant deletes its own claims, as `helm uninstall` does, but not that of a database. `releasedVolumes.ts` limits what stays. */
 const claimDeletions: AdmissionPolicy = {
   name: "volumes",
   resources: claims.resources,
@@ -171,10 +172,15 @@ const claimDeletions: AdmissionPolicy = {
   },
   refusals: [
     {
-      when: "!has(namespaceObject.metadata.deletionTimestamp)",
-      message: `'the claim has a volume, which only an administrator can delete. Fix: use it again, or ask for: kubectl -n '
+      when: "has(oldObject.metadata.ownerReferences) && !has(namespaceObject.metadata.deletionTimestamp)",
+      message: `'the claim belongs to another object, so only an administrator can delete it. Fix: use it again, or ask for: kubectl -n '
         + request.namespace + ' delete pvc ' + oldObject.metadata.name`,
     },
+    refusal(
+      // Nothing could count that volume yet.
+      "!has(oldObject.spec.volumeName) && !has(namespaceObject.metadata.deletionTimestamp)",
+      "the volume of the claim is being created. Fix: try again when the claim is bound",
+    ),
   ],
 };
 
@@ -182,6 +188,10 @@ const services: AdmissionPolicy = {
   name: "services",
   resources: [{ group: "", resources: ["services"] }],
   refusals: [
+    refusal(
+      "object.spec.?type.orValue('') in ['NodePort', 'LoadBalancer']",
+      "type: a tenant gets no port of the nodes. Fix: use ClusterIP and an HTTPRoute",
+    ),
     refusal(
       "size(object.spec.?externalIPs.orValue([])) > 0",
       "externalIPs: they would take the traffic of others. Fix: remove them, and use an HTTPRoute",

@@ -2,6 +2,7 @@
 import type { Feature } from "../../config/features/feature";
 import { lazy } from "../../config/features/lazy";
 import { admission } from "../admission";
+import { metricsServer } from "../monitoring/images";
 import { checkTenants } from "./check";
 import { tenantConsequences } from "./consequences";
 import { planTenants } from "./plan";
@@ -16,7 +17,7 @@ export const tenants: Feature<Tenants> = {
   title: "Tenants",
   schema: tenantsSchema,
   example: "- name: alice\n  memoryGiB: 1\n  hostnames: [alice.example.net]\n",
-  charts: [],
+  charts: [metricsServer],
   needs: [admission],
   role: "provider",
   changes: {
@@ -28,6 +29,7 @@ export const tenants: Feature<Tenants> = {
     "tenants[].storageGiB": quota,
     "tenants[].domain": inPlace,
     "tenants[].hostnames": inPlace,
+    "tenants[].sharesCookies": inPlace,
     "tenants[].group": inPlace,
     "tenants[].site": { ...inPlace, note: "It applies to new pods. Volumes do not move." },
     "tenants[].gitlab": inPlace,

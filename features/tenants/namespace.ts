@@ -92,19 +92,18 @@ const ownPodsQuota = (tenant: Tenant): PlannedObject =>
   });
 
 /** The quota refuses a container without these values. */
+export const containerDefaults = {
+  defaultRequest: { cpu: "25m", memory: "128Mi", "ephemeral-storage": "16Mi" },
+  default: { memory: "256Mi", "ephemeral-storage": "512Mi" },
+} as const;
+
 const limitRange = (tenant: Tenant): PlannedObject =>
   kubernetesObject({
     apiVersion: "v1",
     kind: "LimitRange",
     metadata: kept(tenant),
     spec: {
-      limits: [
-        {
-          type: "Container",
-          defaultRequest: { cpu: "25m", memory: "128Mi", "ephemeral-storage": "16Mi" },
-          default: { memory: "256Mi", "ephemeral-storage": "512Mi" },
-        },
-      ],
+      limits: [{ type: "Container", ...containerDefaults }],
     },
   });
 

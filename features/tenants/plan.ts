@@ -2,13 +2,20 @@ import { savedByServer } from "../../config/backups/savedByServer";
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject } from "../../config/features/plan";
 import { contentsOf, type Received } from "../../config/features/requests";
+import type { Problem } from "../../config/problem";
 import type { CoreSettings } from "../../config/schema";
+import type { Admission } from "../admission/schema";
 import { tenantAccount } from "../gitops/requests";
+import { emptyGroup } from "../login/groups";
 import { type KubectlRequest, oidcPrefix } from "../login/requests";
+import type { LoginSettings } from "../login/schema";
+import { metricsRelease } from "../monitoring/metricsRelease";
 import { agentName, agentOf, agentRole, agentTokenOf } from "./agent";
-import { backupPriorityClass, defaults } from "./defaults";
+import { backupPriorityClass, defaultLabels, defaults } from "./defaults";
 import { guards } from "./guards";
 import { limitsOf, storageClasses } from "./namespace";
+import { podWarnings } from "./podWarnings";
+import { releasedVolumes } from "./releasedVolumes";
 import { repositoryOf } from "./repository";
 import {
   completeTenants,
@@ -20,6 +27,7 @@ import {
 import { bindingOf, roleName, tenantRole } from "./role";
 import { backupAccess } from "./savedObjects";
 import type { Tenants } from "./schema";
+import { sharedCookies } from "./sharedCookies";
 
 /** The people, the agent and Flux have the same rights. */
 const accessOf = (tenant: Tenant): PlannedObject =>
@@ -41,6 +49,14 @@ function summaryOf(tenants: readonly Tenant[], hasLogin: boolean): readonly stri
   ];
 }
 
+/** A tenant that deploys from Git needs no people. */
+const emptyGroups = (own: Tenants, login: LoginSettings): readonly Problem[] =>
+  own.flatMap(({ name, group, git, gitlab }, index) =>
+    group === undefined && (git ?? gitlab) !== undefined
+      ? []
+      : emptyGroup(`tenants[${index}].group`, group ?? name, login),
+  );
+
 export function planTenants(
   own: Tenants,
   core: CoreSettings,
@@ -55,6 +71,10 @@ export function planTenants(
   const byNamespace = (values: (tenant: Tenant) => Record<string, string>) =>
     Object.fromEntries(tenants.map((tenant) => [tenant.namespace, values(tenant)]));
   const kubectl: KubectlRequest = { mode: "kubectl", groups: tenants.map(({ group }) => group) };
+  const sectionOf = (key: string): unknown => enabled.find((one) => one.key === key)?.own;
+  const login = sectionOf("login") as LoginSettings | undefined;
+  const { requiredLabels = [] } = (sectionOf("admission") ?? {}) as Partial<Admission>;
+  const needsMetrics = tenants.length > 0 && sectionOf("monitoring") === undefined;
   return {
     namespaces: tenants.map(({ namespace }) => namespace),
     namespaceLabels: byNamespace(({ name }) => ({
@@ -63,15 +83,21 @@ export function planTenants(
       // Warnings are about templates, which lack the defaults of their pods.
       "pod-security.kubernetes.io/warn": "baseline",
     })),
-    namespaceAnnotations: byNamespace(({ listeners, site }) => ({
+    namespaceAnnotations: byNamespace(({ listeners, site, memoryGiB, cpuCores, storageGiB }) => ({
       [tenantAnnotations.hostnames]: listeners.join(","),
       [tenantAnnotations.site]: site,
       [tenantAnnotations.storageClass]: storageClasses[site],
+      [tenantAnnotations.memory]: `${memoryGiB}Gi`,
+      [tenantAnnotations.cpu]: String(cpuCores),
+      [tenantAnnotations.storage]: `${storageGiB}Gi`,
     })),
     followsBulkSite: own.some(({ site }) => site === undefined),
     // No tenant has access without them, not even while it is added or removed.
     prerequisites: [
       ...defaults,
+      ...defaultLabels(requiredLabels),
+      ...releasedVolumes,
+      ...podWarnings,
       ...guards,
       ...(core.backup === undefined ? [] : [backupPriorityClass]),
       role,
@@ -81,6 +107,7 @@ export function planTenants(
       ...(withAgent.length > 0 ? [agentRole] : []),
       ...limitsOf(tenants, core, requests),
     ],
+    releases: needsMetrics ? [metricsRelease(core, "monitoring")] : [],
     objects: tenants.flatMap((one) => [
       accessOf(one),
       ...agentOf(one, core),
@@ -112,9 +139,7 @@ export function planTenants(
         `Its access and its host names end. Its pods, volumes and Secrets stay, with quota and isolation. To delete them: kubectl delete namespace ${namespace}`,
       ]),
     ),
-    summary: summaryOf(
-      tenants,
-      enabled.some(({ key }) => key === "login"),
-    ),
+    warnings: [...(login ? emptyGroups(own, login) : []), ...sharedCookies(tenants, core, enabled)],
+    summary: summaryOf(tenants, login !== undefined),
   };
 }

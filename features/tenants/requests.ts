@@ -27,6 +27,10 @@ export const tenantAnnotations = {
   hostnames: "hybrid.cluster/hostnames",
   site: "hybrid.cluster/site",
   storageClass: "hybrid.cluster/storage-class",
+  /** Of its quota, as quantities. */
+  memory: "hybrid.cluster/memory",
+  cpu: "hybrid.cluster/cpu",
+  storage: "hybrid.cluster/storage",
 } as const;
 
 /** CEL: an annotation of the tenant's namespace. */

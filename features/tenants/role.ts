@@ -15,9 +15,18 @@ const writable = {
   "bitnami.com": { sealedsecrets: 30 },
 };
 
+/** With all kinds of `kubectl get all`. */
 const readable = {
-  "": ["pods/log", "events", "namespaces", "resourcequotas", "limitranges", "endpoints"],
-  apps: ["replicasets", "controllerrevisions"],
+  "": [
+    "pods/log",
+    "events",
+    "namespaces",
+    "resourcequotas",
+    "limitranges",
+    "endpoints",
+    "replicationcontrollers",
+  ],
+  apps: ["replicasets", "controllerrevisions", "daemonsets"],
   "events.k8s.io": ["events"],
   "discovery.k8s.io": ["endpointslices"],
   "metrics.k8s.io": ["pods"],
@@ -63,6 +72,7 @@ export const tenantRole = (more: readonly RoleRule[]): PlannedObject =>
       ...Object.entries(readable).map(([group, resources]) => rule(group, resources, readVerbs)),
       rule("", ["pods"], writeVerbs),
       rule("", ["pods/exec", "pods/attach", "pods/portforward"], ["get", "create"]),
+      rule("", ["pods/ephemeralcontainers"], ["patch"]),
       rule("apps", ["deployments/scale", "statefulsets/scale"], ["get", "update", "patch"]),
       ...more,
     ],

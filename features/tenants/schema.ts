@@ -40,6 +40,12 @@ const tenantSchema = z.strictObject({
     .array(dnsName)
     .default([])
     .describe("Single host names that it gets, such as the domain itself. They need no zone."),
+  sharesCookies: z
+    .boolean()
+    .optional()
+    .describe(
+      "Confirms host names in a domain of yours. Its pages can then act with your sessions.",
+    ),
   group: groupName
     .optional()
     .describe("The group of `hybrid:login` whose members can use kubectl. Default: the name."),

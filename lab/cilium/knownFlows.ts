@@ -24,7 +24,7 @@ const kourier = /kourier-gateway$/;
 const revisions = /^(blog|element|litellm|searxng|mcpo)\/.*-server$|^tenant-.*\/app$/;
 
 const ofBoth: readonly Row[] = [
-  ["nodes", /cert-manager-webhook$|external-secrets-webhook$/, 10_250],
+  ["nodes", /cert-manager-webhook$|external-secrets-webhook$|metrics-server$/, 10_250],
   ["nodes", /^cnpg-system\/cloudnative-pg$/, 9_443],
   [/^cnpg-system\/cloudnative-pg$/, /^databases\/|^tenant-.*\/app$/, 8_000],
   [/^cnpg-system\/cloudnative-pg$/, /barman-cloud$/, 9_090],
@@ -49,7 +49,6 @@ const rows: Partial<Record<ExampleName, readonly Row[]>> = {
     [/^inference\//, stranger.address, 443],
     ["nodes", /webhook-pdns$/, 8_443],
     ["nodes", /mariadb-operator-webhook$/, 9_443],
-    ["nodes", /metrics-server$/, 10_250],
   ],
   home: [
     ...ofBoth,

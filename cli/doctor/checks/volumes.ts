@@ -1,4 +1,4 @@
-import { objectAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { topologyOf } from "../../../config/planning/topology";
 import { Connection } from "../../../components/kubernetes/connection";
@@ -10,16 +10,13 @@ import { hetznerVolumes } from "../vendors/hetzner";
 import { proxmoxDisks } from "../vendors/proxmox";
 
 /** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
-async function persistentVolumes(context: CheckContext): Promise<readonly VolumeSource[]> {
+export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {
   const { kubeconfig } = await context.outputs();
   if (typeof kubeconfig !== "string") return [];
   try {
     const connection = Connection.fromKubeconfig(kubeconfig);
     const list = await connection.ask({ method: "GET", path: "/api/v1/persistentvolumes" });
-    return objectsAt(list, "items").map((volume) => {
-      const csi = objectAt(volume, "spec", "csi");
-      return { driver: textAt(csi, "driver"), handle: textAt(csi, "volumeHandle") };
-    });
+    return objectsAt(list, "items");
   } catch (error) {
     // Without this list, every disk would be reported as orphaned.
     throw new UnavailableError(messageOf(error), "kubectl get persistentvolumes");
@@ -62,7 +59,10 @@ async function checkVendor(
 export const volumes: Check = {
   name: "volumes",
   run: async (context) => {
-    const used = await persistentVolumes(context);
+    const used = (await persistentVolumes(context)).map((volume) => {
+      const csi = objectAt(volume, "spec", "csi");
+      return { driver: textAt(csi, "driver"), handle: textAt(csi, "volumeHandle") };
+    });
     const findings = await Promise.all(
       topologyOf(context.settings).sites.map((site) =>
         checkVendor(context, site === "vps" ? "hetzner" : "proxmox", used),

@@ -77,6 +77,18 @@ export const accepted: Readonly<Record<string, ApiObject>> = {
   "a StatefulSet with a volume": workload("StatefulSet", {
     volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec }],
   }),
+  "a Deployment with its own security settings and memory": workload("Deployment", {
+    template: template({
+      volumes: [{ name: "a", emptyDir: {} }],
+      ...withContainer({
+        securityContext: {
+          runAsUser: 1_000,
+          capabilities: { drop: ["ALL"], add: ["NET_BIND_SERVICE"] },
+        },
+        resources: { requests: { memory: "4Gi", cpu: 1 }, limits: { memory: "8Gi", cpu: 2 } },
+      }),
+    }),
+  }),
   "a CronJob in a sandbox": cronJob({ runtimeClassName: "gvisor" }),
   "a claim without a class": claim(),
   "a Secret": object("Secret", { stringData: { key: "x" } }),
@@ -89,6 +101,38 @@ export const accepted: Readonly<Record<string, ApiObject>> = {
   "a route that rewrites a path": filter("URLRewrite", "urlRewrite", {
     path: { type: "ReplaceFullPath", replaceFullPath: "/a" },
   }),
+};
+
+const ofPod = (spec: JsonObject) =>
+  [workload("Deployment", { template: template(spec) }), pod(spec)] as const;
+const ofResources = (resources: JsonObject) => ofPod(withContainer({ resources }));
+const ofClaim = (spec: JsonObject) =>
+  [
+    workload("StatefulSet", {
+      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: { ...claimSpec, ...spec } }],
+    }),
+    claim(spec),
+  ] as const;
+const escalates = withContainer({ securityContext: { allowPrivilegeEscalation: true } });
+
+/** By a part of its warning: a workload that is accepted, and its pod or claim, which is refused. */
+export const withoutPods: Readonly<Record<string, readonly [ApiObject, ApiObject]>> = {
+  "cannot run as root": ofPod({ securityContext: { runAsUser: 0 } }),
+  "allowPrivilegeEscalation is true": [cronJob(escalates), pod(escalates)],
+  "can add only": ofPod(withContainer({ securityContext: { capabilities: { add: ["CHOWN"] } } })),
+  "forbidden type": ofPod({
+    volumes: [{ name: "a", nfs: { server: "nas.example.org", path: "/" } }],
+  }),
+  "default limit of 256Mi": ofResources({ requests: { memory: "512Mi" } }),
+  "default limit of 512Mi": ofResources({ requests: { "ephemeral-storage": "1Gi" } }),
+  "requests of memory exceed the quota of 4Gi": ofResources({ limits: { memory: "5Gi" } }),
+  "requests of cpu exceed the quota of 1": ofResources({ requests: { cpu: 2 } }),
+  "limits of memory exceed": ofResources({
+    requests: { memory: "1Gi" },
+    limits: { memory: "9Gi" },
+  }),
+  "of the class proxmox": ofClaim({ storageClassName: "standard" }),
+  "claims exceed the quota of 20Gi": ofClaim({ resources: { requests: { storage: "21Gi" } } }),
 };
 
 const byRole = "cannot patch resource";
@@ -221,10 +265,10 @@ export const refused: Readonly<Record<string, readonly [ApiObject, string]>> = {
     service({ type: "ExternalName", externalName: "vault.vault.svc" }),
     "ExternalName could",
   ],
-  "a port of the nodes": [service({ type: "NodePort" }), "exceeded quota"],
+  "a port of the nodes": [service({ type: "NodePort" }), "use ClusterIP"],
   "a load balancer": [
     service({ type: "LoadBalancer", allocateLoadBalancerNodePorts: false }),
-    "exceeded quota",
+    "use ClusterIP",
   ],
   "an annotation of Cilium": [service({}, annotated("service.cilium.io/global")), reserved],
 

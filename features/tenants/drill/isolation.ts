@@ -203,6 +203,18 @@ async function volumes(context: Context, client: ApiClient): Promise<void> {
     client.patch(reference, { spec: { volumeName: "other" } }),
     "a new, empty volume",
   );
+  const selectNode = (name: string | null) =>
+    stage.admin.patch(reference, {
+      metadata: { annotations: { "volume.kubernetes.io/selected-node": name } },
+    });
+  await selectNode("home");
+  await refuses(
+    context,
+    "to delete it while it gets a volume",
+    client.delete(reference),
+    "is being created",
+  );
+  await selectNode(null);
   context.check(
     "she can delete an unused claim",
     await outcome(client.delete(reference, { isForced: true })),
@@ -222,7 +234,20 @@ async function volumes(context: Context, client: ApiClient): Promise<void> {
   await context.eventually("her claim binds", "Bound", async () =>
     textAt(await client.get(reference), "status", "phase"),
   );
-  await refuses(context, "to delete it", client.delete(reference), "only an administrator");
+  const database = await stage.admin.apply(object("ConfigMap", {}, "database"), { manager });
+  const owner = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    name: "database",
+    uid: textAt(database, "metadata", "uid"),
+  };
+  await stage.admin.patch(reference, { metadata: { ownerReferences: [owner] } });
+  await refuses(
+    context,
+    "to delete it once it has an owner",
+    client.delete(reference),
+    "only an administrator",
+  );
   const collector = await stage.account("kube-system", "generic-garbage-collector");
   await refuses(
     context,

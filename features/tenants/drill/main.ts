@@ -8,6 +8,7 @@ import { keepLogs, runDrills } from "../../../lab/daemons/run";
 import { programs } from "../../gitops/drill/flux";
 import { deployments } from "./deployments";
 import { isolation, removal } from "./isolation";
+import { ordinaryNeeds } from "./needs";
 import { Stage } from "./stage";
 
 /** Not below /run, which is empty for Flux and sshd. Only this drill sees what it mounts here. */
@@ -15,7 +16,7 @@ const directory = path.join(root, ".tools", "drill-tenants");
 
 const needs = {
   commands: { git: "git", openssl: "openssl", "ssh-keyscan": "openssh-client" },
-  programs: [...programs, "sshd", "kubectl", "kube-apiserver"],
+  programs: [...programs, "sshd", "kubectl", "helm", "kube-apiserver"],
 };
 
 runInside(
@@ -27,7 +28,7 @@ runInside(
     try {
       const stage = new Stage(directory);
       await stage.start();
-      return await runDrills(stage, [isolation, ...deployments, removal]);
+      return await runDrills(stage, [isolation, ...deployments, ordinaryNeeds, removal]);
     } finally {
       keepLogs(directory);
     }

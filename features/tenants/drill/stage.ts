@@ -66,7 +66,7 @@ const nodes = (["home", "vps"] as const).map((site, index) => ({
   addresses: { internal: `127.20.1.${index + 1}` },
 }));
 
-const agentContext = "peers/alice/agents:cluster";
+export const agentContext = "peers/alice/agents:cluster";
 
 const idOf = ({ kind, metadata }: PlannedObject): string => `${kind} ${qualifiedName(metadata)}`;
 
@@ -182,12 +182,14 @@ export class Stage {
     this.#deployed = objects;
   }
 
+  public certificate(subject: string): ReturnType<Authority["sign"]> {
+    return new Authority(this.#cluster.secrets.k8s).sign({ subject });
+  }
+
   /** A person with the user name and the group that the login gives. */
   public async person(name: string): Promise<ApiClient> {
     const { k8s } = this.#cluster.secrets;
-    const certificate = await new Authority(k8s).sign({
-      subject: `O=oidc:${name},CN=oidc:${name}`,
-    });
+    const certificate = await this.certificate(`O=oidc:${name},CN=oidc:${name}`);
     const { server } = accessOfText(this.adminKubeconfig());
     return this.#keep(
       ApiClient.fromKubeconfig(JSON.stringify(kubeconfig(k8s.cert, server, certificate))),

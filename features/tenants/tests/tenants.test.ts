@@ -13,6 +13,7 @@ import { recordStack, type Sections } from "../../../tests/support/featureExampl
 import { features } from "../..";
 import { clientsOf } from "../../login/clients";
 import type { LoginSettings } from "../../login/schema";
+import { releasedFindings } from "../doctor";
 import { gitlabGroupOf } from "../gitlab";
 import { planTenants } from "../plan";
 import type { TenantRequest } from "../requests";
@@ -327,4 +328,39 @@ describe("the removal of a tenant", () => {
     ]);
     expect(switchedOffNotes({}, state)).toHaveLength(3);
   });
+});
+
+it.each([
+  [[bob], {}, ["tenants"]],
+  [[bob], { monitoring: {} }, ["monitoring"]],
+  [[], {}, []],
+])("with the tenants %j and %j, metrics-server belongs to %j", (tenants, more, keys) => {
+  const installers = settingsOf(stack(tenants, more)).features?.filter(({ plan }) =>
+    plan.releases?.some(({ chart }) => chart.name === "metrics-server"),
+  );
+  expect(installers?.map(({ key }) => key)).toEqual(keys);
+});
+
+it.each([
+  [alice, ["tenants[0].domain"]],
+  [bob, ["tenants[0].hostnames"]],
+  [{ ...bob, sharesCookies: true }, []],
+  [{ ...bob, hostnames: ["bob.example.net", "bob.co.uk"] }, []],
+  [{ ...bob, hostnames: ["a.b.example.co.uk"] }, ["tenants[0].hostnames"]],
+])("for the tenant %j, warns of shared cookies at %j", (tenant, paths) => {
+  const login = { provider: { issuer: "https://sso.example.co.uk/realms/main" } };
+  expect(planOf(stack([tenant], { login })).warnings?.map(({ path }) => path)).toEqual(paths);
+});
+
+it("has the doctor list the released volumes of tenants only", () => {
+  const volume = (namespace: string, phase: string) => ({
+    metadata: { name: "pvc-1" },
+    spec: { claimRef: { namespace, name: "data" } },
+    status: { phase },
+  });
+  const others = [volume("wiki", "Released"), volume("tenant-bob", "Bound")];
+  expect(releasedFindings(others)).toMatchObject([{ outcome: "ok" }]);
+  expect(releasedFindings([...others, volume("tenant-alice", "Released")])).toMatchObject([
+    { outcome: "problem", subject: "tenant-alice/data" },
+  ]);
 });

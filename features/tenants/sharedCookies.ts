@@ -1,0 +1,37 @@
+import { editFix } from "../../config/fix";
+import { gatewayNames } from "../../config/planning/hostnames";
+import { formatValue, type Problem } from "../../config/problem";
+import type { EnabledSection } from "../../config/features/feature";
+import type { CoreSettings } from "../../config/schema";
+import { textOrEmpty, valueAt } from "../../config/values";
+import { loginOf } from "../login/requests";
+import type { Tenant } from "./requests";
+
+/** The registered domain, estimated without the list of public suffixes: `example.org`, `example.co.uk`. */
+const domainOf = (hostname: string): string =>
+  /[^.]+\.((ac|com?|edu|me|net?|org?)\.[a-z]{2}|[^.]+)$/.exec(hostname)?.[0] ?? hostname;
+
+/** Warns of each tenant whose pages a browser takes for the same site as the owner's. */
+export function sharedCookies(
+  tenants: readonly Tenant[],
+  core: CoreSettings,
+  enabled: readonly EnabledSection[],
+): readonly Problem[] {
+  const ofOwner = [
+    ...(loginOf(enabled, "tenants")?.hosts ?? []),
+    ...gatewayNames(core),
+    ...enabled.map(({ own }) => textOrEmpty(valueAt(own, "hostname"))),
+  ];
+  return tenants.flatMap(({ listeners, sharesCookies }, index) => {
+    const otherOf = (name: string) => ofOwner.find((one) => domainOf(one) === domainOf(name));
+    const name = listeners.find((one) => otherOf(one) !== undefined);
+    if (name === undefined || sharesCookies === true) return [];
+    return {
+      path: `tenants[${index}].${name.startsWith("*.") ? "domain" : "hostnames"}`,
+      message: `expected another domain than yours, got ${formatValue(name.replace("*.", ""))}; its pages can set cookies for ${otherOf(name) ?? ""}, and send requests with a visitor's session there`,
+      ...editFix(
+        `use another domain, or trust the tenant with 'sharesCookies: true' at hybrid:tenants[${index}]`,
+      ),
+    };
+  });
+}
