@@ -125,7 +125,11 @@ it.each<Case>([
 });
 
 const smtp = { host: "smtp.example.net", port: 465, from: "me@example.org" };
-const login = { hostname: "login.example.org" };
+const login = {
+  hostname: "login.example.org",
+  secondFactor: "admins",
+  people: [{ username: "me", email: "me@example.org", groups: ["admins"] }],
+};
 const apps = [{ ...wiki, smtp: true }];
 const withEnv = (env: object): object => ({ apps: [{ ...wiki, env }] });
 

@@ -26,7 +26,7 @@ function warningsOf(more: Sections): readonly string[] {
 
 const noAdministrator = /^login.people: expected a person in the group "admins"/;
 
-it.each<readonly [string, Sections, RegExp, RegExp?]>([
+it.each<[string, Sections, ...RegExp[]]>([
   ["no people", withPeople(), noAdministrator],
   [
     "the owner in 'admin'",
@@ -88,9 +88,7 @@ it.each<readonly [string, Sections, RegExp, RegExp?]>([
     /^login.secondFactor: is missing.*secondFactor admins$/,
   ],
 ])("warns of %s", (_, sections, ...expected) => {
-  expect(warningsOf(sections)).toEqual(
-    expected.flatMap((one): unknown => (one ? expect.stringMatching(one) : [])),
-  );
+  expect(warningsOf(sections)).toEqual(expected.map((one): unknown => expect.stringMatching(one)));
 });
 
 it.each<readonly [string, Sections]>([

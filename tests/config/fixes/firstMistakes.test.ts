@@ -20,7 +20,13 @@ function report(shape: string, sections: object): readonly string[] {
 const secret = "https://ntfy.sh/hunter2";
 const smtp = { host: "smtp.example.net", from: "me@example.org" };
 const gitops = { url: "https://git.example.org/me/cluster.git" };
-const login = { hostname: "login.example.org" };
+const login = {
+  hostname: "login.example.org",
+  secondFactor: "admins",
+  people: [
+    { username: "me", email: "me@example.org", groups: ["admins", "users", 'The "admins"'] },
+  ],
+};
 const bucket = { bucket: "backups", endpoint: "https://s3.example.net" };
 const app = { name: "blog", image: "ghcr.io/me/blog:1.0.0" };
 const provider = { issuer: "https://auth.example.org/realms/main" };
