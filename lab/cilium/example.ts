@@ -87,8 +87,11 @@ async function objectsOfRelease(
 }
 
 /** @param sources the directory of this or of another release */
-export async function renderExample(name: ExampleName, sources: string = root): Promise<Example> {
-  const text = stackFiles[name]((file) => readFileSync(path.join(sources, file), "utf8"));
+export async function renderExample(
+  name: ExampleName,
+  sources: string = root,
+  text: string = stackFiles[name]((file) => readFileSync(path.join(sources, file), "utf8")),
+): Promise<Example> {
   const settings = parseSettings(text, name, undefined, undefined, features);
   const { hybridStack } = createRequire(__filename)(path.join(sources, "api.ts")) as {
     hybridStack: () => unknown;

@@ -1,6 +1,7 @@
 import { accessOfText } from "../../components/kubernetes/clusterAccess";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
+import { toStrings } from "../../config/values";
 import { idOf, namespaceOf } from "../../tests/support/workloads";
 import { seconds } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";
@@ -31,8 +32,9 @@ function resolverFiles(pod: ApiObject): Readonly<Record<string, string>> {
   if (spec["dnsPolicy"] === "Default") return hosts;
   const ndots = objectsAt(spec, "dnsConfig", "options").find(({ name }) => name === "ndots");
   const search = `${namespaceOf(pod)}.svc.cluster.local svc.cluster.local cluster.local`;
+  const [nameServer = dnsAddress] = toStrings(objectAt(spec, "dnsConfig")["nameservers"]);
   const lines = [
-    `nameserver ${dnsAddress}`,
+    `nameserver ${nameServer}`,
     `search ${search}`,
     `options ndots:${textAt(ndots, "value") || 5}`,
   ];
@@ -62,6 +64,8 @@ function callCni(
 export class Kubelet {
   /** By UID. */
   public readonly pods = new Map<string, RunningPod>();
+  /** A drill can add real programs. */
+  public programFor: typeof programFor = programFor;
 
   public constructor(
     private readonly client: WatchedClient,
@@ -100,7 +104,7 @@ export class Kubelet {
   }
 
   async #start(pod: ApiObject, node: Node): Promise<void> {
-    const program = await programFor(pod, this.client);
+    const program = await this.programFor(pod, this.client);
     const files = {
       ...resolverFiles(pod),
       ...(program && (await this.#accountFiles(pod))),

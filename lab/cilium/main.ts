@@ -1,69 +1,11 @@
-import { randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, rmdirSync } from "node:fs";
-import path from "node:path";
-import { messageOf } from "../../config/messageOf";
-import { run } from "../../config/processes";
 import { program } from "../../config/root";
-import { options, runDrills } from "../daemons/run";
-import { cannotRun, type Drill, type Interruptible } from "../drills/drill";
-import { removeAtExit } from "../realNode/cgroups";
 import { stackFiles } from "./example";
-import { changes, machineState, unifiedCgroup } from "./machine";
 import { missingForCilium } from "./prerequisites";
+import { runExamples } from "./runExamples";
 
 /*
  * `node start.js lab/cilium/main.ts [--only <example>] [--release] [--logs <directory>]`: the drill of Cilium and
  * cert-manager. With `--release`, the code of 0.3.0 renders the objects, and the drill fails.
  */
 
-const drillOf = (name: string, parent: string): Drill<Interruptible> => ({
-  name,
-  description: "the example runs on real agents, and leaves this machine as it was",
-  run: async (context) => {
-    const before = machineState(parent);
-    const directory = path.join(parent, `hybrid-cilium-${randomBytes(4).toString("hex")}`);
-    removeAtExit([{ controllers: "", directory }]);
-    mkdirSync(directory);
-    const args = [
-      ...program("lab/cilium/cluster.ts"),
-      ...process.argv.filter((one) => one === "--release"),
-      ...(options.logs === undefined ? [] : ["--logs", path.join(options.logs, name)]),
-    ];
-    const command = [process.execPath, ...args, "--example", name, "--cgroup", directory];
-    const { code } = await run("setpriv", ["--pdeathsig", "TERM", ...command], {
-      stdio: "inherit",
-    });
-    context.check("exit code of the scenarios above", code, 0);
-    for (const one of readdirSync(directory, { withFileTypes: true })) {
-      if (one.isDirectory()) rmdirSync(path.join(directory, one.name));
-    }
-    rmdirSync(directory);
-    // The kernel frees BPF objects some seconds after their namespaces.
-    await context.eventually(
-      "changed sysctls, cgroups, BPF objects and links",
-      [],
-      () => changes(before, machineState(parent)),
-      60,
-    );
-  },
-});
-
-async function main(): Promise<number> {
-  const missing = missingForCilium();
-  if (missing.length > 0) {
-    console.error(`This drill cannot run here:\n${missing.map((one) => `  ${one}`).join("\n")}`);
-    return cannotRun;
-  }
-  return runDrills(
-    new AbortController(),
-    Object.keys(stackFiles).map((name) => drillOf(name, unifiedCgroup())),
-  );
-}
-
-main().then(
-  (code) => (process.exitCode = code),
-  (error: unknown) => {
-    console.error(messageOf(error));
-    process.exitCode = 1;
-  },
-);
+runExamples(Object.keys(stackFiles), program("lab/cilium/cluster.ts"), missingForCilium());

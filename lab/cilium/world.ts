@@ -46,7 +46,7 @@ export function lanOf({ settings }: Example): {
   return { gateway, prefixLength: ipaddr.parseCIDR(lanCidr)[1], proxy: address };
 }
 
-const hostSandbox = (name: string): Promise<Sandbox> =>
+export const hostSandbox = (name: string): Promise<Sandbox> =>
   Sandbox.open({
     name,
     isolation: ["nsenter", `--net=/run/netns/${name}`, "unshare", "--mount"],
