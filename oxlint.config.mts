@@ -25,6 +25,7 @@ const featureFiles: Readonly<Record<string, readonly string[]>> = {
   purge: ["cli"],
   backup: ["cli"],
   loss: ["cli"],
+  up: ["cli"],
 };
 
 interface Pattern {

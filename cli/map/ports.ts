@@ -1,7 +1,7 @@
 import { firewallRules } from "../../components/firewallRules";
 import { publishedPorts } from "../../components/publishedPorts";
 import { appsIn } from "../../config/apps/resolved";
-import { portText, publishedPortsOf } from "../../config/planning/appPorts";
+import { featurePortsOf, portText, publishedPortsOf } from "../../config/planning/appPorts";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { topologyOf } from "../../config/planning/topology";
 import type { Settings, Site } from "../../config/schema";
@@ -45,6 +45,9 @@ function homePorts(settings: Settings): readonly OpenPort[] {
     isEntry && settings.gateway.proxy?.tls !== false && ["443/tcp", "HTTPS"],
     homeEntry.length > 0 && ["443/tcp", "Home proxy"],
     ...ofApps,
+    ...featurePortsOf(settings.features).map(
+      (one) => isEntry && ([portText(one), one.description] as const),
+    ),
     hasApi && ["6443/tcp", "Kubernetes API"],
     ["50000/tcp", "Talos API"],
   ];

@@ -17,6 +17,7 @@ import { refuseDuringRestore } from "../restore/unfinished";
 import { checkCharts } from "./charts";
 import { checkRequirements } from "./checks";
 import type { UpContext } from "./context";
+import { featureNotes } from "./featureNotes";
 import { guardPlan, withoutWarnings } from "./guard";
 import { refreshIncomplete } from "./incomplete";
 import { changedInputs, type Inputs, projectInputs } from "./inputs";
@@ -157,6 +158,7 @@ export async function prepare(
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }
   for (const note of updateNotes(context, plan)) progress.say(note);
+  for (const note of featureNotes(plan)) progress.say(note);
   const reused = await reusedNames(context, doctor, plan);
   // The report can be longer than the screen.
   const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];

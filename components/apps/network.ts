@@ -121,6 +121,15 @@ export function limitedCallerRules(app: App, caller: string, requests: readonly 
   return [{ fromEndpoints: [namespaced(caller)], toPorts }];
 }
 
+/** Admits the pods that forward clients from outside the LAN, if the cluster has them. */
+export const tunnelRules = (
+  { tunnel }: HomeAccess,
+  toPorts: readonly ReturnType<typeof portRule>[],
+) =>
+  tunnel === undefined || toPorts.length === 0
+    ? []
+    : [{ fromEndpoints: [podsOf(tunnel.namespace, tunnel.labels)], toPorts }];
+
 /** The clients of the host names, and those of the published ports. */
 const sourcesOf = (app: App) =>
   isHomeOnly(app)
@@ -163,6 +172,7 @@ export function policySpec(
     ...(unlimited.length > 0 ? [callerRule(app, unlimited)] : []),
     ...[...limits].flatMap(([caller, requests]) => limitedCallerRules(app, caller, requests)),
     ...published.map((one) => ({ ...sources.ports, toPorts: [portRule(one)] })),
+    ...(isHomeOnly(app) ? tunnelRules(homeOf(app), published.map(portRule)) : []),
     // The other rules serve the former pods until the first revision is ready.
     ...(scalesToZero(app) ? fromKnative : []),
   ];

@@ -3,6 +3,8 @@ import { homeNamespace } from "../../config/planning/homeAccess";
 export const proxyName = "home-proxy";
 /** Port of the container. Clients use 443. */
 export const proxyPort = 8_443;
+/** Port of the container for clients of the tunnel. The address of no node leads to it. */
+export const proxyTunnelPort = 8_444;
 export const resolverName = "home-resolver";
 /** Port of the container. Clients use 53. */
 export const resolverPort = 5_353;

@@ -4,6 +4,7 @@ import { resourcesOf } from "../../catalog/values";
 import { authorityOf, clusterIssuerName } from "../../config/clusterIssuer";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { tcp } from "../../config/networkRules";
 import {
   type HomeAccess,
   homeCertificateNames,
@@ -12,9 +13,9 @@ import {
 import { placementOf } from "../../config/planning/placement";
 import type { Settings } from "../../config/schema";
 import { labelsOf } from "../apps/names";
-import { backendRules, dnsRules } from "../apps/network";
+import { backendRules, dnsRules, tunnelRules } from "../apps/network";
 import { homeDaemon, homeObject } from "./daemonSet";
-import { proxyName, proxyPort } from "./names";
+import { proxyName, proxyPort, proxyTunnelPort } from "./names";
 import {
   certificateName,
   configurationName,
@@ -46,6 +47,7 @@ const proxyPolicy = (routes: readonly HomeRoute[], home: HomeAccess) => ({
       fromCIDR: home.clientCidrs,
       toPorts: [{ ports: [{ port: String(proxyPort), protocol: "TCP" }] }],
     },
+    ...tunnelRules(home, [tcp(proxyTunnelPort)]),
   ],
   egress: [
     ...dnsRules(home),
@@ -129,4 +131,15 @@ export const proxyObjects = (
       ...onHomeAddresses(home),
     },
   }),
+  ...(home.tunnel === undefined
+    ? []
+    : [
+        homeObject("v1", "Service", `${proxyName}-tunnel`, {
+          spec: {
+            clusterIP: home.tunnel.proxyAddress,
+            selector: labelsOf(proxyName),
+            ports: [{ name: "https", port: 443, targetPort: proxyTunnelPort, protocol: "TCP" }],
+          },
+        }),
+      ]),
 ];

@@ -3,7 +3,7 @@ import type { HomeAccess } from "../../config/planning/homeAccess";
 import { routesService } from "../apps/names";
 import { logEncoder } from "../inference/proxy/caddy";
 import type { CaddyRoute } from "../inference/proxy/caddyDocument";
-import { proxyPort } from "./names";
+import { proxyPort, proxyTunnelPort } from "./names";
 
 /** An application behind the home proxy. */
 export interface HomeRoute {
@@ -65,15 +65,25 @@ const forwards = ({
 /** JSON configuration of Caddy. It judges a client by the source of its connection, never by a header. */
 export function proxyConfiguration(
   routes: readonly HomeRoute[],
-  { clientCidrs, clusterCidrs }: Pick<HomeAccess, "clientCidrs" | "clusterCidrs">,
+  {
+    clientCidrs,
+    clusterCidrs,
+    tunnel,
+  }: Pick<HomeAccess, "clientCidrs" | "clusterCidrs" | "tunnel">,
 ): string {
-  const refusal: CaddyRoute = {
-    match: [
-      { not: [{ remote_ip: { ranges: clientCidrs } }] },
-      { remote_ip: { ranges: clusterCidrs } },
+  const from = (ranges: readonly string[]) => ({ remote_ip: { ranges } });
+  const server = (port: number, refused: CaddyRoute["match"]) => ({
+    listen: [`:${port}`],
+    protocols: ["h1", "h2"],
+    automatic_https: { disable: true },
+    tls_connection_policies: [{}],
+    read_header_timeout: "30s",
+    routes: [
+      { match: refused, ...respond(403, "Only clients in the home network are allowed.") },
+      ...routes.flatMap(forwards),
+      respond(404, "No application has this host name."),
     ],
-    ...respond(403, "Only clients in the home network are allowed."),
-  };
+  });
   const config = {
     admin: { listen: `unix/${directories.state}/admin.sock`, config: { persist: false } },
     storage: { module: "file_system", root: directories.state },
@@ -87,18 +97,9 @@ export function proxyConfiguration(
       },
       http: {
         servers: {
-          home: {
-            listen: [`:${proxyPort}`],
-            protocols: ["h1", "h2"],
-            automatic_https: { disable: true },
-            tls_connection_policies: [{}],
-            read_header_timeout: "30s",
-            routes: [
-              refusal,
-              ...routes.flatMap(forwards),
-              respond(404, "No application has this host name."),
-            ],
-          },
+          home: server(proxyPort, [{ not: [from(clientCidrs)] }, from(clusterCidrs)]),
+          // The network policy decides which pods.
+          ...(tunnel && { tunnel: server(proxyTunnelPort, [{ not: [from([tunnel.podCidr])] }]) }),
         },
       },
     },

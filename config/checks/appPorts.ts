@@ -1,4 +1,11 @@
-import { eachPort, pathRoutesOf, portsOf, portText, publishedPortsOf } from "../planning/appPorts";
+import {
+  eachPort,
+  featurePortsOf,
+  pathRoutesOf,
+  portsOf,
+  portText,
+  publishedPortsOf,
+} from "../planning/appPorts";
 import type { App } from "../planning/apps";
 import { isHomeOnly } from "../planning/homeAccess";
 import { topologyOf } from "../planning/topology";
@@ -79,6 +86,8 @@ export const appPorts: Check = (settings) => {
   if ((settings.dns?.zones ?? []).length > 0) {
     for (const port of ["53/tcp", "53/udp"]) onEntry.set(port, "the name servers");
   }
+  for (const port of featurePortsOf(settings.features))
+    onEntry.set(portText(port), port.description);
   const { entry } = topologyOf(settings);
   const atHome =
     entry.site === "home" && entry.mode === "hostNetwork"

@@ -1,5 +1,5 @@
 import { editFix, removalFix } from "../fix";
-import { type AppPort, publicPortsOf } from "../planning/appPorts";
+import { type AppPort, featurePortsOf, publicPortsOf } from "../planning/appPorts";
 import type { Problem } from "../problem";
 import { appsOf } from "./appEntries";
 import type { Check } from "./check";
@@ -67,7 +67,8 @@ const firewallLimits: Check = (settings) => {
     (protocol) =>
       hasZones && !published.some((entry) => entry?.port === 53 && entry.protocol === protocol),
   ).length;
-  const maximumPorts = maximumRules - clusterRules - dnsRules;
+  const maximumPorts =
+    maximumRules - clusterRules - dnsRules - featurePortsOf(settings.features).length;
   const problems: Problem[] = [];
   if (published.length > maximumPorts) {
     problems.push({

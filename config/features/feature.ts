@@ -8,7 +8,7 @@ import type { Problem } from "../problem";
 import type { CoreSettings } from "../schema";
 import type { SecretSpec } from "../secrets";
 import type { ValidParts } from "../validParts";
-import type { AppExtension, FeatureRequest, Plan, PlannedFeature } from "./plan";
+import type { AppExtension, FeaturePort, FeatureRequest, Plan, PlannedFeature } from "./plan";
 
 export type { FeatureRequest };
 
@@ -67,6 +67,8 @@ export interface Feature<Own = unknown, AppKeys = unknown> extends FormerFeature
   /** Every chart that a plan can install. */
   readonly charts: readonly InstalledChart[];
   readonly privileges?: Privileges;
+  /** The firewall opens them, and the policy pack allows them. */
+  publishedPorts?(own: Own): readonly FeaturePort[];
   /** Features that must be on too. It is created after them. */
   readonly needs?: readonly (Feature | ConditionalNeed)[];
   /**

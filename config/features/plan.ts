@@ -123,6 +123,13 @@ export interface TenantListener {
   readonly namespaces: readonly string[];
 }
 
+/** A port of the entry that is open to the internet. */
+export interface FeaturePort {
+  readonly protocol: "tcp" | "udp";
+  readonly port: number;
+  readonly description: string;
+}
+
 /** By the key of a feature, what others can ask of it. Each adds its own member, in its `requests.ts`. */
 // oxlint-disable-next-line typescript/no-empty-object-type
 export interface Requests {}
@@ -157,6 +164,11 @@ export interface Plan {
   readonly tenantListeners?: readonly TenantListener[];
   /** Each gets a listener of the shared Gateway, with a certificate. */
   readonly hostnames?: readonly string[];
+  /** The pods that forward clients from outside the LAN. Applications with `access: home` admit them. */
+  readonly homeTunnel?: {
+    readonly namespace: string;
+    readonly labels: Readonly<Record<string, string>>;
+  };
   /** Hosts from which nodes pull images. Those of the cluster enter `/etc/hosts` of the nodes. */
   readonly registryHosts?: readonly string[];
   /** The same for hosts that the API servers call. */
@@ -259,6 +271,7 @@ export interface PlannedFeature {
   /** The keys of the features that it follows: those that it needs, and providers that precede it. */
   readonly needs?: readonly string[];
   readonly plan: Plan;
+  readonly publishedPorts?: readonly FeaturePort[];
   /** What the other features ask of it. */
   readonly received?: readonly FeatureRequest[];
   /** The results of `extendApp`, each with the name of its application. */

@@ -101,6 +101,7 @@ export function plansOf(
       needs: [...new Set([...needs, ...providers])],
       own,
       plan,
+      ...(feature.publishedPorts && { publishedPorts: feature.publishedPorts(own) }),
       ...(received.length > 0 && { received }),
       ...(appExtensions.length > 0 && { appExtensions }),
     };

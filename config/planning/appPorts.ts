@@ -1,5 +1,5 @@
 import type { AppSettings } from "../appSchema";
-import type { AppExtension } from "../features/plan";
+import type { AppExtension, FeaturePort, PlannedFeature } from "../features/plan";
 import { isHomeOnly } from "./homeAccess";
 
 /** A port or a range of ports of an application, besides its HTTP port. */
@@ -53,6 +53,10 @@ export const publicPortsOf = (
     .flatMap((app) =>
       publishedPortsOf(app).map((port) => ({ ...port, description: `Application ${app.name}` })),
     );
+
+/** The same for the enabled features. */
+export const featurePortsOf = (features: readonly PlannedFeature[] = []): readonly FeaturePort[] =>
+  features.flatMap(({ publishedPorts = [] }) => publishedPorts);
 
 /** A path of the host names with its own port. */
 export interface PathRoute {

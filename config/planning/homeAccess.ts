@@ -2,7 +2,7 @@ import { containers } from "../../catalog/containers";
 import { homeSiteOf } from "../absentKeys";
 import { calledNames } from "../appCalls";
 import type { AppSettings } from "../appSchema";
-import type { PlannedPods } from "../features/plan";
+import type { Plan, PlannedPods } from "../features/plan";
 import type { Settings } from "../schema";
 import { hasSite, isUntainted, type TopologySettings, topologyOf } from "./topology";
 import { managedZones } from "./zones/managedZones";
@@ -85,27 +85,41 @@ export interface HomeAccess {
   readonly resolver: string | undefined;
   /** Whether the control plane can lose sight of the only node that these pods can run on. */
   readonly staysOnNode: boolean;
+  /** The pods that forward clients from outside the LAN. */
+  readonly tunnel?: NonNullable<Plan["homeTunnel"]> & {
+    readonly podCidr: string;
+    /** Of the Service at which they reach the home proxy. */
+    readonly proxyAddress: string;
+  };
 }
 
-/** The address after those of CoreDNS and Galera. Kubernetes assigns the lowest addresses only when all others are taken. */
-function resolverAddress(serviceCidr: string): string {
-  return serviceCidr.replace(/(\d+)\/\d+$/, (_, last: string) => String(Number(last) + 12));
+/** CoreDNS has the offset 10, Galera 11, and the relay to Proxmox 14. Kubernetes assigns the lowest addresses only when all others are taken. */
+export function serviceAddress(serviceCidr: string, offset: number): string {
+  return serviceCidr.replace(/(\d+)\/\d+$/, (_, last: string) => String(Number(last) + offset));
 }
 
 /** Undefined if no node at home runs workloads, which the checks refuse beside `access: home`. */
 export function homeAccessOf(
-  settings: Partial<Pick<Settings, "cluster" | "network" | "nodes" | "sites">>,
+  settings: Partial<Pick<Settings, "cluster" | "features" | "network" | "nodes" | "sites">>,
 ): HomeAccess | undefined {
   const { cluster, network, nodes = [] } = settings;
   const site = homeSiteOf(settings);
   const atHome = nodes.filter((node) => node.site === "home");
   const addresses = atHome.filter(isUntainted).map(({ address }) => address);
   if (site === undefined || network === undefined || addresses.length === 0) return undefined;
+  const [tunnel] = (settings.features ?? []).flatMap(({ plan }) => plan.homeTunnel ?? []);
   return {
     clientCidrs: site.clientCidrs ?? [site.lanCidr],
     addresses: addresses.sort(),
     clusterCidrs: [network.podCidr, ...atHome.map(({ address }) => `${address}/32`).sort()],
-    resolver: hasSite({ nodes }, "vps") ? resolverAddress(network.serviceCidr) : undefined,
+    resolver: hasSite({ nodes }, "vps") ? serviceAddress(network.serviceCidr, 12) : undefined,
     staysOnNode: addresses.length === 1 && topologyOf({ cluster, nodes }).core === "vps",
+    ...(tunnel && {
+      tunnel: {
+        ...tunnel,
+        podCidr: network.podCidr,
+        proxyAddress: serviceAddress(network.serviceCidr, 13),
+      },
+    }),
   };
 }

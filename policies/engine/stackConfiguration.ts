@@ -52,7 +52,15 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
   if (network !== undefined && (config["hybrid:network"] ?? nodes) !== undefined) {
     const entries = shape.apps.safeParse(section("apps")).data ?? [];
     const apps = appsIn({ apps: entries });
-    const published = [...network.publishedPorts, ...publicPortsOf(apps)].map(portText);
+    const ofFeatures = Object.entries(features ?? {}).flatMap(([key, feature]) => {
+      if (feature.publishedPorts === undefined || features === undefined) return [];
+      const own =
+        written[key] === undefined ? undefined : declaredFeatures(config, features).get(key)?.own;
+      return own === undefined ? [] : feature.publishedPorts(own);
+    });
+    const published = [...network.publishedPorts, ...publicPortsOf(apps), ...ofFeatures].map(
+      portText,
+    );
     const publicPorts = [...clusterPorts, ...published];
     const { adminCidrs, kubernetesCidrs } = network;
     set("open-ports-are-allowlisted", { publicPorts, adminCidrs });

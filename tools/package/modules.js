@@ -27,7 +27,7 @@ const entryPoints = () => [
   "cli/main.ts",
   "policies/index.ts",
   ...filesIn("features").filter((file) =>
-    /^features\/[^/]+\/(component|rules|doctor|command|purge|backup|loss|lab)\.ts$/.test(file),
+    /^features\/[^/]+\/(component|rules|doctor|command|purge|backup|loss|up|lab)\.ts$/.test(file),
   ),
 ];
 
