@@ -102,7 +102,7 @@ const galera = z.strictObject({
 
 const backup = bucket({ prefix: "galera", cron: backupSchedules.dns });
 
-const addressOrName = spelt(
+export const addressOrName = spelt(
   z
     .string()
     .refine(

@@ -7,6 +7,7 @@ import { hubble } from "./hubble";
 import { login } from "./login";
 import { monitoring } from "./monitoring";
 import { postgres } from "./postgres";
+import { remoteAccess } from "./remoteAccess";
 import { scan } from "./scan";
 import { selfService } from "./selfService";
 import { serverless } from "./serverless";
@@ -28,4 +29,5 @@ export const features: Features = {
   serverless,
   buckets,
   selfService,
+  remoteAccess,
 };

@@ -55,6 +55,9 @@ if [[ $group == clusters ]]; then
   need ipset ipset
   need xfsprogs mkfs.xfs xfs_io
   need bpftool bpftool
+  need wireguard-tools wg wg-quick
+  need zbar-tools zbarimg
+  need libnginx-mod-stream /usr/lib/nginx/modules/ngx_stream_module.so
   need dnsmasq-base dnsmasq
 fi
 if [[ $group == talos ]]; then

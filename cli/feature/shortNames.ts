@@ -20,7 +20,8 @@ export const featureWords = (
   ),
 ];
 
-const shortName = (definition: ShortName): CommandDefinition => ({
+/** @param words the key of the feature and the verb, if the name differs */
+const shortName = (definition: ShortName, words = definition.name): CommandDefinition => ({
   ...featureCommand,
   arguments: [],
   details: `It needs the section hybrid:${definition.name.replace(/ .*/, "")}.`,
@@ -29,7 +30,7 @@ const shortName = (definition: ShortName): CommandDefinition => ({
     const { run } = await import("./run");
     return {
       run: (invocation: Invocation) =>
-        run({ ...invocation, args: featureWords(definition.name, invocation) }),
+        run({ ...invocation, args: featureWords(words, invocation) }),
     };
   },
 });
@@ -58,6 +59,25 @@ export const featureCommands: readonly (CommandDefinition | GroupDefinition)[] =
     arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
     examples: ["hybrid login reset-factor alice"],
   }),
+  { name: "device", summary: "the devices with remote access" },
+  shortName(
+    {
+      name: "device add",
+      summary: "create the WireGuard configuration of a device, as a file and a QR code",
+      details:
+        "It adds the public key to hybrid:remoteAccess.devices. The next 'hybrid up' admits the device.",
+      arguments: [{ name: "<name>", description: "such as alice-phone" }],
+      options: {
+        person: { value: "username", description: "its owner in hybrid:login.people" },
+        role: { value: "role", choices: ["admin", "user"], description: "in place of --person" },
+      },
+      examples: [
+        "hybrid device add laptop --role admin",
+        "hybrid device add bob-phone --person bob",
+      ],
+    },
+    "remoteAccess add",
+  ),
   { name: "postgres", summary: "the backups of the databases" },
   shortName({
     name: "postgres backup",

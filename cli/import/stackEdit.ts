@@ -1,6 +1,7 @@
 import { isMap, isNode, isScalar, isSeq, type Pair, type YAMLSeq } from "yaml";
 import { fullKey } from "../../config/stackKeys";
 import { type ParsedStackFile, parseStackFile } from "../../config/stackText";
+import { valueAt } from "../../config/values";
 import { parseYaml } from "../../config/yamlText";
 import { features } from "../../features";
 import { indented } from "./print";
@@ -33,15 +34,21 @@ function asBlock(text: string, list: YAMLSeq): readonly string[] {
   return [...lines, ...comments(position, rangeOf(list)[1])];
 }
 
-function withEntries(text: string, apps: Pair, lines: readonly string[], column: number): string {
-  const { key, value } = apps;
+/** @param gap the lines between the last entry and the new ones */
+function withEntries(
+  text: string,
+  { key, value }: Pair,
+  lines: readonly string[],
+  column: number,
+  gap: readonly string[] = [""],
+): string {
   const [start, end] = rangeOf(value);
   const block = (added: readonly string[], spaces: number): string =>
     ["", ...indented(added, spaces)].join("\n");
   if (isSeq(value) && value.flow !== true) {
     // A text in block style may end with empty lines, which belong to it.
     const at = text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
-    return text.slice(0, at) + block(["", ...lines], columnOf(text, start)) + text.slice(at);
+    return text.slice(0, at) + block([...gap, ...lines], columnOf(text, start)) + text.slice(at);
   }
   const kept = isSeq(value) ? asBlock(text, value) : [];
   const at = lineEnd(text, start === end ? rangeOf(key)[1] : end);
@@ -97,4 +104,55 @@ export function withAdditions(
   };
   const result = file.text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
   return canonical(configOf(result)) === canonical(expected) ? result : undefined;
+}
+
+/** @param line a value in YAML */
+function withListLine(file: ParsedStackFile, section: string, list: string, line: string): string {
+  const { text, yaml } = file;
+  const pairOf = (map: unknown, name: string): Pair | undefined =>
+    isMap(map)
+      ? map.items.find(({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey(name))
+      : undefined;
+  const outer = pairOf(yaml.nodeAt(["config"]), section);
+  if (outer === undefined) return text;
+  const map = outer.value;
+  const pair = pairOf(map, list);
+  const inserted = (at: number, part: string): string => text.slice(0, at) + part + text.slice(at);
+  const keyColumn = ({ key }: Pair): number => columnOf(text, rangeOf(key)[0]);
+  const block = [`${list}:`, `  - ${line}`];
+  if (!isMap(map) || map.items.length === 0)
+    return withEntries(text, outer, block, keyColumn(outer));
+  const [start, end] = rangeOf(map);
+  if (map.flow !== true) {
+    return pair === undefined
+      ? inserted(lineEnd(text, end), ["", ...indented(block, columnOf(text, start))].join("\n"))
+      : withEntries(text, pair, [`- ${line}`], keyColumn(pair), []);
+  }
+  if (pair === undefined)
+    return inserted(rangeOf(map.items.at(-1)?.value)[1], `, ${list}: [${line}]`);
+  const last = isSeq(pair.value) ? pair.value.items.at(-1) : undefined;
+  return last === undefined
+    ? inserted(rangeOf(pair.value)[0] + 1, line)
+    : inserted(rangeOf(last)[1], `, ${line}`);
+}
+
+/**
+ * Adds an entry to a list of a section.
+ *
+ * @returns undefined if the file has a form in which that would change something else
+ */
+export function withListEntry(
+  text: string,
+  section: string,
+  list: string,
+  entry: Readonly<Record<string, string>>,
+): string | undefined {
+  const file = parseStackFile(text.replaceAll("\r\n", "\n"), features);
+  const fields = Object.entries(entry).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+  const edited = withListLine(file, section, list, `{ ${fields.join(", ")} }`);
+  const old = file.config[fullKey(section)] ?? {};
+  const entries = [valueAt(old, list) ?? [], entry].flat();
+  const expected = { ...file.config, [fullKey(section)]: { ...old, [list]: entries } };
+  if (canonical(configOf(edited)) !== canonical(expected)) return undefined;
+  return text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
 }

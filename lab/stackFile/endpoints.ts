@@ -38,9 +38,9 @@ const serverKey = /(server|host|endpoint|address|url|resolver|relay|proxy|upstre
 /** Keys whose value can look like an address or a host with a port. */
 const versionKey = /(image|tag|version)$/i;
 
-/** What the cluster publishes, and the settings of the policy pack. Nothing connects to their values. */
+/** What the cluster publishes, remote devices, and the settings of the policy pack. Nothing connects to their values. */
 export const isPublished = (path: KeyPath): boolean =>
-  /^(dns\.(zones|nameServers)|policy)\./.test(path.join("."));
+  /^(dns\.(zones|nameServers)|policy|remoteAccess\.devices)\./.test(path.join("."));
 
 /** Servers for which the checks refuse a loopback address. Only pods and nodes connect to them, which the lab simulates. */
 export const refusesLoopback = (path: KeyPath): boolean =>

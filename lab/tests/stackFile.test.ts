@@ -78,6 +78,17 @@ describe("a stack file on loopback", () => {
     expect(settings.sites.home.lanCidr).toBe("127.30.1.0/24");
   });
 
+  it("keeps the address of a device in the tunnel", () => {
+    const device = {
+      name: "a",
+      role: "user",
+      address: "10.213.0.2",
+      publicKey: `${"A".repeat(43)}=`,
+    };
+    const text = withConfig({ "hybrid:remoteAccess": { devices: [device] } });
+    expect(onLoopback(text, networks).stackFile).toContain(device.address);
+  });
+
   it("has a name without an address where a check refuses loopback", () => {
     const { stackFile } = onLoopback(completeText("home"), networks);
     expect(stackFile.match(/https:\/\/(?!127\.30\.).*/g)).toEqual([

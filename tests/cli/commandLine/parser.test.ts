@@ -51,7 +51,10 @@ it("lists every command in its help, and the commands of every feature", () => {
     path.basename(path.dirname(file)),
   );
   expect(withCommands).toContain("login");
-  const names = [...commands.filter(isCommand).map(({ name }) => name), ...withCommands];
+  const names = [
+    ...commands.filter(isCommand).map(({ name }) => name),
+    ...withCommands.map((key) => (key === "remoteAccess" ? "device" : key)),
+  ];
   expect(names.filter((name) => !stdout.includes(`\n  ${name} `))).toEqual([]);
 });
 

@@ -1,0 +1,38 @@
+import { appsIn } from "../../config/apps/resolved";
+import { type AppPort, eachPort, publishedPortsOf } from "../../config/planning/appPorts";
+import { isHomeOnly, serviceAddress } from "../../config/planning/homeAccess";
+import type { Settings } from "../../config/schema";
+import { streamConfiguration } from "./nginx";
+
+/*
+ * The addresses of the home nodes lead only to local pods, and the cluster IP of a Service is known only after its
+ * creation. So nginx in the server's pod forwards the published ports to their Services by name.
+ */
+
+interface ForwardedPort extends AppPort {
+  readonly app: string;
+  /** That of nginx. */
+  readonly localPort: number;
+}
+
+export const forwardedPorts = (settings: Settings): readonly ForwardedPort[] =>
+  appsIn(settings)
+    .filter(isHomeOnly)
+    .toSorted((one, other) => (one.name < other.name ? -1 : 1))
+    .flatMap((app) =>
+      publishedPortsOf(app)
+        .flatMap(eachPort)
+        .map((port) => ({ ...port, app: app.name })),
+    )
+    .map((one, index) => ({ ...one, localPort: 10_000 + index }));
+
+/** With a variable, nginx resolves the name when it connects, so it also starts without the Service. */
+const server = ({ app, port, protocol, localPort }: ForwardedPort): string =>
+  `server { listen ${localPort}${protocol === "udp" ? " udp" : " so_keepalive=on; proxy_timeout 1d"}; ` +
+  `set $service ${app}-home.${app}.svc.cluster.local:${port}; proxy_pass $service; }`;
+
+export function forwarderConfiguration(settings: Settings): string {
+  const servers = forwardedPorts(settings).map(server);
+  const resolver = `resolver ${serviceAddress(settings.network.serviceCidr, 10)} ipv6=off;`;
+  return streamConfiguration([resolver, ...servers]);
+}

@@ -1,0 +1,160 @@
+import { homeSiteOf } from "../../config/absentKeys";
+import { duplicates } from "../../config/checks/appEntries";
+import { hasValidRoles, runsWorkloadsAtHome } from "../../config/checks/check";
+import { clusterServiceOn } from "../../config/checks/publishedPorts";
+import { contains, isNetwork, overlap, prefixLengthOf } from "../../config/cidr";
+import { editFix, type Fix, placeholder, removalFix, settingFix } from "../../config/fix";
+import { hasSite } from "../../config/planning/topology";
+import { formatValue, type Problem } from "../../config/problem";
+import type { CoreSettings } from "../../config/schema";
+import { privateNetworks } from "../../config/specialNetworks";
+import { type ValidParts, validParts } from "../../config/validParts";
+import { valueAtPath } from "../../config/values";
+import { loginSchema } from "../login/schema";
+import { defaults, type RemoteAccess } from "./schema";
+import { deviceAddresses } from "./tunnel";
+
+type Own = ValidParts<RemoteAccess>;
+type Core = ValidParts<CoreSettings>;
+type Written = Readonly<Record<string, unknown>>;
+
+function problem(
+  key: string,
+  expected: string,
+  value: unknown,
+  fixOf: (path: string) => Fix,
+): Problem {
+  const path = `remoteAccess.${key}`;
+  const got = value === undefined ? "nothing" : formatValue(value);
+  return { path, message: `expected ${expected}, got ${got}`, ...fixOf(path) };
+}
+
+const setTo =
+  (value: Parameters<typeof settingFix>[1]) =>
+  (path: string): Fix =>
+    settingFix(path, value);
+
+function portProblems({ port }: Own, { dns }: Core): readonly Problem[] {
+  if (port === undefined) return [];
+  const user =
+    port >= 30_000 && port <= 32_767
+      ? "the node ports of Kubernetes"
+      : port === 53 && dns?.zones?.length
+        ? "the name servers"
+        : clusterServiceOn({ port, protocol: "udp" });
+  return user === undefined
+    ? []
+    : [problem("port", `a port that does not belong to ${user}`, port, setTo(defaults.port))];
+}
+
+function cidrProblems({ cidr }: Own, core: Core): readonly Problem[] {
+  if (cidr === undefined) return [];
+  const home = homeSiteOf(core);
+  const taken = [core.network?.podCidr, core.network?.serviceCidr, home?.lanCidr].flatMap(
+    (one) => one ?? [],
+  );
+  const isFree = (one: string): boolean => !taken.some((other) => overlap(one, other));
+  const isPrivate = privateNetworks.some((one) => contains(one.cidr, cidr));
+  if (prefixLengthOf(cidr) === 24 && isNetwork(cidr) && isPrivate && isFree(cidr)) return [];
+  const free = [defaults.cidr, "172.29.213.0/24", "192.168.213.0/24"].find(isFree);
+  return [
+    problem(
+      "cidr",
+      `a private /24 outside ${taken.join(", ")}`,
+      cidr,
+      setTo(free ?? placeholder("network")),
+    ),
+  ];
+}
+
+function siteProblems({ proxmox = [] }: Own, core: Core, written: Written): readonly Problem[] {
+  if (!hasValidRoles(core)) return [];
+  const hasEndpoint =
+    hasSite(core, "vps") || valueAtPath(written, ["remoteAccess", "endpoint"]) !== undefined;
+  return [
+    ...(hasEndpoint
+      ? []
+      : [
+          problem(
+            "endpoint",
+            "the public name or address of your router, because the cluster has no VPS",
+            undefined,
+            setTo(placeholder("name or address")),
+          ),
+        ]),
+    ...(proxmox.length === 0 || runsWorkloadsAtHome(core)
+      ? []
+      : [
+          problem(
+            "proxmox",
+            "no address, because no node at home runs workloads",
+            proxmox,
+            removalFix,
+          ),
+        ]),
+  ];
+}
+
+function ownerProblems({ devices = [] }: Own, written: Written): readonly Problem[] {
+  // An invalid section has no parts.
+  const login = validParts(loginSchema.optional(), written["login"]);
+  const people = (login?.people ?? []).flatMap((one) => one?.username ?? []);
+  return devices.flatMap((device, index) => {
+    if (device === undefined) return [];
+    const key = `devices[${index}]`;
+    const stated = ["person", "role"].filter(
+      (one) => valueAtPath(written, ["remoteAccess", "devices", index, one]) !== undefined,
+    );
+    if (stated.length === 0)
+      return problem(`${key}.role`, "a role, or 'person'", undefined, setTo("user"));
+    if (stated.length === 2)
+      return problem(`${key}.role`, "no role beside 'person'", device.role, removalFix);
+    if (device.person === undefined || people.includes(device.person)) return [];
+    return problem(
+      `${key}.person`,
+      `one of hybrid:login.people (${people.join(", ") || "none"})`,
+      device.person,
+      () => editFix("remove the device, correct the name, or replace 'person' by 'role'"),
+    );
+  });
+}
+
+function identityProblems({ cidr, devices = [] }: Own): readonly Problem[] {
+  const addAgain = (): Fix =>
+    editFix("remove the device, and add it again with 'hybrid device add'");
+  const valuesOf = (field: "name" | "address" | "publicKey") =>
+    devices.flatMap((device, index) =>
+      device?.[field] === undefined
+        ? []
+        : { key: `devices[${index}].${field}`, value: device[field] },
+    );
+  const usable = cidr === undefined ? undefined : deviceAddresses(cidr);
+  return [
+    ...(["name", "address", "publicKey"] as const)
+      .flatMap((field) => duplicates(valuesOf(field), ({ value }) => value))
+      .map(([{ key, value }, earlier]) =>
+        problem(key, `another value than ${earlier.key}`, value, addAgain),
+      ),
+    ...valuesOf("address")
+      .filter(({ value }) => usable?.includes(value) === false)
+      .map(({ key, value }) =>
+        problem(key, `an address from ${usable?.[0]} to ${usable?.at(-1)}`, value, addAgain),
+      ),
+  ];
+}
+
+export function checkRemoteAccess(
+  own: Own,
+  core: Core,
+  _enabled?: readonly string[],
+  written: Written = {},
+): readonly Problem[] {
+  const ofCidr = cidrProblems(own, core);
+  return [
+    ...portProblems(own, core),
+    ...ofCidr,
+    ...siteProblems(own, core, written),
+    ...ownerProblems(own, written),
+    ...identityProblems(ofCidr.length > 0 ? { ...own, cidr: undefined } : own),
+  ];
+}

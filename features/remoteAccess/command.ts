@@ -1,0 +1,145 @@
+import { randomBytes } from "node:crypto";
+import { mkdirSync, realpathSync, rmSync, statSync } from "node:fs";
+import path from "node:path";
+import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
+import type { CommandContext, FeatureCommand } from "../../cli/feature/featureCommand";
+import { withListEntry } from "../../cli/import/stackEdit";
+import { writeAtomically } from "../../cli/shared/atomicFile";
+import { keysFolder } from "../../cli/shared/passphrase";
+import { type Json, textAt } from "../../config/json";
+import { topologyOf } from "../../config/planning/topology";
+import { formatValue } from "../../config/problem";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { withFix } from "../../config/pulumi/error";
+import { resourceType } from "../../config/resourceTypes";
+import { readStackFile } from "../../config/stackFile";
+import { deviceFiles, fileNames, terminalCode } from "./deviceFiles";
+import { publicKeyOf } from "./keys";
+import { deviceSchema, type RemoteAccess } from "./schema";
+import { deviceAddresses, isAdmin, loginIn } from "./tunnel";
+
+type Context = CommandContext<RemoteAccess>;
+type Owner = { readonly person: string } | { readonly role: "admin" | "user" };
+
+function ownerOf({ args, settings }: Context): Owner {
+  const [, key, value = ""] = /^add \S+ (person|role)=(\S+)$/.exec(args.join(" ")) ?? [];
+  if (key === "role" && (value === "admin" || value === "user")) return { role: value };
+  if (key !== "person") {
+    throw new UsageError(
+      `device: expected either --person or --role, got ${formatValue(args.join(" "))}. Fix: hybrid device add ${args[1]} --role user`,
+    );
+  }
+  const people = loginIn(settings.features)?.people ?? [];
+  const found = people.find(({ username, email }) =>
+    [username, email.toLowerCase()].includes(value.toLowerCase()),
+  );
+  if (found !== undefined) return { person: found.username };
+  const names = people.map(({ username }) => username).join(", ") || "none";
+  throw new UsageError(
+    `--person: expected one of hybrid:login.people (${names}), got ${formatValue(value)}. Fix: correct the name, or use --role`,
+  );
+}
+
+function requestedDevice(context: Context): Owner & Readonly<Record<"name" | "address", string>> {
+  const {
+    own,
+    stack,
+    args: [, name = ""],
+  } = context;
+  if (!deviceSchema.shape.name.safeParse(name).success) {
+    throw new UsageError(
+      `name: expected lower-case letters, digits and hyphens, got ${formatValue(name)}. Fix: use a name such as alice-phone`,
+    );
+  }
+  const removal = `from hybrid:remoteAccess.devices in Pulumi.${stack}.yaml`;
+  if (own.devices.some((one) => one.name === name)) {
+    throw new UsageError(
+      `name: expected a new device, got ${formatValue(name)}. Fix: choose another name. For a new key, first remove the device ${removal}`,
+    );
+  }
+  const address = deviceAddresses(own.cidr).find((free) =>
+    own.devices.every((one) => one.address !== free),
+  );
+  if (address === undefined)
+    throw new UsageError(
+      `hybrid:remoteAccess.cidr: has no free address. Fix: remove a device ${removal}`,
+    );
+  return { name, ...ownerOf(context), address };
+}
+
+function forwardStep({ own, settings }: Context): readonly string[] {
+  const {
+    address,
+    nodes: [node],
+  } = topologyOf(settings).entry;
+  if (node?.site !== "home" || own.devices.length > 0) return [];
+  return [`In your router, forward UDP port ${own.port} to ${address ?? node.address}.`];
+}
+
+const purposes: Readonly<Record<string, string>> = {
+  [fileNames.plain]: "for the WireGuard apps",
+  [fileNames.linux]: "for wg-quick on Linux, where the other file does not work",
+  [fileNames.code]: "to scan with a phone",
+};
+
+/**
+ * Writes the files of a new device, and adds it to the stack file.
+ *
+ * @returns the report, which has the QR code only for a terminal
+ */
+export async function addDevice(
+  context: Context,
+  readOutputs: () => Promise<Json>,
+  isTerminal: boolean,
+): Promise<string> {
+  const { directory, stack, own, settings, interruption } = context;
+  const privateKey = randomBytes(32).toString("base64");
+  const device = { ...requestedDevice(context), publicKey: publicKeyOf(privateKey) };
+  const outputs = await readOutputs();
+  const [stackFile, up] = [`Pulumi.${stack}.yaml`, `hybrid up --stack ${stack}`];
+  if (textAt(outputs, "remoteAccess", "publicKey") === "") {
+    throw new Error(
+      `hybrid:remoteAccess: is not deployed, so the server has no key yet. Fix: ${up}`,
+    );
+  }
+  const text = withListEntry(readStackFile(directory, stack), "remoteAccess", "devices", device);
+  if (text === undefined) {
+    throw new UsageError(
+      `${stackFile}: the device cannot be added without a change of other values; nothing was written. Fix: write hybrid:remoteAccess as an indented block without anchors`,
+    );
+  }
+  const files = deviceFiles(device, privateKey, own, settings, outputs);
+  interruption.throwIfAborted();
+  const folder = path.join(keysFolder, "devices", stack, device.name);
+  // Files of a removed device with this name.
+  for (const name of Object.values(fileNames))
+    rmSync(path.join(directory, folder, name), { force: true });
+  mkdirSync(path.join(directory, folder), { recursive: true, mode: 0o700 });
+  for (const [name, content] of Object.entries(files))
+    writeAtomically(path.join(directory, folder, name), content, 0o600);
+  const target = realpathSync(path.join(directory, stackFile));
+  writeAtomically(target, text, statSync(target).mode & 0o777);
+  return [
+    ...(isTerminal ? [terminalCode(files[fileNames.plain] ?? "")] : []),
+    `Added ${device.name} to ${stackFile}, with the role ${isAdmin(device, settings.features) ? "admin" : "user"}. Only these files have its private key:`,
+    ...Object.keys(files).map((name) => `  ${path.join(folder, name)}: ${purposes[name]}`),
+    "Next:",
+    ...[...forwardStep(context), up, `Import one file on the device, and delete ${folder}.`].map(
+      (step) => `  ${step}`,
+    ),
+  ].join("\n");
+}
+
+/** Secrets stay encrypted, so it needs no passphrase. */
+async function openOutputs({ directory, stack }: Context): Promise<Json> {
+  const { deployment } = await new PulumiCli({ stack, cwd: directory, explain: withFix }).state();
+  return (deployment.resources.find(({ type }) => type === resourceType.stack)?.outputs ??
+    {}) as Json;
+}
+
+const command: FeatureCommand<RemoteAccess> = async (context) => {
+  console.log(await addDevice(context, () => openOutputs(context), process.stdout.isTTY));
+  return exitCodes.success;
+};
+
+export default command;

@@ -1,0 +1,1 @@
+DRILL_remoteAccess := $(DRILL_cilium)

@@ -1,0 +1,21 @@
+import { program } from "../../../config/root";
+import { missingForCilium } from "../../../lab/cilium/prerequisites";
+import { runExamples } from "../../../lab/cilium/runExamples";
+import { missingPrerequisites } from "../../../lab/daemons/prerequisites";
+import { streamModule } from "./programs";
+import { shapes } from "./stack";
+
+/* `node start.js features/remoteAccess/drill/main.ts [--only hybrid|one-vm] [--logs <directory>]` */
+
+runExamples(shapes, program("features/remoteAccess/drill/cluster.ts"), [
+  ...missingForCilium(),
+  ...missingPrerequisites({
+    commands: {
+      "wg-quick": "wireguard-tools",
+      caddy: "caddy",
+      nginx: "nginx",
+      zbarimg: "zbar-tools",
+    },
+    files: { [streamModule]: "libnginx-mod-stream" },
+  }),
+]);
