@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { decodeText } from "../../config/yamlText";
 import { UsageError } from "../commandLine/exitCodes";
 import { bucketFields, parseSheet, type Sheet, type SheetField } from "./sheet";
@@ -37,7 +37,7 @@ async function typedSheet(): Promise<string> {
 /** Reads a sheet from a file, from standard input, or by questions on a terminal. @throws UsageError */
 export async function readSheet(file: string | undefined): Promise<Sheet> {
   if (file === undefined && process.stdin.isTTY) return parseSheet(await typedSheet());
-  if (file !== undefined && file !== "-" && !existsSync(file)) {
+  if (file !== undefined && file !== "-" && (!existsSync(file) || statSync(file).isDirectory())) {
     throw new UsageError(`sheet: expected an existing file, got "${file}". Fix: correct the path`);
   }
   return parseSheet(decodeText(readFileSync(file === undefined || file === "-" ? 0 : file)));

@@ -103,7 +103,9 @@ function unquoted(field: string, value: string): string {
 /** @throws UsageError that names the missing fields, and no value */
 export function parseSheet(text: string): Sheet {
   const values: Partial<Record<SheetField, string>> = {};
-  for (const [, name = "", value = ""] of text.matchAll(/^[ \t]*(\w+):[ \t]*(.*?)[ \t]*$/gm)) {
+  for (const [, name = "", value = ""] of text.matchAll(
+    /^[\p{Zs}\t]*(\w+):[\p{Zs}\t]*(.*?)[\p{Zs}\t]*$/gmu,
+  )) {
     const field = sheetFields.find((one) => one.toLowerCase() === name.toLowerCase());
     if (field !== undefined && value !== "") values[field] = unquoted(field, value);
   }

@@ -129,6 +129,12 @@ describe("the sheet", () => {
     expect(parseSheet(formatSheet(whole).replaceAll("\n", " \r\n  "))).toEqual(whole);
   });
 
+  it("is read back with the no-break spaces of a mail or a note", () => {
+    expect(parseSheet(formatSheet(sheet).replaceAll(/(?<=^\w+:) +/gm, "\u00a0 \u00a0"))).toEqual(
+      sheet,
+    );
+  });
+
   it("fits on one page, and says what it gives", async () => {
     const text = formatSheet({ ...sheet, ca: await privateRoot() });
     expect(text.split("\n").length).toBeLessThan(60);
