@@ -20,7 +20,6 @@ export interface FetchRequest {
   readonly replaces: boolean;
   /** Of the sheet, for the commands in messages. */
   readonly file?: string | undefined;
-  readonly command?: string;
 }
 
 interface Context {
@@ -30,7 +29,7 @@ interface Context {
 
 /** Downloads and authenticates the backup that a sheet leads to. It writes nothing. @throws BackupError */
 export async function fetchArchive(
-  { sheet, at, file, command: name = "hybrid state fetch" }: Omit<FetchRequest, "replaces">,
+  { sheet, at, file }: Omit<FetchRequest, "replaces">,
   log: Context["log"],
 ): Promise<Archive> {
   const { project, stack, passphrase, authenticationKey } = sheet;
@@ -40,7 +39,7 @@ export async function fetchArchive(
     );
   });
   const keys = { passphrases: passphrase ? [passphrase] : [], authenticationKey };
-  const command = `${name}${file === undefined ? "" : ` ${shellWord(file)}`}`;
+  const command = `hybrid state fetch${file === undefined ? "" : ` ${shellWord(file)}`}`;
   const request = { project, stack, at, identities, keys, command };
   const backup = await selectBackup(request, { all: sheetSources(sheet), problems: [] }, log);
   const archive = await readBackup(backup, request, log);

@@ -146,6 +146,11 @@ export function disksOfLiveCluster(
   return {
     lostClaims: missing.map(qualifiedName),
     volumes: [],
-    doubts: doubtsAbout(views, missing),
+    doubts: [
+      ...Object.entries(views.silence).map(
+        ([site, cause]) => `${site}: its disks are unknown: ${cause}. Fix: run the command again`,
+      ),
+      ...doubtsAbout(views, missing),
+    ],
   };
 }

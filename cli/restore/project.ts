@@ -86,10 +86,8 @@ export async function ensureProject(
   }
   await ensureTools(["rclone"], interruption);
   const place = { directory, log: console.log };
-  const archive = await fetchArchive(
-    { sheet, at: timeOf(invocation), file, command: "hybrid restore" },
-    place.log,
-  );
+  // Its fixes name `hybrid state fetch --at`: the `--at` of this command would also set all data back.
+  const archive = await fetchArchive({ sheet, at: timeOf(invocation), file }, place.log);
   place.log(`the backup of ${archive.time.toISOString()} is authentic`);
   if (isComplete && stackNames(directory).includes(stack)) {
     writeKeys(sheet, place);
@@ -99,6 +97,7 @@ export async function ensureProject(
     replaceFile(marker, "");
   };
   writeProject(archive, { sheet, replaces }, { ...place, beforeWriting });
+  if (options.replace) place.log("Omit --replace from now on: it would overwrite your edits.");
   moveLocalRemote(directory);
   // The doctor only asks for a new sheet if this fails.
   await recordSheet(directory, stack).catch(() => undefined);

@@ -14,12 +14,13 @@ import { readJournal, writeJournal } from "./journal";
 import { proposeMove } from "./move/move";
 import { continueInProject, ensureProject } from "./project";
 import { proposalText } from "./proposal";
+import { checkSkipped } from "./skipped";
 import { applyEdits } from "./stackEdits";
 import { ensureState } from "./state";
 import { type NoLoss, surveyLoss } from "./survey";
 
 function refuseIdleOptions({ options }: RestoreInvocation): void {
-  const { lost, into, proxmox, proxmoxTokenFile, hcloudTokenFile } = options;
+  const { lost, into, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
   if (into !== undefined && lost.length > 0) {
     throw new UsageError(
       "--lost: has no effect with --into, which only reads the backups. Fix: remove it",
@@ -27,6 +28,7 @@ function refuseIdleOptions({ options }: RestoreInvocation): void {
   }
   const given = [
     ["--proxmox", proxmox, "home"],
+    ["--proxmox-insecure", proxmoxInsecure || undefined, "home"],
     ["--proxmox-token-file", proxmoxTokenFile, "home"],
     ["--hcloud-token-file", hcloudTokenFile, "vps"],
   ] as const;
@@ -109,6 +111,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
 
   const journal = readJournal(target);
   if (journal !== undefined) {
+    checkSkipped(journal.recovery, options.skip);
     console.log(
       `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}.`,
     );
@@ -118,7 +121,8 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const found = await (into === undefined ? surveyLoss(opened) : proposeMove(opened, into));
   if ("doubts" in found) return reportNoLoss(opened, found);
   const planned = await openStack(target);
-  planned.progress.say(proposalText(planned, found));
+  const notes = [...found.notes, ...checkSkipped(found.journal.recovery, options.skip)];
+  planned.progress.say(proposalText(planned, { ...found, notes }));
   await planned.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,
   );

@@ -95,7 +95,11 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
     );
     return;
   }
-  const selection = { ...request, project: projectName(directory), command: "hybrid restore" };
+  const selection = {
+    ...request,
+    project: projectName(directory),
+    command: `hybrid state restore --stack ${stack}`,
+  };
   const quiet = (): void => undefined;
   const archive = await selectBackup(selection, sources, quiet)
     .then((backup) => readBackup(backup, selection, quiet))

@@ -59,7 +59,7 @@ async function loseLaptop(estate: Estate, old: Owner): Promise<void> {
   // npm would prune the packages behind the links.
   rmSync(path.join(owner.project, "node_modules"), { recursive: true });
   const forged = await forge(estate, old);
-  checkEnd(context, await owner.hybrid(["restore", sheet]), 1, "is forged", "hybrid restore");
+  checkEnd(context, await owner.hybrid(["restore", sheet]), 1, "is forged", "hybrid state fetch");
   context.check("the files after the refusal", readdirSync(owner.project), ["package.json"]);
   await bucket.request("DELETE", forged);
 

@@ -66,6 +66,12 @@ describe("the disks of a running cluster", () => {
     },
   });
 
+  it("doubts the disks of a vendor that has stopped answering", () => {
+    expect(disksOfLiveCluster([], [], { silence: { home: "timeout" } }, []).doubts).toEqual([
+      expect.stringContaining("home: its disks are unknown: timeout"),
+    ]);
+  });
+
   it.each<[string, boolean, JsonObject, Views]>([
     ["a disk that only its handle names", false, { csi }, withDisk("zfs:vm-100-disk-1")],
     ["a disk that the vendor lacks", true, { csi }, empty],

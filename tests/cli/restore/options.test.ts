@@ -1,0 +1,20 @@
+import type { RestoreInvocation } from "../../../cli/restore/context";
+import type { Recovery } from "../../../cli/restore/data/record";
+import { run } from "../../../cli/restore/run";
+import { checkSkipped } from "../../../cli/restore/skipped";
+import { readSheet } from "../../../cli/sheet/readSheet";
+
+it("names what --skip gives up, and refuses another name", () => {
+  const plan = { stores: [{ name: "vault" }], waiting: [{ name: "wiki" }] } as unknown as Recovery;
+  expect(checkSkipped(plan, ["wiki"])).toEqual(["--skip: wiki starts without its data."]);
+  expect(() => checkSkipped(plan, ["wikki"])).toThrow("choose from vault, wiki");
+});
+
+it("refuses --proxmox-insecure without a lost home", async () => {
+  const typed = { directory: __dirname, options: { lost: [], proxmoxInsecure: true, at: "x" } };
+  await expect(run(typed as unknown as RestoreInvocation)).rejects.toThrow("without --lost home");
+});
+
+it("refuses a folder as the sheet", async () => {
+  await expect(readSheet(__dirname)).rejects.toThrow("Fix: correct the path");
+});
