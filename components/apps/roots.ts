@@ -49,12 +49,12 @@ export function withRoots(app: App, pod: PodSpec): PodSpec {
       ],
     };
   };
+  const steps = ((pod.initContainers ?? []) as Container[]).map(trusting);
+  // The kubelet would mount a directory in place of a template that is not filled yet.
+  const position = Object.keys(app.templates ?? {}).length > 0 ? 1 : 0;
   return {
     ...pod,
-    initContainers: [
-      rootsStep(app, roots.pem),
-      ...((pod.initContainers ?? []) as Container[]).map(trusting),
-    ],
+    initContainers: steps.toSpliced(position, 0, rootsStep(app, roots.pem)),
     containers: (pod.containers as Container[]).map(trusting),
     volumes: [
       ...((pod.volumes ?? []) as k8s.types.input.core.v1.Volume[]),

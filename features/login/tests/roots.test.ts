@@ -45,7 +45,7 @@ it("gives each container of each ready-made application the cluster's roots befo
   for (const use of Object.keys(readyMadeEntries)) {
     const containers = containersOf(
       completeAppIn({ certificates }, { name: use, use } as AppSettings),
-    );
+    ).filter(({ name }) => name !== "templates");
     expect(valuesOf(containers.slice(0, 1), "ROOTS")).toEqual([ofCluster]);
     const untrusting = containers
       .slice(1)
@@ -55,7 +55,7 @@ it("gives each container of each ready-made application the cluster's roots befo
           !objectsAt(one, "volumeMounts").some(({ mountPath }) => mountPath === rootsDirectory),
       )
       .map((one) => textAt(one, "name"))
-      .filter((name) => !["templates", "valkey", `${use}-setup`].includes(name));
+      .filter((name) => !["valkey", `${use}-setup`].includes(name));
     expect({ use, untrusting }).toEqual({ use, untrusting: [] });
   }
 });
@@ -72,6 +72,18 @@ it("changes no pod with public roots, no own application, and no variable of the
   expect(valuesIn(authority(), wiki)).toEqual([]);
   const app = { ...vaultwarden, env: { SSL_CERT_FILE: "/data/own.pem" } };
   expect(valuesIn(authority(), app, "SSL_CERT_FILE")).toEqual(["/data/own.pem"]);
+});
+
+it("fills a template that replaces the public roots before it mounts that", () => {
+  const templates = { "/etc/ssl/certs/ca-certificates.crt": "$(OIDC_CA_PEM)" };
+  const apps = [{ ...vaultwarden, templates }];
+  const containers = appsIn(settingsWith({ ...provider({ ca: ofProvider }), apps })).flatMap(
+    containersOf,
+  );
+  expect(containers.slice(0, 2)).toMatchObject([
+    { name: "templates" },
+    { name: "private-roots", volumeMounts: [{}, { name: "pod--filled" }] },
+  ]);
 });
 
 it("adds the variable of a program that has its own roots", () => {
