@@ -23,15 +23,19 @@ function unusedClient(one: LoginOfApp, { title, firstLogin }: ReadyMade): readon
   const hasPlugin = hasAccounts && !hasOwnOidc(one) && one.redirects !== undefined;
   if (hasPlugin || readsClient(one)) return [];
   const path = `${one.path}.login`;
-  const result = hasAccounts ? "only its own accounts protect it" : "everyone would get in";
+  // It gets the variables, and can read them without a setting.
+  const gate = one.entry.containers?.find(({ inheritEnv }) => inheritEnv === true);
+  const protection = hasAccounts
+    ? "only its own accounts protect it"
+    : gate && `only your container ${gate.name} can protect it`;
   const edit = hasOwnOidc(one)
     ? `use $(OIDC_CLIENT_ID) and the other variables (docs/login.md#oidc) in your settings at hybrid:${one.path}, or write 'login: false'`
     : `write 'proxy' in place of 'oidc' at hybrid:${path}${hasAccounts ? ", or list the 'redirects' of its OIDC plugin there" : ""}`;
   return [
     {
       path,
-      message: `has no effect with 'oidc': no setting of ${title} refers to an OIDC_ variable, so ${result}`,
-      ...(hasAccounts && { isWarning: true }),
+      message: `has no effect with 'oidc': no setting of ${title} refers to an OIDC_ variable, so ${protection ?? "everyone would get in"}`,
+      ...(protection !== undefined && { isWarning: true }),
       ...editFix(edit),
     },
   ];

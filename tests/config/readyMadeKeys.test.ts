@@ -135,6 +135,13 @@ const none = /^$/;
 it.each<readonly [string, object, object, RegExp]>([
   ["website", { login: oidc.value }, {}, /^error: .*everyone would get in.*write 'proxy'/],
   ["website", { login: { mode: "oidc", redirects: ["/cb"] } }, restricted("app-website"), /^error/],
+  [
+    "website",
+    { login: "oidc", containers: [{ name: "gate", image: own.image, inheritEnv: true }] },
+    {},
+    /^warning: .*only your container gate/,
+  ],
+  ["website", { login: "oidc", containers: [{ name: "sync", image: own.image }] }, {}, /^error/],
   ["jellyfin", { login: "oidc" }, {}, /^warning: .*only its own accounts/],
   ["jellyfin", { login: { mode: "oidc", redirects: ["/sso"] } }, { login: authentik }, none],
   ["immich", { files: { "/etc/immich/config.json": "{}" } }, {}, /^warning: has no effect/],
@@ -171,6 +178,11 @@ it("puts the proxy in front of an entry without a login that names only groups",
 it("says that an own application must ask for the login itself", () => {
   const { plans } = preview("own", own, { login: authentik });
   expect(JSON.stringify(plans)).toContain("wiki: 'login: oidc' keeps nobody out unless");
+});
+
+it("gives Synapse a single group that is written without a list", () => {
+  const { app } = preview("synapse", { login: { groups: "family" } }, { login: keycloak });
+  expect(Object.values(app?.templates ?? {}).join()).toMatch(/"one_of": \[\s*"family"\s*]/);
 });
 
 it("gives Synapse the names of groups as text", () => {
