@@ -66,6 +66,8 @@ export interface Feature<Own = unknown, AppKeys = unknown> extends FormerFeature
   readonly example: string;
   /** Every chart that a plan can install. */
   readonly charts: readonly InstalledChart[];
+  /** Whether a section asks for them. Otherwise the pack takes a release of one for the owner's. Default: true. */
+  usesCharts?(own: Own): boolean;
   readonly privileges?: Privileges;
   /** The firewall opens them, and the policy pack allows them. */
   publishedPorts?(own: Own): readonly FeaturePort[];

@@ -60,7 +60,7 @@ config:
 
   # A namespace for each group of the GitLab below. Yours: a second domain, which shares no cookies with the first
   hybrid:tenants:
-    - { name: infra, memoryGiB: 1, gitlab: "https://gitlab.example.org/infra" }
+    - { name: infra, memoryGiB: 1, metricsServer: true, gitlab: "https://gitlab.example.org/infra" }
     - { name: projects, memoryGiB: 4, hostnames: [projects.example.net], gitlab: "https://gitlab.example.org/projects" }
     - { name: alice, memoryGiB: 4, hostnames: [alice.example.net], gitlab: "https://gitlab.example.org/peers/alice" }
     - { name: bob, memoryGiB: 4, hostnames: [bob.example.net], gitlab: "https://gitlab.example.org/peers/bob" }

@@ -4,7 +4,7 @@ import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { metricsServer } from "./images";
 
-/** Monitoring installs it. Without that feature, tenants do, for their autoscalers. */
+/** Monitoring installs it. Without that feature, tenants can, for their autoscalers. */
 export const metricsRelease = (
   core: CoreSettings,
   sharedWith: "monitoring" | "tenants",

@@ -6,7 +6,7 @@ import { metricsServer } from "../monitoring/images";
 import { checkTenants } from "./check";
 import { tenantConsequences } from "./consequences";
 import { planTenants } from "./plan";
-import { type Tenants, tenantsSchema } from "./schema";
+import { type Tenants, tenantsSchema, wantsMetrics } from "./schema";
 
 const inPlace = { kind: "in place" } as const;
 const quota = { ...inPlace, note: "A lower value stops no pod and deletes no volume." };
@@ -18,6 +18,7 @@ export const tenants: Feature<Tenants> = {
   schema: tenantsSchema,
   example: "- name: alice\n  memoryGiB: 1\n  hostnames: [alice.example.net]\n",
   charts: [metricsServer],
+  usesCharts: wantsMetrics,
   needs: [admission],
   role: "provider",
   changes: {
@@ -27,6 +28,7 @@ export const tenants: Feature<Tenants> = {
     "tenants[].cpuCores": quota,
     "tenants[].pods": quota,
     "tenants[].storageGiB": quota,
+    "tenants[].metricsServer": inPlace,
     "tenants[].domain": inPlace,
     "tenants[].hostnames": inPlace,
     "tenants[].sharesCookies": inPlace,

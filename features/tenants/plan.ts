@@ -26,7 +26,7 @@ import {
 } from "./requests";
 import { bindingOf, roleName, tenantRole } from "./role";
 import { backupAccess } from "./savedObjects";
-import type { Tenants } from "./schema";
+import { type Tenants, wantsMetrics } from "./schema";
 import { sharedCookies } from "./sharedCookies";
 
 /** The people, the agent and Flux have the same rights. */
@@ -48,6 +48,9 @@ function summaryOf(tenants: readonly Tenant[], hasLogin: boolean): readonly stri
       : []),
   ];
 }
+
+const noMetrics =
+  "Autoscalers need metrics-server. Unless you run your own, give a tenant 'metricsServer: true'";
 
 /** A tenant that deploys from Git needs no people. */
 const emptyGroups = (own: Tenants, login: LoginSettings): readonly Problem[] =>
@@ -74,7 +77,7 @@ export function planTenants(
   const sectionOf = (key: string): unknown => enabled.find((one) => one.key === key)?.own;
   const login = sectionOf("login") as LoginSettings | undefined;
   const { requiredLabels = [] } = (sectionOf("admission") ?? {}) as Partial<Admission>;
-  const needsMetrics = tenants.length > 0 && sectionOf("monitoring") === undefined;
+  const hasMonitoring = sectionOf("monitoring") !== undefined;
   return {
     namespaces: tenants.map(({ namespace }) => namespace),
     namespaceLabels: byNamespace(({ name }) => ({
@@ -107,7 +110,7 @@ export function planTenants(
       ...(withAgent.length > 0 ? [agentRole] : []),
       ...limitsOf(tenants, core, requests),
     ],
-    releases: needsMetrics ? [metricsRelease(core, "monitoring")] : [],
+    releases: wantsMetrics(own) && !hasMonitoring ? [metricsRelease(core, "monitoring")] : [],
     objects: tenants.flatMap((one) => [
       accessOf(one),
       ...agentOf(one, core),
@@ -140,6 +143,9 @@ export function planTenants(
       ]),
     ),
     warnings: [...(login ? emptyGroups(own, login) : []), ...sharedCookies(tenants, core, enabled)],
-    summary: summaryOf(tenants, login !== undefined),
+    summary: [
+      ...summaryOf(tenants, login !== undefined),
+      ...(own.length === 0 || hasMonitoring || wantsMetrics(own) ? [] : [noMetrics]),
+    ],
   };
 }

@@ -33,6 +33,12 @@ const tenantSchema = z.strictObject({
     .max(10_240)
     .default(20)
     .describe("The sum of the sizes of its volumes."),
+  metricsServer: z
+    .boolean()
+    .optional()
+    .describe(
+      "Installs metrics-server for the autoscalers of all tenants. Not needed with `hybrid:monitoring`, or with one of your own.",
+    ),
   domain: dnsName
     .optional()
     .describe("It gets all host names directly below this one. Needs a zone of `hybrid:dns`."),
@@ -84,3 +90,7 @@ export const tenantsSchema = z
 
 export type TenantSettings = z.infer<typeof tenantSchema>;
 export type Tenants = readonly TenantSettings[];
+
+/** Never by default: a cluster can have only one, and the program cannot see one that Flux or Helm has installed. */
+export const wantsMetrics = (own: Tenants): boolean =>
+  own.some(({ metricsServer }) => metricsServer === true);

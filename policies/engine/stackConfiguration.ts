@@ -115,7 +115,9 @@ export function declaredFeatures(
   return new Map(
     enabledFeatures(cleanForm(sections, written) as Section, features).map((one) => {
       const { schema, charts, privileges = {} } = one.feature;
-      return [one.key, { charts, privileges, own: schema.safeParse(one.written).data }];
+      const own = schema.safeParse(one.written).data;
+      const isUnused = own !== undefined && one.feature.usesCharts?.(own) === false;
+      return [one.key, { charts: isUnused ? [] : charts, privileges, own }];
     }),
   );
 }

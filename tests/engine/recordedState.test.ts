@@ -131,7 +131,9 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
 
 it("keeps metrics-server for the tenants when monitoring is switched off", async () => {
   const { steps } = await previewRecorded("f328bef9", (text) =>
-    text.replace(/^ {2}hybrid:monitoring:\n( {4}.*\n)+/m, ""),
+    text
+      .replace(/^ {2}hybrid:monitoring:\n( {4}.*\n)+/m, "")
+      .replace(/^ {2}hybrid:tenants:\n.*\n/m, "$&      metricsServer: true\n"),
   );
   expect(steps.filter(({ urn }) => urn.endsWith("-metrics-server"))).toMatchObject([
     { op: "same", urn: expect.stringContaining(":feature:tenants$") as unknown },

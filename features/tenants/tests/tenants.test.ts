@@ -5,11 +5,13 @@ import { isKept, objectsOf } from "../../../config/features/planObjects";
 import { receivedBy } from "../../../config/features/requests";
 import { listenerHostnames } from "../../../config/planning/apps";
 import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
+import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack, type Sections } from "../../../tests/support/featureExamples";
+import type { Request } from "../../../tests/support/recordProgram";
 import { features } from "../..";
 import { clientsOf } from "../../login/clients";
 import type { LoginSettings } from "../../login/schema";
@@ -331,14 +333,42 @@ describe("the removal of a tenant", () => {
 });
 
 it.each([
-  [[bob], {}, ["tenants"]],
-  [[bob], { monitoring: {} }, ["monitoring"]],
+  [[bob], {}, []],
+  [[alice, { ...bob, metricsServer: true }], {}, ["tenants"]],
+  [[{ ...bob, metricsServer: true }], { monitoring: {} }, ["monitoring"]],
   [[], {}, []],
 ])("with the tenants %j and %j, metrics-server belongs to %j", (tenants, more, keys) => {
   const installers = settingsOf(stack(tenants, more)).features?.filter(({ plan }) =>
     plan.releases?.some(({ chart }) => chart.name === "metrics-server"),
   );
   expect(installers?.map(({ key }) => key)).toEqual(keys);
+  const summary = planOf(stack(tenants, more)).summary?.join() ?? "";
+  expect(summary.includes("'metricsServer: true'")).toBe(tenants.length > 0 && keys.length === 0);
+});
+
+it("leaves a metrics-server in custom/ to its owner", async () => {
+  const sections = stack([bob]);
+  const { requests } = await recordStack(sections, features);
+  const name = "metrics-server";
+  const release: Request = {
+    type: resourceType.release,
+    name,
+    custom: true,
+    kind: "inputs",
+    properties: { name, chart: name, version: "3.12.2", namespace: "kube-system" },
+    dependsOn: [],
+    options: {
+      protect: false,
+      retainOnDelete: false,
+      ignoreChanges: [],
+      parent: "::",
+      sources: {},
+    },
+  };
+  const found = await packViolations(sections, [...requests, release], { withAdvice: true });
+  expect(found.filter((one) => one.includes(name))).toEqual([
+    expect.stringMatching(/^charts-are-known/),
+  ]);
 });
 
 it.each([
