@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { shellWord } from "../../cli/shared/shell";
 import { program } from "../../config/root";
 import { nodesDirectory } from "../realNode/node";
-import { becomesReady, type Context, type PodDrill, statesOf } from "./podDrill";
+import { becomesReady, type Context, type PodDrill } from "./podDrill";
 import { appImage, deploy, remove, type SampleApp } from "./sampleApp";
 
 const counter =
@@ -198,7 +198,8 @@ async function restart(context: Context): Promise<void> {
 
 async function stop(context: Context): Promise<void> {
   await deploy(context, [{ ...pages, stopped: true }]);
-  await context.eventually("its pods", [], () => statesOf(context, "pages"));
+  // A pod that has ended has a log until it is deleted.
+  await context.eventually("its pods", 0, async () => (await context.stage.pods("pages")).length);
   for (const line of [
     "hybrid app logs pages",
     "hybrid app shell pages",
