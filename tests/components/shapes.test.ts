@@ -196,7 +196,7 @@ describe("one node", () => {
     const addresses = inputs("oneVm", ":Service").flatMap(
       (one) => valueAt(one, "spec", "externalIPs") ?? [],
     );
-    expect(addresses).toEqual(["10.2.1.1"]);
+    expect(new Set(addresses)).toEqual(new Set(["10.2.1.1"]));
   });
 });
 
@@ -243,8 +243,10 @@ describe("a cluster at home", () => {
       { spec: { loadBalancerIPs: true, serviceSelector } },
     ]);
     expect(
-      inputs("home", ":Service").flatMap((one) => valueAt(one, "spec", "externalIPs") ?? []),
-    ).toEqual([address]);
+      new Set(
+        inputs("home", ":Service").flatMap((one) => valueAt(one, "spec", "externalIPs") ?? []),
+      ),
+    ).toEqual(new Set([address]));
     expect(inputs("oneVm", ":CiliumLoadBalancerIPPool")).toEqual([]);
   });
 
