@@ -3,7 +3,7 @@ import { z } from "zod";
 const timeSchema = z.union([z.iso.datetime({ offset: true }), z.iso.date()]);
 
 /** Later than every backup, also if the clock of the machine that created it was ahead. */
-const maximumTime = new Date(8.64e15);
+export const maximumTime = new Date(8.64e15);
 
 /**
  * Parses `--at`. A date means the end of the day in UTC. Without a value, the newest backup is selected.

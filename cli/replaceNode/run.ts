@@ -1,5 +1,6 @@
 import type { Invocation } from "../commandLine/definition";
 import { withStack } from "../maintenance/stack";
+import { refuseWithJournal } from "../restore/journal";
 import { shellWord } from "../shared/shell";
 import { replaceNode } from "./replaceNode";
 import { type Options, switchesOf } from "./switches";
@@ -18,6 +19,7 @@ export async function run({
     resetsGpu: options.gpu,
   };
   const words = [nodeName, "--stack", name, ...switchesOf(options).map(({ flag }) => flag)];
+  refuseWithJournal({ directory: ".", stack: name });
   const command = `hybrid replace-node ${words.map(shellWord).join(" ")}`;
   console.log(`checking the stack ${name} …`);
   await withStack(

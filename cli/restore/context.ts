@@ -32,6 +32,7 @@ export type RestoreInvocation = Invocation<{
   readonly hcloudTokenFile: string | undefined;
   readonly backend: string | undefined;
   readonly replace: boolean;
+  readonly planAgain?: boolean;
   readonly yes: boolean;
   readonly verbose: boolean;
 }>;

@@ -27,12 +27,16 @@ export const restoreCommand = defineCommand({
       description: "this site will never return, and its vendor cannot confirm that",
     },
     into: { value: "stack", description: "restore into this new stack of the project" },
-    at: { value: "time", description: "use the last backups before this day's end or this time" },
+    at: {
+      value: "time",
+      description: "use the last backups of the data before this day's end or this time",
+    },
     skip: {
       value: "name",
       repeats: true,
       description: "start this application or part without its data",
     },
+    planAgain: { description: "plan an unfinished restore again, after a further loss" },
     proxmox: { value: "address", description: "address or URL of the new Proxmox host" },
     proxmoxInsecure: { description: questions.proxmoxInsecure.description },
     proxmoxTokenFile: { value: "file", description: questions.proxmoxTokenFile.description },

@@ -5,6 +5,7 @@ import { program } from "../../config/root";
 import { stackNames } from "../../config/stackNames";
 import { warnOfLostFolder } from "../backup/fetch";
 import { fetchArchive, writeKeys, writeProject } from "../backup/fetchProject";
+import { maximumTime } from "../backup/restoreTime";
 import { localRemote } from "../backup/settings";
 import { UsageError } from "../commandLine/exitCodes";
 import { selectStack } from "../commandLine/selectStack";
@@ -13,7 +14,7 @@ import { Progress } from "../shared/progress";
 import { readSheet } from "../sheet/readSheet";
 import { recordSheet } from "../sheet/record";
 import { ensureTools } from "../tools/ensureTools";
-import { type RestoreInvocation, timeOf } from "./context";
+import type { RestoreInvocation } from "./context";
 
 /** It exists from the first file of a backup until its packages are installed. */
 const markerOf = (directory: string): string => path.join(directory, ".tools", "restore-fetches");
@@ -86,8 +87,8 @@ export async function ensureProject(
   }
   await ensureTools(["rclone"], interruption);
   const place = { directory, log: console.log };
-  // Its fixes name `hybrid state fetch --at`: the `--at` of this command would also set all data back.
-  const archive = await fetchArchive({ sheet, at: timeOf(invocation), file }, place.log);
+  // Its fixes name `hybrid state fetch --at`: the `--at` of this command sets only the data back.
+  const archive = await fetchArchive({ sheet, at: maximumTime, file }, place.log);
   place.log(`the backup of ${archive.time.toISOString()} is authentic`);
   if (isComplete && stackNames(directory).includes(stack)) {
     writeKeys(sheet, place);

@@ -9,6 +9,7 @@ import { printStatus } from "../status/run";
 import { wantedOf } from "../status/settings";
 import { ensureTools } from "../tools/ensureTools";
 import { openStack, type RestoreInvocation, type RestoreRun, timeOf } from "./context";
+import { recoveryText } from "./data/text";
 import { carryOut } from "./execute";
 import { readJournal, writeJournal } from "./journal";
 import { proposeMove } from "./move/move";
@@ -110,12 +111,14 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   }
 
   const journal = readJournal(target);
-  if (journal !== undefined) {
+  if (journal !== undefined && !options.planAgain) {
     checkSkipped(journal.recovery, options.skip);
     console.log(
-      `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}.`,
+      `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
     );
-    return carryOut(await openStack(target), journal, true);
+    const continued = await openStack(target);
+    await continued.requireConsent(`Continue the restore of the stack ${target.stack}?`);
+    return carryOut(continued, journal, true);
   }
   const opened = await openStack(source);
   const found = await (into === undefined ? surveyLoss(opened) : proposeMove(opened, into));
@@ -127,6 +130,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,
   );
   await applyEdits(planned, found.edits);
-  writeJournal(target, found.journal);
-  return carryOut(await openStack(target), found.journal, false);
+  const next = { ...journal, ...found.journal };
+  writeJournal(target, next);
+  return carryOut(await openStack(target), next, journal !== undefined);
 }

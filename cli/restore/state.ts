@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type Json, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
-
 import { PulumiCli } from "../../config/pulumi/cli";
 import { type PulumiError, withFix } from "../../config/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../config/pulumi/state";
@@ -11,6 +10,7 @@ import { destinationsOf, stackSettings } from "../backup/destinations";
 import { readIdentities } from "../backup/encryption";
 import { projectName } from "../backup/projectFiles";
 import { restore } from "../backup/restore";
+import { maximumTime } from "../backup/restoreTime";
 import { restoreAccess, storedSheet } from "../backup/run";
 import { readBackup, selectBackup } from "../backup/selectBackup";
 import { hasSettings } from "../backup/settings";
@@ -23,7 +23,7 @@ import { confirm } from "../maintenance/confirm";
 import { removeCorruptAttributes } from "../recover/lock";
 import { kubernetesAuthority } from "../recover/machineSecrets";
 import { identityFile } from "../shared/passphrase";
-import { type RestoreInvocation, type RestoreRun, timeOf, usePassphrase } from "./context";
+import { type RestoreInvocation, type RestoreRun, usePassphrase } from "./context";
 import { readJournal } from "./journal";
 
 async function logIn({
@@ -84,7 +84,7 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
     await stackSettings(directory, stack, "restore"),
   );
   const identities = await readIdentities(decodeText(readFileSync(file)));
-  const request = { stack, identities, keys, at: timeOf(invocation) };
+  const request = { stack, identities, keys, at: maximumTime };
   if (!hasState) {
     const ask = process.stdin.isTTY
       ? (question: string) => confirm(question, interruption)

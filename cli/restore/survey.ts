@@ -23,10 +23,11 @@ import {
 } from "./context";
 import type { Loss } from "./data/loss";
 import { planRecovery } from "./data/plan";
-import { type Recovery, RestoreRecord, unfinishedRecovery } from "./data/record";
+import { RestoreRecord, steps } from "./data/record";
+import { disksAfter, withUnfinished } from "./data/secondLoss";
 import { formerStorage, liveStorage } from "./data/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
-import type { RestoreJournal } from "./journal";
+import { readJournal, type RestoreJournal } from "./journal";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
 import { endedPrices, type Proposal } from "./proposal";
@@ -123,8 +124,8 @@ function notesOf(
 }
 
 interface DataSurvey extends DiskFates, Pick<Loss, "storage">, Pick<RestoreJournal, "follows"> {
-  /** Of a restore that another project folder has started. */
-  readonly unfinished?: Recovery | undefined;
+  /** Of a restore that has not ended. */
+  readonly unfinished?: RestoreRecord | undefined;
 }
 
 async function surveyData(
@@ -138,7 +139,8 @@ async function surveyData(
       resources,
       timeLimitOf(run),
     );
-    return { storage, ...disksOfNewCluster(storage.claims, views) };
+    const fatesOf = (claims: readonly JsonObject[]): DiskFates => disksOfNewCluster(claims, views);
+    return { storage, ...disksAfter(readJournal(run)?.recovery, storage.claims, fatesOf) };
   }
   return inCluster(run, async ({ api }) => {
     const cluster = await api.readyConnection();
@@ -151,8 +153,9 @@ async function surveyData(
       await askVendors(run, resources),
       lostNodesOf(verdict),
     );
-    const follows = (await RestoreRecord.read(cluster))?.recovery.id;
-    return { storage, ...disks, follows, unfinished: await unfinishedRecovery(cluster) };
+    const record = await RestoreRecord.read(cluster);
+    const unfinished = record?.has(steps.end) ? undefined : record;
+    return { storage, ...disks, follows: record?.recovery.id, unfinished };
   });
 }
 
@@ -204,13 +207,15 @@ async function propose(
     ...impliedChanges(run, resources, verdict),
     ...(await adminAddressChange(run, lost)),
   ];
-  const recovery =
-    unfinished ??
-    (await planRecovery(bucketContextOf(run, resources), {
-      ...data,
-      isNewCluster,
-      at: timeLimitOf(run),
-    }));
+  const planned = await planRecovery(bucketContextOf(run, resources), {
+    ...data,
+    isNewCluster,
+    at: timeLimitOf(run),
+  });
+  const continued =
+    unfinished &&
+    (data.lostClaims.length > 0 ? withUnfinished(planned, unfinished) : unfinished.recovery);
+  const recovery = continued ?? planned;
   return {
     journal: { recovery, follows, isNewCluster, lostNodes, lostResources: lost.map(fingerprintOf) },
     edits: { ...edits, changes },

@@ -1,5 +1,6 @@
 import type { Invocation } from "../commandLine/definition";
 import { withStack } from "../maintenance/stack";
+import { refuseWithJournal } from "../restore/journal";
 import { shellWord } from "../shared/shell";
 import { abandon } from "./earlierRun";
 import { Journal } from "./journal";
@@ -12,6 +13,7 @@ export async function run({
   options,
   interruption: signal,
 }: Pick<Invocation<Options>, "stack" | "options" | "interruption">): Promise<number> {
+  refuseWithJournal({ directory: ".", stack: name });
   const command = `hybrid upgrade --stack ${shellWord(name)}`;
   const request = { name, signal, command, log: console.log, isVerbose: options.verbose };
   signal.addEventListener("abort", () => {

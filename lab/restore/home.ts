@@ -147,7 +147,12 @@ async function loseHome(estate: Estate, owner: Owner): Promise<void> {
     Promise.all(["wiki", "photos"].map(hasPod)),
   );
   checkEnd(context, await owner.hybrid(up(true)), 1, "its restore has not ended");
-  requireEnd(context, await owner.hybrid(["restore", "--skip", "photos"]), 0, "main: restored");
+  requireEnd(
+    context,
+    await owner.hybrid(["restore", "--skip", "photos", "--yes"]),
+    0,
+    "main: restored",
+  );
   await context.eventually("photos runs", true, () => hasPod("photos"));
   context.check("the servers", servers(), oldServers);
   context.check(

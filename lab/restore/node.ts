@@ -90,7 +90,7 @@ async function loseNode(estate: Estate, first: Owner): Promise<void> {
   // Its state lacks the new server.
   const second = estate.newLaptop();
   await killedAt(estate, second, [sheet], "Release main-storage-hcloud creating");
-  const end = await second.hybrid(["restore"]);
+  const end = await second.hybrid(["restore", "--yes"]);
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0, "removed the lock", "main: restored");
   context.check(

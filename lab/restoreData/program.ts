@@ -7,7 +7,7 @@ import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import { claimBackups } from "../../components/backup/claims/claimBackups";
 import { objectBackups } from "../../components/backup/objects";
 import { createFeatures } from "../../components/features/createFeatures";
-import { PersistentAuth } from "../../components/persistentAuth";
+import { DerivedKeys } from "../../components/keys/derivedKeys";
 import { Vault } from "../../components/vault";
 import { flavors } from "../../components/vault/flavors";
 import { type Json, type JsonObject, objectAt, ownValue, textAt } from "../../config/json";
@@ -28,19 +28,17 @@ function recorded({ seed, data: { settings } }: Project): Promise<readonly Recor
       const secret = pulumi.secret(bucketKey);
       const backupKeys = { backupAccessKeyId: secret, backupSecretKey: secret };
       const sealing = { sealingCertificate: secret, sealingPrivateKey: secret };
-      const auth = new PersistentAuth(
-        "auth",
-        { ...sealing, talosVersion: "", unsealKeyCount: 1 },
-        opts,
-      );
-      const backupSecrets = { ...backupKeys, password: auth.appBackupPassword };
+      const keys = new DerivedKeys(pulumi.output(seed));
+      const unsealKeys = [pulumi.secret(deriveKey(seed, "drill", "unseal").toString("base64"))];
+      const auth = { ...sealing, unsealKeys };
+      const backupSecrets = { ...backupKeys, password: keys.hex("backup", "repositories") };
       const provider = new k8s.Provider("cluster", {}, opts);
       new Vault("vault", { settings, auth, backupKeys, secrets: {} }, opts);
       prepareVolumeBackups(settings, backupSecrets, opts);
       claimBackups(settings);
-      objectBackups(settings, auth.keys);
+      objectBackups(settings, keys);
       const { components } = createFeatures(
-        { settings, secrets: { features: backupKeys }, keys: auth.keys },
+        { settings, secrets: { features: backupKeys }, keys },
         { ...opts, provider, dependsOn: [] },
       );
       const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
@@ -54,7 +52,6 @@ function recorded({ seed, data: { settings } }: Project): Promise<readonly Recor
     {
       outputs: ({ name }) => ({
         result: deriveText(seed, "drill", name, 1, 32),
-        base64: name.endsWith("-seed") ? seed : deriveKey(seed, "drill", name).toString("base64"),
       }),
     },
   );

@@ -11,7 +11,8 @@ import { readSealed, timedFiles } from "./files";
 import type { DataContext } from "./loss";
 import type { Store } from "./store";
 
-const client = "MYSQL_PWD=$MARIADB_ROOT_PASSWORD exec mariadb -uroot";
+/** With `--binary-mode`, a dump cannot run commands of the client, such as a shell. */
+const client = "MYSQL_PWD=$MARIADB_ROOT_PASSWORD exec mariadb --binary-mode -uroot";
 
 async function kubectl(
   { kubeconfig, interruption }: DataContext,

@@ -141,7 +141,10 @@ async function offerDisks(
  */
 export async function holdBack(context: DataContext, recovery: Recovery, log: Log): Promise<void> {
   const found = await RestoreRecord.read(context.cluster);
-  if (found?.isDataBack === false && found.recovery.id !== recovery.id) {
+  if (
+    found?.isDataBack === false &&
+    ![recovery.id, recovery.continues].includes(found.recovery.id)
+  ) {
     throw new Error(
       "the cluster has data of an earlier restore that is not back. Fix: end that one first with 'hybrid restore'",
     );

@@ -18,7 +18,7 @@ import { lastUntil } from "./files";
 import { createClaim, endJobs } from "./hold";
 import type { DataContext } from "./loss";
 import { createIfMissing, type Manifest } from "./manifest";
-import type { Part, Recovery, Waiting } from "./record";
+import { type Part, RestoreRecord, type Waiting } from "./record";
 import { bucketsOf } from "./stores";
 import { restoreObjects } from "./tenantObjects";
 
@@ -37,7 +37,7 @@ export class NamespaceRestore {
   /** @param inTurn runs the recoveries of databases one at a time: each needs a temporary cluster */
   public constructor(
     private readonly context: DataContext,
-    private readonly recovery: Recovery,
+    private readonly record: RestoreRecord,
     private readonly waiting: Waiting,
     private readonly log: Log,
     private readonly inTurn: (work: () => Promise<void>) => Promise<void>,
@@ -45,7 +45,8 @@ export class NamespaceRestore {
 
   /** Creates what holds the data, unless the program has. @returns what the owner must know */
   public async createObjects(): Promise<readonly string[]> {
-    const { context, recovery } = this;
+    const { context } = this;
+    const { recovery } = this.record;
     const { name, parts } = this.waiting;
     const isPart = ({ object }: Manifest): boolean =>
       namespaceOf(object) === name && parts.some((part) => part.name === nameOf(object));
@@ -100,12 +101,14 @@ export class NamespaceRestore {
         // The script that saves a bucket also creates it.
         const undo =
           (survives ?? ["bucket", "database"].includes(holder.kind)) && (await prepared.save());
-        await prepared.write(true);
-        if (undo && (survives ?? holder.isContinuous)) {
-          this.#notes.push(
+        const step = `saved.${holder.owner}.${holder.kind}`;
+        // A second attempt has saved the result of the first.
+        if (undo && (survives ?? holder.isContinuous) && !this.record.has(step)) {
+          await this.record.finish(step, [
             `${titleOf(holder)}: is set back to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
-          );
+          ]);
         }
+        await prepared.write(true);
       } finally {
         await prepared.cleanUp?.();
       }
@@ -113,7 +116,7 @@ export class NamespaceRestore {
   }
 
   async #backupOf(holder: Holder): Promise<Backup | undefined> {
-    const { at } = this.recovery;
+    const { at } = this.record.recovery;
     const anchor = this.waiting.isMatched ? this.#anchor : undefined;
     if (holder.isContinuous) {
       const time = anchor?.time ?? at;
@@ -121,9 +124,14 @@ export class NamespaceRestore {
     }
     const backups = await holder.list(this.log);
     const backup = anchor ? nearestBackup(backups, anchor) : lastUntil(backups, at);
-    if (backup === undefined)
-      this.#notes.push(`${titleOf(holder)}: had no backup${at ? ` until ${timeText(at)}` : ""}`);
-    return backup;
+    if (backup !== undefined) return backup;
+    if (backups.some(({ isBeforeRestore }) => !isBeforeRestore)) {
+      throw new Error(
+        `${titleOf(holder)}: has only backups after ${at ? timeText(at) : "now"}. Fix: restore one with 'hybrid app restore ${holder.owner} --at <id> --replace --all', then add --skip ${holder.owner}`,
+      );
+    }
+    this.#notes.push(`${titleOf(holder)}: had no backup`);
+    return undefined;
   }
 
   async #sourcesOf({ kind, name = "" }: Part): Promise<readonly Source[]> {
@@ -144,7 +152,7 @@ export class NamespaceRestore {
         const holders = await bucketsOf(context.settings)?.holders(
           context,
           owner,
-          this.recovery.at,
+          this.record.recovery.at,
           log,
         );
         return (holders ?? []).map((holder) => ({ holder }));
@@ -161,7 +169,8 @@ export class NamespaceRestore {
   }
 
   async #volumes(): Promise<readonly Source[]> {
-    const { context, recovery } = this;
+    const { context } = this;
+    const { recovery } = this.record;
     const { name } = this.waiting;
     const template = await read(context, `/apis/batch/v1/namespaces/${name}/cronjobs/restore`);
     if (template === undefined) {

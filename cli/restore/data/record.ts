@@ -46,6 +46,8 @@ export interface LostClaim extends Manifest {
 /** What a restore brings back. It has no secret. */
 export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> {
   readonly id: string;
+  /** The unfinished recovery whose remaining parts it has. */
+  readonly continues?: string;
   /** The name of the backup of objects. */
   readonly objects?: string | undefined;
   readonly stores: readonly LostStore[];

@@ -1,9 +1,7 @@
 import { messageOf } from "../../../config/messageOf";
-import { formatValue } from "../../../config/problem";
 import { forEachHolder, type Task } from "../../backups/each";
 import type { Log } from "../../backups/holder";
 import { platform } from "../../backups/platform";
-import { UsageError } from "../../commandLine/exitCodes";
 import { Progress } from "../../shared/progress";
 import type { Deployer } from "./deployer";
 import { lastUntil } from "./files";
@@ -31,7 +29,7 @@ export interface DataOptions {
 }
 
 export interface DataResult {
-  /** With an empty name, the data is back, and the deployment has failed. */
+  /** An empty name stands for the last run of the program. */
   readonly failures: readonly { readonly name: string; readonly cause: string }[];
   readonly notes: readonly string[];
 }
@@ -85,7 +83,8 @@ class DataRestore {
 
   async #restoreAll(): Promise<void> {
     const { record, deployer } = this;
-    const deploy = (): Promise<void> => this.#deploy("deploying the platform", "storage");
+    const deploy = (): Promise<void> =>
+      this.#attempt("", () => this.#deploy("deploying the platform", "storage"));
     await deploy();
     for (const lost of record.stores)
       await this.options.progress.phase(`restoring ${lost.title}`, () => this.#store(lost));
@@ -180,7 +179,7 @@ class DataRestore {
     const parts = waiting.parts.filter((part) => !isRemoved(part));
     const restore = new NamespaceRestore(
       context,
-      record.recovery,
+      record,
       { ...waiting, parts },
       log,
       this.#databases,
@@ -252,14 +251,6 @@ export async function restoreData(
   const record = await RestoreRecord.read(context.cluster);
   if (record?.has(steps.claims) !== true) {
     throw new Error("the cluster has no record of this restore. Fix: run the command again");
-  }
-  const { stores, waiting } = record.recovery;
-  const names = [...stores, ...waiting].map(({ name }) => name);
-  const other = options.skipped.find((name) => !names.includes(name));
-  if (other !== undefined) {
-    throw new UsageError(
-      `--skip: expected data of this restore, got ${formatValue(other)}. Fix: ${names.length > 0 ? `choose from ${names.join(", ")}` : "omit it"}`,
-    );
   }
   return new DataRestore(context, deployer, record, options).run();
 }

@@ -1,11 +1,12 @@
 import { ApiError } from "../../../components/kubernetes/connection";
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { tenantObjectsRole } from "../../../config/backups/objects";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { managedLabel, reservedPrefix } from "../../../features/tenants/requests";
 import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../maintenance/objects";
 import { list, waitUntil } from "../../purge/leftover";
 import { printable } from "../../shared/printable";
 import { clusterOf, type DataContext } from "./loss";
-import { apply, createIfMissing, manifestOf, patch } from "./manifest";
+import { apply, createIfMissing, type Manifest, manifestOf, patch } from "./manifest";
 import { savedObjects } from "./storage";
 
 /** The others return with their owner, or with the program. */
@@ -16,6 +17,18 @@ const isTenantsOwn = (object: JsonObject): boolean =>
   !nameOf(object).startsWith(reservedPrefix) &&
   !(managedLabel in objectAt(object, "metadata", "labels")) &&
   nameOf(object) !== "kube-root-ca.crt";
+
+/** An administrator applies the backup, and age does not sign it. */
+export function isOfTenantsKind({ path }: Pick<Manifest, "path">, role: Json): boolean {
+  const [, group = "", resource] =
+    /^\/(?:api|apis\/([\w.-]+))\/v\w+\/namespaces\/[\w-]+\/(\w+)\/\w[^/]*$/.exec(path) ?? [];
+  return objectsAt(role, "rules").some(
+    ({ apiGroups, resources }) =>
+      resource !== undefined &&
+      [apiGroups].flat().includes(group) &&
+      [resources].flat().includes(resource),
+  );
+}
 
 const isUncounted = ({ message }: ApiError): boolean =>
   message.includes("status unknown for quota");
@@ -58,10 +71,18 @@ export async function restoreObjects(
         .filter((object) => namespaceOf(object) === namespace && isTenantsOwn(object))
         .map((object) => manifestOf(object, path.replace(/.*\//, ""))),
     );
+  const role = await context.cluster.ask({
+    method: "GET",
+    path: `/apis/rbac.authorization.k8s.io/v1/clusterroles/${tenantObjectsRole}`,
+  });
   const refusals: string[] = [];
   for (const manifest of manifests) {
     const { object } = manifest;
     const title = `${textAt(object, "kind")} ${qualifiedName(object)}`;
+    if (!isOfTenantsKind(manifest, role)) {
+      refusals.push(`${printable(title)} is not restored: a tenant cannot create this kind`);
+      continue;
+    }
     const isDecided = async (): Promise<boolean> => {
       try {
         // Kubernetes has created the ServiceAccount `default`, without the tenant's pull secrets.

@@ -1,12 +1,15 @@
 import { nameOf, qualifiedName } from "../../../cli/maintenance/objects";
 import { programObject } from "../../../cli/restore/data/deployer";
 import type { BucketContext, Loss } from "../../../cli/restore/data/loss";
+import { manifestOf } from "../../../cli/restore/data/manifest";
 import { planRecovery } from "../../../cli/restore/data/plan";
 import type { Recovery } from "../../../cli/restore/data/record";
+import { disksAfter, withUnfinished } from "../../../cli/restore/data/secondLoss";
 import { isDeferred } from "../../../cli/restore/data/stages";
+import { isOfTenantsKind } from "../../../cli/restore/data/tenantObjects";
 import { partTitle, recoveryText } from "../../../cli/restore/data/text";
 import { backupMark, databaseLabel } from "../../../config/backups/claims";
-import { type JsonObject, objectAt } from "../../../config/json";
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { features } from "../../../features";
 import { validate } from "../../../config/validate";
@@ -198,4 +201,51 @@ describe("the stages of the program", () => {
       expect(stages.find((stage) => !isDeferred(object, stage, ["held"]))).toBe(first);
     },
   );
+});
+
+describe("a loss during a restore", () => {
+  it("trusts no disk that was being filled, and looks for a rebound one by its old name", async () => {
+    const loss = lossOf(/^wiki/, true);
+    const volumes = [
+      { metadata: { name: "pvc-old" }, spec: { claimRef: { namespace: "blog", name: "content" } } },
+    ];
+    const earlier = await planRecovery(bucketWithout(), { ...loss, volumes });
+    const fates = disksAfter(earlier, [claim("wiki/data"), claim("blog/content")], (asked) => ({
+      lostClaims: [],
+      volumes: asked,
+    }));
+    expect(fates.lostClaims).toContain("wiki/data");
+    expect(fates.volumes.map((one) => textAt(one, "spec", "volumeName"))).toEqual(["pvc-old"]);
+  });
+
+  it("keeps what still waits, adds the new loss, and drops what is back", async () => {
+    const recovery = await planRecovery(bucketWithout(), lossOf(/^(wiki|blog)/, false));
+    const waiting = recovery.waiting.filter(({ name }) => name === "blog");
+    const next = await planRecovery(bucketWithout(), lossOf(/files$/, false));
+    const joined = withUnfinished(next, { recovery, stores: [], waiting });
+    expect(partsOf(joined)).toEqual({ blog: "volume content", "tenant-alice": "volume files" });
+    expect(joined.claims.map(({ object }) => nameOf(object))).toEqual([
+      "content",
+      "cache",
+      "files",
+    ]);
+  });
+});
+
+it.each([
+  ["v1", "secrets", true],
+  ["apps/v1", "deployments", true],
+  ["apps/v1", "secrets", false],
+  ["rbac.authorization.k8s.io/v1", "rolebindings", false],
+  ["apps/v1/namespaces/kube-system/deployments/a?", "deployments", false],
+])("restores of a tenant %s %s: %s", (apiVersion, resource, isRestored) => {
+  const rules = [
+    { apiGroups: [""], resources: ["secrets"] },
+    { apiGroups: ["apps"], resources: ["deployments"] },
+  ];
+  const manifest = manifestOf(
+    { apiVersion, metadata: { namespace: "tenant-alice", name: "a" } },
+    resource,
+  );
+  expect(isOfTenantsKind(manifest, { rules })).toBe(isRestored);
 });
