@@ -96,13 +96,6 @@ async function replaceClaims(context: DataContext, recovery: Recovery, log: Log)
     await patch(context, `/api/v1/persistentvolumes/${volume}`, {
       spec: { persistentVolumeReclaimPolicy: "Retain" },
     });
-  for (const database of recovery.databases) {
-    const { object } = database;
-    // The new cluster takes the password that its clients have.
-    const secret = `/api/v1/namespaces/${namespaceOf(object)}/secrets/${nameOf(object)}${databaseSecretSuffix}`;
-    await patch(context, secret, { metadata: { ownerReferences: null } });
-    await deleteFormer(context, database);
-  }
   for (const claim of recovery.claims) {
     const [namespace, name] = [namespaceOf(claim.object), nameOf(claim.object)];
     log(`replacing the claim ${namespace}/${name} …`);
@@ -115,8 +108,15 @@ async function replaceClaims(context: DataContext, recovery: Recovery, log: Log)
     if (!claim.isReplica && !parts.some((part) => part.name === name))
       await createClaim(context, claim, false);
   }
-  for (const database of recovery.databases)
+  // After their claims. Crossplane creates a cluster again at once, and one that meets a former claim never starts.
+  for (const database of recovery.databases) {
+    const { object } = database;
+    // The new cluster takes the password that its clients have.
+    const secret = `/api/v1/namespaces/${namespaceOf(object)}/secrets/${nameOf(object)}${databaseSecretSuffix}`;
+    await patch(context, secret, { metadata: { ownerReferences: null } });
+    await deleteFormer(context, database);
     if (database.isRecreated) await createIfMissing(context, database);
+  }
 }
 
 /** A claim binds the volume that names it. CloudNativePG takes over only the claims that precede its cluster. */
