@@ -150,6 +150,11 @@ const claims: AdmissionPolicy = {
       message: "'storageClassName: expected ' + variables.class + '. Fix: remove it'",
     },
     refusal(
+      `oldObject != null && oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'Cluster')
+        && object.metadata.?ownerReferences != oldObject.metadata.?ownerReferences && ${isFromTenant}`,
+      "ownerReferences: the claim belongs to a database. Fix: do not change them",
+    ),
+    refusal(
       // Kubernetes sets volumeName later. A tenant could set it too, while the claim is pending.
       `oldObject == null ? has(object.spec.volumeName) || has(object.spec.selector) || has(object.spec.dataSourceRef)
         : object.spec.?volumeName != oldObject.spec.?volumeName && ${isFromTenant}`,

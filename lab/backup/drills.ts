@@ -88,6 +88,14 @@ const data: Drill<RealNodeStage> = {
     await becomesReady(context, "blog");
     await becomesReady(context, ofAlice, 4);
     await write(context, Object.values(dataOf(context)).flat());
+    const disowned = await asAlice(
+      'patch pvc/db-shop-1 --type=merge -p {"metadata":{"ownerReferences":null}}',
+    );
+    context.check(
+      "the tenant cannot disown the claim of its database",
+      disowned.includes("belongs to a database"),
+      true,
+    );
     await asAlice("delete pod writer");
     await context.eventually("a pod that fills the quota", undefined, () => refusals(ballast));
     const more = await asAlice("create -f -", podWith({}));
