@@ -103,7 +103,9 @@ export async function poll(
   const known = new Set((await pods()).map(uidOf));
   const look = async ({ name, read }: Omit<Known, "write">): Promise<void> => {
     const value = await read().catch(() => undefined);
-    if (value !== undefined) seen.set(name, (seen.get(name) ?? new Set()).add(value));
+    // A database that has survived can still be starting.
+    if (value === undefined || value.startsWith("psql: error: connection to server")) return;
+    seen.set(name, (seen.get(name) ?? new Set()).add(value));
   };
   const round = async (): Promise<void> => {
     await look({ name: "page", read: () => pageOf(context) });
