@@ -87,7 +87,7 @@ export async function ensureProject(
   }
   await ensureTools(["rclone"], interruption);
   const place = { directory, log: console.log };
-  // Its fixes name `hybrid state fetch --at`: the `--at` of this command sets only the data back.
+  // Its fixes name `hybrid state fetch`: the `--at` of this command sets only the data back.
   const archive = await fetchArchive({ sheet, at: maximumTime, file }, place.log);
   place.log(`the backup of ${archive.time.toISOString()} is authentic`);
   if (isComplete && stackNames(directory).includes(stack)) {
