@@ -20,7 +20,7 @@ import { deployment, labelsOf } from "./workload";
 /** For its `wg`, `nft` and `ip`. Its own scripts do not run. */
 const toolsImage = "ghcr.io/linuxserver/wireguard:1.0.20250521-r1-ls110";
 
-const resources = resourcesOf(size(10, 32, 128));
+const resources = resourcesOf(size(10, 32, 96));
 const mount = (name: keyof typeof directories) => ({
   name,
   mountPath: directories[name],

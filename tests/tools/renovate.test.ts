@@ -69,12 +69,7 @@ it("finds every image of the program with all features, and of the catalogue", a
   );
   const secrets = Object.values(features).flatMap((feature) => feature.secrets ?? []);
   const { resources } = await recordGraph(
-    // With the defaults, all features together exceed the limits of a cpx31.
-    {
-      ...everything,
-      dns: { ...everything.dns, serverMemoryMiB: 192 },
-      ...Object.fromEntries(examples),
-    },
+    { ...everything, ...Object.fromEntries(examples) },
     secrets.map(({ key }) => key),
     Object.fromEntries(secrets.map(({ key, dummy }) => [`hybrid:${key}`, dummy])),
   );
