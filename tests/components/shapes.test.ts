@@ -196,7 +196,8 @@ describe("one node", () => {
     const addresses = inputs("oneVm", ":Service").flatMap(
       (one) => valueAt(one, "spec", "externalIPs") ?? [],
     );
-    expect(new Set(addresses)).toEqual(new Set(["10.2.1.1"]));
+    // Gitea and remote access.
+    expect(addresses).toEqual(["10.2.1.1", "10.2.1.1"]);
   });
 });
 
@@ -243,10 +244,8 @@ describe("a cluster at home", () => {
       { spec: { loadBalancerIPs: true, serviceSelector } },
     ]);
     expect(
-      new Set(
-        inputs("home", ":Service").flatMap((one) => valueAt(one, "spec", "externalIPs") ?? []),
-      ),
-    ).toEqual(new Set([address]));
+      inputs("home", ":Service").flatMap((one) => valueAt(one, "spec", "externalIPs") ?? []),
+    ).toEqual([address, address]);
     expect(inputs("oneVm", ":CiliumLoadBalancerIPPool")).toEqual([]);
   });
 
