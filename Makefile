@@ -122,7 +122,7 @@ $(call cluster_drills,kubectl helm talosctl etcdctl,replace-control-plane replac
 $(call cluster_drills,kubectl helm talosctl etcdctl,upgrade upgrade-faults upgrade-extensions upgrade-one-node replace-switches change-rules)
 $(call cluster_drills,kubectl helm talosctl etcdctl,complete-hybrid complete-home)
 $(call cluster_drills,kubectl helm talosctl,remove-app lasting-keys cancelled-runs)
-$(call cluster_drills,kubectl helm talosctl gofakes3,restore-home restore-node restore-entry restore-move)
+$(call cluster_drills,kubectl helm talosctl gofakes3,life restore-home restore-node restore-entry restore-move)
 DRILL_map := $(CLUSTER_TOOLS) $(LAB_PACKAGES)
 DRILL_mesh := $(MESH_TOOLS) $(BIN)/etcd $(BIN)/etcdctl
 DRILL_galera :=

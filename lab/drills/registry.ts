@@ -4,6 +4,7 @@ import { adminAddress } from "../firstCluster/adminAddress";
 import { cancelledRuns } from "../firstCluster/cancelledRuns";
 import { firstCluster } from "../firstCluster/drill";
 import { lastingKeys } from "../firstCluster/lastingKeys";
+import { life } from "../firstCluster/life";
 import { removeApp } from "../firstCluster/removeApp";
 import { mapDrill } from "../map/drill";
 import { packageDrill } from "../package/drill";
@@ -42,6 +43,7 @@ import { serviceDrills } from "./services";
 
 /** Every drill, in the order of the list that `make drill` prints. */
 export const drills: readonly Drill[] = [
+  life,
   firstCluster,
   adminAddress,
   again,

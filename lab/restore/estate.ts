@@ -190,8 +190,9 @@ export const volumeOf = (owner: Owner, app: string): Promise<string> =>
   fieldOf(owner, "PersistentVolumeClaim", `${app}/data`, "spec", "volumeName");
 
 /** Deploys the stack, gives its volumes disks at the vendors, and keeps the sheet. */
-export async function deployFirst({ context, sheet }: Estate, owner: Owner): Promise<void> {
-  requireEnd(context, await owner.hybrid(up(true)), 0);
+export async function deployFirst({ context, sheet }: Estate, owner: Owner): Promise<Finished> {
+  const end = await owner.hybrid(up(true));
+  requireEnd(context, end, 0);
   const lab = {
     world: context.stage.lab.world,
     adopted: parseSettings(
@@ -208,6 +209,7 @@ export async function deployFirst({ context, sheet }: Estate, owner: Owner): Pro
   }
   requireEnd(context, await owner.hybrid(["sheet", "--save"]), 0);
   copyFileSync(sheetFile(owner.project, stack), sheet);
+  return end;
 }
 
 /** Leaves a Proxmox VE as after its installation. */

@@ -2,6 +2,7 @@
 export const sequences = {
   // `make test-lab`. `secrets` is the first, because it watches the deployment.
   quick: ["secrets", "again", "lose-vps", "lose-home"],
+  life: ["life"],
 
   // `make test-clusters`
   changes: [
