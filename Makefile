@@ -11,7 +11,7 @@ include tools/variables.mk
 stack = $(if $(filter undefined,$(origin STACK)),prod,$(call required,STACK,STACK=<name>))
 IS_LAB := $(call is_one_of,lab,$(value STACK))
 
-# Stops before any tool is built. cli/lab/linux.ts does the same for the commands.
+# Stops before any tool is built. cli/base/lab/linux.ts does the same for the commands.
 LAB_GOALS := lab lab-down drill soak setup test-lab test-clusters $(if $(IS_LAB),recover upgrade replace-node)
 ifneq ($(filter $(LAB_GOALS),$(MAKECMDGOALS)),)
 ifneq ($(shell uname -s),Linux)
@@ -302,15 +302,15 @@ $(GUARD): Makefile
 	@mkdir -p $(@D)
 	@printf 'require("../../../%s");\n' tools/typescript.js cli/planGuard/main.ts >$@
 
-# cli/tools/recipes.ts has the releases and builds of these tools. Each is installed again after a change of its module.
-INSTALL := node start.js cli/tools/makeRule.ts
+# cli/base/tools/recipes.ts has the releases and builds of these tools. Each is installed again after a change of its module.
+INSTALL := node start.js cli/base/tools/makeRule.ts
 module = $(filter-out %_test.go,$(wildcard $(addprefix tools/$(1)/,*.* */*.go)))
 $(foreach name,pulumi talosctl talos-config helm vault,$(eval $(BIN)/$(name): $(call module,$(name))))
 KUBERNETES_TOOLS := $(addprefix $(BIN)/,kubectl kube-apiserver kube-controller-manager kube-scheduler)
 ETCD_TOOLS := $(addprefix $(BIN)/,etcd etcdctl etcdutl)
 $(KUBERNETES_TOOLS): $(call module,kubernetes)
 $(ETCD_TOOLS): $(call module,etcd)
-$(BIN)/bao: catalog/images.ts cli/tools/recipes.ts
+$(BIN)/bao: catalog/images.ts cli/base/tools/recipes.ts
 
 $(addprefix $(BIN)/,pulumi talosctl talos-config helm vault bao) $(KUBERNETES_TOOLS) $(ETCD_TOOLS): | $(PACKAGES)
 	@$(INSTALL) $(@F)

@@ -1,5 +1,5 @@
 # Remote and recipients of the encrypted state backups. See docs/state-backup.md.
-# cli/backup/settings.ts lists all keys and defaults. After `hybrid init`, the remote is the folder backups/ and the
+# cli/backups/state/settings.ts lists all keys and defaults. After `hybrid init`, the remote is the folder backups/ and the
 # recipient is keys/age-identity.txt, unless you set others here.
 
 # Where the backups are stored, besides the bucket of hybrid:backup: a remote of `rclone config` with a path, or an absolute path.

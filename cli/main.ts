@@ -1,16 +1,16 @@
 import { projectDirectory } from "../config/root";
 import { version } from "../package.json";
 import { commands } from "./commandLine/commands";
-import { exitCodeOf, exitCodes } from "./commandLine/exitCodes";
+import { exitCodeOf, exitCodes } from "./base/command/exitCodes";
 import { invoke } from "./commandLine/invoke";
-import { parseCommandLine } from "./commandLine/parser";
-import { completeWord } from "./completion/definition";
-import { command, runMain } from "./shared/command";
+import { parseCommandLine } from "./base/command/parser";
+import { completeWord } from "./commands/completion/definition";
+import { command, runMain } from "./base/command/runMain";
 
 /* The command `hybrid`: docs/commands.md. */
 
 async function complete(words: readonly string[]): Promise<number> {
-  const { candidates } = await import("./completion/candidates");
+  const { candidates } = await import("./commands/completion/candidates");
   for (const line of candidates(commands, words, projectDirectory())) console.log(line);
   return exitCodes.success;
 }

@@ -1,11 +1,11 @@
 import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { clusterMap, mapPage } from "../cli/map/page";
-import { readCluster } from "../cli/map/readCluster";
-import { changesOf, warningsOf } from "../cli/shared/engineOutput";
-import type { Progress } from "../cli/shared/progress";
-import { engineFailure } from "../cli/shared/runEngine";
-import { ensureTools } from "../cli/tools/ensureTools";
+import { clusterMap, mapPage } from "../cli/commands/map/page";
+import { readCluster } from "../cli/commands/map/readCluster";
+import { changesOf, warningsOf } from "../cli/stack/state/engineOutput";
+import type { Progress } from "../cli/base/terminal/progress";
+import { engineFailure } from "../cli/stack/state/runEngine";
+import { ensureTools } from "../cli/base/tools/ensureTools";
 import { Connection } from "../components/kubernetes/connection";
 import { offerCount } from "../policies/engine/stackFileLine";
 import { WatchedClient } from "./kubernetes/watchedClient";

@@ -1,8 +1,8 @@
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import type { Progress } from "../cli/shared/progress";
-import { runEngine } from "../cli/shared/runEngine";
+import type { Progress } from "../cli/base/terminal/progress";
+import { runEngine } from "../cli/stack/state/runEngine";
 import { PulumiCli, type PulumiResult } from "../config/pulumi/cli";
 import type { PulumiError } from "../config/pulumi/error";
 import { type PulumiOptions, runPulumi } from "../config/pulumi/process";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { command } from "../cli/shared/command";
+import { command } from "../cli/base/command/runMain";
 import { run } from "../config/processes";
 import { program, projectDirectory } from "../config/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "./lab";

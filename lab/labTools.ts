@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { engineTools, type ToolName } from "../cli/tools/ensureTools";
+import { engineTools, type ToolName } from "../cli/base/tools/ensureTools";
 import { programNames } from "./controlPlane/programs";
 
 /** The lab renders only the owner's charts with Helm. */

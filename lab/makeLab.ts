@@ -1,6 +1,6 @@
-import { exitCodeOf } from "../cli/commandLine/exitCodes";
-import { command } from "../cli/shared/command";
-import { Progress } from "../cli/shared/progress";
+import { exitCodeOf } from "../cli/base/command/exitCodes";
+import { command } from "../cli/base/command/runMain";
+import { Progress } from "../cli/base/terminal/progress";
 import { projectDirectory } from "../config/root";
 import { bringUp } from "./bringUp";
 import { labDirectory } from "./lab";

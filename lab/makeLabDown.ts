@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { command } from "../cli/shared/command";
+import { command } from "../cli/base/command/runMain";
 import { messageOf } from "../config/messageOf";
 import { projectDirectory } from "../config/root";
 import { claimDrillDirectory } from "./drillLabs";

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { exitCodeOf } from "../cli/commandLine/exitCodes";
-import { labStack } from "../cli/commandLine/selectStack";
-import { runMain } from "../cli/shared/command";
-import { printStatus } from "../cli/status/run";
+import { exitCodeOf } from "../cli/base/command/exitCodes";
+import { labStack } from "../cli/stack/selectStack";
+import { runMain } from "../cli/base/command/runMain";
+import { printStatus } from "../cli/commands/status/run";
 import { projectDirectory } from "../config/root";
 import { defaultNetworks, LabError, labDirectory } from "./lab";
 import { readSource, readSourceRecord } from "./stackFile/source";

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../cli/shared/shell";
+import { shellWord } from "../cli/base/terminal/shell";
 import { projectDirectory } from "../config/root";
 import type { Lab } from "./lab";
 

@@ -1,6 +1,6 @@
-import { command } from "../shared/command";
-import { isOn } from "./application";
-import { runBackup, runList } from "./run";
+import { command } from "../base/command/runMain";
+import { isOn } from "../stack/cluster/application";
+import { runBackup, runList } from "../commands/app/backup/run";
 
 /* Alias of `hybrid app backup` and `hybrid app backups`. Arguments: `backup <app> [<REPAIR> [<YES>]]`, or `list <app>`. */
 

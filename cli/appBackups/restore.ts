@@ -1,7 +1,7 @@
 import { projectDirectory } from "../../config/root";
-import { command } from "../shared/command";
-import { isOn } from "./application";
-import { run } from "./restoreApp";
+import { command } from "../base/command/runMain";
+import { isOn } from "../stack/cluster/application";
+import { run } from "../commands/app/backup/restoreApp";
 
 /* Alias of `hybrid app restore`. Arguments: `<app> [backup] [1] [volume]`. */
 

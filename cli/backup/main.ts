@@ -1,10 +1,10 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "../../config/messageOf";
-import { exitCodes } from "../commandLine/exitCodes";
-import { runMain } from "../shared/command";
-import { useStoredPassphrase } from "../shared/passphrase";
-import { BackupError } from "./backupError";
-import { runBackup, runList, runRestore } from "./run";
+import { exitCodes } from "../base/command/exitCodes";
+import { runMain } from "../base/command/runMain";
+import { useStoredPassphrase } from "../stack/passphrase";
+import { BackupError } from "../stack/bucket/backupError";
+import { runBackup, runList, runRestore } from "../backups/state/run";
 
 /* Alias of `hybrid state`. Its exit code is 2 if the preview after a restore shows changes. */
 

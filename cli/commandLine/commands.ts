@@ -3,14 +3,14 @@ import {
   appPasswordCommand,
   appRestartCommand,
   appShellCommand,
-} from "../app/definition";
+} from "../commands/app/definition";
 import {
   appBackupCommand,
   appBackupsCommand,
   appGroup,
   appRestoreCommand,
-} from "../appBackups/definition";
-import { appCopyCommand } from "../appCopy/definition";
+} from "../commands/app/backup/definition";
+import { appCopyCommand } from "../commands/app/copy/definition";
 import {
   stateBackupCommand,
   stateBackupsCommand,
@@ -18,39 +18,39 @@ import {
   stateForgetHomeCommand,
   stateGroup,
   stateRestoreCommand,
-} from "../backup/definition";
-import { backupCommand, backupsCommand } from "../backups/definition";
-import { completionCommand } from "../completion/definition";
-import { credentialsCommand } from "../credentials/definition";
-import { destroyCommand } from "../destroy/definition";
-import { doctorCommand } from "../doctor/definition";
-import { featureCommand } from "../feature/definition";
-import { featureCommands } from "../feature/shortNames";
-import { importCommand } from "../import/definition";
-import { initCommand } from "../init/definition";
-import { labCommand, labDownCommand } from "../lab/definition";
-import { mapCommand } from "../map/definition";
-import { outdatedCommand } from "../outdated/definition";
-import { planGuardCommand } from "../planGuard/definition";
-import { previewCommand } from "../preview/definition";
-import { appPurgeCommand } from "../purge/definition";
-import { recoverCommand } from "../recover/definition";
-import { renderCommand } from "../render/definition";
-import { replaceNodeCommand } from "../replaceNode/definition";
-import { restoreCommand } from "../restore/definition";
+} from "../commands/state/definition";
+import { backupCommand, backupsCommand } from "../commands/backup/definition";
+import { completionCommand } from "../commands/completion/definition";
+import { credentialsCommand } from "../commands/credentials/definition";
+import { destroyCommand } from "../commands/destroy/definition";
+import { doctorCommand } from "../commands/doctor/definition";
+import { featureCommand } from "../commands/feature/definition";
+import { featureCommands } from "../commands/feature/shortNames";
+import { importCommand } from "../commands/import/definition";
+import { initCommand } from "../commands/init/definition";
+import { labCommand, labDownCommand } from "../commands/lab/definition";
+import { mapCommand } from "../commands/map/definition";
+import { outdatedCommand } from "../commands/outdated/definition";
+import { planGuardCommand } from "../commands/plan-guard/definition";
+import { previewCommand } from "../commands/preview/definition";
+import { appPurgeCommand } from "../commands/app/purge/definition";
+import { recoverCommand } from "../commands/recover/definition";
+import { renderCommand } from "../commands/render/definition";
+import { replaceNodeCommand } from "../commands/replace-node/definition";
+import { restoreCommand } from "../commands/restore/definition";
 import {
   secretGenerateCommand,
   secretGroup,
   secretListCommand,
   secretSetCommand,
-} from "../secret/definition";
-import { sheetCommand } from "../sheet/definition";
-import { statusCommand } from "../status/definition";
-import { toolsCommand } from "../tools/definition";
-import { upCommand } from "../up/definition";
-import { upgradeCommand } from "../upgrade/definition";
-import { verifyCommand } from "../verify/definition";
-import type { CommandDefinition, GroupDefinition } from "./definition";
+} from "../commands/secret/definition";
+import { sheetCommand } from "../commands/sheet/definition";
+import { statusCommand } from "../commands/status/definition";
+import { toolsCommand } from "../commands/tools/definition";
+import { upCommand } from "../commands/up/definition";
+import { upgradeCommand } from "../commands/upgrade/definition";
+import { verifyCommand } from "../commands/verify/definition";
+import type { CommandDefinition, GroupDefinition } from "../base/command/definition";
 
 /** Every command, in the order of the help. A group precedes its commands. */
 export const commands: readonly (CommandDefinition | GroupDefinition)[] = [

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { projectDirectory } from "../../config/root";
-import { startLabProgram } from "../lab/labProgram";
-import { requireLinux } from "../lab/linux";
-import type { Invocation } from "./definition";
-import { UsageError } from "./exitCodes";
-import { optionsOf, type ParsedCommand } from "./parser";
-import { labStack, selectStack } from "./selectStack";
+import { startLabProgram } from "../base/lab/labProgram";
+import { requireLinux } from "../base/lab/linux";
+import type { Invocation } from "../base/command/definition";
+import { UsageError } from "../base/command/exitCodes";
+import { optionsOf, type ParsedCommand } from "../base/command/parser";
+import { labStack, selectStack } from "../stack/selectStack";
 
 function enterProject(): string {
   const directory = projectDirectory();
@@ -75,7 +75,7 @@ export async function invoke(
   if (stopsAtOnce) stopAtOnce();
   const [{ run }, { withAddressNote }] = await Promise.all([
     load(),
-    import("../adminAddress/note"),
+    import("../deploy/adminAddress/note"),
   ]);
   return withAddressNote(invocation, () => run(invocation));
 }

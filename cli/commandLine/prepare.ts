@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { stackNames } from "../../config/stackNames";
-import { ensurePassphrase, passphraseFile } from "../shared/passphrase";
-import { ensureTools } from "../tools/ensureTools";
-import type { Invocation, Needs } from "./definition";
+import { ensurePassphrase, passphraseFile } from "../stack/passphrase";
+import { ensureTools } from "../base/tools/ensureTools";
+import type { Invocation, Needs } from "../base/command/definition";
 
 /** Installs the tools of a command, and gives it the passphrase of its stack. */
 export async function prepare(

@@ -1,6 +1,6 @@
-import { runMain } from "../shared/command";
-import { useStoredPassphrase } from "../shared/passphrase";
-import { run } from "./run";
+import { runMain } from "../base/command/runMain";
+import { useStoredPassphrase } from "../stack/passphrase";
+import { run } from "../commands/credentials/run";
 
 /* Alias of `hybrid credentials`: `node start.js cli/credentials/main.ts [stack]`. */
 

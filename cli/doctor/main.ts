@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
-import { exitCodes } from "../commandLine/exitCodes";
-import { runMain } from "../shared/command";
-import { useStoredPassphrase } from "../shared/passphrase";
-import { run } from "./run";
+import { exitCodes } from "../base/command/exitCodes";
+import { runMain } from "../base/command/runMain";
+import { useStoredPassphrase } from "../stack/passphrase";
+import { run } from "../commands/doctor/run";
 
 /*
  * Alias of `hybrid doctor`: `node start.js cli/doctor/main.ts --stack <name> [--json] [--only <check>]…`. Its

@@ -1,5 +1,5 @@
-import { command } from "../shared/command";
-import { run } from "./run";
+import { command } from "../base/command/runMain";
+import { run } from "../commands/feature/run";
 
 /* Alias of `hybrid feature`. */
 

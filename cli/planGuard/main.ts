@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "../../config/messageOf";
-import { exitCodes } from "../commandLine/exitCodes";
-import { PlanError } from "./planError";
-import { run } from "./run";
+import { exitCodes } from "../base/command/exitCodes";
+import { PlanError } from "../deploy/guard/planError";
+import { run } from "../commands/plan-guard/run";
 
 /* Alias of `hybrid plan-guard`. Its exit code is 2 after any error. */
 

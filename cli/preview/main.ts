@@ -1,8 +1,8 @@
 import { projectDirectory } from "../../config/root";
 import { StackFileError, stackNames } from "../../config/stackFile";
-import { runMain } from "../shared/command";
-import { useStoredPassphrase } from "../shared/passphrase";
-import { timedPreview } from "./run";
+import { runMain } from "../base/command/runMain";
+import { useStoredPassphrase } from "../stack/passphrase";
+import { timedPreview } from "../commands/preview/run";
 
 /*
  * Alias of `hybrid preview`: `node start.js cli/preview/main.ts <stack> [--live] [option of pulumi preview…]`.

@@ -1,6 +1,6 @@
-import { runMain } from "../shared/command";
-import { useStoredPassphrase } from "../shared/passphrase";
-import { run } from "./run";
+import { runMain } from "../base/command/runMain";
+import { useStoredPassphrase } from "../stack/passphrase";
+import { run } from "../commands/render/run";
 
 /* Alias of `hybrid render`: `node start.js cli/render/main.ts [stack]`. */
 

@@ -1,7 +1,7 @@
-import { command } from "../shared/command";
-import { useStoredPassphrase } from "../shared/passphrase";
-import { run } from "./run";
-import { type Options, switches } from "./switches";
+import { command } from "../base/command/runMain";
+import { useStoredPassphrase } from "../stack/passphrase";
+import { run } from "../commands/replace-node/run";
+import { type Options, switches } from "../commands/replace-node/switches";
 
 /* Alias of `hybrid replace-node`: `node start.js cli/replaceNode/main.ts STACK=<name> NODE=<name> [YES=1] …`. */
 

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
-import { command } from "../shared/command";
-import { useStoredPassphrase } from "../shared/passphrase";
-import { run } from "./run";
+import { command } from "../base/command/runMain";
+import { useStoredPassphrase } from "../stack/passphrase";
+import { run } from "../commands/upgrade/run";
 
 /* Alias of `hybrid upgrade`: `node start.js cli/upgrade/main.ts [option…] [stack]`. */
 

@@ -1,5 +1,5 @@
-import { bucketHolder } from "../../cli/backups/bucketHolder";
-import type { BackupContext, Holder, HolderSearch } from "../../cli/backups/holder";
+import { bucketHolder } from "../../cli/backups/data/bucketHolder";
+import type { BackupContext, Holder, HolderSearch } from "../../cli/backups/data/holder";
 import { bucketJobName } from "../../config/backups/buckets";
 import { objectsAt, textAt } from "../../config/json";
 import { type User, usersIn } from "./access";

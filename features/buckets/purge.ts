@@ -1,5 +1,5 @@
-import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/purge/leftover";
-import { readObject, remove, waitUntil, waitUntilGone } from "../../cli/shared/apiObjects";
+import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
+import { readObject, remove, waitUntil, waitUntilGone } from "../../cli/stack/cluster/apiObjects";
 import { type Json, textAt } from "../../config/json";
 import { bucketOf } from "./access";
 import { namespace, serverName } from "./requests";

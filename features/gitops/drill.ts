@@ -1,6 +1,6 @@
 import path from "node:path";
 import { parseDocument, stringify } from "yaml";
-import { isActive } from "../../cli/maintenance/objects";
+import { isActive } from "../../cli/stack/cluster/objects";
 import { isReady } from "../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, textAt, valueAt } from "../../config/json";
 import { missingPrerequisites } from "../../lab/daemons/prerequisites";

@@ -1,7 +1,7 @@
-import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
-import type { FeatureCommand } from "../../cli/feature/featureCommand";
-import { kubeconfigFiles } from "../../cli/shared/kubeconfigFiles";
-import { ensureTools } from "../../cli/tools/ensureTools";
+import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
+import type { FeatureCommand } from "../../cli/stack/featureCommand";
+import { kubeconfigFiles } from "../../cli/stack/cluster/kubeconfigFiles";
+import { ensureTools } from "../../cli/base/tools/ensureTools";
 import { formatValue } from "../../config/problem";
 import { run } from "../../config/processes";
 import { serverName } from "./authentik/chart";

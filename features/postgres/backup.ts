@@ -1,8 +1,14 @@
-import { bucketFiles } from "../../cli/backups/bucketFiles";
-import type { Backup, BackupContext, Holder, HolderSearch, Log } from "../../cli/backups/holder";
-import { nameOf } from "../../cli/maintenance/objects";
-import { readObject } from "../../cli/shared/apiObjects";
-import { ensureTools } from "../../cli/tools/ensureTools";
+import { bucketFiles } from "../../cli/backups/data/bucketFiles";
+import type {
+  Backup,
+  BackupContext,
+  Holder,
+  HolderSearch,
+  Log,
+} from "../../cli/backups/data/holder";
+import { nameOf } from "../../cli/stack/cluster/objects";
+import { readObject } from "../../cli/stack/cluster/apiObjects";
+import { ensureTools } from "../../cli/base/tools/ensureTools";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { barmanApi, folderOf, inPrimary, storeName, storeSpec } from "./backups";

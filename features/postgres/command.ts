@@ -1,8 +1,8 @@
-import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
-import type { FeatureCommand } from "../../cli/feature/featureCommand";
-import { confirm } from "../../cli/maintenance/confirm";
-import { kubeconfigFiles } from "../../cli/shared/kubeconfigFiles";
-import { ensureTools } from "../../cli/tools/ensureTools";
+import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
+import type { FeatureCommand } from "../../cli/stack/featureCommand";
+import { confirm } from "../../cli/base/terminal/confirm";
+import { kubeconfigFiles } from "../../cli/stack/cluster/kubeconfigFiles";
+import { ensureTools } from "../../cli/base/tools/ensureTools";
 import { settingOf } from "../../config/backups/destination";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type Check, type Finding, ok, problem, unknown } from "../../cli/doctor/check";
-import type { CheckContext } from "../../cli/doctor/checkContext";
-import { isUndeployed } from "../../cli/doctor/undeployed";
+import { type Check, type Finding, ok, problem, unknown } from "../../cli/health/checks/check";
+import type { CheckContext } from "../../cli/stack/checkContext";
+import { isUndeployed } from "../../cli/health/doctor/undeployed";
 import { archiveAges, inPrimary } from "./backups";
 import { clustersOf } from "./clusters";
 import { namespace } from "./databases";

@@ -1,7 +1,7 @@
-import { BackupFolders } from "../../cli/purge/backups";
-import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/purge/leftover";
-import { volumesOf } from "../../cli/purge/volumes";
-import { list, readObject, remove } from "../../cli/shared/apiObjects";
+import { BackupFolders } from "../../cli/backups/leftovers/backups";
+import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
+import { volumesOf } from "../../cli/backups/leftovers/volumes";
+import { list, readObject, remove } from "../../cli/stack/cluster/apiObjects";
 import { textAt } from "../../config/json";
 import { cnpgApi, databaseNameOf, namespace, ownClusterOf, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
-import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
-import type { CommandContext, FeatureCommand } from "../../cli/feature/featureCommand";
-import { withListEntry } from "../../cli/import/stackEdit";
-import { writeAtomically } from "../../cli/shared/atomicFile";
-import { keysFolder } from "../../cli/shared/passphrase";
+import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
+import type { CommandContext, FeatureCommand } from "../../cli/stack/featureCommand";
+import { withListEntry } from "../../cli/stack/project/stackEdit";
+import { writeAtomically } from "../../cli/base/files/atomicFile";
+import { keysFolder } from "../../cli/stack/passphrase";
 import { type Json, textAt } from "../../config/json";
 import { topologyOf } from "../../config/planning/topology";
 import { formatValue } from "../../config/problem";

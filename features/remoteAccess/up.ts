@@ -1,6 +1,6 @@
 import os from "node:os";
-import type { Plan, PlannedResource, ResourceState } from "../../cli/planGuard/plan";
-import type { UpNotes } from "../../cli/up/featureNotes";
+import type { Plan, PlannedResource, ResourceState } from "../../cli/deploy/guard/plan";
+import type { UpNotes } from "../../cli/deploy/up/featureNotes";
 import { type Json, textAt } from "../../config/json";
 import { resourceType } from "../../config/resourceTypes";
 import { type Admission, admissionKey } from "./tunnel";

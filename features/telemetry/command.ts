@@ -1,5 +1,5 @@
-import { exitCodes, UsageError } from "../../cli/commandLine/exitCodes";
-import type { FeatureCommand } from "../../cli/feature/featureCommand";
+import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
+import type { FeatureCommand } from "../../cli/stack/featureCommand";
 import { formatValue } from "../../config/problem";
 import { exportDashboards } from "../monitoring/dashboards/export";
 

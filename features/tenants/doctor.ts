@@ -1,5 +1,5 @@
-import { type Check, type Finding, ok, problem } from "../../cli/doctor/check";
-import { persistentVolumes } from "../../cli/doctor/checks/volumes";
+import { type Check, type Finding, ok, problem } from "../../cli/health/checks/check";
+import { persistentVolumes } from "../../cli/health/doctor/volumes";
 import { type JsonObject, textAt } from "../../config/json";
 import { namespaceOf } from "./requests";
 

@@ -1,8 +1,8 @@
-import type { Plan } from "../../cli/planGuard/plan";
-import { command } from "../../cli/shared/command";
-import { Progress } from "../../cli/shared/progress";
-import { settingsOf } from "../../cli/up/settings";
-import { backUpUpdated } from "../../cli/up/updateBackups";
+import type { Plan } from "../../cli/deploy/guard/plan";
+import { command } from "../../cli/base/command/runMain";
+import { Progress } from "../../cli/base/terminal/progress";
+import { settingsOf } from "../../cli/stack/settings";
+import { backUpUpdated } from "../../cli/deploy/up/updateBackups";
 import { deploymentSpec } from "../../components/apps/pod";
 import { appsIn } from "../../config/apps/resolved";
 

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { scratchClaim } from "../../cli/backups/scratchVolume";
+import { scratchClaim } from "../../cli/backups/data/scratchVolume";
 import { type Json, mergeJson, numberAt, objectsAt, textAt } from "../../config/json";
 import { outputOf, run } from "../../config/processes";
 import { program } from "../../config/root";

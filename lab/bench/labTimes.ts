@@ -1,7 +1,7 @@
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { statOf } from "../../cli/recover/runningProcesses";
-import { Progress } from "../../cli/shared/progress";
+import { statOf } from "../../cli/stack/state/runningProcesses";
+import { Progress } from "../../cli/base/terminal/progress";
 import { root } from "../../config/root";
 import { bringUp } from "../bringUp";
 import { labProcesses } from "../supervisor/labProcesses";

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import path from "node:path";
-import { command } from "../../cli/shared/command";
+import { command } from "../../cli/base/command/runMain";
 import { root } from "../../config/root";
 import { LabError } from "../lab";
 import { exclusively } from "../supervisor/supervisorSocket";

@@ -1,4 +1,4 @@
-import { announcingNode } from "../../cli/verify/announcingNode";
+import { announcingNode } from "../../cli/health/verify/announcingNode";
 import type { Drill } from "../drills/drill";
 import { counted } from "../mesh/network";
 import { applyIssuers, certificatesAreIssued } from "./certificates";

@@ -1,4 +1,4 @@
-import { repeatOrders } from "../../cli/shared/repeatOrders";
+import { repeatOrders } from "../../cli/health/verify/repeatOrders";
 import { numberAt, textAt } from "../../config/json";
 import { run } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";

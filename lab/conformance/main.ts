@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { command } from "../../cli/shared/command";
+import { command } from "../../cli/base/command/runMain";
 import { features } from "../../features";
 import { checkCharts } from "./charts/check";
 import { declaredBy } from "./charts/program";

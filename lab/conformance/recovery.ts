@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { withUnreadInputs } from "../../cli/recover/servers";
+import { withUnreadInputs } from "../../cli/deploy/recovery/servers";
 import { messageOf } from "../../config/messageOf";
 import { resourceType } from "../../config/resourceTypes";
 import type { PluginProcess, StoredResource } from "./pluginProcess";

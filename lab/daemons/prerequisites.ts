@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { linuxProblem } from "../../cli/lab/linux";
+import { linuxProblem } from "../../cli/base/lab/linux";
 import { runSync } from "../../config/processes";
 import { toolDirectory } from "../../simulation/installation";
 

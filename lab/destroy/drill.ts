@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { parseDocument } from "yaml";
-import { decrypt } from "../../cli/backup/encryption";
+import { decrypt } from "../../cli/backups/state/encryption";
 import { run } from "../../config/processes";
 import { program, root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { connectionError } from "../../cli/doctor/checks/reachability";
+import { connectionError } from "../../cli/health/doctor/reachability";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { serveVendors } from "../../simulation/http/serveVendors";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { passphraseFile } from "../../cli/shared/passphrase";
+import { passphraseFile } from "../../cli/stack/passphrase";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
 import type { Drill } from "../drills/drill";
 import { ApiClient } from "../kubernetes/apiClient";

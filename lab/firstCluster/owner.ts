@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Document, parseDocument } from "yaml";
-import { shellWord } from "../../cli/shared/shell";
+import { shellWord } from "../../cli/base/terminal/shell";
 import { run } from "../../config/processes";
 import { program } from "../../config/root";
 import { fillToolCache } from "../../tests/support/toolCache";

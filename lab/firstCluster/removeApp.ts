@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { passphraseFile } from "../../cli/shared/passphrase";
+import { passphraseFile } from "../../cli/stack/passphrase";
 import { textAt } from "../../config/json";
 import { PulumiCli } from "../../config/pulumi/cli";
 import type { Drill } from "../drills/drill";

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { shellWord } from "../../cli/shared/shell";
+import { shellWord } from "../../cli/base/terminal/shell";
 import { App } from "../../components/app";
 import { createFeatures } from "../../components/features/createFeatures";
 import { PassphraseCipher } from "../../config/passphraseCipher";

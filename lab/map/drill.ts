@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Browser } from "playwright-core";
-import type { ClusterMap } from "../../cli/map/model";
-import { clusterMap } from "../../cli/map/page";
-import { readCluster } from "../../cli/map/readCluster";
-import { type Scenario, scenariosOf } from "../../cli/map/scenarios";
+import type { ClusterMap } from "../../cli/commands/map/model";
+import { clusterMap } from "../../cli/commands/map/page";
+import { readCluster } from "../../cli/commands/map/readCluster";
+import { type Scenario, scenariosOf } from "../../cli/commands/map/scenarios";
 import { Connection } from "../../components/kubernetes/connection";
 import { run } from "../../config/processes";
 import { program } from "../../config/root";

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { clusterMap, mapPage } from "../../cli/map/page";
-import { command } from "../../cli/shared/command";
+import { clusterMap, mapPage } from "../../cli/commands/map/page";
+import { command } from "../../cli/base/command/runMain";
 import { root } from "../../config/root";
 import { withBrowser } from "../browser";
 import { settingsOfText, showcaseText } from "./showcase";

@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/shared/shell";
+import { shellWord } from "../../cli/base/terminal/shell";
 import { outputOf, run } from "../../config/processes";
 import { root } from "../../config/root";
 import type { Finished, Lab } from "../lab";

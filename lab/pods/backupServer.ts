@@ -1,5 +1,5 @@
 import { images } from "../../catalog/images";
-import { readMaintenance } from "../../cli/backupServer/maintenance";
+import { readMaintenance } from "../../cli/backups/server/maintenance";
 import { Connection } from "../../components/kubernetes/connection";
 import { backupNamespace, maintenanceName } from "../../config/backups/server";
 import { waitFor } from "../daemons/command";

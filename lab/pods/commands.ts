@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { shellWord } from "../../cli/shared/shell";
+import { shellWord } from "../../cli/base/terminal/shell";
 import { program } from "../../config/root";
 import { nodesDirectory } from "../realNode/node";
 import { becomesReady, type Context, type PodDrill } from "./podDrill";

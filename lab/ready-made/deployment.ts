@@ -5,7 +5,7 @@ import path from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { readyMadeEntries, type ReadyMadeName } from "../../catalog/apps/entries";
-import type { FirstLogin } from "../../cli/app/password";
+import type { FirstLogin } from "../../cli/commands/app/password";
 import { App } from "../../components/app";
 import { createFeatures } from "../../components/features/createFeatures";
 import { defaultKeyNames, keySecrets } from "../../components/inference/names";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { backendFiles } from "../../cli/recover/backendFiles";
-import { refresh, withRepeatedUpdates } from "../../cli/recover/stateEdits";
-import { compareWithCluster } from "../../cli/up/unrecorded";
+import { backendFiles } from "../../cli/stack/state/backendFiles";
+import { refresh, withRepeatedUpdates } from "../../cli/stack/state/stateEdits";
+import { compareWithCluster } from "../../cli/deploy/up/unrecorded";
 import { Connection, UnreachableError } from "../../components/kubernetes/connection";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import type { StateResource } from "../../config/pulumi/state";

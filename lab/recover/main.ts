@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { command } from "../../cli/shared/command";
-import { recover } from "../../cli/recover/recoverStack";
-import { simulatedHetzner } from "../../cli/recover/vendors";
+import { command } from "../../cli/base/command/runMain";
+import { recover } from "../../cli/commands/recover/recoverStack";
+import { simulatedHetzner } from "../../cli/deploy/recovery/vendors";
 import { projectDirectory } from "../../config/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "../lab";
 import { readSource, readSourceRecord } from "../stackFile/source";

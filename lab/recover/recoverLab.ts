@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
-import { backendFiles } from "../../cli/recover/backendFiles";
-import { incompleteResources, readIncomplete } from "../../cli/recover/incomplete";
-import { type Unlocked, unlock } from "../../cli/recover/lock";
-import { adoptOrphans, type Adoption } from "../../cli/recover/orphans";
-import { endProcess, identityOf } from "../../cli/recover/processIdentity";
-import { simulatedHetzner } from "../../cli/recover/vendors";
+import { backendFiles } from "../../cli/stack/state/backendFiles";
+import { incompleteResources, readIncomplete } from "../../cli/deploy/recovery/incomplete";
+import { type Unlocked, unlock } from "../../cli/stack/state/lock";
+import { adoptOrphans, type Adoption } from "../../cli/deploy/recovery/orphans";
+import { endProcess, identityOf } from "../../cli/stack/state/processIdentity";
+import { simulatedHetzner } from "../../cli/deploy/recovery/vendors";
 import type { Lab } from "../lab";
 import { enginesOf } from "../supervisor/labProcesses";
 import { repeatCancelledUpdates } from "./cancelledUpdates";

@@ -1,8 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { qualifiedName } from "../../cli/maintenance/objects";
-import { parseSheet, sheetFile } from "../../cli/sheet/sheet";
+import { qualifiedName } from "../../cli/stack/cluster/objects";
+import { parseSheet, sheetFile } from "../../cli/backups/sheet/sheet";
 import { type JsonObject, textAt } from "../../config/json";
 import { readStackFile } from "../../config/stackFile";
 import { parseSettings } from "../../config/stackSettings";

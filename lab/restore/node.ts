@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { rmSync } from "node:fs";
-import { localRemote } from "../../cli/backup/settings";
-import { runningProcesses, withDescendants } from "../../cli/recover/runningProcesses";
+import { localRemote } from "../../cli/backups/state/settings";
+import { runningProcesses, withDescendants } from "../../cli/stack/state/runningProcesses";
 import { readStackFile } from "../../config/stackFile";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { disableProtections } from "../../simulation/hetzner/protection";

@@ -1,4 +1,4 @@
-import { qualifiedName } from "../../cli/maintenance/objects";
+import { qualifiedName } from "../../cli/stack/cluster/objects";
 import { isReady } from "../../components/kubernetes/readiness";
 import { accounts, servicesMount } from "../../components/vault/names";
 import { textAt } from "../../config/json";

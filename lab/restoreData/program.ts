@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { nameOf, namespaceOf } from "../../cli/maintenance/objects";
-import { type Deployer, programObject } from "../../cli/restore/data/deployer";
+import { nameOf, namespaceOf } from "../../cli/stack/cluster/objects";
+import { type Deployer, programObject } from "../../cli/commands/restore/data/deployer";
 import { App } from "../../components/app";
 import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import { claimBackups } from "../../components/backup/claims/claimBackups";

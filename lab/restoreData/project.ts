@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { backupContext } from "../../cli/backups/context";
-import { exitCodes } from "../../cli/commandLine/exitCodes";
-import type { DataContext } from "../../cli/restore/data/loss";
-import { identityFile } from "../../cli/shared/passphrase";
-import { sheetFile } from "../../cli/sheet/sheet";
-import { settingsOf } from "../../cli/up/settings";
+import { backupContext } from "../../cli/backups/data/context";
+import { exitCodes } from "../../cli/base/command/exitCodes";
+import type { DataContext } from "../../cli/backups/loss/loss";
+import { identityFile } from "../../cli/stack/passphrase";
+import { sheetFile } from "../../cli/backups/sheet/sheet";
+import { settingsOf } from "../../cli/stack/settings";
 import { Connection } from "../../components/kubernetes/connection";
 import { ageKey, ageKeyPair } from "../../config/backups/ageIdentity";
 import { deriveKey } from "../../config/keys/derive";

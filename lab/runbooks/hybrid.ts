@@ -1,7 +1,7 @@
 import { commands } from "../../cli/commandLine/commands";
-import { exitCodeOf, exitCodes } from "../../cli/commandLine/exitCodes";
-import { parseCommandLine } from "../../cli/commandLine/parser";
-import { command } from "../../cli/shared/command";
+import { exitCodeOf, exitCodes } from "../../cli/base/command/exitCodes";
+import { parseCommandLine } from "../../cli/base/command/parser";
+import { command } from "../../cli/base/command/runMain";
 
 /* `hybrid` in the terminal of a drill: the real parser and module, in this directory and with the lab's `pulumi`. */
 

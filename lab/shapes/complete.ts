@@ -1,7 +1,11 @@
 import { hash } from "node:crypto";
 import { parseDocument } from "yaml";
 import { defaultVersions } from "../../catalog/images";
-import { fingerprintOf, forgetLost, lostResourcesOf } from "../../cli/restore/lostResources";
+import {
+  fingerprintOf,
+  forgetLost,
+  lostResourcesOf,
+} from "../../cli/commands/restore/lostResources";
 import { fieldManager } from "../../config/fieldManager";
 import { objectAt, objectsAt, textAt } from "../../config/json";
 import { completeNames, completeText } from "../../tests/support/examples";

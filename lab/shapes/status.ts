@@ -1,5 +1,5 @@
-import { statusThrough } from "../../cli/status/clusterStatus";
-import { type Report, subjectsOf } from "../../cli/status/report";
+import { statusThrough } from "../../cli/health/status/clusterStatus";
+import { type Report, subjectsOf } from "../../cli/health/status/report";
 import { Connection } from "../../components/kubernetes/connection";
 import type { Cluster } from "../drills/cluster";
 import type { DrillContext } from "../drills/drill";

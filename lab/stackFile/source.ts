@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/shared/shell";
+import { shellWord } from "../../cli/base/terminal/shell";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { formatValue } from "../../config/problem";
 import type { Settings } from "../../config/schema";

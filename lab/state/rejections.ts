@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type Archive, readArchive, writeArchive } from "../../cli/backup/archive";
-import { authenticated, passphrasesOf } from "../../cli/backup/authentication";
-import { checksumOf } from "../../cli/backup/checksum";
-import { objectPath } from "../../cli/backup/objectName";
-import { decrypt, encrypt, readIdentities } from "../../cli/backup/encryption";
+import { type Archive, readArchive, writeArchive } from "../../cli/backups/state/archive";
+import { authenticated, passphrasesOf } from "../../cli/backups/state/authentication";
+import { checksumOf } from "../../cli/base/files/checksum";
+import { objectPath } from "../../cli/backups/state/objectName";
+import { decrypt, encrypt, readIdentities } from "../../cli/backups/state/encryption";
 import { PulumiCli } from "../../config/pulumi/cli";
 import type { DaemonStage } from "../daemons/run";
 import type { Drill } from "../drills/drill";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import path from "node:path";
-import type { Report } from "../../cli/status/report";
+import type { Report } from "../../cli/health/status/report";
 import { type JsonObject, textAt } from "../../config/json";
 import { run, type RunResult } from "../../config/processes";
 import { program } from "../../config/root";

@@ -1,4 +1,4 @@
-import { table } from "../../cli/shared/table";
+import { table } from "../../cli/base/terminal/table";
 import { isPackage } from "../../config/root";
 import { makeLab } from "../stackFile/source";
 import { type ClusterView, isComplete, type WorkloadView } from "./clusterView";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { type RunningProcess, runningProcesses } from "../../cli/recover/runningProcesses";
+import { type RunningProcess, runningProcesses } from "../../cli/stack/state/runningProcesses";
 import { toolDirectory } from "../../simulation/installation";
 
 /** Pulumi's home directory, which every process inherits from the engine that started it. */

@@ -1,4 +1,4 @@
-import { command } from "../../cli/shared/command";
+import { command } from "../../cli/base/command/runMain";
 import { readDesired } from "../../simulation/desired";
 import { machineOperations } from "../../simulation/machineOperations";
 import { Store, writeAheadLog } from "../../simulation/store";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { isAlive, type ProcessIdentity } from "../../cli/recover/processIdentity";
+import { isAlive, type ProcessIdentity } from "../../cli/stack/state/processIdentity";
 import type { ForwarderStatus } from "../controlPlane/forwarders";
 
 /** What the supervisor of a lab writes to `status.json`. */

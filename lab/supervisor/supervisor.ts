@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { writeAtomically } from "../../cli/shared/atomicFile";
-import { identityOf } from "../../cli/recover/processIdentity";
+import { writeAtomically } from "../../cli/base/files/atomicFile";
+import { identityOf } from "../../cli/stack/state/processIdentity";
 import { messageOf } from "../../config/messageOf";
 import { type DesiredLab, emptyLab, type ReadDesired } from "../../simulation/desiredLab";
 import { MachineApis } from "../../simulation/machineApi/machineApis";

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { nodeConfiguration } from "../../cli/render/nodeConfiguration";
+import { nodeConfiguration } from "../../cli/deploy/render/nodeConfiguration";
 import {
   clientCertificate,
   type ClientCredentials,

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { nodeConfiguration } from "../../cli/render/nodeConfiguration";
+import { nodeConfiguration } from "../../cli/deploy/render/nodeConfiguration";
 import {
   administratorCredentials,
   type ClientAuthorities,

@@ -5,7 +5,7 @@ import { options } from "../daemons/run";
 import type { ApiObject } from "../kubernetes/apiObject";
 import type { TalosCluster } from "./cluster";
 
-/** A namespace at one moment, with the names of `cli/status/snapshot.ts`. */
+/** A namespace at one moment, with the names of `cli/health/status/snapshot.ts`. */
 export interface Recording {
   readonly time: string;
   readonly nodes: readonly JsonObject[];

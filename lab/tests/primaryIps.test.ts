@@ -4,9 +4,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { createContext } from "../../cli/doctor/createContext";
-import type { DeployedNode, Stack } from "../../cli/maintenance/stack";
-import { hetznerRefusals, prepareServerDeletion } from "../../cli/replaceNode/hetzner";
+import { createContext } from "../../cli/stack/createContext";
+import type { DeployedNode, Stack } from "../../cli/stack/cluster/administrator";
+import { hetznerRefusals, prepareServerDeletion } from "../../cli/commands/replace-node/hetzner";
 import { signatureKey } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { setUpVendors } from "../stackFile/vendors";
@@ -17,7 +17,7 @@ import { Store } from "../../simulation/store";
 import { settings } from "../../tests/support/settings";
 import { checkContext, outcomes, runCheck, secrets } from "../../tests/cli/doctor/checkContext";
 
-jest.mock("../../cli/doctor/createContext");
+jest.mock("../../cli/stack/createContext");
 
 const stackSettings = settings({});
 const [first, second] = [1_000_001, 1_000_002];

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { controllerOf, nameOf, nodeNameOf } from "../../cli/maintenance/objects";
+import { controllerOf, nameOf, nodeNameOf } from "../../cli/stack/cluster/objects";
 import { isReady } from "../../components/kubernetes/readiness";
 import { textAt } from "../../config/json";
 import { tagOf } from "../../config/versions";

@@ -1,4 +1,4 @@
-import { image } from "../../cli/verify/pods";
+import { image } from "../../cli/health/verify/pods";
 import { mtuChain } from "../../config/planning/mtuChain";
 import { onSite } from "../../config/siteLabel";
 import type { Needs } from "../daemons/prerequisites";

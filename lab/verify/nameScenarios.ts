@@ -1,5 +1,5 @@
 import { appendFileSync, readFileSync, truncateSync } from "node:fs";
-import type { CheckResult } from "../../cli/doctor/runChecks";
+import type { CheckResult } from "../../cli/health/checks/runChecks";
 import type { JsonObject } from "../../config/json";
 import { gatewayName, gatewayNamespace } from "../../config/planning/gatewayListeners";
 import { referenceTo } from "../kubernetes/apiObject";

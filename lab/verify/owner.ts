@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import { stringify } from "yaml";
-import type { CheckResult } from "../../cli/doctor/runChecks";
+import type { CheckResult } from "../../cli/health/checks/runChecks";
 import { type JsonObject, mergeJson } from "../../config/json";
 import { run, type RunResult } from "../../config/processes";
 import { program, root } from "../../config/root";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import path from "node:path";
 import { parse } from "yaml";
-import { image } from "../../cli/verify/pods";
+import { image } from "../../cli/health/verify/pods";
 import { gatewayName, gatewayNamespace, gatewaySpec } from "../../components/platform/gateway";
 import {
   externalSecretsApi,

@@ -1,18 +1,18 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { addressTowards, explainFailures } from "../../cli/adminAddress/diagnosis";
+import { addressTowards, explainFailures } from "../../cli/deploy/adminAddress/diagnosis";
 import {
   admits,
   changeAdminRules,
   readFirewall,
   withAdminChange,
-} from "../../cli/adminAddress/firewall";
-import { withAddressNote } from "../../cli/adminAddress/note";
-import { askForChoice } from "../../cli/adminAddress/question";
-import { withAdminCidr } from "../../cli/adminAddress/stackFileEdit";
-import { connectionError } from "../../cli/doctor/checks/reachability";
-import * as http from "../../cli/doctor/http";
+} from "../../cli/deploy/adminAddress/firewall";
+import { withAddressNote } from "../../cli/deploy/adminAddress/note";
+import { askForChoice } from "../../cli/deploy/adminAddress/question";
+import { withAdminCidr } from "../../cli/deploy/adminAddress/stackFileEdit";
+import { connectionError } from "../../cli/health/doctor/reachability";
+import * as http from "../../cli/base/http/request";
 import {
   clientCertificate,
   type ClientCredentials,
@@ -89,15 +89,15 @@ describe("a failed connection", () => {
   ])("with %s (%s, %j) asks the default service %d times", async (_, host, env, count) => {
     const send = jest.fn(() => Promise.reject(new Error("not sent")));
     await jest.isolateModulesAsync(async () => {
-      jest.doMock("../../cli/doctor/http", () => ({ ...http, sendRequest: send }));
-      const isolated = (await import("../../cli/adminAddress/diagnosis")).addressTowards;
+      jest.doMock("../../cli/base/http/request", () => ({ ...http, sendRequest: send }));
+      const isolated = (await import("../../cli/deploy/adminAddress/diagnosis")).addressTowards;
       // The service of this test proves that no request leaves the process.
       await isolated([host], signal, world().env);
       expect([send.mock.calls.length, world().requests.length]).toEqual([1, 0]);
       jest.replaceProperty(process, "env", env);
       expect(await isolated([host], signal)).toBeUndefined();
     });
-    jest.dontMock("../../cli/doctor/http");
+    jest.dontMock("../../cli/base/http/request");
     expect(send).toHaveBeenCalledTimes(count + 1);
   });
 

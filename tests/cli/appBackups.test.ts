@@ -1,4 +1,4 @@
-import { isOn } from "../../cli/appBackups/application";
+import { isOn } from "../../cli/stack/cluster/application";
 import { checkContext, outcomes, runCheck } from "./doctor/checkContext";
 
 it("replaces files only if REPLACE clearly means yes", () => {

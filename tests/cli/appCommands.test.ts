@@ -1,10 +1,10 @@
-import { type Cluster, findApp } from "../../cli/app/deployedApp";
-import { sinceOf, tailOf } from "../../cli/app/logOptions";
-import { type LogEntry, LogReader, type LogSelection } from "../../cli/app/logReader";
-import { forTerminal } from "../../cli/app/logs";
-import { restart } from "../../cli/app/restart";
-import { containerFor } from "../../cli/app/shell";
-import { Progress } from "../../cli/shared/progress";
+import { type Cluster, findApp } from "../../cli/commands/app/deployedApp";
+import { sinceOf, tailOf } from "../../cli/commands/app/logOptions";
+import { type LogEntry, LogReader, type LogSelection } from "../../cli/commands/app/logReader";
+import { forTerminal } from "../../cli/commands/app/logs";
+import { restart } from "../../cli/commands/app/restart";
+import { containerFor } from "../../cli/commands/app/shell";
+import { Progress } from "../../cli/base/terminal/progress";
 import { ApiError, type Call } from "../../components/kubernetes/connection";
 import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
 import { root } from "../../config/root";

@@ -1,4 +1,4 @@
-import { firstLoginOf } from "../../cli/app/password";
+import { firstLoginOf } from "../../cli/commands/app/password";
 import type { Json } from "../../config/json";
 import { features } from "../../features";
 import { settingsWith } from "../support/plannedFeatures";

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { commands } from "../../cli/commandLine/commands";
-import { candidates } from "../../cli/completion/candidates";
-import { scripts } from "../../cli/completion/scripts";
-import { shellWord } from "../../cli/shared/shell";
+import { candidates } from "../../cli/commands/completion/candidates";
+import { scripts } from "../../cli/commands/completion/scripts";
+import { shellWord } from "../../cli/base/terminal/shell";
 import { run } from "../../config/processes";
 import { program } from "../../config/root";
 

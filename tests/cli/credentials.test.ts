@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { filesFromState } from "../../cli/credentials/fromState";
+import { filesFromState } from "../../cli/stack/cluster/fromState";
 import { machineSecrets } from "../support/machineSecrets";
 import { settings } from "../support/settings";
 

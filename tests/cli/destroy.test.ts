@@ -1,25 +1,29 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { type Accounts, accountsOf } from "../../cli/destroy/accounts";
+import { type Accounts, accountsOf } from "../../cli/deploy/removal/accounts";
 import {
   claimOfDisk,
   claimOfVolume,
   claimsInState,
   claimsOfVolumes,
-} from "../../cli/destroy/claims";
-import { deleteVolumes, type DestroyContext, removeProtections } from "../../cli/destroy/execute";
-import { inventoryOf, requireTokens } from "../../cli/destroy/inventory";
-import { type DestroyPlan, planOf, survivorsOf } from "../../cli/destroy/plan";
+} from "../../cli/commands/destroy/claims";
+import {
+  deleteVolumes,
+  type DestroyContext,
+  removeProtections,
+} from "../../cli/commands/destroy/execute";
+import { inventoryOf, requireTokens } from "../../cli/commands/destroy/inventory";
+import { type DestroyPlan, planOf, survivorsOf } from "../../cli/commands/destroy/plan";
 import {
   type Claim,
   destructionIn,
   refuseDuringDestruction,
   withDestruction,
-} from "../../cli/destroy/record";
-import { fatesOf, keyOf, nameOf, type Resource } from "../../cli/destroy/resources";
-import { without } from "../../cli/destroy/stateEdits";
-import { planText } from "../../cli/destroy/text";
-import { Progress } from "../../cli/shared/progress";
+} from "../../cli/deploy/removal/record";
+import { fatesOf, keyOf, nameOf, type Resource } from "../../cli/stack/state/resources";
+import { without } from "../../cli/deploy/removal/stateEdits";
+import { planText } from "../../cli/commands/destroy/text";
+import { Progress } from "../../cli/base/terminal/progress";
 import { type ExportedState, parseState } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { root } from "../../config/root";

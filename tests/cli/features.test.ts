@@ -1,7 +1,7 @@
 import path from "node:path";
-import { checks, checksFor } from "../../cli/doctor/checks";
-import { runFeatureCommand } from "../../cli/feature/featureCommand";
-import { previewReport } from "../../cli/preview/report";
+import { checks, checksFor } from "../../cli/health/doctor";
+import { runFeatureCommand } from "../../cli/stack/featureCommand";
+import { previewReport } from "../../cli/deploy/preview/report";
 import { features } from "../support/featureFiles/features";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
 

@@ -1,4 +1,4 @@
-import { safeLogLine, secretForms } from "../../cli/up/podText";
+import { safeLogLine, secretForms } from "../../cli/health/pods/podText";
 
 it.each([
   ["user: a\npassword: Sup3rVal", 'cannot unmarshal "Sup3rVal"', 'cannot unmarshal "[secret]"'],

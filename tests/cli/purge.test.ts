@@ -1,14 +1,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/purge/leftover";
-import { purge, searches } from "../../cli/purge/purge";
+import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
+import { purge, searches } from "../../cli/commands/app/purge/purge";
 import {
   requireAbsentFromStackFile,
   requireAbsentFromState,
   requireOwnBackups,
   requireUnusedNamespace,
-} from "../../cli/purge/refusals";
+} from "../../cli/commands/app/purge/refusals";
 import { ApiError, type Call } from "../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
 import type { Json } from "../../config/json";

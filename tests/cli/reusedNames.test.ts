@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { backups } from "../../cli/purge/backups";
-import type { LeftoverSearch, PurgeContext } from "../../cli/purge/leftover";
-import { inheritance } from "../../cli/up/reusedNames";
+import { backups } from "../../cli/backups/leftovers/backups";
+import type { LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
+import { inheritance } from "../../cli/deploy/up/reusedNames";
 import { privateRoot } from "../support/privateRoot";
 
 /* `make drill NAME=lasting-keys` runs the whole command. */

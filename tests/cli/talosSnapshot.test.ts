@@ -5,9 +5,9 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { defaultVersions } from "../../catalog/images";
-import { Progress } from "../../cli/shared/progress";
-import type { UpContext } from "../../cli/up/context";
-import { ensureSnapshot } from "../../cli/up/snapshot";
+import { Progress } from "../../cli/base/terminal/progress";
+import type { UpContext } from "../../cli/deploy/up/context";
+import { ensureSnapshot } from "../../cli/deploy/up/snapshot";
 import { resourceType } from "../../config/resourceTypes";
 import { settings } from "../support/settings";
 

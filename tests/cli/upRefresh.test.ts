@@ -1,9 +1,9 @@
-import { isRepeated } from "../../cli/recover/stateEdits";
-import { Progress } from "../../cli/shared/progress";
-import { runEngine } from "../../cli/shared/runEngine";
-import type { UpContext } from "../../cli/up/context";
-import { refreshObjects } from "../../cli/up/refresh";
-import type { Unrecorded } from "../../cli/up/unrecorded";
+import { isRepeated } from "../../cli/stack/state/stateEdits";
+import { Progress } from "../../cli/base/terminal/progress";
+import { runEngine } from "../../cli/stack/state/runEngine";
+import type { UpContext } from "../../cli/deploy/up/context";
+import { refreshObjects } from "../../cli/deploy/up/refresh";
+import type { Unrecorded } from "../../cli/deploy/up/unrecorded";
 import type { RunResult } from "../../config/processes";
 import { PulumiCli } from "../../config/pulumi/cli";
 import type { ExportedState, StateResource } from "../../config/pulumi/state";
@@ -11,8 +11,8 @@ import { resourceType } from "../../config/resourceTypes";
 
 /* What `hybrid up` does to the state before its question. */
 
-jest.mock("../../cli/shared/runEngine", () => ({
-  ...jest.requireActual<object>("../../cli/shared/runEngine"),
+jest.mock("../../cli/stack/state/runEngine", () => ({
+  ...jest.requireActual<object>("../../cli/stack/state/runEngine"),
   runEngine: jest.fn(),
 }));
 

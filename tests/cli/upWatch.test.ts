@@ -1,5 +1,5 @@
-import type { Plan } from "../../cli/planGuard/plan";
-import { DeploymentWatch } from "../../cli/up/watch";
+import type { Plan } from "../../cli/deploy/guard/plan";
+import { DeploymentWatch } from "../../cli/deploy/up/watch";
 import type { Call } from "../../components/kubernetes/connection";
 import type { Json, JsonObject } from "../../config/json";
 

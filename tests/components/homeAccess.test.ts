@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { homeLines, recordLines } from "../../cli/preview/records";
-import { renderedFiles } from "../../cli/render/renderedFiles";
+import { homeLines, recordLines } from "../../cli/deploy/preview/records";
+import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { App } from "../../components/app";
 import { declarationsOf } from "../../components/apps/declarations";
 import { declareApp } from "../../components/apps/fromTypeScript";

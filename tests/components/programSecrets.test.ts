@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { parseSettings } from "../../config/stackSettings";
 import { Search } from "../support/secretsSearch";
 import type { Value } from "../../simulation/plugins/values";
-import { renderedFiles } from "../../cli/render/renderedFiles";
+import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import {
   type Generated,
   generatedNames,

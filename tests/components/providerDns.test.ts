@@ -1,4 +1,4 @@
-import { renderedFiles } from "../../cli/render/renderedFiles";
+import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { allSecretKeys } from "../../config/secrets";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { secret } from "../../simulation/plugins/values";

@@ -1,5 +1,5 @@
 import { parse, parseAllDocuments } from "yaml";
-import { renderedFiles } from "../../cli/render/renderedFiles";
+import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { vendorProviders } from "../../components/vendorProviders";
 import { isList, isObject, type Json, valueAt } from "../../config/json";
 import { siteLabelKey } from "../../config/siteLabel";

@@ -1,5 +1,5 @@
 import { parse } from "yaml";
-import { renderedFiles } from "../../cli/render/renderedFiles";
+import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { type Json, objectAt, textAt, valueAt } from "../../config/json";
 import { ProgramGraph, recordGraph } from "../support/programGraph";
 import { settings } from "../support/settings";

@@ -1,7 +1,7 @@
-import { Application } from "../../cli/appBackups/application";
-import { plannedPlacement } from "../../cli/map/plannedPlacement";
-import { registry } from "../../cli/verify/checks/registry";
-import { hostnamesOf } from "../../cli/verify/hostnames";
+import { Application } from "../../cli/stack/cluster/application";
+import { plannedPlacement } from "../../cli/commands/map/plannedPlacement";
+import { registry } from "../../cli/health/verify/checks/registry";
+import { hostnamesOf } from "../../cli/health/verify/hostnames";
 import { rejectSuspendedByRestore } from "../../components/apps/deploymentHooks";
 import type { Call, Connection } from "../../components/kubernetes/connection";
 import { restoringAnnotation } from "../../config/apps/stopped";

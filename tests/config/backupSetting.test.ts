@@ -1,4 +1,4 @@
-import { backupLines } from "../../cli/preview/backups";
+import { backupLines } from "../../cli/deploy/preview/backups";
 import { inventoryOf } from "../../config/backups/inventory";
 import { bucketPaths } from "../../config/backups/schema";
 import { placeholderProblems } from "../../config/checks/placeholders";

@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { livePreview } from "../../cli/preview/previewStack";
-import { readYaml } from "../../cli/shared/yamlFile";
+import { livePreview } from "../../cli/commands/preview/previewStack";
+import { readYaml } from "../../cli/base/files/yamlFile";
 import { ConfigError } from "../../config/configError";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import { parseStackFile } from "../../config/stackText";

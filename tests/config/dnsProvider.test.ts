@@ -1,4 +1,4 @@
-import { recordLines } from "../../cli/preview/records";
+import { recordLines } from "../../cli/deploy/preview/records";
 import { dnsTokenProblems } from "../../config/checks/dnsProvider";
 import { listenerHostnames } from "../../config/planning/apps";
 import { installedParts } from "../../config/planning/installedParts";

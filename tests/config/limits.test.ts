@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { readYaml } from "../../cli/shared/yamlFile";
+import { readYaml } from "../../cli/base/files/yamlFile";
 import { readStackFile } from "../../config/stackFile";
 import { parseStackFile } from "../../config/stackText";
 import { withLine } from "./engineForms";

@@ -2,7 +2,7 @@ import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { inspect } from "node:util";
-import { pulumiOfChecks } from "../../cli/doctor/runProgram";
+import { pulumiOfChecks } from "../../cli/stack/runProgram";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { withFix } from "../../config/pulumi/error";
 import { isEmpty, parseState } from "../../config/pulumi/state";

@@ -1,5 +1,5 @@
-import { readPlan } from "../../cli/planGuard/readPlan";
-import { violations } from "../../cli/planGuard/violations";
+import { readPlan } from "../../cli/deploy/guard/readPlan";
+import { violations } from "../../cli/deploy/guard/violations";
 import { type JsonObject, objectsAt } from "../../config/json";
 import { replaceVariable } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { previewReport } from "../../cli/preview/report";
+import { previewReport } from "../../cli/deploy/preview/report";
 import { packageDirectory } from "../../config/root";
 import { previewRecorded } from "../support/recordedState";
 import { prodNodes } from "../support/settings";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { versionChanges } from "../../cli/preview/versionChanges";
+import { versionChanges } from "../../cli/deploy/preview/versionChanges";
 import { root } from "../support/engine";
 import {
   type RecordedPreview,

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { preview } from "../../cli/preview/previewStack";
+import { preview } from "../../cli/commands/preview/previewStack";
 import { configBytes, maximumConfigBytes } from "../../config/configSize";
 import { checkWithEngine } from "../../config/engineParser";
 import { parseStackFile } from "../../config/stackText";

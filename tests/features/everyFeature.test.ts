@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
-import { renderedFiles } from "../../cli/render/renderedFiles";
+import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { featureType } from "../../config/features/deployedFeatures";
 import type { Features } from "../../config/features/feature";
 import { featureFile } from "../../config/features/featureFile";

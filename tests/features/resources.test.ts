@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { parse, parseAllDocuments } from "yaml";
-import { renderedFiles } from "../../cli/render/renderedFiles";
+import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { createFeatures, type EnabledFeatures } from "../../components/features/createFeatures";
 import { featureType } from "../../config/features/deployedFeatures";
 import type { PlannedFeature } from "../../config/features/plan";

@@ -1,5 +1,5 @@
 import { commands } from "../../cli/commandLine/commands";
-import { parseCommandLine } from "../../cli/commandLine/parser";
+import { parseCommandLine } from "../../cli/base/command/parser";
 
 /** Parses the words after `hybrid`, and collects what the parser prints. */
 export function parseWords(words: readonly string[]) {

@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../cli/commandLine/commands";
-import type { CommandDefinition } from "../../cli/commandLine/definition";
-import { exitCodes } from "../../cli/commandLine/exitCodes";
-import { flagsOf, isCommand, optionsOf } from "../../cli/commandLine/parser";
-import { checks } from "../../cli/doctor/checks";
+import type { CommandDefinition } from "../../cli/base/command/definition";
+import { exitCodes } from "../../cli/base/command/exitCodes";
+import { flagsOf, isCommand, optionsOf } from "../../cli/base/command/parser";
+import { checks } from "../../cli/health/doctor";
 import { root } from "../../config/root";
 import { rules } from "../../policies/rules";
 

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { platformParts } from "../../cli/status/platformParts";
-import { type ListName, listPaths } from "../../cli/status/snapshot";
-import type { ClusterReader } from "../../cli/up/podReport";
+import { platformParts } from "../../cli/health/status/platformParts";
+import { type ListName, listPaths } from "../../cli/health/status/snapshot";
+import type { ClusterReader } from "../../cli/health/pods/podReport";
 import { ApiError } from "../../components/kubernetes/connection";
 import { appsIn } from "../../config/apps/resolved";
 import { type Json, type JsonObject, mergeJson, textAt } from "../../config/json";

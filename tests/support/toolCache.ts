@@ -1,8 +1,8 @@
 import { cpSync, existsSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import path from "node:path";
-import { entriesOf } from "../../cli/tools/cache";
-import { chartIn } from "../../cli/tools/chart";
-import { isChart, programsOf, toolNames, toolOf } from "../../cli/tools/recipes";
+import { entriesOf } from "../../cli/base/tools/cache";
+import { chartIn } from "../../cli/base/tools/chart";
+import { isChart, programsOf, toolNames, toolOf } from "../../cli/base/tools/recipes";
 import { packageDirectory } from "../../config/root";
 
 /** Fills a directory for `HYBRID_CACHE` with the tools of this checkout. Nothing is downloaded or built. */

@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } fr
 import { readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { writeProject } from "../../cli/init/project";
-import { projectFiles } from "../../cli/init/projectFiles";
-import { readOverrides } from "../../cli/planGuard/overrides";
+import { writeProject } from "../../cli/deploy/interview/project";
+import { projectFiles } from "../../cli/stack/project/templates";
+import { readOverrides } from "../../cli/deploy/guard/overrides";
 import { packageDirectory, projectDirectory, root } from "../../config/root";
 import { supportedNode } from "../../config/versions";
 import manifest from "../../package.json";

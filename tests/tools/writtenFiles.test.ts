@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { projectFiles } from "../../cli/init/projectFiles";
+import { projectFiles } from "../../cli/stack/project/templates";
 import { root } from "../../config/root";
 
 /** Files without a key or data of the owner. An export of the state has its secrets encrypted. */

@@ -6,7 +6,7 @@ import { tenantBackupClass, tenantLabel } from "../../../config/tenantLabel";
 import type { Settings, Site } from "../../../config/schema";
 import { claimClientLabel, claimClientName, claimPod, databasePod, nobody } from "./pods";
 
-/* Programs of jq that decide what is backed up, and by which pod. `cli/backups/claims/search.ts` selects the same. */
+/* Programs of jq that decide what is backed up, and by which pod. `cli/backups/data/claims/search.ts` selects the same. */
 
 /** The drivers whose volumes belong to a site. */
 export const provisionerSites: Readonly<Record<string, Site>> = {

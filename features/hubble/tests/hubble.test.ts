@@ -1,7 +1,7 @@
 import { parse } from "yaml";
 import { features } from "../..";
 import { charts } from "../../../catalog";
-import { renderedFiles } from "../../../cli/render/renderedFiles";
+import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
 import { objectsOf } from "../../../config/features/planObjects";
 import { type JsonObject, textAt, valueAt } from "../../../config/json";
 import { validate } from "../../../config/validate";

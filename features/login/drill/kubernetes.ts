@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { loginFile, loginKubeconfig } from "../../../cli/credentials/loginKubeconfig";
+import { loginFile, loginKubeconfig } from "../../../cli/stack/cluster/loginKubeconfig";
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
 import {

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import type { Browser, BrowserContext } from "../../../lab/browser";
-import { loginFile } from "../../../cli/credentials/loginKubeconfig";
+import { loginFile } from "../../../cli/stack/cluster/loginKubeconfig";
 import { type Json, textAt } from "../../../config/json";
 import { run, type RunResult } from "../../../config/processes";
 import { vaultRedirectUris } from "../../../config/vaultSchema";

@@ -1,7 +1,7 @@
 import { rootCertificates } from "node:tls";
 import { parse } from "yaml";
-import { loginKubeconfig } from "../../../cli/credentials/loginKubeconfig";
-import { nodeConfiguration } from "../../../cli/render/nodeConfiguration";
+import { loginKubeconfig } from "../../../cli/stack/cluster/loginKubeconfig";
+import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
 import { appSecretKeys } from "../../../config/planning/apps";
 import { packViolations } from "../../../tests/features/packViolations";

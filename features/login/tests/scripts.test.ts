@@ -11,7 +11,7 @@ import command from "../command";
 import { loginSchema } from "../schema";
 import { settingsWith } from "./stacks";
 
-jest.mock("../../../cli/tools/ensureTools");
+jest.mock("../../../cli/base/tools/ensureTools");
 
 /* Real Python runs the scripts against a model of Authentik's API, which has one result on a page. */
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { features } from "../..";
-import { renderedFiles } from "../../../cli/render/renderedFiles";
+import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { memoryOnOneVps } from "../../../config/planning/memory";
 import { root } from "../../../config/root";

@@ -1,4 +1,4 @@
-import { platformParts } from "../../../cli/status/platformParts";
+import { platformParts } from "../../../cli/health/status/platformParts";
 import { objectsOf } from "../../../config/features/planObjects";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { exampleInput } from "../../../tests/support/examples";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { drain, uncordon } from "../../../cli/maintenance/drain";
-import type { Stack } from "../../../cli/maintenance/stack";
+import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
+import type { Stack } from "../../../cli/stack/cluster/administrator";
 import { type Call, Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { seconds } from "../../../lab/daemons/command";

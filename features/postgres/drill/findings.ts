@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import type { CheckContext } from "../../../cli/doctor/checkContext";
-import { backups } from "../../../cli/doctor/checks/backups";
-import { pulumiOfChecks } from "../../../cli/doctor/runProgram";
+import type { CheckContext } from "../../../cli/stack/checkContext";
+import { backups } from "../../../cli/health/doctor/backups";
+import { pulumiOfChecks } from "../../../cli/stack/runProgram";
 import { run } from "../../../config/processes";
 import type { Context } from "../../../lab/pods/podDrill";
 import { plainEndpoint } from "../../../lab/volumes/bucket";

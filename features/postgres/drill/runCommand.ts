@@ -1,4 +1,4 @@
-import { runFeatureCommand } from "../../../cli/feature/featureCommand";
+import { runFeatureCommand } from "../../../cli/stack/featureCommand";
 import { messageOf } from "../../../config/messageOf";
 import { appBackups } from "../../../lab/volumes/bucket";
 import { otherBackup, settingsWith } from "./deployment";

@@ -1,6 +1,6 @@
 import os from "node:os";
-import type { PlannedResource } from "../../../cli/planGuard/plan";
-import { featureNotes } from "../../../cli/up/featureNotes";
+import type { PlannedResource } from "../../../cli/deploy/guard/plan";
+import { featureNotes } from "../../../cli/deploy/up/featureNotes";
 import { resourceType } from "../../../config/resourceTypes";
 import { laptop, phone, settingsWith } from "./stack";
 

@@ -1,5 +1,5 @@
 import { features } from "../..";
-import { firstLoginOf } from "../../../cli/app/password";
+import { firstLoginOf } from "../../../cli/commands/app/password";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { kourier, servingNamespace } from "../../../config/planning/scaleToZero";
 import { packViolations } from "../../../tests/features/packViolations";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { runningProcesses } from "../../../cli/recover/runningProcesses";
+import { runningProcesses } from "../../../cli/stack/state/runningProcesses";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { providers } from "../../../simulation/plugins/providers";
 import { secretTexts } from "../../../simulation/plugins/values";

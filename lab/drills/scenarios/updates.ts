@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
-import { Application } from "../../../cli/appBackups/application";
+import { Application } from "../../../cli/stack/cluster/application";
 import { Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { images } from "../../../features/postgres/chart";

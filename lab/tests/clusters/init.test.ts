@@ -1,6 +1,6 @@
 import { copyFileSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
-import { shapes } from "../../../cli/init/questions";
+import { shapes } from "../../../cli/deploy/interview/questions";
 import { program } from "../../../config/root";
 import { tokens, useWorld } from "../../../tests/cli/init/vendors";
 import { finished, programLinks, root } from "../../../tests/support/engine";

@@ -1,7 +1,7 @@
-import { readPlan } from "../../../cli/planGuard/readPlan";
-import { violations } from "../../../cli/planGuard/violations";
-import { type Adoption, adoptOrphans } from "../../../cli/recover/orphans";
-import { simulatedHetzner } from "../../../cli/recover/vendors";
+import { readPlan } from "../../../cli/deploy/guard/readPlan";
+import { violations } from "../../../cli/deploy/guard/violations";
+import { type Adoption, adoptOrphans } from "../../../cli/deploy/recovery/orphans";
+import { simulatedHetzner } from "../../../cli/deploy/recovery/vendors";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { rootCertificates } from "node:tls";
-import { nodeConfiguration } from "../../../cli/render/nodeConfiguration";
+import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import { type Json, objectAt, valueAt } from "../../../config/json";
 import { outputOf } from "../../../config/processes";
 import { packageDirectory } from "../../../config/root";

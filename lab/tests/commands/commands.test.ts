@@ -54,9 +54,9 @@ function start(
   const script = `
     const say = (text) => process.stdout.write(text);
     ${required("tools/typescript.js")};
-    const { Progress } = ${required("cli/shared/progress.ts")};
+    const { Progress } = ${required("cli/base/terminal/progress.ts")};
     const progress = new Progress({ isVerbose: ${isVerbose} });
-    ${required("cli/shared/command.ts")}.command((interruption) =>
+    ${required("cli/base/command/runMain.ts")}.command((interruption) =>
       ${required(`lab/${name}.ts`)}.${name}({ ...${JSON.stringify(options)}, say, progress, interruption }));`;
   const child = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "pipe", "pipe"] });
   let [stdout, stderr] = ["", ""];

@@ -1,4 +1,4 @@
-import { jsonOf } from "../../../cli/recover/engine";
+import { jsonOf } from "../../../cli/stack/state/engine";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { disableProtections } from "../../../simulation/hetzner/protection";
 import { machineVendors } from "../../../simulation/machineVendors";

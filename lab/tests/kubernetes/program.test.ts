@@ -1,4 +1,4 @@
-import { Application } from "../../../cli/appBackups/application";
+import { Application } from "../../../cli/stack/cluster/application";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
 import { objectAt, objectsAt, textAt } from "../../../config/json";
 import { features } from "../../../features";

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
-import { identityOf } from "../../../cli/recover/processIdentity";
+import { identityOf } from "../../../cli/stack/state/processIdentity";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { IncompleteError, Lifecycle } from "../../../simulation/plugins/lifecycle";
 import { talos } from "../../../simulation/plugins/providers/talos";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
-import { parseCommandLine } from "../../../cli/commandLine/parser";
-import { nameCluster } from "../../../cli/init/names";
-import { StackDocument } from "../../../cli/init/stackDocument";
+import { parseCommandLine } from "../../../cli/base/command/parser";
+import { nameCluster } from "../../../cli/commands/init/names";
+import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { root } from "../../../config/root";
 import { drillNames } from "../../drills/registry";
 import { serviceDrills } from "../../drills/services";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { writeAtomically } from "../../../cli/shared/atomicFile";
+import { writeAtomically } from "../../../cli/base/files/atomicFile";
 import { readDesired } from "../../../simulation/desired";
 import { Store, writeAheadLog } from "../../../simulation/store";
 import { Changes } from "../../supervisor/changes";

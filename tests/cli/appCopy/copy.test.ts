@@ -12,14 +12,24 @@ import path from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
-import type { Cluster } from "../../../cli/app/deployedApp";
-import { sqlOf } from "../../../cli/appCopy/database";
-import { asTransaction } from "../../../cli/appCopy/dump";
-import { cleanScript, listScript, moveScript, unpackScript } from "../../../cli/appCopy/scripts";
-import { archiverOf } from "../../../cli/appCopy/source";
-import { type Chunks, outputOf, type Program, textOf } from "../../../cli/appCopy/streams";
-import { copyIntoVolume, targetOf } from "../../../cli/appCopy/volume";
-import { Progress } from "../../../cli/shared/progress";
+import type { Cluster } from "../../../cli/commands/app/deployedApp";
+import { sqlOf } from "../../../cli/commands/app/copy/database";
+import { asTransaction } from "../../../cli/commands/app/copy/dump";
+import {
+  cleanScript,
+  listScript,
+  moveScript,
+  unpackScript,
+} from "../../../cli/commands/app/copy/scripts";
+import { archiverOf } from "../../../cli/commands/app/copy/source";
+import {
+  type Chunks,
+  outputOf,
+  type Program,
+  textOf,
+} from "../../../cli/commands/app/copy/streams";
+import { copyIntoVolume, targetOf } from "../../../cli/commands/app/copy/volume";
+import { Progress } from "../../../cli/base/terminal/progress";
 import { type Json, type JsonObject, numberAt, objectAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { writeFiles } from "../import/imported";

@@ -1,5 +1,5 @@
-import type { Backup, BackupContext, Holder } from "../../../cli/backups/holder";
-import { Progress } from "../../../cli/shared/progress";
+import type { Backup, BackupContext, Holder } from "../../../cli/backups/data/holder";
+import { Progress } from "../../../cli/base/terminal/progress";
 import { backupJob, restoreJob } from "../../../components/apps/volumeBackup";
 import { ApiError, type Call } from "../../../components/kubernetes/connection";
 import { appsIn } from "../../../config/apps/resolved";

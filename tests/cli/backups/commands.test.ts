@@ -1,14 +1,19 @@
-import { backUpScope, listScope, testScope } from "../../../cli/backups/commands";
-import type { Holder, HolderSearch } from "../../../cli/backups/holder";
-import { scopeOf } from "../../../cli/backups/scope";
-import { findHolders } from "../../../cli/backups/searches";
-import type { Plan } from "../../../cli/planGuard/plan";
-import { statusThrough } from "../../../cli/status/clusterStatus";
-import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/status/report";
-import { statusScreen } from "../../../cli/status/screen";
-import type { UpContext } from "../../../cli/up/context";
-import { waysBackText } from "../../../cli/up/goBack";
-import { backUpFound, backUpUpdated, updateNotes, updatesOf } from "../../../cli/up/updateBackups";
+import { backUpScope, listScope, testScope } from "../../../cli/commands/backup/commands";
+import type { Holder, HolderSearch } from "../../../cli/backups/data/holder";
+import { scopeOf } from "../../../cli/commands/backup/scope";
+import { findHolders } from "../../../cli/backups/data/searches";
+import type { Plan } from "../../../cli/deploy/guard/plan";
+import { statusThrough } from "../../../cli/health/status/clusterStatus";
+import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
+import { statusScreen } from "../../../cli/health/status/screen";
+import type { UpContext } from "../../../cli/deploy/up/context";
+import { waysBackText } from "../../../cli/deploy/up/goBack";
+import {
+  backUpFound,
+  backUpUpdated,
+  updateNotes,
+  updatesOf,
+} from "../../../cli/deploy/up/updateBackups";
 import { deploymentSpec } from "../../../components/apps/pod";
 import { appsIn } from "../../../config/apps/resolved";
 import type { JsonObject } from "../../../config/json";

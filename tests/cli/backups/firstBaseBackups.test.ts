@@ -1,6 +1,6 @@
-import type { Backup } from "../../../cli/backups/holder";
-import type { PlannedResource } from "../../../cli/planGuard/plan";
-import { backUpInNewPlace, movesArchive } from "../../../cli/up/firstBaseBackups";
+import type { Backup } from "../../../cli/backups/data/holder";
+import type { PlannedResource } from "../../../cli/deploy/guard/plan";
+import { backUpInNewPlace, movesArchive } from "../../../cli/deploy/up/firstBaseBackups";
 import { storeSpec } from "../../../features/postgres/backups";
 import { recordedText } from "../../support/recordedState";
 

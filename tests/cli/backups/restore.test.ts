@@ -1,16 +1,16 @@
-import { Application } from "../../../cli/appBackups/application";
+import { Application } from "../../../cli/stack/cluster/application";
 import {
   type Options,
   otherHolders,
   restoreApp,
   type Terminal,
-} from "../../../cli/appBackups/restoreApp";
-import { appVolumes } from "../../../cli/appBackups/volumes";
-import { choose } from "../../../cli/backups/choice";
-import type { Backup, Holder } from "../../../cli/backups/holder";
-import { scratchClaim } from "../../../cli/backups/scratchVolume";
-import { selectBackup } from "../../../cli/backups/selection";
-import { Workloads } from "../../../cli/backups/workloads";
+} from "../../../cli/commands/app/backup/restoreApp";
+import { appVolumes } from "../../../cli/backups/volumes/volumes";
+import { choose } from "../../../cli/commands/app/backup/choice";
+import type { Backup, Holder } from "../../../cli/backups/data/holder";
+import { scratchClaim } from "../../../cli/backups/data/scratchVolume";
+import { selectBackup } from "../../../cli/backups/data/selection";
+import { Workloads } from "../../../cli/backups/data/workloads";
 import * as scripts from "../../../components/apps/backupScripts";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { root } from "../../../config/root";

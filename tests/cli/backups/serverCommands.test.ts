@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
-import { Application } from "../../../cli/appBackups/application";
-import { repairRepository } from "../../../cli/backupServer/repair";
-import { withOldSnapshots } from "../../../cli/backupServer/oldRepository";
-import { bucketFiles } from "../../../cli/backups/bucketFiles";
-import { backups } from "../../../cli/purge/backups";
-import { confirmedBackups } from "../../../cli/restore/data/files";
+import { Application } from "../../../cli/stack/cluster/application";
+import { repairRepository } from "../../../cli/backups/server/repair";
+import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
+import { bucketFiles } from "../../../cli/backups/data/bucketFiles";
+import { backups } from "../../../cli/backups/leftovers/backups";
+import { confirmedBackups } from "../../../cli/backups/loss/files";
 import { noRepository } from "../../../components/backup/client";
 import { maintenanceJob } from "../../../components/backup/pods";
 import { findDamageScript, findLossScript } from "../../../components/backup/scripts";

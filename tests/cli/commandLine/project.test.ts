@@ -3,8 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } fr
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { selectStack } from "../../../cli/commandLine/selectStack";
-import { labFile } from "../../../cli/lab/run";
+import { selectStack } from "../../../cli/stack/selectStack";
+import { labFile } from "../../../cli/commands/lab/run";
 import { program, root } from "../../../config/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 
@@ -55,7 +55,7 @@ it("--help loads no package but commander, and nothing of the schema", () => {
   writeFileSync(at("spy.js"), spy);
   const { status, stderr } = hybrid("--help", "", ["--require", at("spy.js")]);
   const loaded = stderr.split("\n").map((file) => path.relative(root, file));
-  expect([status, loaded.includes("cli/secret/definition.ts")]).toEqual([0, true]);
+  expect([status, loaded.includes("cli/commands/secret/definition.ts")]).toEqual([0, true]);
   // The compiler loads for a source that has changed. The shortcuts read the version of the SDK.
   const heavy =
     /node_modules\/(?!commander|@swc|@pulumi\/pulumi\/package\.json)|^(components|features)\/|schema/i;

@@ -1,4 +1,4 @@
-import { maximumAgeHours } from "../../../cli/doctor/backupAge";
+import { maximumAgeHours } from "../../../cli/backups/age";
 
 const now = new Date("2026-11-21T12:00:00Z");
 

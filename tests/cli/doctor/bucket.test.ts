@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { CheckContext } from "../../../cli/doctor/checkContext";
-import { sharedFolders } from "../../../cli/doctor/checks/bucket";
-import { claimFolder } from "../../../cli/shared/bucketOwner";
-import { stopsDeployment } from "../../../cli/up/checks";
+import type { CheckContext } from "../../../cli/stack/checkContext";
+import { sharedFolders } from "../../../cli/health/doctor/bucket";
+import { claimFolder } from "../../../cli/stack/bucket/owner";
+import { stopsDeployment } from "../../../cli/deploy/up/checks";
 import { trustScript, trustVariables } from "../../../components/platform/bucketUpload";
 import { withBackupSettings } from "../../../config/backups/destination";
 import { resourceType } from "../../../config/resourceTypes";

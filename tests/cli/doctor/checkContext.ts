@@ -1,8 +1,8 @@
-import type { Finding } from "../../../cli/doctor/check";
-import type { CheckContext, RunProgram } from "../../../cli/doctor/checkContext";
-import { checks } from "../../../cli/doctor/checks";
-import { type CheckResult, runChecks } from "../../../cli/doctor/runChecks";
-import { pulumiOfChecks, runProgram } from "../../../cli/doctor/runProgram";
+import type { Finding } from "../../../cli/health/checks/check";
+import type { CheckContext, RunProgram } from "../../../cli/stack/checkContext";
+import { checks } from "../../../cli/health/doctor";
+import { type CheckResult, runChecks } from "../../../cli/health/checks/runChecks";
+import { pulumiOfChecks, runProgram } from "../../../cli/stack/runProgram";
 import { type Answer, fakePulumi } from "../../support/fakePulumi";
 import { type Overrides, settings, type SettingsInput } from "../../support/settings";
 

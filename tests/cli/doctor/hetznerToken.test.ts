@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tokenPermissions } from "../../../cli/doctor/vendors/hetzner";
+import { tokenPermissions } from "../../../cli/stack/vendors/hetzner";
 import { checkContext } from "./checkContext";
 
 interface Reply {

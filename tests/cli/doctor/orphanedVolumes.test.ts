@@ -1,4 +1,4 @@
-import { orphanedVolumes } from "../../../cli/doctor/orphanedVolumes";
+import { orphanedVolumes } from "../../../cli/health/doctor/orphanedVolumes";
 import fc from "../../support/properties";
 import { checkContext, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub, type World } from "./vendorStub";

@@ -1,4 +1,4 @@
-import { checkOtherBackups } from "../../../cli/doctor/checks/otherBackups";
+import { checkOtherBackups } from "../../../cli/health/doctor/otherBackups";
 import { reportsPath } from "../../../config/backups/reports";
 import type { Json, JsonObject } from "../../../config/json";
 import { BackupCluster, bucket, stackWith } from "../backups/cluster";

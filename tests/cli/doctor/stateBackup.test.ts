@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { objectPath, unverifiedPath } from "../../../cli/backup/objectName";
-import { recordSheet } from "../../../cli/sheet/record";
+import { objectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
+import { recordSheet } from "../../../cli/backups/sheet/record";
 import { checkContext, runCheck } from "./checkContext";
 
 const checksum = "0".repeat(64);

@@ -1,5 +1,5 @@
 import { defaultVersions } from "../../../catalog/images";
-import { exitCode } from "../../../cli/doctor/runChecks";
+import { exitCode } from "../../../cli/health/checks/runChecks";
 import { resourceType } from "../../../config/resourceTypes";
 import { newestTalos, talosctlFor } from "../../../config/versions";
 import { stateText } from "../../support/fakePulumi";

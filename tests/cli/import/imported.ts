@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { run } from "../../../cli/import/run";
+import { run } from "../../../cli/commands/import/run";
 import { root } from "../../../config/root";
 import { parseStackFile } from "../../../config/stackText";
 import { validate } from "../../../config/validate";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { inspectImage } from "../../../cli/import/registry";
+import { inspectImage } from "../../../cli/commands/import/registry";
 import { imported, problemsOf } from "./imported";
 
 const digestOf = (text: string): string =>

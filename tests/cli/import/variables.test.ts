@@ -1,4 +1,9 @@
-import { interpolate, parseVariables, unsetIn, withoutUnset } from "../../../cli/import/variables";
+import {
+  interpolate,
+  parseVariables,
+  unsetIn,
+  withoutUnset,
+} from "../../../cli/commands/import/variables";
 
 const variables = new Map([
   ["SET", "a"],

@@ -10,11 +10,11 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { confirm } from "../../../cli/maintenance/confirm";
+import { confirm } from "../../../cli/base/terminal/confirm";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import { type Entry, type Files, type Options, runImport, writeFiles } from "./imported";
 
-jest.mock("../../../cli/maintenance/confirm");
+jest.mock("../../../cli/base/terminal/confirm");
 // A million rounds take a second for each import.
 jest.mock("node:crypto", () => {
   const crypto = jest.requireActual<typeof import("node:crypto")>("node:crypto");

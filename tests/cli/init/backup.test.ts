@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { askBackup } from "../../../cli/init/backup";
-import { Interview } from "../../../cli/init/interview";
-import type { Options } from "../../../cli/init/questions";
-import { StackDocument } from "../../../cli/init/stackDocument";
+import { askBackup } from "../../../cli/commands/init/backup";
+import { Interview } from "../../../cli/deploy/interview/interview";
+import type { Options } from "../../../cli/deploy/interview/questions";
+import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { certificateAuthority } from "../../support/controlPlanes";

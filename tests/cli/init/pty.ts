@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { stripVTControlCharacters } from "node:util";
-import { shellWord } from "../../../cli/shared/shell";
+import { shellWord } from "../../../cli/base/terminal/shell";
 import { run, type RunResult, type SyncOptions } from "../../../config/processes";
 
 export const keys = { enter: "\r", up: "\x1b[A", down: "\x1b[B", interrupt: "\x03" };

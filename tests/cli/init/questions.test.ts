@@ -1,10 +1,10 @@
-import { askCluster } from "../../../cli/init/askCluster";
-import type { Prompts } from "../../../cli/init/dialog";
-import { answers, freeAddresses } from "../../../cli/init/freeAddresses";
-import { Interview } from "../../../cli/init/interview";
-import { endpointIn } from "../../../cli/init/proxmoxAccount";
-import { type Options, questions, shapes } from "../../../cli/init/questions";
-import { StackDocument } from "../../../cli/init/stackDocument";
+import { askCluster } from "../../../cli/commands/init/askCluster";
+import type { Prompts } from "../../../cli/base/terminal/dialog";
+import { answers, freeAddresses } from "../../../cli/commands/init/freeAddresses";
+import { Interview } from "../../../cli/deploy/interview/interview";
+import { endpointIn } from "../../../cli/deploy/interview/proxmoxAccount";
+import { type Options, questions, shapes } from "../../../cli/deploy/interview/questions";
+import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { placeholderProblems } from "../../../config/checks/placeholders";
 import { parseSettings } from "../../../config/stackSettings";
 import { parseStackFile } from "../../../config/stackText";

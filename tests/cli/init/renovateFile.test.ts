@@ -1,5 +1,5 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
-import { projectFiles } from "../../../cli/init/projectFiles";
+import { projectFiles } from "../../../cli/stack/project/templates";
 import { repositoryOf } from "../../../config/apps/imageName";
 import { resolveApp } from "../../../config/apps/resolve";
 import { imageVersion } from "../../../config/apps/version";

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { confirm } from "../../../cli/maintenance/confirm";
+import { confirm } from "../../../cli/base/terminal/confirm";
 
 afterEach(() => {
   jest.restoreAllMocks();

@@ -1,4 +1,4 @@
-import { otherChanges } from "../../../cli/maintenance/otherChanges";
+import { otherChanges } from "../../../cli/deploy/nodes/otherChanges";
 
 const app = "urn:pulumi:mine::hybrid::hybrid:app:App::prod-app-web";
 const service =

@@ -5,12 +5,12 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import { backUpState } from "../../../cli/maintenance/stateBackup";
+import { backUpState } from "../../../cli/deploy/nodes/stateBackup";
 import { runPulumi } from "../../../config/pulumi/process";
 import { fakeBackend, stateText } from "../../support/fakePulumi";
 
 jest.mock("../../../config/pulumi/process");
-jest.mock("../../../cli/tools/ensureTools");
+jest.mock("../../../cli/base/tools/ensureTools");
 
 let directory: string;
 

@@ -1,9 +1,9 @@
 import { defaultVersions } from "../../../catalog/images";
-import type { Stack } from "../../../cli/maintenance/stack";
-import { requireTalosctl } from "../../../cli/maintenance/talosctlVersion";
-import { replaceNode, type ReplaceRequest } from "../../../cli/replaceNode/replaceNode";
-import type { Journal } from "../../../cli/upgrade/journal";
-import { upgrade } from "../../../cli/upgrade/upgrade";
+import type { Stack } from "../../../cli/stack/cluster/administrator";
+import { requireTalosctl } from "../../../cli/deploy/nodes/talosctlVersion";
+import { replaceNode, type ReplaceRequest } from "../../../cli/commands/replace-node/replaceNode";
+import type { Journal } from "../../../cli/deploy/nodes/upgradeJournal";
+import { upgrade } from "../../../cli/commands/upgrade/upgrade";
 import { run, type RunResult } from "../../../config/processes";
 import { resourceType } from "../../../config/resourceTypes";
 

@@ -1,13 +1,13 @@
-import { drain } from "../../../cli/maintenance/drain";
-import { podProblems } from "../../../cli/maintenance/health";
-import { kubectl } from "../../../cli/maintenance/programs";
-import type { Stack } from "../../../cli/maintenance/stack";
-import { forecastDrain } from "../../../cli/upgrade/drainForecast";
+import { drain } from "../../../cli/deploy/nodes/drain";
+import { podProblems } from "../../../cli/deploy/nodes/health";
+import { kubectl } from "../../../cli/deploy/nodes/programs";
+import type { Stack } from "../../../cli/stack/cluster/administrator";
+import { forecastDrain } from "../../../cli/commands/upgrade/drainForecast";
 import type { Json } from "../../../config/json";
 import { priorityClass } from "../../../features/tenants/defaults";
 import { settings } from "../../support/settings";
 
-jest.mock("../../../cli/maintenance/programs");
+jest.mock("../../../cli/deploy/nodes/programs");
 
 /** A pod that is not ready, and fills a node. */
 const pod = (namespace: string, nodeName: string, metadata: object = {}): Json => ({

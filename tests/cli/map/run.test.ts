@@ -1,11 +1,11 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run } from "../../../cli/map/run";
-import { stackCluster } from "../../../cli/map/stackCluster";
+import { run } from "../../../cli/commands/map/run";
+import { stackCluster } from "../../../cli/commands/map/stackCluster";
 import { exampleText } from "../../support/examples";
 
-jest.mock("../../../cli/map/stackCluster", () => ({ stackCluster: jest.fn() }));
+jest.mock("../../../cli/commands/map/stackCluster", () => ({ stackCluster: jest.fn() }));
 
 let directory: string;
 const inProject = (file: string): string => path.join(directory, file);

@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { applyOverrides, readOverrides } from "../../../cli/planGuard/overrides";
-import type { Plan } from "../../../cli/planGuard/plan";
-import { readPlan } from "../../../cli/planGuard/readPlan";
-import { overrideEntries } from "../../../cli/planGuard/summary";
-import { violations } from "../../../cli/planGuard/violations";
-import { guardPlan, withoutWarnings } from "../../../cli/up/guard";
+import { applyOverrides, readOverrides } from "../../../cli/deploy/guard/overrides";
+import type { Plan } from "../../../cli/deploy/guard/plan";
+import { readPlan } from "../../../cli/deploy/guard/readPlan";
+import { overrideEntries } from "../../../cli/deploy/guard/summary";
+import { violations } from "../../../cli/deploy/guard/violations";
+import { guardPlan, withoutWarnings } from "../../../cli/deploy/up/guard";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
 import { recordedText } from "../../support/recordedState";
 

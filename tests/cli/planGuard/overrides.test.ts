@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { applyOverrides, isRefused, readOverrides } from "../../../cli/planGuard/overrides";
-import type { Violation } from "../../../cli/planGuard/violations";
+import { applyOverrides, isRefused, readOverrides } from "../../../cli/deploy/guard/overrides";
+import type { Violation } from "../../../cli/deploy/guard/violations";
 import { root } from "../../../config/root";
 import { withoutExampleMarks } from "../exampleLines";
 

@@ -1,5 +1,5 @@
-import { planCost } from "../../../cli/planGuard/prices";
-import { readPlan } from "../../../cli/planGuard/readPlan";
+import { planCost } from "../../../cli/deploy/guard/prices";
+import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { planText, serverType, step, urnOf } from "./plans";
 
 const address = { type: "hcloud:index/primaryIp:PrimaryIp", name: "a", inputs: { type: "ipv4" } };

@@ -1,8 +1,8 @@
-import { applyOverrides, readOverrides } from "../../../cli/planGuard/overrides";
-import { planCost } from "../../../cli/planGuard/prices";
-import { readPlan } from "../../../cli/planGuard/readPlan";
-import { summary } from "../../../cli/planGuard/summary";
-import { clusterOutages, violations } from "../../../cli/planGuard/violations";
+import { applyOverrides, readOverrides } from "../../../cli/deploy/guard/overrides";
+import { planCost } from "../../../cli/deploy/guard/prices";
+import { readPlan } from "../../../cli/deploy/guard/readPlan";
+import { summary } from "../../../cli/deploy/guard/summary";
+import { clusterOutages, violations } from "../../../cli/deploy/guard/violations";
 import { clusterResources, planText, type PlannedInput } from "./plans";
 
 const today = "2026-11-21";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { applyOverrides, readOverrides } from "../../../cli/planGuard/overrides";
-import { overrideEntries } from "../../../cli/planGuard/summary";
-import { readPlan } from "../../../cli/planGuard/readPlan";
-import { type Violation, violations } from "../../../cli/planGuard/violations";
+import { applyOverrides, readOverrides } from "../../../cli/deploy/guard/overrides";
+import { overrideEntries } from "../../../cli/deploy/guard/summary";
+import { readPlan } from "../../../cli/deploy/guard/readPlan";
+import { type Violation, violations } from "../../../cli/deploy/guard/violations";
 import {
   clusterResources,
   type NodeInput,

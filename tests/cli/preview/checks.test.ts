@@ -1,4 +1,4 @@
-import { checkBeforePreview } from "../../../cli/preview/checks";
+import { checkBeforePreview } from "../../../cli/commands/preview/checks";
 import { MissingProgramError } from "../../../config/processes";
 import { generateSecrets } from "../../../simulation/talos/talosctl";
 import { stackText } from "../../config/fixes/faultyFiles";

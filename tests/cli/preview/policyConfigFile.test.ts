@@ -1,4 +1,4 @@
-import { checkPolicyConfigFiles } from "../../../cli/preview/policyConfigFile";
+import { checkPolicyConfigFiles } from "../../../cli/commands/preview/policyConfigFile";
 
 it.each([[["--policy-pack-config", "README.md"]], [["--policy-pack-config=README.md"]]])(
   "names the file of %j, which is not JSON",

@@ -1,4 +1,4 @@
-import { previewReport } from "../../../cli/preview/report";
+import { previewReport } from "../../../cli/deploy/preview/report";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../support/examples";
 import type { Sections } from "../../support/featureExamples";

@@ -1,5 +1,5 @@
 import { parse } from "yaml";
-import { previewReport } from "../../../cli/preview/report";
+import { previewReport } from "../../../cli/deploy/preview/report";
 import { failureImpactSummary } from "../../../config/planning/failureImpact";
 import { toAllow } from "../../policies/permissions";
 import { settings } from "../../support/settings";

@@ -1,13 +1,13 @@
 import { images } from "../../../catalog/images";
-import { applyOverrides } from "../../../cli/planGuard/overrides";
-import type { Plan } from "../../../cli/planGuard/plan";
-import { planCost } from "../../../cli/planGuard/prices";
-import { summary } from "../../../cli/planGuard/summary";
+import { applyOverrides } from "../../../cli/deploy/guard/overrides";
+import type { Plan } from "../../../cli/deploy/guard/plan";
+import { planCost } from "../../../cli/deploy/guard/prices";
+import { summary } from "../../../cli/deploy/guard/summary";
 import {
   downgradeWarnings,
   versionChanges,
   versionLines,
-} from "../../../cli/preview/versionChanges";
+} from "../../../cli/deploy/preview/versionChanges";
 import { knativePodSpec } from "../../../components/apps/knativePod";
 import { cronJobSpec, deploymentSpec } from "../../../components/apps/pod";
 import { resolveApp } from "../../../config/apps/resolve";

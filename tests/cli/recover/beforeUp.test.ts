@@ -1,5 +1,5 @@
-import type { UpContext } from "../../../cli/up/context";
-import { refreshIncomplete } from "../../../cli/up/incomplete";
+import type { UpContext } from "../../../cli/deploy/up/context";
+import { refreshIncomplete } from "../../../cli/deploy/up/incomplete";
 import type { RunResult } from "../../../config/processes";
 import { runPulumi } from "../../../config/pulumi/process";
 import { resourceType } from "../../../config/resourceTypes";

@@ -4,18 +4,18 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import path from "node:path";
-import { unknownValue } from "../../../cli/shared/engineValues";
+import { unknownValue } from "../../../cli/stack/state/engineValues";
 import {
   candidates,
   importFileFor,
   missingProviders,
   type PreviewStep,
-} from "../../../cli/recover/candidates";
-import { removeCorruptAttributes, unlock } from "../../../cli/recover/lock";
-import { kubernetesAuthority } from "../../../cli/recover/machineSecrets";
-import { withBootstrap } from "../../../cli/recover/bootstrap";
-import { hetznerApi } from "../../../cli/recover/vendors";
-import { isRepeated } from "../../../cli/recover/stateEdits";
+} from "../../../cli/stack/state/candidates";
+import { removeCorruptAttributes, unlock } from "../../../cli/stack/state/lock";
+import { kubernetesAuthority } from "../../../cli/deploy/recovery/machineSecrets";
+import { withBootstrap } from "../../../cli/deploy/recovery/bootstrap";
+import { hetznerApi } from "../../../cli/deploy/recovery/vendors";
+import { isRepeated } from "../../../cli/stack/state/stateEdits";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
 

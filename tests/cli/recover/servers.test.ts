@@ -1,6 +1,6 @@
-import { incompleteResources, readIncomplete } from "../../../cli/recover/incomplete";
-import { completeServers, withUnreadInputs } from "../../../cli/recover/servers";
-import { unknownValue } from "../../../cli/shared/engineValues";
+import { incompleteResources, readIncomplete } from "../../../cli/deploy/recovery/incomplete";
+import { completeServers, withUnreadInputs } from "../../../cli/deploy/recovery/servers";
+import { unknownValue } from "../../../cli/stack/state/engineValues";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
-import { unknownValue } from "../../../cli/shared/engineValues";
-import type { PreviewStep } from "../../../cli/recover/candidates";
-import { adoptOrphans } from "../../../cli/recover/orphans";
+import { unknownValue } from "../../../cli/stack/state/engineValues";
+import type { PreviewStep } from "../../../cli/stack/state/candidates";
+import { adoptOrphans } from "../../../cli/deploy/recovery/orphans";
 import { parseState, type StateResource } from "../../../config/pulumi/state";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
 

@@ -4,7 +4,7 @@ import {
   nodeConfiguration,
   renderedFiles,
   snapshotCommand,
-} from "../../../cli/render/renderedFiles";
+} from "../../../cli/deploy/render/renderedFiles";
 import type { Settings } from "../../../config/schema";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 

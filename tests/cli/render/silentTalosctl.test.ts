@@ -1,4 +1,4 @@
-import { validateMachineConfigs } from "../../../cli/render/machineConfigs";
+import { validateMachineConfigs } from "../../../cli/deploy/render/machineConfigs";
 import { settings } from "../../support/settings";
 
 jest.mock("../../../config/processes", () => ({

@@ -1,12 +1,12 @@
-import type { DeployedNode } from "../../../cli/maintenance/stack";
+import type { DeployedNode } from "../../../cli/stack/cluster/administrator";
 import {
   type Consent,
   describePlan,
   type Plan,
   refusals,
   shapeRefusals,
-} from "../../../cli/replaceNode/plan";
-import { describeVolume, localVolumes } from "../../../cli/replaceNode/volumes";
+} from "../../../cli/commands/replace-node/plan";
+import { describeVolume, localVolumes } from "../../../cli/deploy/nodes/volumes";
 
 const volume = (namespace: string, name: string, node: string, key = "kubernetes.io/hostname") => ({
   spec: {

@@ -1,4 +1,4 @@
-import { rejectedTokens } from "../../../cli/replaceNode/rejectedToken";
+import { rejectedTokens } from "../../../cli/stack/vendors/rejectedToken";
 
 const hetzner = "error: unable to authenticate (unauthorized)";
 const proxmox = "error: received an HTTP 401 response - Reason: invalid token value!";

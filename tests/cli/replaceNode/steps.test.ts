@@ -1,11 +1,13 @@
-import { talosctl } from "../../../cli/maintenance/programs";
-import type { DeployedNode, Stack } from "../../../cli/maintenance/stack";
-import { isResponding } from "../../../cli/replaceNode/liveness";
-import type { Plan } from "../../../cli/replaceNode/plan";
-import { retire } from "../../../cli/replaceNode/steps";
+import { talosctl } from "../../../cli/deploy/nodes/programs";
+import type { DeployedNode, Stack } from "../../../cli/stack/cluster/administrator";
+import { isResponding } from "../../../cli/deploy/nodes/liveness";
+import type { Plan } from "../../../cli/commands/replace-node/plan";
+import { retire } from "../../../cli/commands/replace-node/steps";
 
-jest.mock("../../../cli/maintenance/programs");
-jest.mock("../../../cli/replaceNode/hetzner", () => ({ prepareServerDeletion: jest.fn() }));
+jest.mock("../../../cli/deploy/nodes/programs");
+jest.mock("../../../cli/commands/replace-node/hetzner", () => ({
+  prepareServerDeletion: jest.fn(),
+}));
 
 const node = { name: "a", role: "worker", address: "127.0.0.2" } as DeployedNode;
 

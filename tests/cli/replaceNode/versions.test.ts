@@ -1,6 +1,6 @@
 import { ApiError } from "../../../components/kubernetes/connection";
-import type { Stack } from "../../../cli/maintenance/stack";
-import { schematicRefusals, versionRefusals } from "../../../cli/replaceNode/versions";
+import type { Stack } from "../../../cli/stack/cluster/administrator";
+import { schematicRefusals, versionRefusals } from "../../../cli/commands/replace-node/versions";
 import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
 import { resourceType } from "../../../config/resourceTypes";

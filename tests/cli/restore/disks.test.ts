@@ -1,5 +1,5 @@
-import { disksOfLiveCluster, disksOfNewCluster } from "../../../cli/restore/disks";
-import type { Views } from "../../../cli/restore/vendors";
+import { disksOfLiveCluster, disksOfNewCluster } from "../../../cli/commands/restore/disks";
+import type { Views } from "../../../cli/commands/restore/vendors";
 import type { JsonObject } from "../../../config/json";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { viewsWithout } from "./recorded";

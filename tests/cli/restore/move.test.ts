@@ -1,7 +1,7 @@
 import { parseDocument } from "yaml";
-import { isReal, keyOf, nameOf, type Resource } from "../../../cli/destroy/resources";
-import { carriedResources, carriedSettings } from "../../../cli/restore/move/keys";
-import { moveProblems } from "../../../cli/restore/move/move";
+import { isReal, keyOf, nameOf, type Resource } from "../../../cli/stack/state/resources";
+import { carriedResources, carriedSettings } from "../../../cli/commands/restore/move/keys";
+import { moveProblems } from "../../../cli/commands/restore/move/move";
 import { root } from "../../../config/root";
 import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";

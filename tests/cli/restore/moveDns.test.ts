@@ -1,16 +1,16 @@
-import { confirm } from "../../../cli/maintenance/confirm";
-import { inCluster, openStack, type RestoreRun } from "../../../cli/restore/context";
-import { takeOverDns } from "../../../cli/restore/move/dns";
-import { applyEdits } from "../../../cli/restore/stackEdits";
-import { deploy } from "../../../cli/up/deploy";
+import { confirm } from "../../../cli/base/terminal/confirm";
+import { inCluster, openStack, type RestoreRun } from "../../../cli/commands/restore/context";
+import { takeOverDns } from "../../../cli/commands/restore/move/dns";
+import { applyEdits } from "../../../cli/commands/restore/stackEdits";
+import { deploy } from "../../../cli/deploy/up/deploy";
 import { recordedProgress } from "../backups/cluster";
 import { settings } from "../../support/settings";
 
-jest.mock("../../../cli/maintenance/confirm");
-jest.mock("../../../cli/restore/context");
-jest.mock("../../../cli/restore/machines", () => ({ checkedPlan: jest.fn() }));
-jest.mock("../../../cli/restore/stackEdits");
-jest.mock("../../../cli/up/deploy", () => ({ deploy: jest.fn() }));
+jest.mock("../../../cli/base/terminal/confirm");
+jest.mock("../../../cli/commands/restore/context");
+jest.mock("../../../cli/commands/restore/machines", () => ({ checkedPlan: jest.fn() }));
+jest.mock("../../../cli/commands/restore/stackEdits");
+jest.mock("../../../cli/deploy/up/deploy", () => ({ deploy: jest.fn() }));
 jest.mock("../../../config/stackNames", () => ({ stackNames: () => ["new", "old"] }));
 
 /** Moves from a stack with these zones at a provider to one with example.net and example.com. */

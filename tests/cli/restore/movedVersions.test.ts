@@ -1,14 +1,14 @@
 import { parseDocument } from "yaml";
-import { openStack, type RestoreRun } from "../../../cli/restore/context";
-import { proposeMove } from "../../../cli/restore/move/move";
+import { openStack, type RestoreRun } from "../../../cli/commands/restore/context";
+import { proposeMove } from "../../../cli/commands/restore/move/move";
 import { root } from "../../../config/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { exampleText } from "../../support/examples";
 import { recordedText } from "../../support/recordedState";
 
-jest.mock("../../../cli/restore/context");
-jest.mock("../../../cli/secret/stackSecrets");
+jest.mock("../../../cli/commands/restore/context");
+jest.mock("../../../cli/stack/project/stackSecrets");
 
 function runOf(stack: string, apps: readonly object[], state: unknown): RestoreRun {
   const file = parseDocument(exampleText("hybrid"));

@@ -1,8 +1,8 @@
-import type { RestoreInvocation } from "../../../cli/restore/context";
-import type { Recovery } from "../../../cli/restore/data/record";
-import { run } from "../../../cli/restore/run";
-import { checkSkipped } from "../../../cli/restore/skipped";
-import { readSheet } from "../../../cli/sheet/readSheet";
+import type { RestoreInvocation } from "../../../cli/commands/restore/context";
+import type { Recovery } from "../../../cli/backups/loss/record";
+import { run } from "../../../cli/commands/restore/run";
+import { checkSkipped } from "../../../cli/commands/restore/skipped";
+import { readSheet } from "../../../cli/backups/sheet/readSheet";
 
 it("names what --skip gives up, and refuses another name", () => {
   const plan = { stores: [{ name: "vault" }], waiting: [{ name: "wiki" }] } as unknown as Recovery;

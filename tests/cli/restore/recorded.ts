@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { nameOf, type Resource } from "../../../cli/destroy/resources";
-import type { HetznerView, ProxmoxView, Views } from "../../../cli/restore/vendors";
-import { isMachine } from "../../../cli/restore/verdict";
+import { nameOf, type Resource } from "../../../cli/stack/state/resources";
+import type { HetznerView, ProxmoxView, Views } from "../../../cli/commands/restore/vendors";
+import { isMachine } from "../../../cli/commands/restore/verdict";
 import { parseState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { root } from "../../../config/root";

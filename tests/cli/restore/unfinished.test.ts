@@ -1,4 +1,4 @@
-import { refuseWithRecord } from "../../../cli/restore/unfinished";
+import { refuseWithRecord } from "../../../cli/backups/loss/unfinished";
 import { ApiError } from "../../../components/kubernetes/connection";
 import type { JsonObject } from "../../../config/json";
 

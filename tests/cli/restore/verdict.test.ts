@@ -1,15 +1,15 @@
-import { keyOf, nameOf, type Resource } from "../../../cli/destroy/resources";
-import { refuseOutdated, type RestoreJournal } from "../../../cli/restore/journal";
-import { fingerprintOf, lostResourcesOf } from "../../../cli/restore/lostResources";
-import { stateFault } from "../../../cli/restore/state";
-import type { Views } from "../../../cli/restore/vendors";
+import { keyOf, nameOf, type Resource } from "../../../cli/stack/state/resources";
+import { refuseOutdated, type RestoreJournal } from "../../../cli/backups/loss/journal";
+import { fingerprintOf, lostResourcesOf } from "../../../cli/commands/restore/lostResources";
+import { stateFault } from "../../../cli/commands/restore/state";
+import type { Views } from "../../../cli/commands/restore/vendors";
 import {
   type Evidence,
   isMachine,
   lostNodesOf,
   type Verdict,
   verdictOf,
-} from "../../../cli/restore/verdict";
+} from "../../../cli/commands/restore/verdict";
 import { type ExportedState, parseState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { recordedState, viewsWithout } from "./recorded";

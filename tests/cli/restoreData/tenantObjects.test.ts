@@ -1,10 +1,10 @@
-import type { DataContext } from "../../../cli/restore/data/loss";
-import { savedObjects } from "../../../cli/restore/data/storage";
-import { restoreObjects } from "../../../cli/restore/data/tenantObjects";
+import type { DataContext } from "../../../cli/backups/loss/loss";
+import { savedObjects } from "../../../cli/commands/restore/data/storage";
+import { restoreObjects } from "../../../cli/commands/restore/data/tenantObjects";
 import { ApiError, type Call } from "../../../components/kubernetes/connection";
 import type { Json } from "../../../config/json";
 
-jest.mock("../../../cli/restore/data/storage");
+jest.mock("../../../cli/commands/restore/data/storage");
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
 
 const namespace = "tenant-alice";

@@ -4,7 +4,7 @@ import {
   EngineSteps,
   findingsOf,
   warningsOf,
-} from "../../../cli/shared/engineOutput";
+} from "../../../cli/stack/state/engineOutput";
 
 const preview = `Previewing update (lab):
 

@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { ensurePassphrase, isPassphraseOf, passphraseFile } from "../../../cli/shared/passphrase";
+import { ensurePassphrase, isPassphraseOf, passphraseFile } from "../../../cli/stack/passphrase";
 
 /** Pulumi wrote its salt for the passphrase `recorded`. */
 const recorded = path.join(__dirname, "../../compatibility/f4e3235/Pulumi.prod.yaml");

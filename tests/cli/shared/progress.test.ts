@@ -1,4 +1,4 @@
-import { Progress, type ProgressOptions } from "../../../cli/shared/progress";
+import { Progress, type ProgressOptions } from "../../../cli/base/terminal/progress";
 
 const erase = "\r\x1b[K";
 

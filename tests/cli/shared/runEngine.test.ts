@@ -1,12 +1,12 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { pulumiOf } from "../../../cli/maintenance/programs";
-import type { Stack } from "../../../cli/maintenance/stack";
-import { replaceNodeCommand } from "../../../cli/replaceNode/definition";
-import { engineFailure, runEngine } from "../../../cli/shared/runEngine";
-import { upCommand } from "../../../cli/up/definition";
-import { upgradeCommand } from "../../../cli/upgrade/definition";
+import { pulumiOf } from "../../../cli/deploy/nodes/programs";
+import type { Stack } from "../../../cli/stack/cluster/administrator";
+import { replaceNodeCommand } from "../../../cli/commands/replace-node/definition";
+import { engineFailure, runEngine } from "../../../cli/stack/state/runEngine";
+import { upCommand } from "../../../cli/commands/up/definition";
+import { upgradeCommand } from "../../../cli/commands/upgrade/definition";
 
 it.each(["exit 0", "kill -KILL $$"])("removes the files of the plugins after '%s'", async (end) => {
   const TMPDIR = mkdtempSync(path.join(tmpdir(), "hybrid-test-"));

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { shellWord } from "../../../cli/shared/shell";
+import { shellWord } from "../../../cli/base/terminal/shell";
 
 it.each([
   "plan.json",

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { readYaml, schemaProblems } from "../../../cli/shared/yamlFile";
+import { readYaml, schemaProblems } from "../../../cli/base/files/yamlFile";
 import { expectedValue } from "../../../config/expectedValue";
 import { edited } from "../../config/fixes/edits";
 

@@ -1,5 +1,5 @@
-import { statusThrough } from "../../../cli/status/clusterStatus";
-import { statusScreen } from "../../../cli/status/screen";
+import { statusThrough } from "../../../cli/health/status/clusterStatus";
+import { statusScreen } from "../../../cli/health/status/screen";
 import { root } from "../../../config/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";

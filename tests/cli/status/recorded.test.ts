@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import type { StatusContext } from "../../../cli/status/context";
-import { podCause } from "../../../cli/status/podCause";
-import { listPaths, Snapshot } from "../../../cli/status/snapshot";
+import type { StatusContext } from "../../../cli/health/status/context";
+import { podCause } from "../../../cli/health/status/podCause";
+import { listPaths, Snapshot } from "../../../cli/health/status/snapshot";
 import { type JsonObject, textAt } from "../../../config/json";
 import { settings } from "../../support/settings";
 

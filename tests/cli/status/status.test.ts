@@ -4,14 +4,18 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { runMain } from "../../../cli/shared/command";
-import { Progress } from "../../../cli/shared/progress";
-import { clusterStatus, statusThrough } from "../../../cli/status/clusterStatus";
-import { maximumQuotes } from "../../../cli/status/quotes";
-import { exitCodeOfReport, hasFailedDeployment, subjectsOf } from "../../../cli/status/report";
-import { statusScreen } from "../../../cli/status/screen";
-import { wantedOf } from "../../../cli/status/settings";
-import { listPaths } from "../../../cli/status/snapshot";
+import { runMain } from "../../../cli/base/command/runMain";
+import { Progress } from "../../../cli/base/terminal/progress";
+import { clusterStatus, statusThrough } from "../../../cli/health/status/clusterStatus";
+import { maximumQuotes } from "../../../cli/health/status/quotes";
+import {
+  exitCodeOfReport,
+  hasFailedDeployment,
+  subjectsOf,
+} from "../../../cli/health/status/report";
+import { statusScreen } from "../../../cli/health/status/screen";
+import { wantedOf } from "../../../cli/stack/wantedSettings";
+import { listPaths } from "../../../cli/health/status/snapshot";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";

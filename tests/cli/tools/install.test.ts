@@ -8,11 +8,11 @@ import { connect, createServer as createTcpServer, type Server } from "node:net"
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { zipSync } from "fflate";
-import { Progress } from "../../../cli/shared/progress";
-import { redirectTarget } from "../../../cli/shared/redirect";
-import { install } from "../../../cli/tools/install";
-import type { Machine } from "../../../cli/tools/platform";
-import { drillToolOf, programsOf, type ToolName, toolOf } from "../../../cli/tools/recipes";
+import { Progress } from "../../../cli/base/terminal/progress";
+import { redirectTarget } from "../../../cli/base/http/redirect";
+import { install } from "../../../cli/base/tools/install";
+import type { Machine } from "../../../cli/base/tools/platform";
+import { drillToolOf, programsOf, type ToolName, toolOf } from "../../../cli/base/tools/recipes";
 import { root } from "../../../config/root";
 import { minorOf, talosctlFor } from "../../../config/versions";
 import { runOn } from "../../support/otherMachine";

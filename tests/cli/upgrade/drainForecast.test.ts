@@ -1,5 +1,5 @@
-import { forecastDrain, type Placement } from "../../../cli/upgrade/drainForecast";
-import { planText } from "../../../cli/upgrade/planText";
+import { forecastDrain, type Placement } from "../../../cli/commands/upgrade/drainForecast";
+import { planText } from "../../../cli/commands/upgrade/planText";
 import type { Json, JsonObject } from "../../../config/json";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 

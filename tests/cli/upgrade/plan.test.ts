@@ -1,14 +1,14 @@
 import { hostname } from "node:os";
-import { deprecatedApisIn } from "../../../cli/upgrade/deprecatedApis";
-import { earlierRunRefusals } from "../../../cli/upgrade/earlierRun";
+import { deprecatedApisIn } from "../../../cli/commands/upgrade/deprecatedApis";
+import { earlierRunRefusals } from "../../../cli/commands/upgrade/earlierRun";
 import {
   gpuRefusals,
   pairRefusals,
   patchRefusals,
   pathRefusals,
-} from "../../../cli/upgrade/refusals";
-import type { RunningNode } from "../../../cli/upgrade/runningVersions";
-import { stepsTo, unknownVersions } from "../../../cli/upgrade/steps";
+} from "../../../cli/commands/upgrade/refusals";
+import type { RunningNode } from "../../../cli/deploy/nodes/runningVersions";
+import { stepsTo, unknownVersions } from "../../../cli/deploy/nodes/upgradeSteps";
 import { nodes } from "../../simulation/talosWorld";
 import { settings } from "../../support/settings";
 

@@ -1,9 +1,9 @@
-import type { Stack } from "../../../cli/maintenance/stack";
-import { schematicRefusals } from "../../../cli/upgrade/earlierRun";
-import { planText } from "../../../cli/upgrade/planText";
-import { installerRefusals } from "../../../cli/upgrade/refusals";
-import { runningVersions } from "../../../cli/upgrade/runningVersions";
-import { type Step, stepsTo, type Target } from "../../../cli/upgrade/steps";
+import type { Stack } from "../../../cli/stack/cluster/administrator";
+import { schematicRefusals } from "../../../cli/commands/upgrade/earlierRun";
+import { planText } from "../../../cli/commands/upgrade/planText";
+import { installerRefusals } from "../../../cli/commands/upgrade/refusals";
+import { runningVersions } from "../../../cli/deploy/nodes/runningVersions";
+import { type Step, stepsTo, type Target } from "../../../cli/deploy/nodes/upgradeSteps";
 import { nodeSchematic, schematic } from "../../../components/schematic";
 import type { Settings } from "../../../config/schema";
 import { schematicAnnotation } from "../../../config/schematicId";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { guardStackFile } from "../../../cli/upgrade/stackFileGuard";
+import { guardStackFile } from "../../../cli/commands/upgrade/stackFileGuard";
 import { readStackFile } from "../../../config/stackFile";
 
 jest.mock("../../../config/stackFile");

@@ -1,16 +1,16 @@
-import { drain, uncordon } from "../../../cli/maintenance/drain";
-import { passGate, waitFor } from "../../../cli/maintenance/health";
-import { talosctl } from "../../../cli/maintenance/programs";
-import type { Stack } from "../../../cli/maintenance/stack";
-import type { Journal } from "../../../cli/upgrade/journal";
-import { upgradeTalos } from "../../../cli/upgrade/talosStep";
+import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
+import { passGate, waitFor } from "../../../cli/deploy/nodes/health";
+import { talosctl } from "../../../cli/deploy/nodes/programs";
+import type { Stack } from "../../../cli/stack/cluster/administrator";
+import type { Journal } from "../../../cli/deploy/nodes/upgradeJournal";
+import { upgradeTalos } from "../../../cli/commands/upgrade/talosStep";
 import { machineStage } from "../../../components/gate/machineState";
 import { schematicAnnotation } from "../../../config/schematicId";
 import { settings, vpsNode } from "../../support/settings";
 
-jest.mock("../../../cli/maintenance/drain");
-jest.mock("../../../cli/maintenance/health");
-jest.mock("../../../cli/maintenance/programs");
+jest.mock("../../../cli/deploy/nodes/drain");
+jest.mock("../../../cli/deploy/nodes/health");
+jest.mock("../../../cli/deploy/nodes/programs");
 jest.mock("../../../components/gate/machineState");
 
 const [from, to] = ["v1.13.8", "v1.13.9"];

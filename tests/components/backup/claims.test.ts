@@ -1,6 +1,6 @@
-import { findClaims, keyOf } from "../../../cli/backups/claims/search";
-import { writerOf } from "../../../cli/backups/claims/claimHolder";
-import { inTurns } from "../../../cli/backups/claims/holders";
+import { findClaims, keyOf } from "../../../cli/backups/data/claims/search";
+import { writerOf } from "../../../cli/backups/data/claims/claimHolder";
+import { inTurns } from "../../../cli/backups/data/claims/holders";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
 import { backupMark } from "../../../config/backups/claims";
 import { reportsOf } from "../../../config/backups/reports";

@@ -12,7 +12,7 @@ import {
   bucketVariables,
   uploadScript,
 } from "../../../components/platform/bucketUpload";
-import { rcloneEnvironment } from "../../../cli/backup/rclone";
+import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
 import { finished } from "../../support/engine";
 
 const hasRclone = spawnSync("rclone", ["version"]).status === 0;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
-import { renderedFiles } from "../../../cli/render/renderedFiles";
+import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
 import { withFilesBeside } from "../../../config/filesBeside";
 import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
 import { fixedSettingsOf, fixedSettingWarnings } from "../../../config/planning/fixedSettings";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { fixedInputChanges } from "../../../cli/planGuard/fixedInputs";
-import type { ResourceState } from "../../../cli/planGuard/plan";
+import { fixedInputChanges } from "../../../cli/deploy/guard/fixedInputs";
+import type { ResourceState } from "../../../cli/deploy/guard/plan";
 import { systemDiskError } from "../../../components/machines/systemDisk";
 import {
   fixedSettingProblems,

@@ -1,4 +1,4 @@
-import type { FeatureCommand } from "../../../../../cli/feature/featureCommand";
+import type { FeatureCommand } from "../../../../../cli/stack/featureCommand";
 
 /** Exits with the position of the forbidden name among its arguments. */
 const command: FeatureCommand<{ readonly forbidden: string }> = ({ own, args }) =>

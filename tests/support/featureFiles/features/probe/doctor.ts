@@ -1,4 +1,4 @@
-import { type Check, ok } from "../../../../../cli/doctor/check";
+import { type Check, ok } from "../../../../../cli/health/checks/check";
 
 export default [
   { name: "probe", run: ({ stack }) => Promise.resolve([ok(stack, "is probed")]) },

@@ -1,0 +1,118 @@
+import {
+  bucketCompareScript,
+  bucketPath,
+  bucketRestoreScript,
+  bucketSaveScript,
+  bucketTestScript,
+  bucketVerifyScript,
+} from "../../../components/backup/buckets/scripts";
+import { bucketJobName } from "../../../config/backups/buckets";
+import type { Json } from "../../../config/json";
+import { Application } from "../../stack/cluster/application";
+import { runStep } from "../../stack/cluster/job";
+import { bucketFix } from "../volumes/snapshots";
+import { printable } from "../../base/terminal/printable";
+import type { BackupContext, Holder, Log, PreparedRestore, RestoreRequest } from "./holder";
+import { listSeries, saveForUndo } from "./series";
+
+export interface OwnBucket {
+  /** The namespace that uses it. */
+  readonly owner: string;
+  readonly bucket: string;
+  /** That of the server, which has the CronJob of the owner. */
+  readonly namespace: string;
+}
+
+/** Describes the results of `bucketCompareScript`. */
+const newerObjects = (bucket: string, lines: readonly string[]): readonly string[] =>
+  lines
+    .filter((line) => line !== "newer 0")
+    .map((line) =>
+      printable(line)
+        .replace(/^newer /, `  bucket ${bucket}, objects written since the backup: `)
+        .replace(/^object /, "    written  "),
+    );
+
+const damageFix = (owner: string): string => `choose another --at from 'hybrid backups ${owner}'`;
+
+async function prepareRestore(
+  app: Application,
+  template: Json,
+  { owner, bucket }: OwnBucket,
+  { backup }: RestoreRequest,
+): Promise<PreparedRestore> {
+  const variables = { BUCKET: bucket, SNAPSHOT: backup.id, SINCE: backup.time };
+  const target = { template, variables };
+  await runStep(app, {
+    ...target,
+    title: `verifying the backup of the bucket ${bucket}`,
+    script: bucketVerifyScript,
+    fix: damageFix(owner),
+    givesUp: true,
+  });
+  return {
+    compare: async () =>
+      newerObjects(
+        bucket,
+        await runStep(app, {
+          ...target,
+          title: "looking for newer objects",
+          script: bucketCompareScript,
+          fix: "'hybrid status' shows whether SeaweedFS runs",
+          results: /^(newer|object) /,
+        }),
+      ),
+    save: () =>
+      saveForUndo(app, "bucket", {
+        ...target,
+        title: "saving the current objects",
+        script: bucketSaveScript,
+        fix: bucketFix,
+      }),
+    write: async (replaces) => {
+      await runStep(app, {
+        template,
+        variables: { ...variables, OVERWRITE: replaces ? "always" : "never" },
+        title: `restoring the bucket ${bucket}`,
+        script: bucketRestoreScript,
+        fix: "if the bucket is read-only, raise hybrid:buckets.sizeGiB, or hybrid:selfService.bucketGiB for a tenant",
+      });
+    },
+  };
+}
+
+/** One of the cluster's own buckets. The CronJob of its owner is the template of all Jobs. */
+export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boolean): Holder {
+  const { owner, bucket, namespace } = own;
+  const app = (log: Log) => new Application(namespace, context.cluster, context.interruption, log);
+  const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(owner)}`;
+  const template = (): Promise<Json> => context.cluster.ask({ method: "GET", path });
+  return {
+    owner,
+    kind: "bucket",
+    ...(!isOnly && { name: bucket }),
+    sharedAs: path,
+    list: async (log) =>
+      listSeries(app(log), { template: await template() }, "bucket", bucketPath(bucket)),
+    backUp: async (log) => {
+      await runStep(app(log), {
+        template: await template(),
+        title: isOnly ? "backing up the bucket" : "backing up the buckets",
+        fix: bucketFix,
+        givesUp: true,
+      });
+    },
+    test: async (backup, log) => {
+      await runStep(app(log), {
+        template: await template(),
+        variables: { BUCKET: bucket, SNAPSHOT: backup.id },
+        title: `restoring the bucket ${bucket} into a scratch directory`,
+        script: bucketTestScript,
+        fix: damageFix(owner),
+        givesUp: true,
+      });
+    },
+    prepareRestore: async (request) =>
+      prepareRestore(app(request.log), await template(), own, request),
+  };
+}

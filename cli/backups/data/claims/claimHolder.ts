@@ -1,0 +1,196 @@
+import {
+  compareScript,
+  restoreScript,
+  verifyScript,
+} from "../../../../components/apps/backupScripts";
+import { type ClaimAccess, claimPod, nobody } from "../../../../components/backup/claims/pods";
+import {
+  claimBackupScript,
+  claimPath,
+  listGroupsScript,
+} from "../../../../components/backup/claims/podScripts";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../../config/json";
+import { runStep } from "../../../stack/cluster/job";
+import { bucketFix } from "../../volumes/snapshots";
+import { differenceLine, differencesIn } from "../../volumes/volumes";
+import { readObject } from "../../../stack/cluster/apiObjects";
+import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
+import { withScratchVolume } from "../scratchVolume";
+import { regularOf } from "../selection";
+import { listSeries, saveForUndo, type TaggedBackup } from "../series";
+import type { ClaimJobs } from "./jobs";
+
+const valueIn = (tags: readonly string[], key: string): string | undefined =>
+  tags.find((tag) => tag.startsWith(`${key}=`))?.slice(key.length + 1);
+
+/** A tenant can write any tag. */
+const idsIn = (tags: readonly string[], key: string): readonly number[] =>
+  (valueIn(tags, key) ?? "")
+    .split(":")
+    .filter((id) => /^\d{1,10}$/.test(id))
+    .map(Number);
+
+/**
+ * The user that has read the files writes them too.
+ *
+ * @param isNew the volume is empty, and only root could write to it without `fsGroup`
+ * @param fileGroups the groups of the files in the backup
+ */
+export function writerOf(
+  tags: readonly string[],
+  isRestricted: boolean,
+  isNew: boolean,
+  fileGroups: readonly number[] = [],
+) {
+  const [recorded = nobody] = idsIn(tags, "user");
+  if (recorded === 0 && !isRestricted) return { isRoot: true, securityContext: {} };
+  const [group = nobody] = idsIn(tags, "group");
+  const [fsGroup = isNew ? group : undefined] = idsIn(tags, "fsGroup");
+  const securityContext = {
+    runAsUser: recorded || nobody,
+    runAsGroup: group,
+    supplementalGroups: [...new Set([...idsIn(tags, "groups"), ...fileGroups])],
+    ...(fsGroup !== undefined && { fsGroup, fsGroupChangePolicy: "OnRootMismatch" }),
+  };
+  return { isRoot: false, securityContext };
+}
+
+/** The volume can be on a node with taints. */
+async function tolerationsOf(jobs: ClaimJobs, log: Log): Promise<readonly JsonObject[]> {
+  const mountsIt = (pod: Json): boolean =>
+    objectsAt(pod, "spec", "volumes").some(
+      (volume) => textAt(volume, "persistentVolumeClaim", "claimName") === jobs.found.name,
+    );
+  return objectsAt((await jobs.app(log).pods()).find(mountsIt), "spec", "tolerations");
+}
+
+/** A claim that no application declares. */
+export function claimHolder(jobs: ClaimJobs): Holder {
+  const { found, context } = jobs;
+  const { namespace, name } = found;
+  const unmounted = jobs.template(claimPod(found, { isRoot: false, mount: "none" }));
+  const anotherBackup = `choose another --at from 'hybrid backups ${namespace}'`;
+  let listed: readonly TaggedBackup[] | undefined;
+
+  const list = async (log: Log): Promise<readonly TaggedBackup[]> => {
+    await jobs.ensureLogin(log);
+    listed = await listSeries(jobs.app(log), { template: unmounted }, "claim", claimPath(name));
+    return listed;
+  };
+
+  /** Those of the newest backup: the pods may have got another user since an older one. */
+  const newestTags = async (log: Log): Promise<readonly string[]> => {
+    const all = listed ?? (await list(log));
+    const newest = regularOf(all).at(-1) ?? all.at(-1);
+    return all.find((one) => one === newest)?.tags ?? [];
+  };
+
+  const writable = async (
+    log: Log,
+    isNew: boolean,
+    access: Pick<ClaimAccess, "claimName"> & { readonly groups?: readonly number[] },
+  ) => {
+    const { isRoot, securityContext } = writerOf(
+      await newestTags(log),
+      jobs.isRestricted,
+      isNew,
+      access.groups,
+    );
+    const pod = claimPod(found, { ...access, isRoot, mount: "write" });
+    return jobs.template(pod, { securityContext, tolerations: await tolerationsOf(jobs, log) });
+  };
+
+  async function existingClaim(log: Log): Promise<Json> {
+    const path = jobs.app(log).path("core", `persistentvolumeclaims/${name}`);
+    const claim = await readObject(context.cluster, path);
+    if (claim !== null) return claim;
+    const size = /^[\w.]+$/.exec(valueIn(await newestTags(log), "size") ?? "")?.[0];
+    throw new Error(
+      `${namespace}: the claim ${name} does not exist. Fix: create it again${size ? `, with ${size}` : ""}`,
+    );
+  }
+
+  async function prepareRestore({
+    backup,
+    log,
+    isAfterLoss = false,
+  }: RestoreRequest): Promise<PreparedRestore> {
+    const app = jobs.app(log);
+    const isNew = textAt(await existingClaim(log), "status", "phase") !== "Bound" || isAfterLoss;
+    const variables = { SNAPSHOT: backup.id, CLAIMS: name };
+    const lines = await runStep(app, {
+      template: unmounted,
+      variables,
+      title: `verifying the backup of ${name}`,
+      script: `${verifyScript}\n${listGroupsScript}`,
+      fix: anotherBackup,
+      results: /^group \d{1,9}$/,
+      givesUp: true,
+    });
+    const groups = lines.map((line) => Number(line.split(" ")[1]));
+    const template = await writable(log, isNew, { groups });
+    const target = { template, variables, givesUp: true } as const;
+    const tags = (await newestTags(log)).filter((tag) => /^\w+=[\w.:-]+$/.test(tag));
+    return {
+      compare: async () =>
+        differencesIn(
+          await runStep(app, {
+            ...target,
+            title: `comparing ${name} with the backup`,
+            script: compareScript,
+            fix: "--replace saves the current files and replaces them without a comparison",
+            results: differenceLine,
+          }),
+        ),
+      save: () =>
+        saveForUndo(app, "claim", {
+          ...target,
+          variables: { TAGS: tags.join(",") },
+          title: `saving the current files of ${name}`,
+          script: claimBackupScript,
+          fix: bucketFix,
+        }),
+      write: async (replaces) => {
+        await runStep(app, {
+          ...target,
+          variables: { ...variables, OVERWRITE: replaces ? "always" : "never" },
+          title: `restoring ${name}`,
+          script: restoreScript,
+          fix: "if the volume is full, enlarge its claim",
+        });
+      },
+    };
+  }
+
+  async function test(backup: Backup, log: Log): Promise<void> {
+    await existingClaim(log);
+    const request = { namespace, like: name, sizeBytes: backup.sizeBytes, log };
+    await withScratchVolume(context, request, async (claimName) => {
+      const lines = await runStep(jobs.app(log), {
+        template: await writable(log, true, { claimName }),
+        variables: { SNAPSHOT: backup.id, OVERWRITE: "always" },
+        title: `restoring ${name} into a scratch volume`,
+        script: `${restoreScript}\n${compareScript}`,
+        fix: anotherBackup,
+        results: differenceLine,
+        givesUp: true,
+      });
+      const differences = differencesIn(lines);
+      if (lines.length > 0 && differences.length === 0) return;
+      throw new Error(
+        [`${namespace}: the restored files differ from the backup`, ...differences].join("\n"),
+      );
+    });
+  }
+
+  return {
+    owner: namespace,
+    kind: "volumes",
+    name,
+    users: { namespace, claims: [name] },
+    list,
+    backUp: (log) => jobs.backUp(log),
+    test,
+    prepareRestore,
+  };
+}

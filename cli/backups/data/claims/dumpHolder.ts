@@ -1,0 +1,78 @@
+import { claimPod, databasePod } from "../../../../components/backup/claims/pods";
+import {
+  databaseBackupScript,
+  databaseRestoreScript,
+  databaseVerifyScript,
+  dumpPath,
+} from "../../../../components/backup/claims/podScripts";
+import { databaseLabel } from "../../../../config/backups/claims";
+import { objectsAt, textAt } from "../../../../config/json";
+import { runStep, type Step } from "../../../stack/cluster/job";
+import { bucketFix } from "../../volumes/snapshots";
+import { isActive } from "../../../stack/cluster/objects";
+import type { Backup, Holder, Log } from "../holder";
+import { listSeries, saveForUndo } from "../series";
+import type { ClaimJobs } from "./jobs";
+
+/** The database of a cluster of CloudNativePG that the program does not manage, such as a tenant's. */
+export function dumpHolder(jobs: ClaimJobs): Holder {
+  const { found } = jobs;
+  const { namespace, name } = found;
+
+  async function verified(backup: Backup, log: Log): Promise<Omit<Step, "title" | "fix">> {
+    const pods = await jobs.app(log).pods(`${databaseLabel}=${name}`);
+    const instance = pods
+      .filter(isActive)
+      .flatMap((pod) => objectsAt(pod, "spec", "containers"))
+      .find((container) => container["name"] === "postgres");
+    if (instance === undefined) {
+      throw new Error(
+        `${namespace}: no instance of ${name} runs. Fix: create the database again, or see: kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
+      );
+    }
+    const template = jobs.template(databasePod(found, textAt(instance, "image")));
+    const target = { template, variables: { SNAPSHOT: backup.id }, givesUp: true } as const;
+    await runStep(jobs.app(log), {
+      ...target,
+      title: `verifying the dump of ${name}`,
+      script: databaseVerifyScript,
+      fix: `choose another --at from 'hybrid backups ${namespace}'`,
+    });
+    return target;
+  }
+
+  return {
+    owner: namespace,
+    kind: "database",
+    name,
+    list: async (log) => {
+      await jobs.ensureLogin(log);
+      const template = jobs.template(claimPod(found, { isRoot: false, mount: "none" }));
+      return listSeries(jobs.app(log), { template }, "database", dumpPath(name));
+    },
+    backUp: (log) => jobs.backUp(log),
+    test: async (backup, log) => {
+      await verified(backup, log);
+    },
+    prepareRestore: async ({ backup, log }) => {
+      const target = await verified(backup, log);
+      return {
+        save: () =>
+          saveForUndo(jobs.app(log), "database", {
+            ...target,
+            title: `saving the current rows of ${name}`,
+            script: databaseBackupScript,
+            fix: bucketFix,
+          }),
+        write: async () => {
+          await runStep(jobs.app(log), {
+            ...target,
+            title: `restoring ${name}`,
+            script: databaseRestoreScript,
+            fix: "the database is unchanged. Its volume needs room for the old rows and the restored ones: raise its sizeGiB",
+          });
+        },
+      };
+    },
+  };
+}

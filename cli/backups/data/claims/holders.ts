@@ -1,0 +1,53 @@
+import { searchSettings } from "../../../../components/backup/claims/search";
+import { reportsOf, reportsPath } from "../../../../config/backups/reports";
+import { objectsAt } from "../../../../config/json";
+import { nameOf } from "../../../stack/cluster/objects";
+import { readObject } from "../../../stack/cluster/apiObjects";
+import type { BackupContext, Holder, HolderSearch } from "../holder";
+import { claimHolder } from "./claimHolder";
+import { dumpHolder } from "./dumpHolder";
+import { ClaimJobs } from "./jobs";
+import { findClaims } from "./search";
+
+/** The holders of one namespace take turns: a tenant's quota has room for one pod of a command. */
+export function inTurns(holders: readonly Holder[]): readonly Holder[] {
+  const last = new Map<string, Promise<unknown>>();
+  return holders.map((holder) => {
+    const { owner, list, backUp, test } = holder;
+    const inTurn = <Result>(work: () => Promise<Result>): Promise<Result> => {
+      const result = (last.get(owner) ?? Promise.resolve()).then(work, work);
+      last.set(owner, result);
+      return result;
+    };
+    return {
+      ...holder,
+      list: (log) => inTurn(() => list(log)),
+      backUp: (log) => inTurn(() => backUp(log)),
+      ...(test && { test: (backup, log) => inTurn(() => test(backup, log)) }),
+    };
+  });
+}
+
+async function find(context: BackupContext): Promise<readonly Holder[]> {
+  const { settings, cluster } = context;
+  if (settings.backup === undefined) return [];
+  const reports = await readObject(cluster, reportsPath);
+  // The setting is not deployed yet.
+  if (reports === null) return [];
+  const list = async (resource: string) =>
+    objectsAt(await cluster.ask({ method: "GET", path: `/api/v1/${resource}` }), "items");
+  const [namespaces, claims] = await Promise.all([
+    list("namespaces"),
+    list("persistentvolumeclaims"),
+  ]);
+  const listed = { namespaces, claims, reports: reportsOf(reports) };
+  const holders = findClaims(listed, searchSettings(settings)).map((found) => {
+    const namespace = namespaces.find((one) => nameOf(one) === found.namespace) ?? null;
+    const jobs = new ClaimJobs(context, found, namespace);
+    return found.kind === "database" ? dumpHolder(jobs) : claimHolder(jobs);
+  });
+  return inTurns(holders);
+}
+
+/** Of tenants, Flux, Helm, `custom/` and Harbor. The name of their owner is their namespace. */
+export const foundClaims: HolderSearch = { what: "other claims", find };

@@ -1,0 +1,80 @@
+import { nightlyCommand } from "../../../../components/backup/claims/nightlyScript";
+import { claimClientName } from "../../../../components/backup/claims/pods";
+import { claimsJobName } from "../../../../config/backups/claims";
+import { backupNamespace } from "../../../../config/backups/server";
+import { type Json, type JsonObject, mergeJson, textAt } from "../../../../config/json";
+import { tenantBackupClass, tenantLabel } from "../../../../config/tenantLabel";
+import { Application } from "../../../stack/cluster/application";
+import { runStep } from "../../../stack/cluster/job";
+import { nameOf } from "../../../stack/cluster/objects";
+import { readObject } from "../../../stack/cluster/apiObjects";
+import type { BackupContext, Log } from "../holder";
+import { type Found, keyOf } from "./search";
+
+/** The Jobs for one claim or database: that of the platform, and those in its own namespace. */
+export class ClaimJobs {
+  public constructor(
+    public readonly context: BackupContext,
+    public readonly found: Found,
+    private readonly namespace: Json,
+  ) {}
+
+  public get isRestricted(): boolean {
+    return this.#label("pod-security.kubernetes.io/enforce") === "restricted";
+  }
+
+  public app(log: Log, namespace = this.found.namespace): Application {
+    return new Application(namespace, this.context.cluster, this.context.interruption, log);
+  }
+
+  /** A pod of `pods.ts` in the form that `runStep` takes. @param more is merged into its spec */
+  public template(pod: object, more: JsonObject = {}): Json {
+    const isTenant = this.#label(tenantLabel) !== "";
+    const spec = { ...more, ...(isTenant && { priorityClassName: tenantBackupClass }) };
+    const template = mergeJson(pod as Json, { spec });
+    // Kubernetes deletes the Job of a command that was killed.
+    const job = { ttlSecondsAfterFinished: 3_600, template };
+    return { metadata: { name: claimClientName }, spec: { jobTemplate: { spec: job } } };
+  }
+
+  public async backUp(log: Log): Promise<void> {
+    const { found } = this;
+    if (!found.isBackedUp) {
+      log(`${found.name} has no volume, or has opted out. Its backups stay.`);
+      return;
+    }
+    const fix = "correct the cause, and run the command again";
+    await this.#runNightly(log, `backing up ${found.name}`, fix, { ONLY: keyOf(found) });
+  }
+
+  /** A namespace that was created again has backups, and no login yet. */
+  public async ensureLogin(log: Log): Promise<void> {
+    const { namespace } = this.found;
+    const path = `/api/v1/namespaces/${namespace}/secrets/${claimClientName}`;
+    if ((await readObject(this.context.cluster, path)) !== null) return;
+    const title = `admitting ${namespace} to the backup server`;
+    await this.#runNightly(log, title, "hybrid up", { ADMIT: namespace });
+  }
+
+  #label(key: string): string {
+    return textAt(this.namespace, "metadata", "labels", key);
+  }
+
+  async #runNightly(
+    log: Log,
+    title: string,
+    fix: string,
+    variables: Readonly<Record<string, string>>,
+  ): Promise<void> {
+    const app = this.app(log, backupNamespace);
+    const path = app.path("batch", `cronjobs/${claimsJobName(this.found.site)}`);
+    const template = await readObject(app.connection, path);
+    if (template === null) {
+      throw new Error(
+        `${nameOf(this.namespace)}: its site has no job for backups yet. Fix: hybrid up`,
+      );
+    }
+    // With a script of its own, the Job stays out of the CronJob's history: its result is that of one claim.
+    await runStep(app, { title, fix, template, variables, script: nightlyCommand, givesUp: true });
+  }
+}

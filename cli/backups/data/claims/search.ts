@@ -1,0 +1,93 @@
+import {
+  nodeAnnotation,
+  provisionerAnnotation,
+  provisionerSites,
+  type SearchSettings,
+} from "../../../../components/backup/claims/search";
+import { backupMark, databaseLabel } from "../../../../config/backups/claims";
+import type { Report } from "../../../../config/backups/reports";
+import { type Json, objectsAt, ownValue, textAt } from "../../../../config/json";
+import type { Site } from "../../../../config/schema";
+import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
+import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
+
+/** A claim, or the database of a cluster of CloudNativePG. */
+export interface Found {
+  readonly kind: Report["kind"];
+  readonly namespace: string;
+  readonly name: string;
+  readonly site: Site;
+  /** False if only its backups are left. */
+  readonly isBackedUp: boolean;
+}
+
+export const keyOf = ({ kind, namespace, name }: Omit<Found, "site" | "isBackedUp">): string =>
+  `${kind}.${namespace}.${name}`.slice(0, 253);
+
+const markOf = (object: Json | undefined): string =>
+  (
+    textAt(object, "metadata", "annotations", backupMark) ||
+    textAt(object, "metadata", "labels", backupMark)
+  ).toLowerCase();
+
+const isDeleted = (object: Json | undefined): boolean =>
+  textAt(object, "metadata", "deletionTimestamp") !== "";
+
+function isSelected(claim: Json, namespace: Json | undefined, skipped: readonly string[]): boolean {
+  if (textAt(claim, "status", "phase") !== "Bound" || isDeleted(claim) || isDeleted(namespace))
+    return false;
+  const mark = markOf(claim);
+  if (["true", "false", "application"].includes(mark)) return mark === "true";
+  return (
+    markOf(namespace) !== "false" &&
+    !skipped.includes(namespaceOf(claim)) &&
+    textAt(claim, "spec", "storageClassName") !== sharedStorageClass &&
+    !objectsAt(claim, "metadata", "ownerReferences").some(({ kind }) => kind === "Pod")
+  );
+}
+
+export function siteOfClaim(
+  claim: Json | undefined,
+  { nodeSites, defaultSite }: Omit<SearchSettings, "skipped">,
+): Site {
+  const driver = textAt(claim, "metadata", "annotations", provisionerAnnotation);
+  const node = textAt(claim, "metadata", "annotations", nodeAnnotation);
+  return ownValue(provisionerSites, driver) ?? ownValue(nodeSites, node) ?? defaultSite;
+}
+
+export interface Listed {
+  readonly namespaces: readonly Json[];
+  readonly claims: readonly Json[];
+  readonly reports: readonly Report[];
+}
+
+/** What `searchProgram` selects in the nightly job, and what that job has saved before in a namespace that exists. */
+export function findClaims(
+  { namespaces, claims, reports }: Listed,
+  { skipped, nodeSites, defaultSite }: SearchSettings,
+): readonly Found[] {
+  const byName = new Map(namespaces.map((one) => [nameOf(one), one]));
+  const former = reports
+    .filter(({ owner, lastSuccess }) => lastSuccess !== undefined && byName.has(owner))
+    .map(({ kind, owner, name }) => ({
+      kind,
+      namespace: owner,
+      name,
+      site: defaultSite,
+      isBackedUp: false,
+    }));
+  const current = claims
+    .filter((claim) => isSelected(claim, byName.get(namespaceOf(claim)), skipped))
+    .map((claim): Found => {
+      const cluster = textAt(claim, "metadata", "labels", databaseLabel);
+
+      return {
+        kind: cluster === "" ? "volumes" : "database",
+        namespace: namespaceOf(claim),
+        name: cluster || nameOf(claim),
+        site: siteOfClaim(claim, { nodeSites, defaultSite }),
+        isBackedUp: true,
+      };
+    });
+  return [...new Map([...former, ...current].map((one) => [keyOf(one), one])).values()];
+}

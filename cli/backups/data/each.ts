@@ -1,0 +1,101 @@
+import { messageOf } from "../../../config/messageOf";
+import type { Progress } from "../../base/terminal/progress";
+import type { Holder, Log } from "./holder";
+import { titleOf } from "./text";
+
+export type Outcome<Result> = { readonly holder: Holder } & (
+  | { readonly result: Result; readonly error?: undefined }
+  | { readonly result?: undefined; readonly error: string }
+);
+
+export interface Task<Result> {
+  /** Such as `backing up`. */
+  readonly title: string;
+  readonly work: (holder: Holder, log: Log) => Promise<Result>;
+  /** The number of holders at a time. Each can start a pod. */
+  readonly width: number;
+  /** It takes backups. One run can save several names, each in a series of its own. */
+  readonly isBackup?: true;
+  /** The line that is printed when a holder is done. */
+  readonly done?: (titles: string, result: Result) => string;
+}
+
+const quotedLines = 15;
+
+/** The holders that share their backups are one group. */
+function groupsOf(holders: readonly Holder[], isBackup: boolean): readonly (readonly Holder[])[] {
+  const groups = new Map<Holder | string, readonly Holder[]>();
+  for (const holder of holders) {
+    const key = isBackup || holder.name === undefined ? (holder.sharedAs ?? holder) : holder;
+    groups.set(key, [...(groups.get(key) ?? []), holder]);
+  }
+  return [...groups.values()];
+}
+
+const titlesOf = (first: Holder, group: readonly Holder[]): string =>
+  [
+    titleOf(first),
+    ...group.slice(1).map((one) => (one.name === undefined ? one.owner : titleOf(one))),
+  ].join(", ");
+
+/** Runs a task for each holder. A failure is printed with the end of its log, and does not stop the others. */
+export async function forEachHolder<Result>(
+  holders: readonly Holder[],
+  { title, work, width, done, isBackup }: Task<Result>,
+  progress: Progress,
+  interruption: AbortSignal,
+): Promise<readonly Outcome<Result>[]> {
+  const waiting = [...groupsOf(holders, isBackup === true)];
+  const total = waiting.length;
+  const outcomes: Outcome<Result>[] = [];
+  /** The last line of each that runs. */
+  const running = new Map<string, string>();
+  const show = (): void => {
+    const ended = total - waiting.length - running.size;
+    const details = [...running].map(([name, line]) => (line ? `${name} (${line})` : name));
+    progress.status(`${ended} of ${total} done; ${details.join(", ")}`);
+  };
+  const runGroup = async (first: Holder, group: readonly Holder[]): Promise<void> => {
+    const titles = titlesOf(first, group);
+    const lines: string[] = [];
+    const log: Log = (line) => {
+      lines.push(line.trim());
+      running.set(titles, line.trim());
+      progress.log(`${titles}: ${line.trim()}\n`);
+      show();
+    };
+    running.set(titles, "");
+    show();
+    try {
+      const result = await work(first, log);
+      outcomes.push(...group.map((holder) => ({ holder, result })));
+      if (done) progress.say(`  ${done(titles, result)}`);
+    } catch (cause) {
+      if (interruption.aborted && (cause as Partial<Error>).name === "AbortError") return;
+      const error = messageOf(cause);
+      outcomes.push(...group.map((holder) => ({ holder, error })));
+      const quoted = progress.isVerbose ? [] : lines.slice(-quotedLines).map((line) => `| ${line}`);
+      progress.say([`  ${titles}: FAILED`, ...quoted, ...error.split("\n")].join("\n    "));
+    } finally {
+      running.delete(titles);
+    }
+  };
+  const worker = async (): Promise<void> => {
+    while (!interruption.aborted) {
+      const group = waiting.shift();
+      if (group?.[0] === undefined) return;
+      await runGroup(group[0], group);
+    }
+  };
+  if (total > 0)
+    await progress.phase(title, () => Promise.all(Array.from({ length: width }, worker)));
+  interruption.throwIfAborted();
+  return holders.flatMap((holder) => outcomes.filter((one) => one.holder === holder));
+}
+
+export const failedOf = (outcomes: readonly Outcome<unknown>[]): readonly Holder[] =>
+  outcomes.filter(({ error }) => error !== undefined).map(({ holder }) => holder);
+
+export const ownersOf = (holders: readonly Holder[]): readonly string[] => [
+  ...new Set(holders.map(({ owner }) => owner)),
+];

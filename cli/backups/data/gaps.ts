@@ -1,0 +1,59 @@
+import { appsIn } from "../../../config/apps/resolved";
+import { type DataEntry, inventoryOf } from "../../../config/backups/inventory";
+import type { Settings } from "../../../config/schema";
+import type { Holder } from "./holder";
+
+/** Data without a backup. */
+export interface Gap {
+  /** As `Holder.owner`; absent if no command names it. */
+  readonly owner?: string | undefined;
+  readonly name: string;
+  readonly reason: string;
+  /** The owner has not chosen it. */
+  readonly isUnwanted: boolean;
+}
+
+export const notDeployed = "its backup is not deployed yet";
+
+const parts: readonly DataEntry["kind"][] = ["state", "etcd", "objects", "vault", "dns"];
+
+const holderKinds: Partial<Record<DataEntry["kind"], Holder["kind"]>> = {
+  volume: "volumes",
+  database: "database",
+  bucket: "bucket",
+};
+
+/**
+ * The entries of the inventory without a backup.
+ *
+ * @param holders all that the cluster has; undefined if they are unknown
+ */
+export function gapsOf(settings: Settings, holders: readonly Holder[] | undefined): readonly Gap[] {
+  const apps = appsIn(settings).map(({ name }) => name);
+  return inventoryOf(settings).flatMap(({ name, kind, namespace, backup }): readonly Gap[] => {
+    const owner = parts.includes(kind) ? kind : namespace;
+    const isFound = holders?.some(
+      (one) => one.owner === owner && one.kind === (holderKinds[kind] ?? "snapshot"),
+    );
+    if (backup.by === "nothing") {
+      // backup.yaml is no part of the stack file.
+      if (kind === "state" && isFound) return [];
+      return [{ owner, name, reason: backup.reason, isUnwanted: backup.isWanted === true }];
+    }
+    // A tenant or a chart may have no data at all.
+    const isCertain = parts.includes(kind) || apps.includes(owner ?? "");
+    return isCertain && isFound === false
+      ? [{ owner, name, reason: notDeployed, isUnwanted: true }]
+      : [];
+  });
+}
+
+/** Those with the same reason share a line. */
+export function gapLines(gaps: readonly Gap[]): readonly string[] {
+  const reasons = [...new Set(gaps.map(({ reason }) => reason))];
+  const lines = reasons.map((reason) => {
+    const names = gaps.filter((gap) => gap.reason === reason).map(({ name }) => name);
+    return `  ${names.join(", ")}: ${reason}`;
+  });
+  return lines.length === 0 ? [] : ["", "No backup", ...lines];
+}

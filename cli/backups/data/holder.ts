@@ -1,0 +1,97 @@
+import type { Connection } from "../../../components/kubernetes/connection";
+import type { CheckContext } from "../../stack/checkContext";
+
+/* How the commands list, take and restore the backups of one kind of data. */
+
+/** Receives a line of progress. Several holders work at a time, so none prints by itself. */
+export type Log = (line: string) => void;
+
+export interface BackupContext extends Pick<
+  CheckContext,
+  "directory" | "stack" | "settings" | "secrets" | "run"
+> {
+  readonly cluster: Pick<Connection, "ask" | "askText">;
+  /** The files for kubectl, as in KUBECONFIG. */
+  readonly kubeconfig: string;
+  readonly interruption: AbortSignal;
+}
+
+export interface Backup {
+  /** `--at` takes its start. */
+  readonly id: string;
+  /** The id in the log of its backup, if that has changed since. */
+  readonly originalId?: string;
+  /** ISO 8601, in UTC. */
+  readonly time: string;
+  readonly sizeBytes?: number;
+  /** A restore has saved it, for its undo. */
+  readonly isBeforeRestore?: boolean;
+  /** A repair has removed damaged data from it. */
+  readonly isIncomplete?: boolean;
+  /** It is in a repository of 0.2.0 or 0.3.0, from which a restore first copies it. */
+  readonly isOld?: boolean;
+}
+
+export interface RestoreRequest {
+  /** One of `list`. For a continuous holder, only its `time` counts. */
+  readonly backup: Backup;
+  /** `--volume`: a path or a claim. */
+  readonly volume?: string | undefined;
+  /** Its volume is new, and other restores wait for the end of this one. */
+  readonly isAfterLoss?: boolean;
+  readonly log: Log;
+}
+
+/** A restore whose backup is known to be readable. Its users are stopped during the first three steps. */
+export interface PreparedRestore {
+  /** Lines about current data that `write` would replace or delete. Without this step, a restore always replaces. */
+  readonly compare?: () => Promise<readonly string[]>;
+  /** Saves the current data. @returns the value of `--at` that undoes the restore */
+  readonly save: () => Promise<string>;
+  /** Can be repeated after a failure. @param replaces false: add only what is missing */
+  readonly write: (replaces: boolean) => Promise<void>;
+  /** Runs last, also after a failure or Ctrl-C. */
+  readonly cleanUp?: () => Promise<void>;
+}
+
+export type HolderKind = "volumes" | "database" | "bucket" | "snapshot";
+
+/** Data that is backed up and restored as one. Its errors state the cause and the fix. */
+export interface Holder {
+  /** What the owner types: an application, a tenant, another namespace, or a part such as `etcd`. */
+  readonly owner: string;
+  readonly kind: HolderKind;
+  /** Tells apart several of one owner and kind, such as the databases of a tenant. */
+  readonly name?: string;
+  /** Holders with the same value share each backup, so `backUp` runs for one of them. */
+  readonly sharedAs?: string;
+  /** It can return to any moment since its first backup. */
+  readonly isContinuous?: true;
+  /** Oldest first. Empty before the first backup. */
+  readonly list: (log: Log) => Promise<readonly Backup[]>;
+  /** Returns when the backup is in the bucket. It must work while the owner's pods do not run. */
+  readonly backUp: (log: Log) => Promise<void>;
+  /** Of a continuous holder: makes the present moment restorable, with less work than `backUp`. */
+  readonly flush?: (log: Log) => Promise<void>;
+  /** Restores a backup beside the data, verifies it, and deletes the copy, also after Ctrl-C. */
+  readonly test?: (backup: Backup, log: Log) => Promise<void>;
+  /** Verifies the backup while the users still run, and changes no data. Absent if a runbook restores it. */
+  readonly prepareRestore?: (request: RestoreRequest) => Promise<PreparedRestore>;
+  /**
+   * The workloads that a restore stops: those of this namespace that mount one of `claims`, or else all of it.
+   * By default, those of the namespace `owner`.
+   */
+  readonly users?: { readonly namespace: string; readonly claims?: readonly string[] };
+}
+
+/** The default export of a feature's `backup.ts` is a list of these. */
+export interface HolderSearch {
+  /** What it looks for, such as `buckets`. */
+  readonly what: string;
+  /**
+   * The holders that have a destination for their backups. It changes nothing, and starts no pod.
+   *
+   * @param owner only its holders are needed; others may be returned
+   */
+  readonly find: (context: BackupContext, owner?: string) => Promise<readonly Holder[]>;
+}

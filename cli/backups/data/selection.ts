@@ -1,0 +1,58 @@
+import { parseTime } from "../../base/time";
+import { UsageError } from "../../base/command/exitCodes";
+import type { Backup } from "./holder";
+import { backupTable } from "./text";
+
+/** A clock that is ahead by less than this is no fault. */
+const skewMilliseconds = 3_600_000;
+
+/** The backups that a day, a time or `latest` can select. One with a time in the future would always be the newest. */
+export const regularOf = <One extends Backup>(backups: readonly One[]): readonly One[] =>
+  backups.filter(
+    ({ time, isBeforeRestore }) =>
+      !isBeforeRestore && Date.parse(time) < Date.now() + skewMilliseconds,
+  );
+
+/** @returns undefined unless `--at` is meant as a time @throws UsageError */
+export function momentOf(at: string): Date | undefined {
+  if (!/^\d{4}-\d\d-\d\d[T ]/.test(at)) return undefined;
+  const time = parseTime(at.replace(/(?<=T\d\d:\d\d)(?=[Z+-])/, ":00"));
+  if (time instanceof Date) return time;
+  throw new UsageError(
+    `--at: expected a time with its zone, got '${at}'. Fix: write it like 2026-11-21T14:30+01:00 or 2026-11-21T13:30Z`,
+  );
+}
+
+/** `03:13Z` includes a backup of 03:13:20, which the list shows as 03:13. */
+const precisionOf = (at: string): number =>
+  at.includes(".") ? 1 : /T\d\d:\d\d:\d\d/.test(at) ? 1_000 : 60_000;
+
+export const isId = (at: string): boolean => at !== "latest" && !/^\d{4}-/.test(at);
+
+export const hasId = ({ id, originalId }: Backup, start: string): boolean =>
+  id.startsWith(start) || originalId?.startsWith(start) === true;
+
+/** @param at `latest`, a day such as `2026-12-24`, a time, or the start of an id */
+export function selectBackup(backups: readonly Backup[], at: string): Backup {
+  const moment = momentOf(at);
+  const matches = ({ time }: Backup): boolean =>
+    moment === undefined
+      ? at === "latest" || time.startsWith(`${at}T`)
+      : Date.parse(time) < moment.getTime() + precisionOf(at);
+  const byId = backups.filter((backup) => hasId(backup, at));
+  const selected = byId.length === 1 ? byId[0] : regularOf(backups).findLast(matches);
+  if (selected !== undefined) return selected;
+  throw new Error(
+    `--at: expected the id, the day or the time of a backup, got '${at}'. Fix: choose from\n${backupTable(backups)}`,
+  );
+}
+
+/** The backup of another part that fits best. To undo a restore, that is the one which the same restore has saved. */
+export function nearestBackup(backups: readonly Backup[], anchor: Backup): Backup | undefined {
+  const distance = ({ time }: Backup): number =>
+    Math.abs(Date.parse(time) - Date.parse(anchor.time));
+  const candidates = anchor.isBeforeRestore ? backups : regularOf(backups);
+  const [next] = candidates.filter(({ time }) => time >= anchor.time);
+  if (anchor.isBeforeRestore && next?.isBeforeRestore) return next;
+  return candidates.toSorted((one, other) => distance(one) - distance(other))[0];
+}

@@ -1,0 +1,28 @@
+import { hasSettings } from "../state/settings";
+import { backUpStateNow, listStateBackups } from "../state/stackBackups";
+import type { BackupContext, Holder, HolderSearch } from "./holder";
+
+const owner = "state";
+
+const stateHolder = ({ directory, stack, interruption }: BackupContext): Holder => ({
+  owner,
+  kind: "snapshot",
+  list: async () => {
+    const backups = await listStateBackups(directory, stack, interruption);
+    // Each destination has a copy.
+    const sizes = new Map(backups.map(({ time, sizeBytes }) => [time.toISOString(), sizeBytes]));
+    return [...sizes].map(([time, sizeBytes]) => ({ id: time, time, sizeBytes }));
+  },
+  backUp: async (log) => {
+    await backUpStateNow(directory, stack, log, interruption);
+  },
+});
+
+/** It needs no cluster. */
+export const state: HolderSearch = {
+  what: "the state",
+  find: (context) => {
+    const hasDestination = context.settings.backup !== undefined || hasSettings(context.directory);
+    return Promise.resolve(hasDestination ? [stateHolder(context)] : []);
+  },
+};

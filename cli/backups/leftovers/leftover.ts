@@ -1,0 +1,28 @@
+import type { Connection } from "../../../components/kubernetes/connection";
+import type { CheckContext } from "../../stack/checkContext";
+
+/** Something that a removed application has left. */
+export interface Leftover {
+  /** As the question lists it: `database app_wiki (12 MB)`. */
+  readonly what: string;
+  /** `--keep-backups` leaves it. */
+  readonly isBackup?: true;
+  /** Returns when it is gone. After a failure or an interruption, the next run finds the rest. */
+  readonly delete: () => Promise<void>;
+}
+
+export interface PurgeContext extends Pick<CheckContext, "settings" | "secrets" | "run" | "stack"> {
+  /** Of the application, and of its namespace. */
+  readonly name: string;
+  readonly cluster: Pick<Connection, "ask" | "askText">;
+  /** A file for kubectl. */
+  readonly kubeconfig: string;
+  readonly interruption: AbortSignal;
+}
+
+/** Looks for one kind of leftover, and changes no data. */
+export interface LeftoverSearch {
+  /** What it looks for, such as `bucket`. */
+  readonly kind: string;
+  readonly find: (context: PurgeContext) => Promise<readonly Leftover[]>;
+}

@@ -1,0 +1,65 @@
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { list, readObject, remove, waitUntilGone } from "../../stack/cluster/apiObjects";
+import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
+
+const volumesPath = "/api/v1/persistentvolumes";
+
+/** No driver deletes a volume that was created by hand, such as an NFS export. */
+const isProvisioned = (volume: JsonObject): boolean =>
+  textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by") !== "";
+
+/** Deletes the claim first: an interrupted run must not leave a bound volume that its claim takes with it. */
+function leftoverOf(context: PurgeContext, volume: JsonObject): Leftover {
+  const path = `${volumesPath}/${textAt(volume, "metadata", "name")}`;
+  const claim = objectAt(volume, "spec", "claimRef");
+  const claimPath = `/api/v1/namespaces/${textAt(claim, "namespace")}/persistentvolumeclaims/${textAt(claim, "name")}`;
+  const size = textAt(volume, "spec", "capacity", "storage").replace(/(?<=\d)([KMGT]i)$/, " $1B");
+  return {
+    what: `volume ${textAt(claim, "name")} (${size}, ${textAt(volume, "spec", "storageClassName")})`,
+    delete: async () => {
+      await remove(context, claimPath);
+      await waitUntilGone(
+        context,
+        claimPath,
+        "a pod still uses it, perhaps on a node that is down",
+      );
+      const body = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
+      const contentType = "application/merge-patch+json";
+      await context.cluster.ask({ method: "PATCH", path, body, contentType });
+      await waitUntilGone(context, path, "its storage driver must reach Hetzner or Proxmox");
+    },
+  };
+}
+
+/** The disks of some claims of a namespace, also of claims that no longer exist. */
+export async function volumesOf(
+  context: PurgeContext,
+  namespace: string,
+  isOwn: (claim: string) => boolean = () => true,
+): Promise<readonly Leftover[]> {
+  return (await list(context, volumesPath))
+    .filter(isProvisioned)
+    .filter((volume) => textAt(volume, "spec", "claimRef", "namespace") === namespace)
+    .filter((volume) => isOwn(textAt(volume, "spec", "claimRef", "name")))
+    .map((volume) => leftoverOf(context, volume));
+}
+
+export const volumes: LeftoverSearch = {
+  kind: "volumes",
+  find: async (context) => {
+    const path = `/api/v1/namespaces/${context.name}`;
+    const namespace: Leftover = {
+      what: `namespace ${context.name}, with all objects in it`,
+      delete: async () => {
+        await remove(context, path);
+        await waitUntilGone(
+          context,
+          path,
+          "it waits for its pods, and for every API of the cluster",
+        );
+      },
+    };
+    const exists = (await readObject(context.cluster, path)) !== null;
+    return [...(exists ? [namespace] : []), ...(await volumesOf(context, context.name))];
+  },
+};

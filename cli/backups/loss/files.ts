@@ -1,0 +1,81 @@
+import { gunzipSync } from "node:zlib";
+import { noRepository } from "../../../components/backup/client";
+import { repositoriesFolder } from "../../../config/backups/server";
+import type { BucketSettings } from "../../../config/bucketSchema";
+import { messageOf } from "../../../config/messageOf";
+import { decryptBytes } from "../state/encryption";
+import { Remote } from "../state/remote";
+import { bucketFiles } from "../data/bucketFiles";
+import type { Backup, Holder, Log } from "../data/holder";
+import { regularOf } from "../data/selection";
+import type { BucketContext } from "./loss";
+
+/** The newest regular backup until a time. */
+export const lastUntil = <One extends Backup>(
+  backups: readonly One[],
+  at?: string,
+): One | undefined =>
+  regularOf(backups).findLast(({ time }) => at === undefined || Date.parse(time) <= Date.parse(at));
+
+/** The backup server answers for a 404 of the bucket as for a missing repository, so the bucket must confirm that. */
+export async function confirmedBackups(
+  context: Parameters<typeof bucketFiles>[0] & Pick<BucketContext, "settings">,
+  holder: Holder,
+  log: Log,
+): Promise<readonly Backup[]> {
+  let missing: string | undefined;
+  const backups = await holder.list((line) => {
+    missing ??= line.split(noRepository)[1];
+    log(line);
+  });
+  const { appBackups: bucket } = context.settings;
+  if (missing === undefined || bucket === undefined) return backups;
+  const folder = `${repositoriesFolder}/${missing}`;
+  if ((await bucketFiles(context, bucket, "/config", folder)).length === 0) return backups;
+  throw new Error(
+    `${bucket.bucket} at ${bucket.endpoint}: lists ${folder}, but has not served it. Fix: check the bucket, and repeat the command`,
+  );
+}
+
+/** The backups that are named by their time. The time of a file is that of its last copy. */
+export async function timedFiles(
+  context: BucketContext,
+  bucket: BucketSettings | undefined,
+  suffix: string,
+): Promise<readonly Backup[]> {
+  const files = bucket === undefined ? [] : await bucketFiles(context, bucket, `*${suffix}`);
+  return files
+    .flatMap((file) => {
+      const name = file.id.slice(0, -suffix.length);
+      const time =
+        /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ$/.test(name) &&
+        name.replace(/-(\d\d)-(\d\d)Z/, ":$1:$2Z");
+      return time ? { ...file, time } : [];
+    })
+    .toSorted((one, other) => one.time.localeCompare(other.time));
+}
+
+/** Downloads, decrypts and decompresses a backup, in memory. */
+export async function readSealed(
+  context: BucketContext,
+  settings: BucketSettings | undefined,
+  name: string,
+): Promise<string> {
+  const { identity, interruption } = context;
+  if (settings === undefined || identity === undefined) {
+    throw new Error(
+      `${name}: the stack has no bucket or no key for it. Fix: restore hybrid:backup in the stack file`,
+    );
+  }
+  const { backupAccessKeyId = "", backupSecretKey = "" } = await context.secrets();
+  const keys = { accessKeyId: backupAccessKeyId, secretKey: backupSecretKey };
+  const sealed = await Remote.ofBucket({ settings, keys }, interruption).download(name);
+  try {
+    return gunzipSync(await decryptBytes(sealed, [identity])).toString();
+  } catch (error) {
+    throw new Error(
+      `${settings.bucket}/${settings.prefix}/${name}: ${messageOf(error)}. Fix: move the file out of its folder, so that the one before it counts`,
+      { cause: error },
+    );
+  }
+}

@@ -1,0 +1,62 @@
+import { databaseLabel } from "../../../config/backups/claims";
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import type { Backup, BackupContext } from "../data/holder";
+import { namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+
+/** Reads the bucket from this machine. It needs no cluster. */
+export interface BucketContext extends Omit<BackupContext, "cluster" | "kubeconfig"> {
+  /** The age identity that follows from the seed; undefined if the state has none. */
+  readonly identity: string | undefined;
+}
+
+export interface DataContext extends BucketContext, BackupContext {}
+
+/** The storage of a cluster before its loss. */
+export interface Storage {
+  readonly namespaces: readonly JsonObject[];
+  /** Those with a volume. `spec.volumeName` is the name of its disk. */
+  readonly claims: readonly JsonObject[];
+  /** The clusters of CloudNativePG. */
+  readonly databases: readonly JsonObject[];
+  /** The backup of objects from which it was read. */
+  readonly backup?: Backup | undefined;
+}
+
+/** What the vendors and the owner say about the disks. */
+export interface Loss {
+  /** The Kubernetes objects are lost too. */
+  readonly isNewCluster: boolean;
+  readonly storage: Storage;
+  /** The claims whose disks are gone, as `<namespace>/<name>`. */
+  readonly lostClaims: readonly string[];
+  /** For a new cluster: a PersistentVolume for each disk that has survived, with namespace and name in `claimRef`. */
+  readonly volumes: readonly JsonObject[];
+  /** Only backups until this time count. ISO 8601. */
+  readonly at?: string | undefined;
+}
+
+export const isLost = ({ lostClaims }: Loss, claim: JsonObject): boolean =>
+  lostClaims.includes(qualifiedName(claim));
+
+export const claimOfVolume = (volume: JsonObject): string =>
+  qualifiedName({ metadata: objectAt(volume, "spec", "claimRef") });
+
+export const isRebound = ({ volumes }: Loss, claim: JsonObject): boolean =>
+  volumes.map(claimOfVolume).includes(qualifiedName(claim));
+
+/** Whether data with a replica on each of these claims is lost. The claims of a lost cluster can be unknown. */
+export const areLost = (loss: Loss, claims: readonly JsonObject[]): boolean =>
+  loss.isNewCluster
+    ? !claims.some((claim) => isRebound(loss, claim))
+    : claims.length > 0 && claims.every((claim) => isLost(loss, claim));
+
+/** The cluster of CloudNativePG to which a claim or a pod belongs; empty for others. */
+export const clusterOf = (object: JsonObject): string =>
+  textAt(object, "metadata", "labels", databaseLabel);
+
+export const claimsOfCluster = (
+  { storage }: Loss,
+  namespace: string,
+  name: string,
+): readonly JsonObject[] =>
+  storage.claims.filter((claim) => namespaceOf(claim) === namespace && clusterOf(claim) === name);

@@ -1,0 +1,88 @@
+import { isNotFound } from "../../../components/kubernetes/connection";
+import { type JsonObject, mergeJson, objectAt, objectsAt, textAt } from "../../../config/json";
+import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { type Api, readObject } from "../../stack/cluster/apiObjects";
+
+/** What creates an object again. */
+export interface Manifest {
+  readonly path: string;
+  /** Of the former object. */
+  readonly uid: string;
+  /** Its former field manager can then change it without a conflict. */
+  readonly manager: string;
+  readonly object: JsonObject;
+}
+
+export const restoreManager = "hybrid-restore";
+
+/** Labels and annotations that controllers have written about the former object. */
+const ofControllers =
+  /^((pv|volume|volume\.beta|deployment)\.kubernetes\.io|([^/]+\.)?crossplane\.io)\/|^kubernetes\.io\/metadata\.name$/;
+
+/** What the cluster has assigned. */
+function assigned({ kind, spec }: JsonObject): JsonObject {
+  // A claim that was a clone must not become one again.
+  if (kind === "PersistentVolumeClaim")
+    return { volumeName: null, dataSource: null, dataSourceRef: null };
+  if (kind !== "Service") return { crossplane: null };
+  return textAt(spec, "clusterIP") === "None" ? {} : { clusterIP: null, clusterIPs: null };
+}
+
+/** @param resource the plural of its kind */
+export function manifestOf(former: JsonObject, resource: string): Manifest {
+  const { metadata, status: _status, spec, ...content } = former;
+  const [name, namespace, apiVersion] = [
+    nameOf(former),
+    namespaceOf(former),
+    textAt(former, "apiVersion"),
+  ];
+  const own = (field: string): JsonObject =>
+    Object.fromEntries(
+      Object.entries(objectAt(metadata, field)).filter(([key]) => !ofControllers.test(key)),
+    );
+  const managers = objectsAt(metadata, "managedFields")
+    .filter((entry) => entry["subresource"] === undefined)
+    .map((entry) => textAt(entry, "manager"));
+  const within = namespace === "" ? [] : ["namespaces", namespace];
+  return {
+    path: `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/${[...within, resource, name].map(encodeURIComponent).join("/")}`,
+    uid: textAt(metadata, "uid"),
+    manager: managers.find((one) => !/^kube-|crossplane/.test(one)) ?? restoreManager,
+    object: {
+      ...content,
+      metadata: {
+        name,
+        ...(namespace && { namespace }),
+        labels: own("labels"),
+        annotations: own("annotations"),
+      },
+      ...(spec !== undefined && { spec: mergeJson(spec, assigned(former)) }),
+    },
+  };
+}
+
+export async function apply(
+  { cluster }: Api,
+  { path, manager, object }: Omit<Manifest, "uid">,
+): Promise<void> {
+  const query = { fieldManager: manager, force: "true" };
+  await cluster.ask({
+    method: "PATCH",
+    path,
+    query,
+    body: object,
+    contentType: "application/apply-patch+yaml",
+  });
+}
+
+export async function createIfMissing(context: Api, manifest: Manifest): Promise<void> {
+  if ((await readObject(context.cluster, manifest.path)) === null) await apply(context, manifest);
+}
+
+/** Changes fields of an object, if it exists. */
+export async function patch({ cluster }: Api, path: string, body: JsonObject): Promise<void> {
+  const [query, contentType] = [{ fieldManager: restoreManager }, "application/merge-patch+json"];
+  await cluster.ask({ method: "PATCH", path, query, body, contentType }).catch((error: unknown) => {
+    if (!isNotFound(error)) throw error;
+  });
+}

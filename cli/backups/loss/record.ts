@@ -1,0 +1,132 @@
+import { objectAt, templateText } from "../../../config/json";
+import type { Backup } from "../data/holder";
+import { type Api, readObject, remove } from "../../stack/cluster/apiObjects";
+import type { Loss } from "./loss";
+import { apply, type Manifest, patch, restoreManager } from "./manifest";
+import type { Store } from "./store";
+
+/** Data of one namespace that returns from a backup. */
+export interface Part {
+  /** `volumes` are those of an application; a `database` is in a store, and returns to the time of the other parts. */
+  readonly kind: "objects" | "volumes" | "claim" | "dump" | "bucket" | "database";
+  /** Of a claim, or of the cluster of a dump. */
+  readonly name?: string;
+  /** Of its backup, as the bucket tells. */
+  readonly time: string;
+  /** Its data has survived, and is saved before it is set back. */
+  readonly survives?: true;
+}
+
+/** A namespace whose pods wait for data. */
+export interface Waiting {
+  readonly name: string;
+  readonly parts: readonly Part[];
+  /** The names of the lost stores that it uses. */
+  readonly stores: readonly string[];
+  /** Its parts return to one time. */
+  readonly isMatched: boolean;
+  /** The CronJobs in other namespaces that back it up. */
+  readonly jobs: readonly string[];
+}
+
+export interface LostStore extends Pick<Store, "name" | "title" | "job"> {
+  readonly backup?: Backup | undefined;
+}
+
+export interface LostClaim extends Manifest {
+  /** Its PersistentVolume. */
+  readonly volume: string;
+  /** The node for which that was created. */
+  readonly node: string;
+  /** Its controller creates a new one, which copies the data from the other replicas. */
+  readonly isReplica: boolean;
+}
+
+/** What a restore brings back. It has no secret. */
+export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> {
+  readonly id: string;
+  /** The unfinished recovery whose remaining parts it has. */
+  readonly continues?: string;
+  /** The name of the backup of objects. */
+  readonly objects?: string | undefined;
+  readonly stores: readonly LostStore[];
+  readonly waiting: readonly Waiting[];
+  readonly namespaces: readonly Manifest[];
+  readonly claims: readonly LostClaim[];
+  /** The clusters of CloudNativePG that have lost every disk. Only `isRecreated` ones have no other creator. */
+  readonly databases: readonly (Manifest & { readonly isRecreated: boolean })[];
+  /** The claims of CloudNativePG whose disks have survived. */
+  readonly adopted: readonly Manifest[];
+  /** What starts empty, each with the reason. */
+  readonly withoutBackup: readonly string[];
+}
+
+export const recordName = "hybrid-restore";
+export const recordNamespace = "kube-system";
+const path = `/api/v1/namespaces/${recordNamespace}/configmaps/${recordName}`;
+
+/** `store.<name>`, `data.<namespace>` and `routes.<namespace>` stand beside these. */
+export const steps = { claims: "claims", flux: "flux", end: "end" } as const;
+export const storeStep = (name: string): string => `store.${name}`;
+export const dataStep = (namespace: string): string => `data.${namespace}`;
+
+/** A recovery and its finished steps. It stays in the cluster, so that no later run writes a backup over newer data. */
+export class RestoreRecord {
+  private constructor(
+    private readonly cluster: Api["cluster"],
+    public readonly recovery: Recovery,
+    /** By step, what the owner is told at the end. */
+    private readonly done: Map<string, string>,
+  ) {}
+
+  public static async read(cluster: Api["cluster"]): Promise<RestoreRecord | undefined> {
+    const { recovery, ...done } = objectAt(await readObject(cluster, path), "data");
+    if (typeof recovery !== "string") return undefined;
+    const notes = Object.entries(done).map(([step, text]) => [step, templateText(text)] as const);
+    return new RestoreRecord(cluster, JSON.parse(recovery) as Recovery, new Map(notes));
+  }
+
+  /** Replaces the record of an earlier restore. */
+  public static async create(cluster: Api["cluster"], recovery: Recovery): Promise<RestoreRecord> {
+    const metadata = { name: recordName, namespace: recordNamespace };
+    const object = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata,
+      data: { recovery: JSON.stringify(recovery) },
+    };
+    await remove({ cluster }, path);
+    await apply({ cluster }, { path, manager: restoreManager, object });
+    return new RestoreRecord(cluster, recovery, new Map());
+  }
+
+  public get stores(): readonly LostStore[] {
+    return this.recovery.stores.filter(({ name }) => !this.has(storeStep(name)));
+  }
+
+  public get waiting(): readonly Waiting[] {
+    return this.recovery.waiting.filter(({ name }) => !this.has(dataStep(name)));
+  }
+
+  public get isDataBack(): boolean {
+    return this.stores.length + this.waiting.length === 0;
+  }
+
+  public get notes(): readonly string[] {
+    return [...this.done.values()].flatMap((text) => text.split("\n")).filter(Boolean);
+  }
+
+  public has(step: string): boolean {
+    return this.done.has(step);
+  }
+
+  public async finish(step: string, notes: readonly string[] = []): Promise<void> {
+    await patch({ cluster: this.cluster }, path, { data: { [step]: notes.join("\n") } });
+    this.done.set(step, notes.join("\n"));
+  }
+}
+
+export async function unfinishedRecovery(cluster: Api["cluster"]): Promise<Recovery | undefined> {
+  const record = await RestoreRecord.read(cluster);
+  return record?.has(steps.end) === false ? record.recovery : undefined;
+}

@@ -1,0 +1,53 @@
+import type { JsonObject } from "../../../config/json";
+import type { Settings } from "../../../config/schema";
+import type { Backup, Holder, Log } from "../data/holder";
+import type { BucketContext, DataContext } from "./loss";
+
+/** A Kubernetes resource of the program. A Helm release has the kind `Release`. */
+export interface ProgramObject {
+  readonly urn: string;
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly isAwaited: boolean;
+}
+
+/** Data of the platform that returns as a whole, before that of any application. */
+export interface Store {
+  /** As `--skip` takes it. */
+  readonly name: string;
+  readonly title: string;
+  /** The namespaces whose pods wait for it. */
+  readonly users: readonly string[];
+  /** What backs it up, as `<namespace>/<name>`: a CronJob, or a cluster of CloudNativePG. */
+  readonly job: string;
+  /** What the owner must do after `--skip`. */
+  readonly afterSkip?: string;
+  readonly owns: (claim: JsonObject) => boolean;
+  /** Oldest first. */
+  readonly list: (context: BucketContext) => Promise<readonly Backup[]>;
+  /** It returns to its end, and its users to an earlier moment. */
+  readonly isContinuous?: true;
+  /** Whether the program must not create an object yet. @param hasFailed its restore has, in this run */
+  readonly defers?: (object: ProgramObject, hasFailed: boolean) => boolean;
+  /** Can be repeated. */
+  readonly restore: (context: DataContext, backup: Backup, log: Log) => Promise<void>;
+  /** Starts it without data in a cluster that has survived. In a new one, the program does. */
+  readonly reset?: (context: DataContext, log: Log) => Promise<void>;
+}
+
+/** The default export of a feature's `loss.ts`. */
+export interface FeatureLoss {
+  readonly stores?: (settings: Settings) => readonly Store[];
+  readonly buckets?: {
+    /** Holds all of them. Their CronJobs are in its namespace. */
+    readonly claim: { readonly namespace: string; readonly name: string };
+    /** Those that an owner had at its last backup until a time. */
+    readonly holders: (
+      context: DataContext,
+      owner: string,
+      at: string | undefined,
+      log: Log,
+    ) => Promise<readonly Holder[]>;
+  };
+}

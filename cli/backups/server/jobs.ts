@@ -1,0 +1,22 @@
+import { backupNamespace } from "../../../config/backups/server";
+import type { Json } from "../../../config/json";
+import { Application } from "../../stack/cluster/application";
+import { runStep, type Step } from "../../stack/cluster/job";
+import { maintenanceCronJob } from "./maintenance";
+
+/** The template of the jobs beside the backup server. */
+export async function serverTemplate({ name, connection }: Application): Promise<Json> {
+  const template = await maintenanceCronJob(connection);
+  if (template !== undefined) return template;
+  throw new Error(
+    `${name}: expected a backup server, got none. Fix: set hybrid:backup, and run 'hybrid up'`,
+  );
+}
+
+/** Runs a script of `components/backup/scripts.ts` on the repository of an application. */
+export const runBesideServer = (app: Application, step: Step): Promise<readonly string[]> =>
+  runStep(new Application(backupNamespace, app.connection, app.interruption, app.log), {
+    ...step,
+    givesUp: true,
+    variables: { ...step.variables, REPOSITORY: app.name },
+  });

@@ -1,0 +1,86 @@
+import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
+import { backupNamespace, maintenanceName } from "../../../config/backups/server";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+
+type Requests = Pick<Connection, "ask">;
+
+const batch = `/apis/batch/v1/namespaces/${backupNamespace}`;
+
+/** On a Job of the maintenance: the repositories that were repaired after it, separated by spaces. */
+const repairedKey = "hybrid.cluster/repaired";
+
+/** The last run of the maintenance that has ended. */
+export interface MaintenanceRun {
+  readonly job: string;
+  /** ISO 8601. */
+  readonly time: string;
+  /** Whether it has reached every repository. */
+  readonly isComplete: boolean;
+  /**
+   * `damaged`: data was read, and is wrong. `unreadable`: the bucket failed a request. `failed`: another error kept
+   * expired backups. Without those repaired since.
+   */
+  readonly faults: readonly { readonly fault: string; readonly repository: string }[];
+  readonly repaired: readonly string[];
+}
+
+/** The end of a Job of a CronJob; none while it runs. */
+export const endOf = (job: Json, cronJob: string) =>
+  objectsAt(job, "metadata", "ownerReferences").some(({ name }) => name === cronJob)
+    ? objectsAt(job, "status", "conditions")
+        .filter(({ type }) => type === "Complete" || type === "Failed")
+        .map((end) => ({ job, time: textAt(end, "lastTransitionTime"), type: end["type"] }))
+    : [];
+
+/** Undefined without a backup server. */
+export const maintenanceCronJob = (connection: Requests): Promise<Json | undefined> =>
+  connection
+    .ask({ method: "GET", path: `${batch}/cronjobs/${maintenanceName}` })
+    .catch((error: unknown) => {
+      if (isNotFound(error)) return undefined;
+      throw error;
+    });
+
+async function endOfScript(connection: Requests, job: string): Promise<JsonObject> {
+  const pods = await connection.ask({
+    method: "GET",
+    path: `/api/v1/namespaces/${backupNamespace}/pods`,
+    query: { labelSelector: `batch.kubernetes.io/job-name=${job}` },
+  });
+  const [container] = objectsAt(objectsAt(pods, "items")[0], "status", "containerStatuses");
+  return objectAt(container, "state", "terminated");
+}
+
+export async function readMaintenance(connection: Requests): Promise<MaintenanceRun | undefined> {
+  const last = objectsAt(await connection.ask({ method: "GET", path: `${batch}/jobs` }), "items")
+    .flatMap((job) => endOf(job, maintenanceName))
+    .toSorted((a, b) => a.time.localeCompare(b.time))
+    .at(-1);
+  if (last === undefined) return undefined;
+  const job = textAt(last.job, "metadata", "name");
+  const repaired: readonly string[] =
+    textAt(last.job, "metadata", "annotations", repairedKey).match(/\S+/g) ?? [];
+  const end = last.type === "Failed" ? await endOfScript(connection, job) : {};
+  const faults = [...textAt(end, "message").matchAll(/^(\w+) (\S+)$/gm)].map(
+    ([, fault = "", repository = ""]) => ({ fault, repository }),
+  );
+  return {
+    job,
+    time: last.time,
+    isComplete: last.type === "Complete" || (end["exitCode"] === 1 && faults.length > 0),
+    faults: faults.filter(({ repository }) => !repaired.includes(repository)),
+    repaired,
+  };
+}
+
+/** Takes a repository out of the faults of the last run. */
+export async function recordRepair(connection: Requests, repository: string): Promise<void> {
+  const run = await readMaintenance(connection);
+  if (run?.faults.some((one) => one.repository === repository) !== true) return;
+  await connection.ask({
+    method: "PATCH",
+    path: `${batch}/jobs/${run.job}`,
+    contentType: "application/merge-patch+json",
+    body: { metadata: { annotations: { [repairedKey]: [...run.repaired, repository].join(" ") } } },
+  });
+}

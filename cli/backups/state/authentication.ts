@@ -1,0 +1,108 @@
+import { createHmac, timingSafeEqual } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { type Json, textAt } from "../../../config/json";
+import { deriveKey } from "../../../config/keys/derive";
+import { readSeed } from "../../../config/keys/seed";
+import { PassphraseCipher } from "../../../config/passphraseCipher";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import { decodeText } from "../../../config/yamlText";
+import { passphraseFile } from "../../stack/passphrase";
+import { type Archive, writeArchive } from "./archive";
+import { BackupError } from "../../stack/bucket/backupError";
+
+/*
+ * age does not sign, and its recipients are public. So a backup has an HMAC. Its key follows from the passphrase, or for
+ * a stack with another secrets provider from the seed. Neither enters the cluster.
+ */
+
+/** What the owner has to authenticate a backup. */
+export interface OwnerKeys {
+  readonly passphrases: readonly string[];
+  /** As on the sheet of a stack without a passphrase. */
+  readonly authenticationKey?: string | undefined;
+}
+
+/** The passphrases in `keys/` and in Pulumi's variables. One of them can belong to another stack. */
+export function passphrasesOf(directory: string, stack: string): readonly string[] {
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: named } = process.env;
+  const inFiles = [passphraseFile(directory, stack), named ?? ""]
+    .filter((file) => existsSync(file))
+    .map((file) => decodeText(readFileSync(file)).trim());
+  // Everybody knows the empty one.
+  return [...new Set([given ?? "", ...inFiles])].filter((text) => text !== "");
+}
+
+/** Each takes half a second. */
+const ciphers = new Map<string, PassphraseCipher>();
+
+/** The passphrase that belongs to an `encryptionsalt`, with its cipher. */
+export function unlock(salt: string, passphrases: readonly string[]) {
+  for (const passphrase of passphrases) {
+    const id = JSON.stringify([salt, passphrase]);
+    const cipher = ciphers.get(id) ?? new PassphraseCipher(passphrase, salt);
+    ciphers.set(id, cipher);
+    if (cipher.isCorrect) return { passphrase, cipher };
+  }
+  return undefined;
+}
+
+/** Empty if another secrets provider encrypts the state. */
+function saltOf(state: string): string {
+  try {
+    return textAt(JSON.parse(state) as Json, "deployment", "secrets_providers", "state", "salt");
+  } catch {
+    return "";
+  }
+}
+
+function keyOf(state: string, { passphrases, authenticationKey }: OwnerKeys): Buffer | undefined {
+  const salt = saltOf(state);
+  if (salt !== "") return unlock(salt, passphrases)?.cipher.keyFor("state backups");
+  return authenticationKey ? Buffer.from(authenticationKey) : undefined;
+}
+
+/** The authentication key of a stack without a passphrase. */
+export async function authenticationKeyOf(pulumi: PulumiCli): Promise<string | undefined> {
+  const seed = await readSeed(pulumi);
+  return seed && deriveKey(seed, "state", "authentication").toString("hex");
+}
+
+const hmacOf = (archive: Archive, key: Buffer): string =>
+  createHmac("sha256", key)
+    .update(writeArchive({ ...archive, hmac: undefined }))
+    .digest("hex");
+
+/** @returns undefined if this machine lacks the key */
+export async function authenticated(
+  archive: Archive,
+  passphrases: readonly string[],
+  pulumi: PulumiCli,
+): Promise<Archive | undefined> {
+  const authenticationKey =
+    saltOf(archive.state) === ""
+      ? await authenticationKeyOf(pulumi).catch(() => undefined)
+      : undefined;
+  const key = keyOf(archive.state, { passphrases, authenticationKey });
+  return key && { ...archive, hmac: hmacOf(archive, key) };
+}
+
+/**
+ * @returns false if the backup has no HMAC, or the owner no key of its kind
+ * @throws BackupError if the owner's key has not created it
+ */
+export function isAuthentic(archive: Archive, keys: OwnerKeys): boolean {
+  if (archive.hmac === undefined) return false;
+  const key = keyOf(archive.state, keys);
+  if (key === undefined) {
+    if (saltOf(archive.state) === "") return false;
+    throw new BackupError(
+      "cannot be authenticated: missing or incorrect passphrase, or the backup is forged. Nothing was changed. " +
+        "Fix: Set PULUMI_CONFIG_PASSPHRASE, or correct the sheet, to the passphrase from the time of the backup",
+    );
+  }
+  if (timingSafeEqual(Buffer.from(archive.hmac), Buffer.from(hmacOf(archive, key)))) return true;
+  throw new BackupError(
+    "is forged: the key of this stack has not authenticated it. Nothing was changed. " +
+      "Fix: somebody else can write to this storage, so rotate its key",
+  );
+}

@@ -1,0 +1,39 @@
+import type { PulumiCli, StackInfo } from "../../../config/pulumi/cli";
+import { BackupError } from "../../stack/bucket/backupError";
+import { formatLock, listLocks } from "./locks";
+
+const attempts = 3;
+
+/**
+ * Exports the state of a stack while no run changes it: two exports are equal, and there was no lock between
+ * them.
+ *
+ * @throws BackupError that names the holder of the lock
+ */
+export async function consistentState(
+  pulumi: PulumiCli,
+  project: string,
+  { name, updateInProgress = false }: StackInfo,
+): Promise<string> {
+  const backendUrl = await pulumi.backendUrl();
+  const ofStack = pulumi.with({ stack: name });
+  for (let attempt = 1; attempt <= attempts; attempt++) {
+    const before = await ofStack.stateText();
+    const locks = await listLocks(backendUrl, project, name);
+    if (locks.length > 0 || updateInProgress) {
+      const holders = locks.map((lock) => `  ${formatLock(lock)}`);
+      throw new BackupError(
+        [
+          `the stack '${name}' is being changed:`,
+          ...(holders.length > 0 ? holders : ["  by an update in Pulumi Cloud"]),
+          "Fix: wait until this run ends, then run the command again. If its process no longer exists:",
+          `  pulumi cancel --yes ${name}`,
+        ].join("\n"),
+      );
+    }
+    if (before === (await ofStack.stateText())) return before;
+  }
+  throw new BackupError(
+    `the stack '${name}' changed during each of ${attempts} attempts to export it. Fix: run the command again later`,
+  );
+}

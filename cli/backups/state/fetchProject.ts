@@ -1,0 +1,109 @@
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { staysInside } from "../../../config/projectFile";
+import { createKeysFolder, privateMode } from "../keys";
+import { createFile, replaceFile } from "../../base/files/newFile";
+import { identityFile, passphraseFile } from "../../stack/passphrase";
+import { shellWord } from "../../base/terminal/shell";
+import { formatSheet, type Sheet, sheetFile, sheetSources } from "../sheet/sheet";
+import type { Archive } from "./archive";
+import { isAuthentic } from "./authentication";
+import { BackupError } from "../../stack/bucket/backupError";
+import { readIdentities } from "./encryption";
+import { readBackup, selectBackup } from "./selectBackup";
+
+export interface FetchRequest {
+  readonly sheet: Sheet;
+  /** Takes the newest backup from this time or earlier. */
+  readonly at: Date;
+  /** Overwrite files that differ. */
+  readonly replaces: boolean;
+  /** Of the sheet, for the commands in messages. */
+  readonly file?: string | undefined;
+}
+
+interface Context {
+  readonly directory: string;
+  readonly log: (line: string) => void;
+}
+
+/** Downloads and authenticates the backup that a sheet leads to. It writes nothing. @throws BackupError */
+export async function fetchArchive(
+  { sheet, at, file }: Omit<FetchRequest, "replaces">,
+  log: Context["log"],
+): Promise<Archive> {
+  const { project, stack, passphrase, authenticationKey } = sheet;
+  const identities = await readIdentities(sheet.identity ?? "").catch(() => {
+    throw new BackupError(
+      "identity: expected an age identity, AGE-SECRET-KEY-1 and 58 characters. Fix: correct it on the sheet",
+    );
+  });
+  const keys = { passphrases: passphrase ? [passphrase] : [], authenticationKey };
+  const command = `hybrid state fetch${file === undefined ? "" : ` ${shellWord(file)}`}`;
+  const request = { project, stack, at, identities, keys, command };
+  const backup = await selectBackup(request, { all: sheetSources(sheet), problems: [] }, log);
+  const archive = await readBackup(backup, request, log);
+  if (isAuthentic(archive, keys)) return archive;
+  throw new BackupError(
+    `${backup.path}: is not authenticated, so it has no project. Fix: get the project from Git or 'hybrid init', then run: hybrid state restore --stack ${stack}`,
+  );
+}
+
+/** Writes the sheet and its keys to `keys/`. */
+export function writeKeys(sheet: Sheet, { directory, log }: Context): void {
+  const { stack, passphrase, identity = "" } = sheet;
+  createKeysFolder(directory);
+  const keys = [
+    [passphraseFile(directory, stack), passphrase],
+    [identityFile(directory), identity],
+  ] as const;
+  for (const [file, key] of keys) {
+    // Other data can depend on a key that exists.
+    if (!key || createFile(file, `${key}\n`, privateMode)) continue;
+    if (`\n${readFileSync(file, "utf8").replaceAll("\r", "")}\n`.includes(`\n${key}\n`)) continue;
+    log(
+      `warning: ${path.relative(directory, file)}: has another key than the sheet, and is kept. Fix: rename it, then run the command again`,
+    );
+  }
+  replaceFile(sheetFile(directory, stack), formatSheet(sheet), privateMode);
+}
+
+/** `npm install` has written them into the empty folder. */
+const ofInstallation = ["package.json", "package-lock.json"];
+
+/** Writes the project of an authenticated backup, and the keys of the sheet. After an interruption, run it again. */
+export function writeProject(
+  { files, content }: Archive,
+  { sheet, replaces }: Omit<FetchRequest, "at">,
+  { directory, log, beforeWriting }: Context & { readonly beforeWriting?: () => void },
+): void {
+  const isProjectFile = (name: string): boolean => /^Pulumi\.ya?ml$/.test(name);
+  const wanted = [
+    ...Object.entries(content?.files ?? {}).map(([name, { base64, isExecutable }]) => ({
+      name,
+      bytes: Buffer.from(base64, "base64"),
+      mode: isExecutable ? 0o755 : 0o644,
+    })),
+    ...Object.entries(files)
+      .filter(([name]) => content?.files[name] === undefined)
+      .map(([name, text]) => ({ name, bytes: Buffer.from(text), mode: 0o644 })),
+  ]
+    .filter(({ name }) => staysInside(name))
+    // With this file, the folder is a project.
+    .toSorted((a, b) => Number(isProjectFile(a.name)) - Number(isProjectFile(b.name)));
+  const exists = (name: string): boolean => existsSync(path.join(directory, name));
+  const isNew = !wanted.some(({ name }) => isProjectFile(name) && exists(name));
+  const differing = wanted
+    .filter(({ name }) => exists(name) && !(isNew && ofInstallation.includes(name)))
+    .filter(({ name, bytes }) => !readFileSync(path.join(directory, name)).equals(bytes));
+  if (differing.length > 0 && !replaces) {
+    throw new BackupError(
+      `${differing.map(({ name }) => name).join(", ")}: exist, and differ from the backup. Nothing was changed. Fix: use an empty folder, or add --replace`,
+    );
+  }
+  beforeWriting?.();
+  writeKeys(sheet, { directory, log });
+  for (const { name, bytes, mode } of wanted) replaceFile(path.join(directory, name), bytes, mode);
+  log(`${wanted.length} files are restored, and keys/ has the keys of the sheet`);
+  for (const name of content?.omitted ?? []) log(`warning: ${name}: is not in the backup`);
+}

@@ -1,0 +1,135 @@
+import { parseState, pendingOperations } from "../../../config/pulumi/state";
+import { isOlder } from "../../../config/versions";
+import { shellWord } from "../../base/terminal/shell";
+import { type Archive, readArchive } from "./archive";
+import { isAuthentic } from "./authentication";
+import { BackupError } from "../../stack/bucket/backupError";
+import { checksumOf } from "../../base/files/checksum";
+import { type Destinations, listBackups, type ListedBackup } from "./destinations";
+import { decrypt, WrongIdentityError } from "./encryption";
+import type { StoredBackup } from "./remote";
+import type { RestoreRequest } from "./restoreRequest";
+
+interface Selection extends Pick<RestoreRequest, "stack" | "at" | "identities" | "keys"> {
+  readonly project: string;
+  /** The command line to which a fix adds `--at`. */
+  readonly command: string;
+}
+
+type Log = (line: string) => void;
+
+const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOString()}  ${path}`;
+
+/**
+ * The newest backup of the stack that was created at or before the requested time.
+ *
+ * @throws BackupError that lists the existing backups
+ */
+export async function selectBackup(
+  { project, stack, at, command }: Selection,
+  sources: Destinations,
+  log: Log,
+): Promise<ListedBackup> {
+  const roots = sources.all.map(({ store }) => store.root);
+  log(`searching for backups on ${roots.join(" and ")} …`);
+  const listed = await listBackups(sources);
+  const verified = listed.backups.filter(({ isVerified }) => isVerified);
+  const backups = verified.filter((one) => one.project === project && one.stack === stack);
+  if (listed.errors.length > 0 && backups.length === 0)
+    throw new BackupError(listed.errors.join("\n"));
+  for (const error of listed.errors)
+    log(`warning: a place that was not searched can have a newer backup: ${error}`);
+  const selected = backups.findLast(({ time }) => time <= at);
+  if (selected !== undefined) return selected;
+  const [oldest] = backups;
+  if (oldest !== undefined) {
+    throw new BackupError(
+      [
+        `'${stack}' has no backup from ${at.toISOString()} or earlier. Its backups are:`,
+        ...backups.map(formatBackup),
+        `Fix: select one with --at, for example: ${command} --at ${oldest.time.toISOString()}`,
+      ].join("\n"),
+    );
+  }
+  const others = [...new Set(verified.map((one) => `${one.project}/${one.stack}`))];
+  const [root = ""] = roots;
+  const otherStack = others[0]?.split("/")[1];
+  throw new BackupError(
+    otherStack === undefined
+      ? `'${root}' contains no backups. Fix: ${sources.all[0]?.isBucket ? "check the bucket and the prefix" : `check the remote with: rclone lsf --recursive ${shellWord(root)}`}`
+      : `'${root}' has no backup of ${project}/${stack}, only of ${others.join(", ")}.\n` +
+          "Fix, if the stack was renamed: restore it under its old name, then rename it:\n" +
+          `  hybrid state restore --stack ${otherStack}\n  pulumi stack rename ${stack} --stack ${otherStack}`,
+  );
+}
+
+/** Downloads, decrypts and checks a backup. One in the bucket must be authenticated. @throws BackupError */
+export async function readBackup(
+  backup: ListedBackup,
+  { identities, keys, command }: Selection,
+  log: Log,
+): Promise<Archive> {
+  const { store, isBucket } = backup.destination;
+  const before = new Date(backup.time.getTime() - 1).toISOString();
+  log(`downloading ${backup.path} …`);
+  try {
+    const ciphertext = await store.download(backup.path);
+    if (checksumOf(ciphertext) !== backup.checksum) {
+      throw new BackupError("is corrupted: its checksum differs from the one in its name");
+    }
+    const archive = readArchive(await decrypt(ciphertext, identities));
+    const { project, stack: archivedStack, time } = archive;
+    const matchesName =
+      project === backup.project &&
+      archivedStack === backup.stack &&
+      time.getTime() === backup.time.getTime();
+    if (!matchesName) {
+      throw new BackupError(
+        `is corrupted: it contains ${project}/${archivedStack} of ${time.toISOString()}`,
+      );
+    }
+    if (isAuthentic(archive, keys) || !isBucket) return archive;
+    throw new BackupError(
+      archive.hmac === undefined
+        ? "is forged: it is not authenticated, and hybrid writes no such backup to the bucket. Nothing was changed. Fix: rotate the key of the bucket"
+        : "cannot be authenticated without the 'authenticationKey' of the sheet, or it is forged. Nothing was changed. Fix: hybrid state fetch",
+    );
+  } catch (error) {
+    if (error instanceof WrongIdentityError) {
+      throw new BackupError(
+        `${backup.path}: ${error.message}. Fix: use the identity file of one of the recipients ` +
+          `from the time of the backup: --identity <file>. If the backup is forged: ${command} --at ${before}`,
+      );
+    }
+    if (!(error instanceof BackupError)) throw error;
+    throw new BackupError(
+      `${backup.path}: ${error.message}\n` +
+        `To restore the previous backup: ${command} --at ${before}`,
+    );
+  }
+}
+
+/** @throws BackupError if the restored state would differ from the backup */
+export function requireRestorable(
+  archive: Archive,
+  { stack, forgetsPending }: RestoreRequest,
+  installedVersion: string,
+): void {
+  const { pulumiVersion } = archive;
+  if (isOlder(installedVersion, pulumiVersion)) {
+    throw new BackupError(
+      `the backup was created by Pulumi ${pulumiVersion}, but the older ${installedVersion} is installed. Fix:\n` +
+        `  curl -fsSL --proto '=https' https://get.pulumi.com | sh -s -- --version ${pulumiVersion}`,
+    );
+  }
+  const pending = pendingOperations(parseState(archive.state));
+  if (pending.length === 0 || forgetsPending) return;
+  throw new BackupError(
+    [
+      "the backup contains pending operations of an interrupted run:",
+      ...pending.map((operation) => `  ${operation}`),
+      "'pulumi stack import' drops them. 'hybrid recover' then finds resources that exist, so run it before 'hybrid up'. Fix:",
+      `  hybrid state restore --stack ${stack} --forget-pending && hybrid recover --stack ${stack}`,
+    ].join("\n"),
+  );
+}

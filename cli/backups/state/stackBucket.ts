@@ -1,0 +1,93 @@
+import path from "node:path";
+import { z } from "zod";
+import { backupFolder } from "../../../config/backups/destination";
+import { backupSchema } from "../../../config/backups/schema";
+import type { BucketSettings } from "../../../config/bucketSchema";
+import { withFilesBeside } from "../../../config/filesBeside";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import { readStackFile, readStackFileAt } from "../../../config/stackFile";
+import { fullKey } from "../../../config/stackKeys";
+import { parseStackFile } from "../../../config/stackText";
+import { valueAt } from "../../../config/values";
+import { parseYaml } from "../../../config/yamlText";
+import { passphrasesOf, unlock } from "./authentication";
+import { BackupError } from "../../stack/bucket/backupError";
+import { stackFileOf } from "../../stack/project/pulumiFiles";
+
+/** The folder `state/` of `hybrid:backup`, and the key of its bucket. */
+export interface StateBucket {
+  readonly settings: BucketSettings;
+  readonly keys: { readonly accessKeyId: string; readonly secretKey: string };
+}
+
+const fileOf = (directory: string, stack: string): string =>
+  path.join(directory, stackFileOf(directory, stack));
+
+/** Whether a stack file has `hybrid:backup`. */
+export function hasBucket(directory: string, stack: string): boolean {
+  try {
+    return (
+      (readStackFileAt(fileOf(directory, stack)).sections["backup"] ?? undefined) !== undefined
+    );
+  } catch {
+    return false;
+  }
+}
+
+const plainSections = z.object({ backup: backupSchema, cluster: z.object({ name: z.string() }) });
+
+/** A fault in another section must not prevent the backup of the state. */
+async function folderOf(directory: string, stack: string): Promise<BucketSettings | undefined> {
+  const { backup, cluster } = readStackFileAt(fileOf(directory, stack)).sections;
+  const { sections, locate } = withFilesBeside(directory, { backup, cluster });
+  const plain = locate([]).length === 0 ? plainSections.safeParse(sections).data : undefined;
+  return backupFolder(
+    plain ?? (await import("../../stack/settings")).settingsOf(directory, stack),
+    "state",
+  );
+}
+
+/** `encryptionsalt` of a stack file; undefined with another secrets provider. */
+export function saltOfStackFile(text: string): string | undefined {
+  const salt = parseYaml(text).document.get("encryptionsalt");
+  return typeof salt === "string" ? salt : undefined;
+}
+
+/** Pulumi decrypts a stack file only while its stack exists, so a restore needs the cipher. */
+async function secretsOf(directory: string, stack: string) {
+  const text = readStackFile(directory, stack);
+  const salt = saltOfStackFile(text);
+  if (salt === undefined) {
+    const config = await new PulumiCli({ stack, cwd: directory }).decryptedConfig(text);
+    return (key: string) => config[fullKey(key)]?.value;
+  }
+  const cipher = unlock(salt, passphrasesOf(directory, stack))?.cipher;
+  if (cipher === undefined) {
+    throw new BackupError(
+      `hybrid:backup: the key of the bucket needs the passphrase of the stack '${stack}', got none or another one. Fix: set PULUMI_CONFIG_PASSPHRASE`,
+    );
+  }
+  const { config } = parseStackFile(text);
+  return (key: string) => {
+    const secure = valueAt(config[fullKey(key)], "secure");
+    return typeof secure === "string" ? cipher.decrypt(secure) : undefined;
+  };
+}
+
+/** @returns undefined without `hybrid:backup` */
+export async function bucketOf(directory: string, stack: string): Promise<StateBucket | undefined> {
+  const settings = hasBucket(directory, stack) ? await folderOf(directory, stack) : undefined;
+  if (settings === undefined) return undefined;
+  const secretOf = await secretsOf(directory, stack);
+  const required = (key: string): string => {
+    const value = secretOf(key);
+    if (value) return value;
+    throw new BackupError(
+      `hybrid:${key}: expected a secret, got none. Fix: hybrid secret set ${key} --stack ${stack}`,
+    );
+  };
+  return {
+    settings,
+    keys: { accessKeyId: required("backupAccessKeyId"), secretKey: required("backupSecretKey") },
+  };
+}

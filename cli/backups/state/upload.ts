@@ -1,0 +1,72 @@
+import { type Archive, readArchive, writeArchive } from "./archive";
+import { BackupError } from "../../stack/bucket/backupError";
+import { checksumOf } from "../../base/files/checksum";
+import type { Destination } from "./destinations";
+import { decrypt, encrypt } from "./encryption";
+import { objectPath, unverifiedPath } from "./objectName";
+import { expiredBackups } from "./retention";
+
+const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(2)} MB`;
+
+/**
+ * Uploads an archive under a temporary name, downloads and decrypts it, and then renames it.
+ *
+ * @returns a description for the log
+ * @throws BackupError if the remote does not return the same bytes
+ */
+export async function uploadVerified(
+  archive: Archive,
+  { store: remote }: Destination,
+  recipients: readonly string[],
+): Promise<string> {
+  const text = writeArchive(archive);
+  const { ciphertext, oneTimeIdentity } = await encrypt(text, recipients);
+  const name = { ...archive, checksum: checksumOf(ciphertext) };
+  const unverified = unverifiedPath(name);
+  await remote.upload(unverified, ciphertext);
+  const downloaded = await remote.download(unverified);
+  const isEqual = checksumOf(downloaded) === name.checksum;
+  if (!isEqual || (await decrypt(downloaded, [oneTimeIdentity])) !== text) {
+    throw new BackupError(
+      `'${remote.root}' returned other bytes than were uploaded to ${unverified}. ` +
+        "Earlier backups were not changed. Fix: run the command again",
+    );
+  }
+  readArchive(text);
+  await remote.accept(unverified, name);
+  const path = objectPath(name);
+  const stored = (await remote.list()).find((backup) => backup.path === path);
+  if (stored?.sizeBytes !== ciphertext.length) {
+    throw new BackupError(
+      `'${remote.root}' does not list ${path} with its full size. Fix: run the command again`,
+    );
+  }
+  return `uploaded and verified ${path} (${megabytes(ciphertext.length)})`;
+}
+
+const failedUploadMilliseconds = 86_400_000;
+
+/** Deletes expired backups of a stack, and failed uploads that are more than a day old. */
+export async function removeExpired(
+  { project, stack }: Archive,
+  { store: remote, keep }: Destination,
+  log: (line: string) => void,
+): Promise<void> {
+  const now = new Date();
+  const backups = (await remote.list()).filter(
+    (backup) => backup.project === project && backup.stack === stack,
+  );
+  const expired = expiredBackups(
+    backups.filter(({ isVerified }) => isVerified),
+    keep,
+    now,
+  );
+  const failedUploads = backups.filter(
+    ({ isVerified, time }) =>
+      !isVerified && now.getTime() - time.getTime() > failedUploadMilliseconds,
+  );
+  for (const { path } of [...expired, ...failedUploads]) {
+    await remote.remove(path);
+    log(`${stack}: deleted ${path}`);
+  }
+}

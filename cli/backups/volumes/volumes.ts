@@ -1,0 +1,198 @@
+import {
+  compareScript,
+  restoreScript,
+  saveScript,
+  verifyScript,
+} from "../../../components/apps/backupScripts";
+import { volumeName } from "../../../components/apps/names";
+import { type Json, mergeJson, objectAt, objectsAt } from "../../../config/json";
+import type {
+  Backup,
+  BackupContext,
+  Holder,
+  HolderSearch,
+  Log,
+  PreparedRestore,
+  RestoreRequest,
+} from "../data/holder";
+import { withScratchVolume } from "../data/scratchVolume";
+import { fetchOldSnapshot } from "../server/oldRepository";
+import { namespaceOf } from "../../stack/cluster/objects";
+import { readObject } from "../../stack/cluster/apiObjects";
+import { printable } from "../../base/terminal/printable";
+import { Application } from "../../stack/cluster/application";
+import { isVolumeBackup } from "../../stack/cluster/cronJob";
+import { claimsOf, runStep, type Step } from "../../stack/cluster/job";
+import { bucketFix, listSnapshots } from "./snapshots";
+
+/* The volumes of an application. Its CronJobs `backup` and `restore` are the templates of all Jobs. */
+
+type Target = Pick<Step, "template" | "claims" | "variables">;
+
+export async function backUpVolumes(app: Application): Promise<void> {
+  await runStep(app, {
+    title: "backing up the volumes",
+    fix: bucketFix,
+    template: await app.cronJob("backup"),
+    givesUp: true,
+  });
+}
+
+function selectClaims(all: readonly string[], volume = ""): readonly string[] {
+  if (volume === "") return all;
+  if (all.includes(volumeName(volume))) return [volumeName(volume)];
+  throw new Error(
+    `--volume: expected a volume with a backup, got '${volume}'. Fix: choose from ${all.join(", ")}`,
+  );
+}
+
+export const differenceLine = /^(differs|updated|deleted) /;
+
+/** Describes the results of `compareScript`. */
+export const differencesIn = (lines: readonly string[]): readonly string[] =>
+  lines
+    .filter((line) => !line.startsWith("differs 0 "))
+    .map((line) =>
+      printable(line)
+        .replace(/^differs (\d+) (.*)/, "  volume $2, files that differ from the backup: $1")
+        .replace(/^updated +(.*) with size .*/, "    changed  $1")
+        .replace(/^deleted +(\/volumes\/[^/]+)?/, "    new      "),
+    );
+
+/** @returns the id of the snapshot */
+async function save(app: Application, target: Target): Promise<string> {
+  const [saved = ""] = await runStep(app, {
+    ...target,
+    title: "saving the current files",
+    script: saveScript,
+    fix: bucketFix,
+    results: /^snapshot \w+ saved/,
+  });
+  const id = saved.split(" ")[1];
+  if (id !== undefined) return id;
+  throw new Error(`${app.name}: restic has reported no snapshot. Fix: run the command again`);
+}
+
+const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
+  isOld ? fetchOldSnapshot(app, id) : id;
+
+async function prepareRestore(
+  app: Application,
+  { backup, volume, isAfterLoss }: RestoreRequest,
+): Promise<PreparedRestore> {
+  const template = await app.cronJob("restore");
+  const claims = selectClaims(claimsOf(template), volume);
+  const variables = { SNAPSHOT: await readableId(app, backup), CLAIMS: claims.join(" ") };
+  const target = { template, claims, variables, ...(isAfterLoss && { givesUp: true as const }) };
+  await runStep(app, {
+    ...target,
+    claims: [],
+    title: "verifying the backup",
+    script: verifyScript,
+    fix: `if a download has failed, check the bucket; otherwise choose another --at from 'hybrid app backups ${app.name}', or one volume with --volume <path>`,
+  });
+  return {
+    compare: async () =>
+      differencesIn(
+        await runStep(app, {
+          ...target,
+          title: "comparing the volumes with the backup",
+          script: compareScript,
+          fix: "--replace saves the current files and replaces them without a comparison",
+          results: differenceLine,
+        }),
+      ),
+    save: () => save(app, target),
+    write: async (replaces) => {
+      await runStep(app, {
+        ...target,
+        title: "restoring the volumes",
+        script: restoreScript,
+        variables: { ...variables, OVERWRITE: replaces ? "always" : "never" },
+        fix: "if a volume is full, enlarge it in the stack file",
+      });
+    },
+  };
+}
+
+/** The template with another claim in place of each of its own. */
+function withClaim(template: Json, claimName: string): Json {
+  const spec = objectAt(template, "spec", "jobTemplate", "spec", "template", "spec");
+  const volumes = objectsAt(spec, "volumes").map((volume) =>
+    "persistentVolumeClaim" in volume
+      ? { ...volume, persistentVolumeClaim: { claimName } }
+      : volume,
+  );
+  const jobTemplate = { spec: { template: { spec: { volumes } } } };
+  return mergeJson(template, { spec: { jobTemplate } });
+}
+
+/** Restores one volume at a time, and compares the result with the backup. */
+async function test(context: BackupContext, app: Application, backup: Backup): Promise<void> {
+  const template = await app.cronJob("restore");
+  const id = await readableId(app, backup);
+  for (const claim of claimsOf(template)) {
+    const request = { namespace: app.name, like: claim, sizeBytes: backup.sizeBytes, log: app.log };
+    await withScratchVolume(context, request, async (scratch) => {
+      const lines = await runStep(app, {
+        template: withClaim(template, scratch),
+        claims: [claim],
+        variables: { SNAPSHOT: id, OVERWRITE: "always" },
+        title: `restoring ${claim} into a scratch volume`,
+        script: `${restoreScript}\n${compareScript}`,
+        fix: `if the volume is newer than the backup, run 'hybrid backup ${app.name}'; otherwise ${bucketFix}`,
+        results: differenceLine,
+        givesUp: true,
+      });
+      if (lines.join() === `differs 0 ${claim}`) return;
+      throw new Error(
+        [`${app.name}: the restored files differ from the backup`, ...differencesIn(lines)].join(
+          "\n",
+        ),
+      );
+    });
+  }
+}
+
+/** What the volumes need, except for their test: no stack file. */
+type ClusterContext = Pick<BackupContext, "cluster" | "interruption">;
+
+export function volumeHolder({ cluster, interruption }: ClusterContext, name: string): Holder {
+  const app = (log: Log): Application => new Application(name, cluster, interruption, log);
+  return {
+    owner: name,
+    kind: "volumes",
+    list: (log) => listSnapshots(app(log)),
+    backUp: async (log) => {
+      if (await app(log).isRunning()) return backUpVolumes(app(log));
+      throw new Error(
+        `${name}: its restore is running or was interrupted, so its files may be incomplete. Fix: hybrid app restore ${name}`,
+      );
+    },
+    prepareRestore: (request) => prepareRestore(app(request.log), request),
+  };
+}
+
+/** The applications whose volumes have a backup, also those in TypeScript. */
+export async function appsWithBackups(
+  { cluster }: ClusterContext,
+  owner?: string,
+): Promise<readonly string[]> {
+  if (owner === undefined) {
+    const query = { fieldSelector: "metadata.name=backup" };
+    const list = await cluster.ask({ method: "GET", path: "/apis/batch/v1/cronjobs", query });
+    return objectsAt(list, "items").filter(isVolumeBackup).map(namespaceOf);
+  }
+  const path = `/apis/batch/v1/namespaces/${encodeURIComponent(owner)}/cronjobs/backup`;
+  return isVolumeBackup(await readObject(cluster, path)) ? [owner] : [];
+}
+
+export const appVolumes: HolderSearch = {
+  what: "volumes of applications",
+  find: async (context, owner) =>
+    (await appsWithBackups(context, owner)).map((name) => ({
+      ...volumeHolder(context, name),
+      test: (backup, log) =>
+        test(context, new Application(name, context.cluster, context.interruption, log), backup),
+    })),
+};

@@ -1,0 +1,56 @@
+import { constants } from "node:os";
+import { messageOf } from "../../../config/messageOf";
+import { interruptSignals } from "../../../config/processes";
+import { printableLines } from "../terminal/printable";
+
+/**
+ * Runs a command that must clean up after a signal. A signal aborts `interruption`, and the process ends
+ * when `work` has ended. The exit code is the result of `work`, 1 after an error, or 128 plus the number
+ * of the signal. The error message is printed without a stack trace. After `stopAtOnce`, a signal ends the process.
+ */
+export function command(
+  work: (interruption: AbortSignal, stopAtOnce: () => void) => Promise<number>,
+  errorCode?: (error: unknown) => number,
+): void {
+  const interruption = new AbortController();
+  let signalCode: number | undefined;
+  const interrupt = (name: NodeJS.Signals): void => {
+    signalCode ??= 128 + constants.signals[name];
+    interruption.abort();
+  };
+  for (const name of interruptSignals) process.on(name, interrupt);
+  const stopAtOnce = (): void => {
+    for (const name of interruptSignals) process.off(name, interrupt);
+  };
+  runMain(async () => {
+    try {
+      const code = await work(interruption.signal, stopAtOnce);
+      return signalCode ?? code;
+    } catch (error) {
+      if (signalCode === undefined) throw error;
+      const isBare = (error as Partial<Error> | undefined)?.name === "AbortError";
+      process.stderr.write(`${isBare ? "interrupted" : printableLines(messageOf(error))}\n`);
+      return signalCode;
+    }
+  }, errorCode);
+}
+
+/**
+ * Runs the main function of a command. Its result becomes the exit code. The error message is printed
+ * without a stack trace.
+ */
+export function runMain(
+  main: () => Promise<number> | number,
+  errorCode: (error: unknown) => number = () => 1,
+): void {
+  const result = (async () => await main())();
+  result.then(
+    (code) => {
+      process.exitCode = code;
+    },
+    (error: unknown) => {
+      process.stderr.write(`${printableLines(messageOf(error))}\n`);
+      process.exitCode = errorCode(error);
+    },
+  );
+}

@@ -1,0 +1,120 @@
+import { request as requestHttp } from "node:http";
+import { request as requestHttps } from "node:https";
+import { messageOf } from "../../../config/messageOf";
+import { UnavailableError } from "../../stack/checkContext";
+
+const timeoutMilliseconds = 20_000;
+
+/** This machine does not trust the authority that signed the server's certificate. */
+export class UntrustedCertificateError extends UnavailableError {}
+
+/** Error codes of Node.js for certificates that fail verification, such as `DEPTH_ZERO_SELF_SIGNED_CERT`. */
+const certificateErrors = /CERT|SIGNATURE/;
+
+interface RequestOptions {
+  readonly method?: "GET" | "POST" | "PUT" | "DELETE";
+  /** Header value, including the secret. */
+  readonly authorization?: string;
+  readonly body?: string;
+  /** Of the body; JSON by default. */
+  readonly contentType?: string;
+  /** Accept any certificate. */
+  readonly insecure?: boolean;
+  /** Connect with this version of IP only. */
+  readonly family?: 4;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  /** Text after the status code. Proxmox VE puts its error message there. */
+  readonly phrase: string;
+  readonly body: string;
+  /** The server's clock minus the local clock, in seconds; undefined without a Date header. */
+  readonly skewSeconds: number | undefined;
+}
+
+/** The command that shows why a server does not respond as expected. */
+export const curlCommand = (address: string | URL): string =>
+  `curl -sv ${new URL(address).origin}/`;
+
+/**
+ * Sends a request and returns the response, whatever its status.
+ *
+ * @throws UntrustedCertificateError if the certificate fails verification
+ * @throws UnavailableError if the server does not respond
+ */
+export function sendRequest(
+  address: string | URL,
+  {
+    method = "GET",
+    authorization,
+    body,
+    contentType,
+    insecure = false,
+    family,
+    signal,
+  }: RequestOptions = {},
+): Promise<HttpResponse> {
+  const url = new URL(address);
+  const options = {
+    method,
+    rejectUnauthorized: !insecure,
+    agent: false as const,
+    family,
+    signal: AbortSignal.any([
+      AbortSignal.timeout(timeoutMilliseconds),
+      ...(signal ? [signal] : []),
+    ]),
+    headers: {
+      ...(authorization !== undefined && { authorization }),
+      ...(body !== undefined && {
+        "content-type": contentType ?? "application/json",
+        "content-length": String(Buffer.byteLength(body)),
+      }),
+    },
+  };
+  const start = Date.now();
+  return new Promise((resolve, reject) => {
+    const fail = (error: NodeJS.ErrnoException): void => {
+      const { code = "" } = error;
+      const fix = curlCommand(url);
+      reject(
+        certificateErrors.test(code)
+          ? new UntrustedCertificateError(`${url.host}: certificate is not trusted (${code})`, fix)
+          : new UnavailableError(`${url.host} does not respond: ${messageOf(error)}`, fix),
+      );
+    };
+    const send = url.protocol === "http:" ? requestHttp : requestHttps;
+    const request = send(url, options, (response) => {
+      let text = "";
+      response.setEncoding("utf8").on("data", (part: string) => (text += part));
+      response.on("error", fail);
+      response.on("end", () => {
+        // The Date header has whole seconds, and was written between the request and the response.
+        const localTime = (start + Date.now()) / 2;
+        const serverTime = Date.parse(response.headers.date ?? "") + 500;
+        resolve({
+          status: response.statusCode ?? 0,
+          phrase: response.statusMessage ?? "",
+          body: text,
+          skewSeconds: Number.isNaN(serverTime) ? undefined : (serverTime - localTime) / 1_000,
+        });
+      });
+    });
+    request.on("error", fail);
+    request.end(body);
+  });
+}
+
+/** The parsed body of a response. @throws UnavailableError if it is not JSON */
+export function jsonBody(address: string | URL, { body, status }: HttpResponse): unknown {
+  try {
+    return JSON.parse(body);
+  } catch {
+    throw new UnavailableError(
+      `${new URL(address).host} returned HTTP ${status} and a body that is not JSON`,
+      curlCommand(address),
+    );
+  }
+}

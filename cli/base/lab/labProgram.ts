@@ -1,0 +1,10 @@
+import { run } from "../../../config/processes";
+import { program } from "../../../config/root";
+import { requireLinux } from "./linux";
+
+/** Runs a file of the lab in another process, because nothing imports the lab. @returns its exit code */
+export async function startLabProgram(file: string, ...args: readonly string[]): Promise<number> {
+  requireLinux();
+  const options = { stdio: "inherit", interrupts: "program" } as const;
+  return (await run(process.execPath, [...program(file), ...args], options)).code;
+}

@@ -1,0 +1,151 @@
+import { UsageError } from "../../../base/command/exitCodes";
+import { shellWord } from "../../../base/terminal/shell";
+import type { Backup, Holder, Log } from "../../../backups/data/holder";
+import { momentOf, nearestBackup, selectBackup } from "../../../backups/data/selection";
+import { backupTable, partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
+
+/* Which parts of an application a restore takes, and from which backups. */
+
+export interface Wish {
+  /** `latest`, a day, a time, or the start of an id. */
+  readonly at: string;
+  readonly all: boolean;
+  /** Kinds and names. */
+  readonly only: readonly string[];
+  readonly volume: string | undefined;
+}
+
+export interface Part {
+  readonly holder: Holder;
+  readonly backup: Backup;
+}
+
+export interface Choice {
+  /** The backup of the first one gives the time of the others. */
+  readonly parts: readonly Part[];
+  /** The options that select the same parts again. */
+  readonly flags: string;
+  /** What a script has not asked for. */
+  readonly omitted: readonly Holder[];
+}
+
+export interface Chooser {
+  readonly log: Log;
+  /** Absent without a terminal. */
+  readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
+}
+
+const order: readonly Holder["kind"][] = ["volumes", "bucket", "database"];
+
+const wordOf = ({ kind, name }: Holder): string => name ?? kind;
+
+/** The values of `--only` that select a holder. The last one selects no other. */
+const wordsOf = ({ kind, name }: Holder): readonly string[] =>
+  name === undefined ? [kind] : [kind, name, `${kind}/${name}`];
+
+/** A claim and a database can have the same name. */
+function exactWord(holder: Holder, all: readonly Holder[]): string {
+  const word = wordOf(holder);
+  const isShared = all.some((one) => one !== holder && wordsOf(one).includes(word));
+  return isShared ? (wordsOf(holder).at(-1) ?? word) : word;
+}
+
+function named(holders: readonly Holder[], { only, volume }: Wish): readonly Holder[] | undefined {
+  if (volume !== undefined) {
+    const all = holders.filter(({ kind }) => kind === "volumes");
+    const found =
+      all.find(({ name }) => name === volume) ?? all.find(({ name }) => name === undefined);
+    if (found !== undefined) return [found];
+    const fix = all.length > 0 ? `choose from ${all.map(wordOf).join(", ")}` : "omit it";
+    throw new UsageError(`--volume: expected a volume with a backup, got '${volume}'. Fix: ${fix}`);
+  }
+  const words = [...new Set(holders.flatMap((one) => [one.kind, exactWord(one, holders)]))];
+  const other = only.find((word) => !holders.flatMap(wordsOf).includes(word));
+  if (other !== undefined) {
+    throw new UsageError(
+      `--only: expected a part with a backup, got '${other}'. Fix: choose from ${words.join(", ")}`,
+    );
+  }
+  if (only.length === 0) return undefined;
+  return holders.filter((one) => wordsOf(one).some((word) => only.includes(word)));
+}
+
+const atMoment = (time: string): Backup => ({ id: time, time });
+
+async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup> {
+  const moment = momentOf(at);
+  if (holder.isContinuous && moment !== undefined) {
+    if (moment.getTime() <= Date.now()) return atMoment(moment.toISOString());
+    throw new UsageError(`--at: expected a time in the past, got '${at}'. Fix: check the zone`);
+  }
+  const backups = await holder.list(log);
+  if (backups.length === 0) {
+    throw new Error(`${titleOf(holder)}: has no backup yet. Fix: hybrid backup ${holder.owner}`);
+  }
+  const backup = selectBackup(backups, at);
+  log(backupTable([backup]));
+  return holder.isContinuous ? atMoment(backup.time) : backup;
+}
+
+function offerOf({ holder, backup }: Part, anchor: Backup): string {
+  const minutes = Math.round((Date.parse(backup.time) - Date.parse(anchor.time)) / 60_000);
+  const gap =
+    minutes === 0 ? "" : `, ${Math.abs(minutes)} min ${minutes < 0 ? "earlier" : "later"}`;
+  const source = holder.isContinuous ? "" : `its backup ${shortId(backup.id)} of `;
+  return `the ${partOf(holder)} back to ${source}${timeText(backup.time)}${gap}`;
+}
+
+function flagsOf(all: readonly Holder[], parts: readonly Part[], { volume }: Wish): string {
+  if (volume !== undefined) return ` --volume ${shellWord(volume)}`;
+  if (parts.length < all.length)
+    return parts.map(({ holder }) => ` --only ${shellWord(exactWord(holder, all))}`).join("");
+  return all.every(({ kind }) => kind === "volumes") ? "" : " --all";
+}
+
+/**
+ * Without `--all` or `--only`, it takes the volumes, and offers the other parts.
+ *
+ * @param holders of one owner, at least one
+ * @throws Error if nothing is chosen
+ */
+export async function choose(
+  holders: readonly Holder[],
+  wish: Wish,
+  { log, confirm }: Chooser,
+): Promise<Choice> {
+  const all = holders.toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
+  const wanted = named(all, wish) ?? (wish.all ? all : undefined);
+  const isOptional = ({ kind }: Holder): boolean => wanted === undefined && kind !== "volumes";
+  const omitted = confirm === undefined ? all.filter(isOptional) : [];
+  const candidates = (wanted ?? all).filter((one) => !omitted.includes(one));
+  const [first] = candidates;
+  if (first === undefined) {
+    const owner = all[0]?.owner ?? "";
+    throw new Error(
+      `${owner}: has no volume backup. Fix: for its ${all.map(partOf).join(" and ")}, run: hybrid app restore ${owner} --all`,
+    );
+  }
+  const anchor = await firstBackup(first, wish.at, log);
+  const backupOf = async (holder: Holder): Promise<Backup | undefined> => {
+    if (holder === first) return anchor;
+    if (holder.isContinuous) return atMoment(anchor.time);
+    return nearestBackup(await holder.list(log), anchor);
+  };
+  const parts: Part[] = [];
+  for (const holder of candidates) {
+    const backup = await backupOf(holder);
+    if (backup === undefined) {
+      const lack = `${titleOf(holder)}: has no backup yet`;
+      if (wanted) throw new Error(`${lack}. Fix: name the other parts with --only`);
+      log(`${lack}, and stays as it is`);
+      continue;
+    }
+    const offer = offerOf({ holder, backup }, anchor);
+    if (!isOptional(holder)) {
+      if (holder !== first || holder.isContinuous) log(`This sets ${offer}.`);
+    } else if (!(await confirm?.(`${parts.length > 0 ? "Also set" : "Set"} ${offer}?`))) continue;
+    parts.push({ holder, backup });
+  }
+  if (parts.length === 0) throw new Error("cancelled; nothing was changed");
+  return { parts, flags: flagsOf(all, parts, wish), omitted };
+}

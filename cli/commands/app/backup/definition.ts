@@ -1,0 +1,69 @@
+import { defineCommand, type GroupDefinition } from "../../../base/command/definition";
+import { jsonOption, stackOption, yesOption } from "../../../base/command/options";
+
+const app = [{ name: "<app>", description: "its name in hybrid:apps" }];
+const details = "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.";
+
+export const appGroup: GroupDefinition = {
+  name: "app",
+  summary: "the logs, the shell, the first password and the backups of an application",
+};
+
+export const appBackupCommand = defineCommand({
+  name: "app backup",
+  summary: "back up the volumes of an application now",
+  details,
+  arguments: app,
+  options: {
+    repair: { description: "first read all backups, show the damage, and ask before dropping it" },
+    yes: { ...yesOption, description: "do not ask; --repair needs it without a terminal" },
+  },
+  examples: ["hybrid app backup wiki"],
+  load: async () => ({ run: (await import("./run")).runBackup }),
+});
+
+export const appBackupsCommand = defineCommand({
+  name: "app backups",
+  summary: "list the backups of an application",
+  details,
+  arguments: app,
+  options: { json: jsonOption },
+  examples: ["hybrid app backups wiki"],
+  load: async () => ({ run: (await import("./run")).runList }),
+});
+
+export const appRestoreCommand = defineCommand({
+  name: "app restore",
+  summary: "restore the volumes, the database and the bucket of an application",
+  details:
+    `${details} It stops the application meanwhile, saves the current data first, and asks before it replaces a file. ` +
+    "On a terminal it offers the database and the bucket; a script needs --all for them.",
+  arguments: [
+    {
+      name: "<app>",
+      description: "its name in hybrid:apps, or another name from 'hybrid backups'",
+    },
+  ],
+  options: {
+    // The volumes need no stack, so a missing one is no error.
+    stack: stackOption,
+    at: {
+      value: "backup",
+      description: "the id, the day or the time of a backup; by default the newest",
+    },
+    all: { description: "also restore the database and the bucket, without a question" },
+    only: {
+      value: "part",
+      repeats: true,
+      description: "restore only volumes, database, bucket, or one of them by its name",
+    },
+    volume: { value: "path", description: "restore only this volume" },
+    replace: { description: "replace files that differ from the backup without a question" },
+  },
+  examples: [
+    "hybrid app restore wiki",
+    "hybrid app restore wiki --at 2026-11-21 --all --replace",
+    "hybrid app restore wiki --at 2026-11-21 --volume /data",
+  ],
+  load: () => import("./restoreApp"),
+});

@@ -1,0 +1,151 @@
+import { randomBytes } from "node:crypto";
+import { createReadStream, existsSync, statSync } from "node:fs";
+import path from "node:path";
+import { addAbortSignal, Readable } from "node:stream";
+import { createGunzip } from "node:zlib";
+import { textAt } from "../../../../config/json";
+import { messageOf } from "../../../../config/messageOf";
+import { formatValue } from "../../../../config/problem";
+import { inPrimary } from "../../../../features/postgres/backups";
+import { cnpgApi, namespace } from "../../../../features/postgres/databases";
+import { Session } from "../../../../features/postgres/session";
+import { pathOf } from "../deployedApp";
+import { UsageError } from "../../../base/command/exitCodes";
+import { readObject } from "../../../stack/cluster/apiObjects";
+import { printable } from "../../../base/terminal/printable";
+import type { CopyContext } from "./context";
+import { asTransaction } from "./dump";
+import { type Chunks, counted, outputOf, type Program, textOf } from "./streams";
+
+/** Tables, views and sequences, but for those of PostgreSQL and of extensions. */
+const ownRelations = `SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE c.relkind IN ('r', 'p', 'v', 'm', 'S') AND n.nspname !~ '^(pg_|information_schema$)'
+AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+ORDER BY 1 LIMIT 3`;
+
+/** It logs in with the password in the first line, so that the dump cannot become the superuser. */
+const asRole =
+  'IFS= read -r PGPASSWORD; export PGPASSWORD; exec psql -X -qAt -v ON_ERROR_STOP=1 -h 127.0.0.1 -U "$1" -d "$1"';
+const confirmation = "loaded";
+
+/** @throws UsageError */
+export function dumpOf(source: string, signal: AbortSignal): () => Chunks {
+  if (source === "-") return () => addAbortSignal(signal, process.stdin);
+  if (existsSync(source) && !statSync(source).isDirectory()) {
+    const file = path.resolve(source);
+    return () => createReadStream(file);
+  }
+  throw new UsageError(
+    `<source>: expected a file of pg_dump, got ${formatValue(source)}. Fix: name the output of 'pg_dump --format=custom <database>', or - for standard input`,
+  );
+}
+
+/** @returns the first bytes, and all chunks */
+async function peek(chunks: Chunks): Promise<readonly [string, Chunks]> {
+  const iterator = chunks[Symbol.asyncIterator]();
+  let head = Buffer.alloc(0);
+  while (head.length < 5) {
+    const next = await iterator.next();
+    if (next.done === true) break;
+    head = Buffer.concat([head, next.value]);
+  }
+  async function* all(): Chunks {
+    yield head;
+    yield* { [Symbol.asyncIterator]: () => iterator };
+  }
+  return [head.toString("latin1", 0, 5), all()];
+}
+
+async function* unzipped(chunks: Chunks): Chunks {
+  try {
+    for await (const chunk of Readable.from(chunks).compose<Readable>(createGunzip()))
+      yield chunk as Buffer;
+  } catch (error) {
+    throw new Error(
+      `<source>: cannot be decompressed: ${messageOf(error)}; nothing was loaded. Fix: write the dump again`,
+      { cause: error },
+    );
+  }
+}
+
+/** The SQL of a dump in any form. @param restorer converts the custom format */
+export async function sqlOf(dump: Chunks, restorer: Program, signal: AbortSignal): Promise<Chunks> {
+  const [head, chunks] = await peek(dump);
+  if (head.startsWith("\x1f\x8b")) return sqlOf(unzipped(chunks), restorer, signal);
+  return head === "PGDMP" ? outputOf(restorer, signal, chunks) : chunks;
+}
+
+/** Loads a dump into the empty database of an application, as its role. */
+export async function loadDump(context: CopyContext, dump: () => Chunks): Promise<void> {
+  const { app, kubeconfig, progress, interruption } = context;
+  const read = (api: string, resource: string) =>
+    readObject(app.cluster, pathOf(api, namespace, resource));
+  const [database, role] = await Promise.all(
+    ["databases", "databaseroles"].map((kind) => read(cnpgApi, `${kind}/${app.name}`)),
+  );
+  const [name, cluster] = [
+    textAt(database, "spec", "name"),
+    textAt(database, "spec", "cluster", "name"),
+  ];
+  if (name === "") {
+    throw new Error(
+      `${app.name}: has no database. Fix: add 'database: postgres' to its entry, and run 'hybrid up'`,
+    );
+  }
+  const secret = await read("v1", `secrets/${textAt(role, "spec", "passwordSecret", "name")}`);
+  const password = Buffer.from(textAt(secret, "data", "password"), "base64").toString();
+  const session = new Session(kubeconfig, interruption);
+  const existing = await session.sql(cluster, [ownRelations], name);
+  if (existing.length > 0) {
+    const empty = inPrimary(cluster, "psql", "-d", name, "-c", `'DROP OWNED BY ${name}'`).join(" ");
+    throw new Error(
+      `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the entry with 'stopped: true', and delete them with: kubectl ${empty}`,
+    );
+  }
+  const inCluster = (fix: (reason: string) => string, ...command: readonly string[]): Program => ({
+    command: ["kubectl", ...inPrimary(cluster, ...command)],
+    env: { KUBECONFIG: kubeconfig },
+    failure: (reason) =>
+      new Error(`${app.name}: nothing was loaded: ${reason}\nFix: ${fix(reason)}`),
+  });
+  const restorer = inCluster(
+    () =>
+      "write the dump again, without the option -t of 'docker exec'. From a newer PostgreSQL, use --format=plain",
+    "pg_restore",
+    "--no-owner",
+    "--no-privileges",
+    "--file=-",
+  );
+  const loader = inCluster(
+    (reason) =>
+      reason.includes("extension")
+        ? "list the extension in 'database.extensions' of the entry, and run 'hybrid up'"
+        : "remove that statement from the old database or from the dump, and repeat the command",
+    "sh",
+    "-c",
+    asRole,
+    "sh",
+    name,
+  );
+  // Since August 2025, psql can refuse the commands of a dump that would run programs beside the server.
+  const canRestrict = await session
+    .kubectl(inPrimary(cluster, "psql", "-X", "-c", "\\restrict a"))
+    .then(
+      () => true,
+      () => false,
+    );
+  async function* script(): Chunks {
+    yield Buffer.from(
+      `${password}\n${canRestrict ? `\\restrict ${randomBytes(16).toString("hex")}\n` : ""}`,
+    );
+    yield* asTransaction(await sqlOf(counted(dump(), progress), restorer, interruption));
+    yield Buffer.from(`SET client_min_messages = error;\nANALYZE;\nSELECT '${confirmation}';\n`);
+  }
+  const output = await progress.phase("loading", () => textOf(loader, interruption, script()));
+  if (!output.endsWith(confirmation)) {
+    throw new Error(
+      `${app.name}: the connection ended before the end of the dump. Fix: repeat the command`,
+    );
+  }
+  progress.say(`${app.name}: loaded the dump into ${name}`);
+}

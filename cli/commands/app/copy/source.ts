@@ -1,0 +1,34 @@
+import { existsSync, statSync } from "node:fs";
+import path from "node:path";
+import { formatValue } from "../../../../config/problem";
+import { UsageError } from "../../../base/command/exitCodes";
+import { shellWord } from "../../../base/terminal/shell";
+import type { Program } from "./streams";
+
+const tar = (directory: string) =>
+  ["tar", "--numeric-owner", "-C", directory, "-cf", "-", "."] as const;
+
+/**
+ * The program that writes a directory of this machine, or of another one, as an archive.
+ *
+ * @throws UsageError
+ */
+export function archiverOf(source: string): Program {
+  const failure = (reason: string): Error =>
+    new Error(
+      `${source}: cannot be read completely, so nothing has changed: ${reason}\nFix: stop the old container, and copy as a user who can read all files, such as root`,
+    );
+  if (existsSync(source) && statSync(source).isDirectory()) {
+    // Otherwise macOS adds a file with the attributes of each file.
+    return { command: tar(path.resolve(source)), env: { COPYFILE_DISABLE: "1" }, failure };
+  }
+  const [, host, directory = ""] = /^((?:\w[\w.-]*@)?\w[\w.-]*):(?:~\/)?(.+)$/s.exec(source) ?? [];
+  if (host !== undefined)
+    return { command: ["ssh", "--", host, tar(directory).map(shellWord).join(" ")], failure };
+  const fix = existsSync(source)
+    ? "unpack an archive first; for a dump, add --database"
+    : "correct the path";
+  throw new UsageError(
+    `<source>: expected a directory or host:directory, got ${formatValue(source)}. Fix: ${fix}`,
+  );
+}

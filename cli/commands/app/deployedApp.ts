@@ -1,0 +1,87 @@
+import type { Connection } from "../../../components/kubernetes/connection";
+import { variablesSecret } from "../../../config/apps/external";
+import { stoppedAnnotation } from "../../../config/apps/stopped";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { nearest } from "../../../config/nearest";
+import { knativeServiceName, servingApi } from "../../../config/planning/scaleToZero";
+import { formatValue } from "../../../config/problem";
+import { UsageError } from "../../base/command/exitCodes";
+import { namesIn } from "../../stack/stackEntries";
+import { readObject } from "../../stack/cluster/apiObjects";
+
+/* An application as the cluster has it. So the commands also serve one in TypeScript, and need no valid stack file. */
+
+export type Cluster = Pick<Connection, "ask" | "askText" | "lines">;
+
+export interface DeployedApp {
+  readonly cluster: Cluster;
+  readonly name: string;
+  readonly kind: "server" | "job" | "knative" | "external";
+  /** Its Deployment, CronJob or Knative Service; null for external pods. */
+  readonly workload: Json;
+}
+
+export const pathOf = (api: string, app: string, resource: string): string =>
+  `/${api === "v1" ? "api" : "apis"}/${api}/namespaces/${app}/${resource}`;
+
+function unknownApp(name: string, directory: string): Error {
+  const names = namesIn(directory, "apps");
+  if (names.includes(name)) return new Error(`${name}: is not deployed. Fix: hybrid up`);
+  const meant = nearest(name, names);
+  const choice = meant === undefined ? `choose from ${names.join(", ")}` : `write ${meant}`;
+  return new UsageError(
+    `<app>: expected a deployed application, got ${formatValue(name)}. Fix: ${names.length === 0 ? "add it to hybrid:apps, and run 'hybrid up'" : choice}`,
+  );
+}
+
+/** @param directory of the stack files, whose names the error lists */
+export async function findApp(
+  cluster: Cluster,
+  name: string,
+  directory: string,
+): Promise<DeployedApp> {
+  if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw unknownApp(name, directory);
+  // A role for reading logs may lack Secrets and Knative.
+  const [secret, server, job, knative] = await Promise.all([
+    readObject(cluster, pathOf("v1", name, `secrets/${variablesSecret}`), [403]),
+    readObject(cluster, pathOf("apps/v1", name, `deployments/${name}`)),
+    readObject(cluster, pathOf("batch/v1", name, `cronjobs/${name}`)),
+    readObject(cluster, pathOf(servingApi, name, `services/${knativeServiceName(name)}`), [403]),
+  ]);
+  if (secret !== null) return { cluster, name, kind: "external", workload: null };
+  if (server !== null) return { cluster, name, kind: "server", workload: server };
+  if (knative !== null) return { cluster, name, kind: "knative", workload: knative };
+  if (job !== null) return { cluster, name, kind: "job", workload: job };
+  throw unknownApp(name, directory);
+}
+
+const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimestamp");
+
+/** Without those of its backups, the oldest first. */
+export async function podsOf({ cluster, name, kind }: DeployedApp): Promise<readonly JsonObject[]> {
+  const labelSelector = kind === "external" ? undefined : `app.kubernetes.io/name=${name}`;
+  const path = pathOf("v1", name, "pods");
+  const list = await cluster.ask({ method: "GET", path, query: { labelSelector } });
+  return objectsAt(list, "items").toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)));
+}
+
+export const hasStoppedEntry = ({ workload }: DeployedApp): boolean =>
+  textAt(workload, "metadata", "annotations", stoppedAnnotation) === "true";
+
+export const isScaledDown = ({ workload }: DeployedApp): boolean =>
+  valueAt(workload, "spec", "replicas") === 0;
+
+function absence(app: DeployedApp): string {
+  if (hasStoppedEntry(app))
+    return "is stopped. Fix: remove 'stopped: true' from its entry, and run 'hybrid up'";
+  if (isScaledDown(app)) return `is scaled to 0. Fix: hybrid app restart ${app.name}`;
+  return {
+    job: `is a job, and has a pod only for a run, at '${textAt(app.workload, "spec", "schedule")}' in UTC`,
+    knative: "sleeps, and has no pod. Fix: send it a request",
+    external: "has no pod. Fix: deploy its manifests or its chart",
+    server: "has no pod. Fix: 'hybrid status' names the cause",
+  }[app.kind];
+}
+
+/** Why an application has no pod. */
+export const withoutPod = (app: DeployedApp): string => `${app.name}: ${absence(app)}`;

@@ -1,0 +1,187 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { ApiError } from "../../../components/kubernetes/connection";
+import { textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { queueProxy } from "../../../config/planning/scaleToZero";
+import { nodeNameOf } from "../../stack/cluster/objects";
+import {
+  type ContainerRun,
+  failureOf,
+  type LogLine,
+  logCall,
+  parseLine,
+  runsOf,
+  timeOf,
+} from "./containerLog";
+import { containersIn, type containersNamed, obstacleOf, type PodContainer } from "./containers";
+import { type DeployedApp, podsOf } from "./deployedApp";
+
+/** A line of a container, or with `isNote` one about it. */
+export interface LogEntry extends LogLine {
+  readonly container: PodContainer;
+  readonly isNote?: true;
+}
+
+export interface LogSelection {
+  readonly container: string | undefined;
+  readonly since: Date | undefined;
+  readonly tail: number | undefined;
+  /** Only the runs before the last restart. */
+  readonly previous: boolean;
+}
+
+const keyOf = ({ pod, name }: PodContainer): string => `${textAt(pod, "metadata", "uid")}/${name}`;
+
+/** Sorts after every time. */
+const atTheEnd = "9";
+
+/** Reads the logs of all containers of an application as one, across their restarts. */
+export class LogReader {
+  /** By container, the time of its newest line that was read. */
+  readonly #readUntil = new Map<string, string>();
+  /** Runs that have ended and were read, and notes that were given. */
+  readonly #done = new Set<string>();
+  /** Whether the log of a container could not be read. */
+  public isIncomplete = false;
+
+  public constructor(
+    private readonly app: DeployedApp,
+    private readonly selection: LogSelection,
+  ) {}
+
+  /** @param named selects the container of `--container` */
+  public async containers(
+    named: typeof containersNamed = (all, name) => all.filter((one) => one.name === name),
+  ): Promise<readonly PodContainer[]> {
+    const all = (await podsOf(this.app)).flatMap(containersIn);
+    const { container } = this.selection;
+    if (container !== undefined) return named(all, container);
+    return all.filter(({ name }) => this.app.kind !== "knative" || name !== queueProxy.name);
+  }
+
+  /** What the containers have written until now, in the order of time. */
+  public async history(containers: readonly PodContainer[]): Promise<readonly LogEntry[]> {
+    const entries = (await Promise.all(containers.map((one) => this.#historyOf(one))))
+      .flat()
+      .toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time));
+    const lines = entries.filter(({ isNote }) => !isNote);
+    const { tail = Infinity } = this.selection;
+    const lastOmitted = lines[lines.length - tail - 1];
+    return lastOmitted ? entries.slice(entries.indexOf(lastOmitted) + 1) : entries;
+  }
+
+  /** Continues after `history`, also with later runs and pods. */
+  public async follow(
+    print: (entry: LogEntry) => void,
+    signal: AbortSignal,
+    pollMilliseconds = 1_000,
+  ): Promise<never> {
+    const open = new Set<string>();
+    for (;;) {
+      for (const container of await this.containers()) {
+        const key = keyOf(container);
+        if (open.has(key)) continue;
+        open.add(key);
+        void this.#stream(container, print, signal).finally(() => open.delete(key));
+      }
+      await sleep(pollMilliseconds, undefined, { signal });
+    }
+  }
+
+  #since(container: PodContainer): string {
+    const { since } = this.selection;
+    return this.#readUntil.get(keyOf(container)) ?? (since ? timeOf(since) : "");
+  }
+
+  #advance(container: PodContainer, { time }: LogLine): void {
+    if (time > this.#since(container)) this.#readUntil.set(keyOf(container), time);
+  }
+
+  /** Gives each note once. */
+  #note(container: PodContainer, text: string, id = text, time = atTheEnd): readonly LogEntry[] {
+    const key = `${keyOf(container)} ${id}`;
+    if (this.#done.has(key)) return [];
+    this.#done.add(key);
+    return [{ container, time, text, isNote: true }];
+  }
+
+  #end(container: PodContainer, run: ContainerRun, time: string): readonly LogEntry[] {
+    if (run.end !== undefined) this.#done.add(run.id);
+    const failure = failureOf(run);
+    return failure === undefined ? [] : this.#note(container, failure, run.id, time);
+  }
+
+  #obstacle(container: PodContainer): readonly LogEntry[] {
+    const obstacle = obstacleOf(container);
+    // The note of the crash has more.
+    const isUsual = /^($|ContainerCreating|PodInitializing|CrashLoopBackOff)/.test(obstacle);
+    return isUsual ? [] : this.#note(container, `has not started: ${obstacle}`);
+  }
+
+  #unreadable(container: PodContainer, error: unknown): readonly LogEntry[] {
+    // The pod or the run has just been removed.
+    if (error instanceof ApiError && [400, 404].includes(error.status)) return [];
+    this.isIncomplete = true;
+    const text = `no log from the node ${nodeNameOf(container.pod)}: ${messageOf(error)}`;
+    return this.#note(container, text, "unreadable");
+  }
+
+  async #historyOf(container: PodContainer): Promise<readonly LogEntry[]> {
+    const { tail, previous } = this.selection;
+    const since = this.#since(container);
+    const all = runsOf(container);
+    const ended = all.filter((run) => run.isPrevious || failureOf(run) !== undefined);
+    let entries: readonly LogEntry[] = [];
+    try {
+      for (const run of previous ? ended.slice(-1) : all) {
+        const { path, query } = logCall(this.app, container, run, since);
+        // One line shows where `follow` continues.
+        const tailLines = tail === undefined ? undefined : String(Math.max(1, tail));
+        const call = { method: "GET", path, query: { ...query, tailLines } } as const;
+        const lines = (await this.app.cluster.askText(call))
+          .split("\n")
+          .flatMap((line) => parseLine(line) ?? [])
+          .filter(({ time }) => time >= since);
+        for (const line of lines) this.#advance(container, line);
+        // The status has whole seconds.
+        const finished = parseLine(textAt(run.end, "finishedAt"))?.time ?? "";
+        const endTime = [finished, lines.at(-1)?.time ?? ""].toSorted().at(-1) ?? "";
+        entries = [
+          ...entries,
+          ...lines.map((line) => ({ ...line, container })),
+          ...this.#end(container, run, endTime).filter(({ time }) => time >= since),
+        ];
+      }
+      return [...entries, ...this.#obstacle(container)];
+    } catch (error) {
+      return [...entries, ...this.#unreadable(container, error)];
+    }
+  }
+
+  async #stream(
+    container: PodContainer,
+    print: (entry: LogEntry) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    try {
+      for (const run of runsOf(container).filter(({ id }) => !this.#done.has(id))) {
+        const since = this.#since(container);
+        const { path, query } = logCall(this.app, container, run, since);
+        const follow = String(run.end === undefined);
+        let time = "";
+        for await (const text of this.app.cluster.lines(path, { ...query, follow }, signal)) {
+          // A carriage return also ends a line of the stream.
+          const line = parseLine(text) ?? { time, text };
+          ({ time } = line);
+          if (time <= since) continue;
+          this.#advance(container, line);
+          print({ ...line, container });
+        }
+        this.#end(container, run, atTheEnd).forEach(print);
+      }
+      this.#obstacle(container).forEach(print);
+    } catch (error) {
+      if (!signal.aborted) this.#unreadable(container, error).forEach(print);
+    }
+  }
+}

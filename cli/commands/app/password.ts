@@ -1,0 +1,142 @@
+import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
+import type { ResolvedApp } from "../../../config/apps/app";
+import { isExternal, serviceOf } from "../../../config/apps/external";
+import { resolvedAppsOf } from "../../../config/apps/resolved";
+import type { PlannedAccount } from "../../../config/features/plan";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { entryOf, factsOf } from "../../../config/planning/readyMadeSettings";
+import { formatValue } from "../../../config/problem";
+import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
+import type { Settings } from "../../../config/schema";
+import { loadSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import { type AppInvocation, withApplication } from "../../stack/cluster/application";
+import type { Invocation } from "../../base/command/definition";
+import { table } from "../../base/terminal/table";
+
+/** How the owner gets into an application. */
+export interface FirstLogin {
+  readonly address?: string;
+  readonly user?: string;
+  readonly password?: string;
+  readonly note?: string;
+}
+
+type Cluster = Pick<Connection, "ask">;
+
+const deployed = (
+  cluster: Cluster,
+  api: string,
+  namespace: string,
+  object: string,
+): Promise<Json> =>
+  cluster
+    .ask({ method: "GET", path: `/${api}/v1/namespaces/${namespace}/${object}` })
+    .catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+      throw new Error(`${namespace}: expected ${object} in the cluster, got none. Fix: hybrid up`);
+    });
+
+async function secretValue(
+  cluster: Cluster,
+  { namespace, name, key }: PlannedAccount["secret"],
+): Promise<string> {
+  const secret = await deployed(cluster, "api", namespace, `secrets/${name}`);
+  return Buffer.from(textAt(secret, "data", key), "base64").toString();
+}
+
+/** The value of a variable in the main container; undefined if it has none. */
+async function deployedValue(
+  cluster: Cluster,
+  entry: Settings["apps"][number],
+  variable: string,
+): Promise<string | undefined> {
+  const app = entry.name;
+  const deployment = await (scalesToZero(entry)
+    ? deployed(cluster, "apis/serving.knative.dev", app, `services/${knativeServiceName(app)}`)
+    : deployed(cluster, "apis/apps", app, `deployments/${app}`));
+  const containers = objectsAt(deployment, "spec", "template", "spec", "containers");
+  const found = objectsAt(
+    containers.find(({ name }) => name === app),
+    "env",
+  ).find(({ name }) => name === variable);
+  if (found === undefined) return undefined;
+  const reference = (key: string): string => textAt(found, "valueFrom", "secretKeyRef", key);
+  if (reference("name") === "") return textAt(found, "value");
+  return secretValue(cluster, { namespace: app, name: reference("name"), key: reference("key") });
+}
+
+/** An entry of `hybrid:apps`, or else the account of a feature. */
+function targetNamed(settings: Settings, name: string): ResolvedApp | PlannedAccount {
+  const { apps, features: enabled = [] } = settings;
+  const ofFeatures = enabled.filter(({ plan }) => plan.firstLogin !== undefined);
+  const target =
+    resolvedAppsOf(settings).find(({ app }) => app.name === name) ??
+    ofFeatures.find(({ key }) => key === name)?.plan.firstLogin;
+  if (target !== undefined) return target;
+  const names = [...apps.map((app) => app.name), ...ofFeatures.map(({ key }) => key)].join(", ");
+  const fix = names === "" ? "add the application to hybrid:apps" : `choose from ${names}`;
+  throw new Error(`<app>: expected a name in hybrid:apps, got ${formatValue(name)}. Fix: ${fix}`);
+}
+
+async function firstLoginOfApp(
+  settings: Settings,
+  { entry, app }: ResolvedApp,
+  cluster: Cluster,
+): Promise<FirstLogin> {
+  const {
+    name,
+    hostnames: [hostname],
+    port,
+  } = app;
+  const { user, secret, path = "/", note, isReplacedByLogin } = entryOf(entry)?.firstLogin ?? {};
+  const isByLogin = isReplacedByLogin === true && factsOf(entry, settings).login;
+  const password =
+    secret === undefined || isByLogin ? undefined : await deployedValue(cluster, entry, secret);
+  const hasLogin =
+    isByLogin || password !== undefined || (secret === undefined && note !== undefined);
+  const notes = [
+    ...(hostname === undefined && port !== undefined && !scalesToZero(entry)
+      ? [
+          `It has no host name. Reach it with: kubectl -n ${name} port-forward ${isExternal(app) ? `service/${serviceOf(app)} 8080:80` : `deployment/${name} 8080:${port}`}`,
+        ]
+      : []),
+    isByLogin
+      ? "It has no password of its own: log in with your account of hybrid:login."
+      : undefined,
+    hasLogin
+      ? note?.replaceAll("<name>", name)
+      : "The cluster has created no account in it: see docs/ready-made.md.",
+  ].filter((one) => one !== undefined);
+  const ownOrigin = scalesToZero(entry) ? `http://${name}.${name}` : "http://localhost:8080";
+  const origin = hostname === undefined ? ownOrigin : `https://${hostname}`;
+  return {
+    ...(port !== undefined && { address: `${origin}${path}` }),
+    ...(password !== undefined && { ...(user !== undefined && { user }), password }),
+    ...(notes.length > 0 && { note: notes.join("\n") }),
+  };
+}
+
+export async function firstLoginOf(
+  settings: Settings,
+  name: string,
+  cluster: Cluster,
+): Promise<FirstLogin> {
+  const target = targetNamed(settings, name);
+  if (!("secret" in target)) return firstLoginOfApp(settings, target, cluster);
+  const { secret, ...account } = target;
+  return { ...account, password: await secretValue(cluster, secret) };
+}
+
+export function run(
+  invocation: AppInvocation<{ readonly json: boolean }> & Pick<Invocation, "directory" | "stack">,
+): Promise<number> {
+  const settings = loadSettings(invocation.directory, invocation.stack, features);
+  targetNamed(settings, invocation.args[0] ?? "");
+  return withApplication(invocation, async ({ name, connection }) => {
+    const login = await firstLoginOf(settings, name, connection);
+    const { note = "", ...values } = login;
+    const text = `${table(Object.entries(values))}\n${note}`.trimEnd();
+    console.log(invocation.options.json ? JSON.stringify(login, null, 2) : text);
+  });
+}

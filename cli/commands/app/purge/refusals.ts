@@ -1,0 +1,111 @@
+import { readsSecretsLabel } from "../../../../components/secrets/serviceSecret";
+import { isKeptNamespace } from "../../../../config/apps/keptNamespace";
+import { dnsLabel } from "../../../../config/formats";
+import { objectsAt, textAt } from "../../../../config/json";
+import { coreNamespaces, namespaceOwners } from "../../../../config/planning/installedParts";
+import { formatValue } from "../../../../config/problem";
+import { type ExportedState, pendingOperations } from "../../../../config/pulumi/state";
+import { resourceType } from "../../../../config/resourceTypes";
+import type { Settings } from "../../../../config/schema";
+import { stackNames } from "../../../../config/stackNames";
+import { valueAt } from "../../../../config/values";
+import { UsageError } from "../../../base/command/exitCodes";
+import { labStack } from "../../../stack/selectStack";
+import { list, readObject } from "../../../stack/cluster/apiObjects";
+import { backupFoldersOf } from "../../../stack/bucket/folders";
+import { namesIn } from "../../../stack/stackEntries";
+import type { PurgeContext } from "../../../backups/leftovers/leftover";
+
+/* Only what a removed application has left may be deleted. Each function throws a UsageError otherwise. */
+
+const refusal = (name: string, what: string, fix: string): UsageError =>
+  new UsageError(
+    `<name>: expected a removed application, got ${formatValue(name)}, ${what}. Fix: ${fix}`,
+  );
+
+const otherName = "give the name that the application had in hybrid:apps";
+
+export function requireAbsentFromStackFile(name: string, settings: Settings, stack: string): void {
+  if (!dnsLabel.safeParse(name).success) throw refusal(name, "which is no valid name", otherName);
+  if (settings.apps.some((app) => app.name === name)) {
+    const fix = `remove its entry, and run 'hybrid up --stack ${stack}' first`;
+    throw refusal(name, `which is in Pulumi.${stack}.yaml`, fix);
+  }
+  if (coreNamespaces.includes(name) || namespaceOwners(settings).has(name)) {
+    throw refusal(name, "which is a namespace of the platform", otherName);
+  }
+}
+
+/** The folders that have the backups of applications. */
+const appFoldersOf = (directory: string, stack: string): readonly string[] =>
+  backupFoldersOf(directory, stack)
+    .filter(({ kind }) => kind === "appBackups" || kind === "postgres.backup")
+    .map(({ folder }) => folder)
+    .sort();
+
+/** A copy of a stack file names the same folder, in which only the application's name tells backups apart. */
+export function requireOwnBackups(name: string, directory: string, stack: string): void {
+  const own = appFoldersOf(directory, stack);
+  for (const other of stackNames(directory)) {
+    if ([stack, labStack].includes(other) || !namesIn(directory, "apps", other).includes(name))
+      continue;
+    const folder = appFoldersOf(directory, other).find((one) => own.includes(one));
+    if (folder === undefined) continue;
+    const what = `which is in Pulumi.${other}.yaml, with its backups in the same folder, ${folder}`;
+    throw refusal(name, what, "add --keep-backups, and give each stack its own 'prefix'");
+  }
+}
+
+/** The state also has the applications and the resources of the owner's code. */
+export function requireAbsentFromState(name: string, state: ExportedState, stack: string): void {
+  const isUsed = state.deployment.resources.some(({ urn, type, inputs }) => {
+    if (type === resourceType.app) return inputs?.["app"] === name;
+    if (type === "kubernetes:core/v1:Namespace") {
+      return valueAt(inputs, "metadata", "name") === name && !isKeptNamespace(urn);
+    }
+    return [valueAt(inputs, "metadata", "namespace"), inputs?.["namespace"]].includes(name);
+  });
+  if (isUsed) {
+    const fix = `run 'hybrid up --stack ${stack}' first. If your own code creates it, remove it there`;
+    throw refusal(name, "which is still deployed", fix);
+  }
+  if (pendingOperations(state).length > 0) {
+    throw new UsageError(
+      `${stack}: a run is active or was interrupted. Fix: wait for its end, or run 'hybrid recover --stack ${stack}'`,
+    );
+  }
+}
+
+const workloads = [
+  ["Deployment", "apis/apps/v1", "deployments"],
+  ["StatefulSet", "apis/apps/v1", "statefulsets"],
+  ["DaemonSet", "apis/apps/v1", "daemonsets"],
+  ["CronJob", "apis/batch/v1", "cronjobs"],
+  ["Pod", "api/v1", "pods"],
+] as const;
+
+/** Their pods are judged by their workload, or end by themselves. Any other owner is an object of an operator. */
+const podOwners = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job"];
+
+export async function requireUnusedNamespace(context: PurgeContext): Promise<void> {
+  const { name } = context;
+  const namespace = await readObject(context.cluster, `/api/v1/namespaces/${name}`);
+  if (namespace === null) return;
+  const isOfApp = Object.entries(readsSecretsLabel).every(
+    ([key, value]) => textAt(namespace, "metadata", "labels", key) === value,
+  );
+  if (!isOfApp) throw refusal(name, "a namespace that no application has created", otherName);
+  for (const [kind, api, resource] of workloads) {
+    const running = (await list(context, `/${api}/namespaces/${name}/${resource}`)).find(
+      (one) =>
+        textAt(one, "metadata", "deletionTimestamp") === "" &&
+        !objectsAt(one, "metadata", "ownerReferences").some((owner) =>
+          podOwners.includes(textAt(owner, "kind")),
+        ) &&
+        !["Succeeded", "Failed"].includes(textAt(one, "status", "phase")),
+    );
+    if (running === undefined) continue;
+    const what = `whose namespace still has the ${kind} ${textAt(running, "metadata", "name")}`;
+    throw refusal(name, what, "remove it from Git, or uninstall its chart");
+  }
+}

@@ -1,0 +1,196 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { restoringAnnotation } from "../../../config/apps/stopped";
+import {
+  type Json,
+  type JsonObject,
+  numberAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../config/json";
+import {
+  type AppInvocation,
+  pollMilliseconds,
+  withApplication,
+} from "../../stack/cluster/application";
+import type { Invocation } from "../../base/command/definition";
+import { entryName, stackEntries } from "../../stack/stackEntries";
+import { isActive, nameOf } from "../../stack/cluster/objects";
+import { readObject } from "../../stack/cluster/apiObjects";
+import { printable } from "../../base/terminal/printable";
+import { Progress } from "../../base/terminal/progress";
+import { failureOf, runsOf } from "./containerLog";
+import { containersIn, obstacleOf, type PodContainer } from "./containers";
+import {
+  type DeployedApp,
+  findApp,
+  hasStoppedEntry,
+  isScaledDown,
+  pathOf,
+  podsOf,
+  withoutPod,
+} from "./deployedApp";
+
+const restartedAt = "kubectl.kubernetes.io/restartedAt";
+/** Neither the program nor Flux removes the fields of this manager, which would restart the pods again. */
+const fieldManager = "hybrid-restart";
+
+/** What a restart waits for. */
+interface Replacement {
+  readonly isNew: (pod: Json) => boolean;
+  /** The number of new pods. */
+  readonly count: number;
+}
+
+/** Knative would keep a changed template as a new revision, so its pods are deleted. */
+async function deletePods(app: DeployedApp, pods: readonly JsonObject[]): Promise<Replacement> {
+  const old = pods.map(nameOf);
+  for (const name of old) {
+    await app.cluster.ask({ method: "DELETE", path: pathOf("v1", app.name, `pods/${name}`) });
+  }
+  // It may fall asleep meanwhile.
+  return { isNew: (pod) => !old.includes(nameOf(pod)), count: 0 };
+}
+
+/** Its workloads that have pods, with their number. */
+async function workloadsOf({ cluster, name, kind, workload }: DeployedApp) {
+  const listed = async (resource: string) => {
+    const path = pathOf("apps/v1", name, resource);
+    const items = objectsAt(await cluster.ask({ method: "GET", path }), "items");
+    return items.map((object) => [resource, object] as const);
+  };
+  const all =
+    kind === "external"
+      ? (await Promise.all(["deployments", "statefulsets", "daemonsets"].map(listed))).flat()
+      : [["deployments", workload] as const];
+  return all
+    .map(([resource, object]) => ({
+      path: pathOf("apps/v1", name, `${resource}/${nameOf(object)}`),
+      count:
+        numberAt(object, "spec", "replicas") + numberAt(object, "status", "desiredNumberScheduled"),
+    }))
+    .filter(({ count }) => count > 0);
+}
+
+/** @param replicas of its entry, for a Deployment that was scaled to 0 */
+async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement> {
+  const { cluster, name } = app;
+  const starts = isScaledDown(app);
+  const backup = starts && (await readObject(cluster, pathOf("batch/v1", name, "cronjobs/backup")));
+  const isMarked = starts && textAt(app.workload, "metadata", "annotations", restoringAnnotation);
+  if (valueAt(backup, "spec", "suspend") === true || isMarked) {
+    throw new Error(
+      `${name}: its restore is running or was interrupted, so its files may be incomplete. Fix: hybrid app restore ${name}`,
+    );
+  }
+  const workloads = starts
+    ? [{ path: pathOf("apps/v1", name, `deployments/${name}`), count: replicas }]
+    : await workloadsOf(app);
+  if (workloads.length === 0) throw new Error(withoutPod(app));
+  const stamp = new Date().toISOString();
+  const template = { metadata: { annotations: { [restartedAt]: stamp } } };
+  for (const { path } of workloads) {
+    const body = { spec: { template, ...(starts && { replicas }) } };
+    const contentType = "application/merge-patch+json";
+    await cluster.ask({ method: "PATCH", path, query: { fieldManager }, body, contentType });
+  }
+  return {
+    isNew: (pod) => textAt(pod, "metadata", "annotations", restartedAt) === stamp,
+    count: workloads.reduce((sum, { count }) => sum + count, 0),
+  };
+}
+
+/** A program may crash once or twice while it waits for another one. */
+const toleratedCrashes = 2;
+
+/** What waiting does not mend. */
+function faultOf(container: PodContainer): string | undefined {
+  const obstacle = obstacleOf(container);
+  if (/^(ImagePullBackOff|InvalidImageName|CreateContainerConfigError)/.test(obstacle))
+    return obstacle;
+  const last = runsOf(container).at(-1);
+  const hasCrashed = numberAt(container.status, "restartCount") >= toleratedCrashes;
+  return hasCrashed && last ? failureOf(last) : undefined;
+}
+
+/** For the old pod to end, and for the images. */
+const baseSeconds = 600;
+
+/** The time that the probes of a pod give its start. */
+const startSecondsOf = (pod: Json): number =>
+  objectsAt(pod, "spec", "containers")
+    .map((one) => valueAt(one, "startupProbe"))
+    .map((probe) => numberAt(probe, "failureThreshold") * numberAt(probe, "periodSeconds"))
+    .reduce((most, seconds) => Math.max(most, seconds), 0);
+
+async function waitForPods(
+  app: DeployedApp,
+  { isNew, count }: Replacement,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  const start = Date.now();
+  for (;;) {
+    await sleep(pollMilliseconds, undefined, { signal });
+    const pods = await podsOf(app);
+    const fresh = pods.filter(isNew).filter(isActive);
+    const waiting = fresh.filter((pod) => !isReady(pod));
+    if (waiting.length === 0 && fresh.length >= count) return;
+    const containers = waiting.flatMap(containersIn);
+    for (const container of containers) {
+      const fault = faultOf(container);
+      if (fault === undefined) continue;
+      throw new Error(
+        `${app.name}: its new container ${container.name} fails: ${printable(fault)}. Fix: read its log with: hybrid app logs ${app.name}`,
+      );
+    }
+    const state =
+      fresh.length === 0
+        ? "waiting for the end of the old pod"
+        : (containers.map(obstacleOf).find(Boolean) ??
+          `${fresh.length - waiting.length} of ${Math.max(count, fresh.length)} new pods are ready`);
+    progress.status(printable(state));
+    const limit = baseSeconds + Math.max(1, count) * Math.max(0, ...pods.map(startSecondsOf));
+    if (Date.now() - start > 1_000 * limit) {
+      throw new Error(
+        `${app.name}: is not ready after ${limit} s: ${printable(state)}. Fix: 'hybrid status' names the cause`,
+      );
+    }
+  }
+}
+
+/** Replaces the pods of an application, and waits for the new ones. @param replicas of its entry */
+export async function restart(
+  app: DeployedApp,
+  replicas: number,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, kind } = app;
+  if (hasStoppedEntry(app)) throw new Error(withoutPod(app));
+  if (kind === "job") throw new Error(`${withoutPod(app)}. Each run starts anew`);
+  const awake = kind === "knative" ? (await podsOf(app)).filter(isActive) : undefined;
+  if (awake?.length === 0) {
+    progress.say(`${name} sleeps. The next request starts a new pod.`);
+    return;
+  }
+  const replacement = await (awake ? deletePods(app, awake) : rollOut(app, replicas));
+  await progress
+    .phase(`restarting ${name}`, () => waitForPods(app, replacement, progress, signal))
+    .catch((error: unknown) => {
+      throw signal.aborted ? new Error(`interrupted; the restart of ${name} goes on`) : error;
+    });
+  progress.say(`${name} is restarted`);
+}
+
+export const run = (
+  invocation: AppInvocation<object> & Pick<Invocation, "directory">,
+): Promise<number> =>
+  withApplication(invocation, async ({ name, connection }) => {
+    const { directory, interruption } = invocation;
+    const app = await findApp(connection, name, directory);
+    const entry = stackEntries(directory, "apps").find((one) => entryName(one) === name);
+    const replicas = Number(entry?.["replicas"]) || 1;
+    await restart(app, replicas, new Progress(), interruption);
+  });

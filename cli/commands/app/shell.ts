@@ -1,0 +1,69 @@
+import { isReady } from "../../../components/kubernetes/readiness";
+import { externalProxy } from "../../../config/apps/external";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { run as runProgram } from "../../../config/processes";
+import { type AppInvocation, withApplication } from "../../stack/cluster/application";
+import type { Invocation } from "../../base/command/definition";
+import { isActive, nameOf } from "../../stack/cluster/objects";
+import { kubeconfigFiles } from "../../stack/cluster/kubeconfigFiles";
+import { printable } from "../../base/terminal/printable";
+import { containersIn, containersNamed, obstacleOf, type PodContainer } from "./containers";
+import { type DeployedApp, findApp, podsOf, withoutPod } from "./deployedApp";
+
+function mainContainerOf(pod: JsonObject): readonly PodContainer[] {
+  const main =
+    textAt(pod, "metadata", "annotations", "kubectl.kubernetes.io/default-container") ||
+    textAt(objectsAt(pod, "spec", "containers")[0], "name");
+  return containersIn(pod).filter(({ name }) => name === main);
+}
+
+/** A running container. It prefers a pod with the application's label, then a ready one, then the newest. */
+export async function containerFor(app: DeployedApp, wanted?: string): Promise<PodContainer> {
+  const pods = (await podsOf(app)).filter(isActive);
+  if (pods.length === 0) throw new Error(withoutPod(app));
+  const rank = ({ pod }: PodContainer): number =>
+    4 * Number(!nameOf(pod).startsWith(`${externalProxy.name}-`)) +
+    2 * Number(textAt(pod, "metadata", "labels", "app.kubernetes.io/name") === app.name) +
+    Number(isReady(pod));
+  const candidates = (
+    wanted === undefined
+      ? pods.flatMap(mainContainerOf)
+      : containersNamed(pods.flatMap(containersIn), wanted)
+  ).toSorted((a, b) => rank(a) - rank(b));
+  const running = candidates.findLast(({ status }) => valueAt(status, "state", "running"));
+  if (running !== undefined) return running;
+  const last = candidates.at(-1);
+  const obstacle = printable((last && obstacleOf(last)) ?? "") || "it has ended";
+  throw new Error(
+    `${app.name}: the container ${last?.name ?? ""} does not run (${obstacle}). Fix: read its log with: hybrid app logs ${app.name}`,
+  );
+}
+
+export async function run(
+  invocation: AppInvocation<{ readonly container: string | undefined }> &
+    Pick<Invocation, "directory">,
+): Promise<number> {
+  const { args, options, directory, interruption: signal } = invocation;
+  const env = { ...process.env, KUBECONFIG: kubeconfigFiles() };
+  let code = 0;
+  await withApplication(invocation, async ({ name, connection }) => {
+    const app = await findApp(connection, name, directory);
+    const container = await containerFor(app, options.container);
+    const exec = ["exec", `--namespace=${name}`, nameOf(container.pod), "-c", container.name];
+    const bestShell = async (): Promise<string> => {
+      const probe = ["--", "sh", "-c", "command -v bash"];
+      const found = await runProgram("kubectl", [...exec, ...probe], { env, signal });
+      if (!found.stderr.includes('"sh": executable file not found'))
+        return found.code === 0 ? "bash" : "sh";
+      throw new Error(
+        `${name}: the image of the container ${container.name} has no shell. Fix: name one of its programs: hybrid app shell ${name} -- <program>`,
+      );
+    };
+    const command = args.length > 1 ? args.slice(1) : [await bestShell()];
+    // A terminal would change the bytes of a pipe or a file.
+    const streams = process.stdin.isTTY && process.stdout.isTTY ? "-it" : "-i";
+    const words = [...exec, streams, "--quiet", "--", ...command];
+    ({ code } = await runProgram("kubectl", words, { env, signal, stdio: "inherit" }));
+  });
+  return code;
+}

@@ -1,0 +1,89 @@
+import { exitCodes } from "../../base/command/exitCodes";
+import { printableLines } from "../../base/terminal/printable";
+import type { Progress } from "../../base/terminal/progress";
+import { failedOf, forEachHolder, type Outcome, ownersOf } from "../../backups/data/each";
+import { gapLines, notDeployed } from "../../backups/data/gaps";
+import { listDocument, listScreen } from "./list";
+import type { Scope } from "./scope";
+import { takeBackups, testBackups } from "../../backups/data/take";
+import { titleOf } from "../../backups/data/text";
+
+/* What `hybrid backup` and `hybrid backups` print, and their exit codes. */
+
+export interface Command {
+  /** The arguments. */
+  readonly names: readonly string[];
+  readonly progress: Progress;
+  readonly interruption: AbortSignal;
+}
+
+const failureLines = ({ failures }: Scope): readonly string[] =>
+  failures.map((cause) => `cannot look for ${cause}`);
+
+/** @param verb such as `backed up` @param again the command without its names */
+function conclude(
+  scope: Scope,
+  { names, progress }: Command,
+  outcomes: readonly Outcome<unknown>[],
+  [verb, again]: readonly [string, string],
+): number {
+  const failed = failedOf(outcomes);
+  const count = `${outcomes.length - failed.length} of ${outcomes.length} ${verb}`;
+  const fix = `. Fix: correct the causes above, then: ${again} ${ownersOf(failed).join(" ")}`;
+  progress.say(
+    [
+      ...gapLines(scope.gaps),
+      "",
+      ...failureLines(scope),
+      `${count}${failed.length > 0 ? fix : ""}`,
+    ].join("\n"),
+  );
+  const owners = ownersOf(outcomes.map(({ holder }) => holder));
+  const isNothing = outcomes.length === 0 || names.some((name) => !owners.includes(name));
+  if (failed.length > 0 || scope.failures.length > 0 || isNothing) return exitCodes.failure;
+  return scope.gaps.some(({ reason }) => reason === notDeployed)
+    ? exitCodes.incomplete
+    : exitCodes.success;
+}
+
+export async function backUpScope(scope: Scope, command: Command): Promise<number> {
+  const outcomes = await takeBackups(scope.holders, command.progress, command.interruption);
+  return conclude(scope, command, outcomes, ["backed up", "hybrid backup"]);
+}
+
+export async function testScope(scope: Scope, command: Command, at = "latest"): Promise<number> {
+  const { progress, interruption } = command;
+  const tested = scope.holders.filter(({ test }) => test !== undefined);
+  const outcomes = await testBackups(tested, at, progress, interruption);
+  const others = scope.holders.filter(({ test }) => test === undefined).map(titleOf);
+  if (others.length > 0) progress.say(`  no test exists for ${others.join(", ")}`);
+  return conclude(scope, command, outcomes, ["verified", "hybrid backup --test"]);
+}
+
+export async function listScope(
+  scope: Scope,
+  { names, progress, interruption }: Command,
+  isJson: boolean,
+): Promise<{ readonly text: string; readonly code: number }> {
+  const holders = scope.holders.toSorted(
+    (one, other) =>
+      Number(other.kind === "snapshot") - Number(one.kind === "snapshot") ||
+      one.owner.localeCompare(other.owner),
+  );
+  const listed = await forEachHolder(
+    holders,
+    { title: "listing the backups", width: 6, work: ({ list }, log) => list(log) },
+    progress,
+    interruption,
+  );
+  for (const line of failureLines(scope)) progress.say(line);
+  const document = { ...listDocument(listed, scope.gaps), unread: scope.failures };
+  const text = isJson
+    ? JSON.stringify(document, undefined, 2)
+    : listScreen(listed, scope.gaps, names.length > 0);
+  const isComplete = failedOf(listed).length === 0 && scope.failures.length === 0;
+  return {
+    text: printableLines(text),
+    code: isComplete ? exitCodes.success : exitCodes.incomplete,
+  };
+}

@@ -1,0 +1,38 @@
+import { nearest } from "../../../config/nearest";
+import { formatValue } from "../../../config/problem";
+import { appsIn } from "../../../config/apps/resolved";
+import { UsageError } from "../../base/command/exitCodes";
+import { ownersOf } from "../../backups/data/each";
+import { type Gap, gapsOf } from "../../backups/data/gaps";
+import type { BackupContext } from "../../backups/data/holder";
+import { type Found, findHolders } from "../../backups/data/searches";
+
+/** What a command works on. */
+export interface Scope extends Found {
+  readonly gaps: readonly Gap[];
+}
+
+/** @param names of owners; none means all @throws UsageError for a name that has no data */
+export async function scopeOf(
+  context: BackupContext,
+  names: readonly string[],
+  searches?: Parameters<typeof findHolders>[2],
+): Promise<Scope> {
+  const { settings } = context;
+  const { holders, failures } = await findHolders(context, names, searches);
+  const gaps = gapsOf(settings, failures.length === 0 ? holders : undefined);
+  const ownersIn = (found: Found): readonly string[] => [
+    ...new Set([...ownersOf(found.holders), ...gaps.flatMap(({ owner }) => owner ?? [])]),
+  ];
+  const other = names.find((name) => !ownersIn({ holders, failures }).includes(name));
+  if (other === undefined || failures.length > 0) {
+    const isNamed = ({ owner = "" }: Gap): boolean => names.length === 0 || names.includes(owner);
+    return { holders, failures, gaps: gaps.filter(isNamed) };
+  }
+  const known = ownersIn(await findHolders(context, [], searches));
+  const isApp = appsIn(settings).some(({ name }) => name === other);
+  const meant = isApp ? undefined : nearest(other, known);
+  throw new UsageError(
+    `data: expected one that holds data, got ${formatValue(other)}. Fix: ${meant === undefined ? `choose from ${known.join(", ")}` : `write ${meant}`}`,
+  );
+}

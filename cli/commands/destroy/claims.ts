@@ -1,0 +1,64 @@
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { type StackRequest, withStack } from "../../stack/cluster/administrator";
+import type { Claim } from "../../deploy/removal/record";
+import { outputsOf, type Resource } from "../../stack/state/resources";
+
+/** The claims that the program has created. The UID of a claim names its disk, and no other cluster has it. */
+export const claimsInState = (inCluster: readonly Resource[]): readonly Claim[] =>
+  inCluster
+    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+    .map((claim) => objectAt(outputsOf(claim), "metadata"))
+    .filter((metadata) => textAt(metadata, "uid") !== "")
+    .map((metadata) => ({
+      name: `${textAt(metadata, "namespace")}/${textAt(metadata, "name")}`,
+      volume: `pvc-${textAt(metadata, "uid")}`,
+    }));
+
+/** Also the claims that were deleted, and whose volume is retained. */
+export const claimsOfVolumes = (volumes: readonly JsonObject[]): readonly Claim[] =>
+  volumes.flatMap((volume) => {
+    const [claim, csi] = [objectAt(volume, "spec", "claimRef"), objectAt(volume, "spec", "csi")];
+    if (textAt(claim, "name") === "") return [];
+    return {
+      name: `${textAt(claim, "namespace")}/${textAt(claim, "name")}`,
+      volume: textAt(volume, "metadata", "name"),
+      driver: textAt(csi, "driver"),
+      handle: textAt(csi, "volumeHandle"),
+    };
+  });
+
+/** @returns undefined if the Kubernetes API does not respond, or never has */
+export const claimsInCluster = (request: StackRequest): Promise<readonly Claim[] | undefined> =>
+  withStack(request, ({ api }) => api.list("/api/v1/persistentvolumes")).then(
+    claimsOfVolumes,
+    () => undefined,
+  );
+
+/** Any other name of a PersistentVolume was chosen by a person, and may be that of a foreign disk. */
+const isGenerated = ({ volume }: Claim): boolean =>
+  /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(volume);
+
+export const claimOfVolume = (
+  claims: readonly Claim[],
+  { id, name }: { readonly id: number; readonly name: string },
+): Claim | undefined =>
+  claims.find(
+    (claim) =>
+      (claim.driver === "csi.hetzner.cloud" && claim.handle === `${id}`) ||
+      (isGenerated(claim) && claim.volume === name),
+  );
+
+/** @param volid `local-zfs:vm-9999-pvc-…`, or `local:9999/vm-9999-pvc-….raw` */
+export function claimOfDisk(claims: readonly Claim[], volid: string): Claim | undefined {
+  const [, volume] = /[:/]vm-\d+-(pvc-[^.]+)/.exec(volid) ?? [];
+  // The disk of a VM can be given to a claim, and stays that of its VM.
+  if (volume === undefined) return undefined;
+  // A handle is `region/zone/datastore/disk`.
+  const isHandle = (handle = ""): boolean =>
+    handle.split("/").slice(2).join("/") === volid.replace(":", "/");
+  return claims.find(
+    (claim) =>
+      (claim.driver === "csi.proxmox.sinextra.dev" && isHandle(claim.handle)) ||
+      (isGenerated(claim) && claim.volume === volume),
+  );
+}

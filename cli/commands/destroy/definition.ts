@@ -1,0 +1,27 @@
+import { defineCommand } from "../../base/command/definition";
+import { verboseOption, yesOption } from "../../base/command/options";
+
+export const destroyCommand = defineCommand({
+  name: "destroy",
+  summary: "delete the servers, VMs and volumes of the cluster, and keep its keys and backups",
+  details:
+    "It lists what it deletes and what keeps costing money, asks for the name of the cluster, and backs up the state. " +
+    "It deletes only what the state or the cluster's claims name, and needs no running cluster. After an interruption, run it again.",
+  stack: true,
+  options: {
+    confirm: { value: "cluster", description: "the name of the cluster, in place of the question" },
+    yes: { ...yesOption, description: "has no effect: only the name confirms" },
+    keepVolumes: { description: "keep the volumes of the cluster's claims" },
+    skipSite: {
+      value: "site",
+      choices: ["home", "vps"],
+      description: "leave this site for a later run, because its vendor does not respond",
+    },
+    skipBackup: { description: "do not back up the state" },
+    verbose: verboseOption,
+  },
+  needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "required" }),
+  onLab: () => ["lab/makeLabDown.ts"],
+  examples: ["hybrid destroy", "hybrid destroy --stack test --confirm test"],
+  load: () => import("./run"),
+});

@@ -1,0 +1,163 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../../config/messageOf";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Progress } from "../../base/terminal/progress";
+import { engineFailure, runEngine } from "../../stack/state/runEngine";
+import type { Accounts } from "../../deploy/removal/accounts";
+import {
+  deleteVolume,
+  type HetznerObjects,
+  hetznerObjects,
+  keepAddress,
+  unprotectAddress,
+  unprotectServer,
+} from "./hetzner";
+import { inventoryOf } from "./inventory";
+import type { DestroyPlan } from "./plan";
+import { deleteDisk } from "../../deploy/removal/proxmox";
+import { isOfProgram, isReal, keyOf, type Resource } from "../../stack/state/resources";
+import { without } from "../../deploy/removal/stateEdits";
+
+/* The steps after the confirmation. Each of them can be repeated. */
+
+export interface DestroyContext {
+  readonly stack: string;
+  readonly pulumi: PulumiCli;
+  readonly accounts: Accounts;
+  readonly progress: Progress;
+  readonly interruption: AbortSignal;
+  readonly logFile: string;
+}
+
+const waitMinutes = 3;
+
+/** Repeats `act` until it finds nothing to do. @param act returns what it has worked on */
+async function untilDone(
+  { progress, interruption }: DestroyContext,
+  act: () => Promise<readonly string[]>,
+): Promise<void> {
+  const deadline = performance.now() + waitMinutes * 60_000;
+  for (let round = 0; ; round += 1) {
+    interruption.throwIfAborted();
+    const open = await act();
+    if (open.length === 0) return;
+    if (performance.now() > deadline)
+      throw new Error(`${open.join(", ")}: unchanged after ${waitMinutes} minutes`);
+    progress.status(open.join(", "));
+    if (round > 0) await sleep(2_000, undefined, { signal: interruption });
+  }
+}
+
+const isAmong = (some: readonly { readonly id: number }[], id: number | null): boolean =>
+  some.some((one) => one.id === id);
+
+/** Lets Hetzner delete the servers and the addresses of the state, but no other address with its server. */
+export async function removeProtections(context: DestroyContext, plan: DestroyPlan): Promise<void> {
+  const { vps } = context.accounts;
+  if (vps === undefined) return;
+  await untilDone(context, async () => {
+    const now: HetznerObjects = await hetznerObjects(vps, context.interruption);
+    const adopted = now.addresses.filter(
+      (one) =>
+        one.auto_delete &&
+        isAmong(plan.servers, one.assignee_id) &&
+        plan.adoptedAddresses.includes(one.id),
+    );
+    const servers = now.servers.filter(
+      (one) => one.protection.delete && isAmong(plan.servers, one.id),
+    );
+    const addresses = now.addresses.filter(
+      (one) => one.protection.delete && isAmong(plan.addresses, one.id),
+    );
+    for (const address of adopted) await keepAddress(vps, address);
+    for (const server of servers) await unprotectServer(vps, server);
+    for (const address of addresses) await unprotectAddress(vps, address);
+    return [...adopted, ...servers, ...addresses].map(({ name }) => name);
+  });
+}
+
+const targets = (resources: readonly Resource[]): readonly string[] =>
+  resources.flatMap(({ urn }) => ["--target", urn]);
+
+/** The provider of Proxmox fails to read an account that is gone. */
+const missingAccounts: readonly (readonly [RegExp, RegExp])[] = [
+  [/no such user/, /^proxmoxve:.*:(UserLegacy|Token)$/],
+  [/no such token/, /^proxmoxve:.*:Token$/],
+];
+
+/**
+ * Deletes resources with the engine. A provider may fail at a resource that a killed run or a person has deleted. So
+ * a second attempt follows a refresh, which omits the VMs: it would wait for their guest agents.
+ */
+export async function deleteResources(
+  context: DestroyContext,
+  { deleted }: DestroyPlan,
+): Promise<void> {
+  const { stack, pulumi, progress, interruption, logFile } = context;
+  const keys = new Set(deleted.map(keyOf));
+  const left = async (): Promise<readonly Resource[]> =>
+    (await pulumi.state()).deployment.resources.filter((one) => keys.has(keyOf(one)));
+  const engine = async (args: readonly string[], resources: readonly Resource[]) => {
+    interruption.throwIfAborted();
+    // Without a target, the engine would take every resource.
+    if (resources.length === 0) return { code: 0, output: "" };
+    const all = [...args, "--yes", "--skip-preview", ...targets(resources)];
+    return runEngine(all, { stack, logFile, progress });
+  };
+  const destroy = ["destroy", "--ignore-protect", "--continue-on-error"];
+  let result = await engine(destroy, deleted);
+  // A killed engine has left its lock.
+  if (result.code !== 0 && result.code !== 128 + 9) {
+    const readable = (await left()).filter(
+      (one) => isReal(one) && one.type !== resourceType.homeVm,
+    );
+    const { output } = await engine(["refresh"], readable);
+    const gone = readable.filter(
+      (one) =>
+        isOfProgram(one) &&
+        missingAccounts.some(([error, type]) => error.test(output) && type.test(one.type)),
+    );
+    if (gone.length > 0) await pulumi.importState(without(await pulumi.state(), gone));
+    result = await engine(destroy, await left());
+  }
+  interruption.throwIfAborted();
+  if (result.code !== 0) throw new Error(engineFailure("destroy", result, context));
+}
+
+/** Deletes the disks of the claims. One that fails does not keep the others. */
+export async function deleteVolumes(context: DestroyContext, plan: DestroyPlan): Promise<void> {
+  const { accounts, interruption } = context;
+  const { vps, home } = accounts;
+  const failures = new Map<string, string>();
+  const started = new Set<string>();
+  await untilDone(context, async () => {
+    const now = await inventoryOf(accounts, interruption);
+    const open: string[] = [];
+    const attempt = async (
+      name: string,
+      remove: () => Promise<unknown> | undefined,
+    ): Promise<void> => {
+      interruption.throwIfAborted();
+      if (failures.has(name)) return;
+      open.push(name);
+      await remove()?.catch((error: unknown) => failures.set(name, messageOf(error)));
+    };
+    for (const volume of now.vps?.volumes ?? []) {
+      if (!isAmong(plan.volumes, volume.id)) continue;
+      await attempt(volume.name, () =>
+        vps && volume.server === null ? deleteVolume(vps, volume) : undefined,
+      );
+    }
+    for (const disk of now.home?.disks ?? []) {
+      const name = `${disk.volid} on ${disk.host}`;
+      if (!plan.disks.some(({ volid }) => volid === disk.volid)) continue;
+      // Its task may still run.
+      await attempt(name, () => (home && !started.has(name) ? deleteDisk(home, disk) : undefined));
+      started.add(name);
+    }
+    return open;
+  });
+  if (failures.size > 0)
+    throw new Error([...failures].map(([name, cause]) => `${name}: ${cause}`).join("\n"));
+}

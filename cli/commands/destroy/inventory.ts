@@ -1,0 +1,58 @@
+import { messageOf } from "../../../config/messageOf";
+import type { Site } from "../../../config/schema";
+import { tokenRunbook } from "../../stack/vendors/rejectedToken";
+import type { Account, Accounts } from "../../deploy/removal/accounts";
+import { type HetznerObjects, hetznerObjects, hetznerTokenFault } from "./hetzner";
+import {
+  type ProxmoxObjects,
+  proxmoxObjects,
+  proxmoxTokenFault,
+} from "../../deploy/removal/proxmox";
+
+/** What the vendors have. A site is absent if it was not asked. */
+export interface Inventory {
+  readonly vps?: HetznerObjects | undefined;
+  readonly home?: ProxmoxObjects | undefined;
+}
+
+const unanswered =
+  (site: Site) =>
+  (error: unknown): never => {
+    throw new Error(
+      `${messageOf(error)}. Fix: run the command again when it responds. '--skip-site ${site}' destroys the rest now`,
+      { cause: error },
+    );
+  };
+
+export async function inventoryOf(
+  { vps, home }: Accounts,
+  signal: AbortSignal,
+): Promise<Inventory> {
+  const [atHetzner, atHome] = await Promise.all([
+    vps && hetznerObjects(vps, signal).catch(unanswered("vps")),
+    home && proxmoxObjects(home, signal).catch(unanswered("home")),
+  ]);
+  return { vps: atHetzner, home: atHome };
+}
+
+/** @throws Error if a token cannot delete, which would stop the destruction halfway */
+export async function requireTokens({ vps, home }: Accounts, signal: AbortSignal): Promise<void> {
+  const refuse = (key: string, { provider }: Account, fault: string | undefined): void => {
+    if (fault === undefined) return;
+    const renewal = provider === undefined ? `hybrid secret set ${key}` : `follow ${tokenRunbook}`;
+    const fix = fault.startsWith("lacks")
+      ? "give its role these privileges (docs/production.md#proxmox-ve)"
+      : renewal;
+    throw new Error(
+      `hybrid:${key}: the token${provider === undefined ? "" : " in the state"} ${fault}. Fix: ${fix}`,
+    );
+  };
+  if (vps)
+    refuse("hcloudToken", vps, await hetznerTokenFault(vps, signal).catch(unanswered("vps")));
+  if (home)
+    refuse(
+      "proxmoxApiToken",
+      home,
+      await proxmoxTokenFault(home, signal).catch(unanswered("home")),
+    );
+}

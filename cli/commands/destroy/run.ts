@@ -1,0 +1,268 @@
+import path from "node:path";
+import { messageOf } from "../../../config/messageOf";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import { withFix } from "../../../config/pulumi/error";
+import { type ExportedState, pendingOperations } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Settings, Site } from "../../../config/schema";
+import { addressNote } from "../../deploy/adminAddress/note";
+import { backUpStateNow } from "../../backups/state/stackBackups";
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { createContext } from "../../stack/createContext";
+import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
+import { removeJournal } from "../../backups/loss/journal";
+import { askLine } from "../../base/terminal/askLine";
+import { printable } from "../../base/terminal/printable";
+import { Progress } from "../../base/terminal/progress";
+import { settingsOf } from "../../stack/settings";
+import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
+import { claimsInCluster, claimsInState } from "./claims";
+import { deleteResources, deleteVolumes, type DestroyContext, removeProtections } from "./execute";
+import { inventoryOf, requireTokens } from "./inventory";
+import { type DestroyPlan, isEmptyPlan, planOf, survivorsOf } from "./plan";
+import { type Destruction, destructionIn, withDestruction } from "../../deploy/removal/record";
+import { fatesOf, keyOf, nameOf } from "../../stack/state/resources";
+import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal/stateEdits";
+import { planText, stayingLines } from "./text";
+
+type DestroyInvocation = Invocation<{
+  readonly confirm: string | undefined;
+  readonly yes: boolean;
+  readonly keepVolumes: boolean;
+  readonly skipSite: string | undefined;
+  readonly skipBackup: boolean;
+  readonly verbose: boolean;
+}>;
+
+/** What the owner confirms. */
+interface Survey {
+  readonly accounts: Accounts;
+  readonly plan: DestroyPlan;
+  readonly destruction: Destruction;
+  readonly isContinued: boolean;
+  readonly warnings: readonly string[];
+}
+
+const killedCreations = (state: ExportedState, stack: string): readonly string[] =>
+  pendingOperations(state)
+    .filter((operation) => /^creating .*[$:](hcloud|proxmoxve):/.test(operation))
+    .map(
+      (operation) =>
+        `a killed run was creating ${operation.split("::").at(-1) ?? ""}, which the state lacks, so it stays. To delete it too, first run 'hybrid recover --stack ${stack}'`,
+    );
+
+/** Reads the state, the claims and the vendors' lists. */
+async function survey(
+  invocation: DestroyInvocation,
+  settings: Settings,
+  pulumi: PulumiCli,
+): Promise<Survey> {
+  const { directory, stack, options, interruption } = invocation;
+  const skippedSite = options.skipSite as Site | undefined;
+  removeCorruptAttributes(await pulumi.backendUrl());
+  const state = await pulumi.decryptedState();
+  const { resources } = state.deployment;
+  const fates = fatesOf(resources, skippedSite);
+  const accounts = await accountsOf(
+    createContext(directory, stack, settings),
+    resources,
+    skippedSite,
+  );
+  await requireTokens(accounts, interruption);
+  const started = destructionIn(state);
+  const warnings = [...killedCreations(state, stack)];
+  let claims = started?.claims ?? claimsInState(fates.inCluster);
+  if (options.keepVolumes) claims = [];
+  else if (started === undefined && fates.inCluster.length > 0) {
+    const request = {
+      name: stack,
+      command: "hybrid destroy",
+      signal: interruption,
+      log: () => undefined,
+    };
+    const live = await claimsInCluster(request);
+    claims = [...(live ?? []), ...claims];
+    if (live === undefined) {
+      const note = await addressNote(invocation);
+      warnings.push(
+        "the Kubernetes API does not respond, so only the claims in the state are known. The volumes of others stay, such as those of databases",
+        ...(note === undefined ? [] : [note]),
+      );
+    }
+  }
+  if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
+  const component = resources.find(({ type }) => type === resourceType.hybridCluster);
+  const cluster = started?.cluster ?? (component ? nameOf(component) : settings.cluster.name);
+  const plan = planOf({
+    fates,
+    claims,
+    accounts,
+    inventory: await inventoryOf(accounts, interruption),
+  });
+  return {
+    accounts,
+    plan,
+    destruction: { cluster, claims: [...claims] },
+    isContinued: started !== undefined,
+    warnings,
+  };
+}
+
+async function requireName(
+  { stack, options, interruption }: DestroyInvocation,
+  cluster: string,
+): Promise<void> {
+  const answer =
+    options.confirm ?? (await askLine("To delete it, type the name of the cluster:", interruption));
+  if (answer === cluster) return;
+  const got = answer === "" ? "nothing" : `"${printable(answer, 80)}"`;
+  const fix =
+    process.stdin.isTTY && options.confirm === undefined
+      ? "run the command again"
+      : `hybrid destroy --stack ${stack} --confirm ${cluster}`;
+  const message = `expected the name of the cluster, "${cluster}", got ${got}${options.yes ? "; --yes does not replace it" : ""}. Nothing was deleted. Fix: ${fix}`;
+  throw options.confirm === undefined
+    ? new Error(`not confirmed: ${message}`)
+    : new UsageError(`--confirm: ${message}`);
+}
+
+async function backUpState(
+  { directory, stack }: DestroyInvocation,
+  progress: Progress,
+): Promise<void> {
+  try {
+    const log = (line: string): void => {
+      progress.log(`${line}\n`);
+    };
+    const { destinations } = await progress.phase("backing up the state", () =>
+      backUpStateNow(directory, stack, log),
+    );
+    progress.say(`the state is backed up in ${destinations.join(" and ")}`);
+  } catch (error) {
+    throw new Error(
+      `${messageOf(error)}\nThe state has no backup, so nothing was deleted. Fix: correct this, or add --skip-backup`,
+      { cause: error },
+    );
+  }
+}
+
+/** Backs up the state, then records the start in it, and removes what ends with the nodes. */
+async function begin(
+  invocation: DestroyInvocation,
+  context: DestroyContext,
+  { plan, destruction, isContinued }: Survey,
+): Promise<void> {
+  const { pulumi, progress, interruption } = context;
+  const { done } = await progress.phase("checking the lock", async () =>
+    unlock(pulumi, await pulumi.backendUrl()),
+  );
+  for (const line of done) progress.say(line);
+  // The backup of a half-destroyed state would be the newest.
+  if (!isContinued && !invocation.options.skipBackup) await backUpState(invocation, progress);
+  const state = await pulumi.state();
+  const shown = [...plan.kept, ...plan.inCluster, ...plan.deleted, ...plan.gone].map(keyOf);
+  const known = new Set(shown);
+  if (state.deployment.resources.some((one) => !known.has(keyOf(one)))) {
+    throw new Error(
+      "the state: changed during this run. Nothing was deleted. Fix: run the command again",
+    );
+  }
+  interruption.throwIfAborted();
+  const reduced = without(state, [...plan.inCluster, ...plan.gone], plan.kept);
+  await pulumi.importState(withDestruction(withHosts(reduced, plan.hosts), destruction));
+}
+
+async function destroy(
+  context: DestroyContext,
+  plan: DestroyPlan,
+  isWhole: boolean,
+): Promise<void> {
+  const { stack, pulumi, progress, interruption } = context;
+  try {
+    await progress.phase("removing the protections", () => removeProtections(context, plan));
+    await progress.phase("deleting", () => deleteResources(context, plan));
+    await progress.phase("deleting the volumes", () => deleteVolumes(context, plan));
+    if (isWhole)
+      await pulumi.importState(withDestruction(withoutUnusedProviders(await pulumi.state())));
+  } catch (error) {
+    const cause = interruption.aborted ? "interrupted" : messageOf(error);
+    throw new Error(
+      `${cause}\nThe cluster is not destroyed completely, and what is left may cost money. Fix: 'hybrid destroy --stack ${stack}' continues`,
+      { cause: error },
+    );
+  }
+}
+
+const left = (where: string): string => `This is left ${where}`;
+
+/** The vendors have the last word. @returns the exit code */
+async function report(
+  context: DestroyContext,
+  { plan, destruction }: Survey,
+  skippedSite?: string,
+): Promise<number> {
+  const { stack, accounts, progress, interruption } = context;
+  const again = `hybrid destroy --stack ${stack}`;
+  const inventory = await progress.phase("asking the vendors what is left", () =>
+    inventoryOf(accounts, interruption).catch(messageOf),
+  );
+  if (typeof inventory === "string") {
+    progress.say(`The cluster is deleted, but what is left is unknown: ${inventory}`);
+    return exitCodes.incomplete;
+  }
+  const lines = stayingLines(inventory, left);
+  const survivors = survivorsOf(plan, inventory);
+  const ending = (): string => {
+    if (survivors.length > 0)
+      return `Not deleted: ${survivors.join(", ")}. Fix: delete them at their vendor`;
+    if (skippedSite !== undefined)
+      return `The site ${skippedSite} is not destroyed. When its vendor responds: ${again}`;
+    return `The cluster ${destruction.cluster} is destroyed. 'hybrid up' creates an empty one with the same identities.`;
+  };
+  const advice =
+    lines.length === 0
+      ? "The vendors report nothing that is left."
+      : "Others may use some of this. Delete what nobody needs in the vendor's console.";
+  progress.say(["", ...lines, advice, ending()].join("\n"));
+  if (survivors.length > 0) return exitCodes.failure;
+  return skippedSite === undefined ? exitCodes.success : exitCodes.incomplete;
+}
+
+export async function run(invocation: DestroyInvocation): Promise<number> {
+  const { directory, stack, options, interruption } = invocation;
+  const progress = new Progress({ isVerbose: options.verbose });
+  const settings = settingsOf(directory, stack);
+  const pulumi = new PulumiCli({ stack, cwd: directory, interrupts: "nobody", explain: withFix });
+  const beforeStart = (error: unknown): never => {
+    throw interruption.aborted
+      ? new Error("interrupted: this run has deleted nothing", { cause: error })
+      : error;
+  };
+  const found = await progress
+    .phase("asking the cluster and the vendors", () => survey(invocation, settings, pulumi))
+    .catch(beforeStart);
+  const { accounts, plan, destruction, isContinued, warnings } = found;
+  if (isEmptyPlan(plan) && !isContinued) {
+    const site = options.skipSite === undefined ? "" : ` outside the site ${options.skipSite}`;
+    progress.say(
+      [
+        "",
+        ...stayingLines(plan.staying, left),
+        ...warnings,
+        `${stack}: the state has nothing to delete${site}`,
+      ].join("\n"),
+    );
+    return exitCodes.success;
+  }
+  const logFile = path.join(directory, ".tools", "log", `destroy-${path.basename(stack)}.log`);
+  const context = { stack, pulumi, accounts, progress, interruption, logFile };
+  if (isContinued) progress.say("An earlier run has not ended. This one continues it.");
+  progress.say(planText(destruction.cluster, plan, settings, warnings));
+  await requireName(invocation, destruction.cluster)
+    .then(() => begin(invocation, context, found))
+    .catch(beforeStart);
+  removeJournal(invocation);
+  await destroy(context, plan, options.skipSite === undefined);
+  return report(context, found, options.skipSite);
+}

@@ -1,0 +1,169 @@
+import { createBill, totalEuros } from "../../../config/cost/bill";
+import type { Billable } from "../../../config/cost/billable";
+import { orderedOnLabel } from "../../../config/cost/hetznerBillables";
+import { textAt } from "../../../config/json";
+import { hetznerPrices } from "../../../config/prices/hetzner";
+import { serverPrice } from "../../../config/prices/lookup";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Settings } from "../../../config/schema";
+import { backupJobs } from "../../backups/jobs";
+import { printable } from "../../base/terminal/printable";
+import { table } from "../../base/terminal/table";
+import type { Inventory } from "./inventory";
+import type { DestroyPlan } from "./plan";
+import {
+  inputsOf,
+  isOfProgram,
+  isProtectedByOwner,
+  isReal,
+  nameOf,
+  outputsOf,
+  type Resource,
+} from "../../stack/state/resources";
+
+type Row = readonly string[];
+
+/** Vendors and claims supply the names. */
+const section = (title: string, rows: readonly Row[]): readonly string[] =>
+  rows.length === 0
+    ? []
+    : [title, table(rows.map((row) => row.map((cell) => printable(cell)))), ""];
+
+const gib = (bytes: number): string => `${Math.round(bytes / 2 ** 30)} GiB`;
+const monthly = (euros: number): string => `${euros.toFixed(2)} EUR a month`;
+
+function priceOf(billable: Billable): string {
+  const { lines } = createBill([billable], hetznerPrices);
+  return lines.length === 0 ? "" : monthly(totalEuros(lines));
+}
+
+function serverDetails(server: Resource): string {
+  const inputs = inputsOf(server);
+  const order = { serverType: textAt(inputs, "serverType"), location: textAt(inputs, "location") };
+  const orderedOn = textAt(inputs, "labels", orderedOnLabel) || undefined;
+  const [held, today] = [{ ...order, orderedOn }, order].map(
+    (one) => serverPrice(hetznerPrices, one)?.euros,
+  );
+  const prices =
+    held && today && held < today
+      ? `, held at ${monthly(held)}; a new one costs ${today.toFixed(2)}`
+      : "";
+  return `${order.serverType} in ${order.location}${prices}`;
+}
+
+const kindNames: Readonly<Record<string, string>> = {
+  [resourceType.pciMapping]: "PCI mapping",
+  [resourceType.homeImage]: "Talos image in Proxmox",
+  [resourceType.haResource]: "HA resource",
+  [resourceType.haRule]: "HA rule",
+};
+
+/** `firewall` for `hcloud:index/firewall:Firewall`. */
+const kindOf = ({ type }: Resource): string =>
+  kindNames[type] ??
+  (type.split(":").at(-1) ?? type)
+    .replace(/Legacy$/, "")
+    .replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ")
+    .toLowerCase();
+
+const machineRows: Readonly<Record<string, (resource: Resource) => Row>> = {
+  [resourceType.server]: (one) => ["server", nameOf(one), serverDetails(one)],
+  [resourceType.homeVm]: (one) => ["VM", nameOf(one), `ID ${one.id ?? ""}, with its disks`],
+  [resourceType.primaryIp]: (one) => ["address", textAt(outputsOf(one), "ipAddress"), ""],
+};
+
+function deletedRows({ deleted, volumes, disks }: DestroyPlan): readonly Row[] {
+  const real = deleted.filter(isReal);
+  const others = real.filter(({ type }) => machineRows[type] === undefined);
+  const kinds = [...new Set(others.filter(isOfProgram).map(kindOf))];
+  return [
+    ...Object.entries(machineRows).flatMap(([type, rowOf]) =>
+      real.filter((one) => one.type === type).map(rowOf),
+    ),
+    ...volumes.map(({ claim, size }) => ["volume", claim, `${size} GB at Hetzner`]),
+    ...disks.map(({ claim, size, datastore }) => ["volume", claim, `${gib(size)} on ${datastore}`]),
+    ...others.filter((one) => !isOfProgram(one)).map((one) => ["your own", nameOf(one), one.type]),
+    ...(kinds.length === 0 ? [] : [["other", "", kinds.join(", ")]]),
+  ];
+}
+
+/** What the vendors have beside the cluster. */
+export function stayingLines(
+  { vps, home }: Inventory,
+  title: (where: string) => string,
+): readonly string[] {
+  const atHetzner = [
+    ...(vps?.servers ?? []).map(({ name }) => ["server", name, ""]),
+    ...(vps?.addresses ?? [])
+      .filter(({ type }) => type === "ipv4")
+      .map(({ ip }) => ["address", ip, priceOf({ kind: "primaryIpv4", name: ip })]),
+    ...(vps?.volumes ?? []).map(({ name, size }) => [
+      "volume",
+      `${name} (${size} GB)`,
+      priceOf({ kind: "volume", name, sizeGb: size }),
+    ]),
+    ...(vps?.snapshots ?? []).map(({ description: name, image_size: size }) => [
+      "snapshot",
+      name,
+      priceOf({ kind: "snapshot", name, sizeGb: size ?? 0 }),
+    ]),
+  ];
+  const atHome = (home?.disks ?? []).map(({ volid, size, host }) => [
+    "volume",
+    volid,
+    `${gib(size)} on ${host}`,
+  ]);
+  return [
+    ...section(`${title("in the Hetzner project")}, and costs money`, atHetzner),
+    ...section(title("in Proxmox"), atHome),
+    ...(home?.offlineHosts ?? []).map(
+      (host) => `The Proxmox host ${printable(host)} is offline. Volumes on it stay.`,
+    ),
+  ];
+}
+
+function bucketsOf(settings: Settings): readonly string[] {
+  const all = [settings.appBackups, ...backupJobs(settings).map((job) => job.settings)];
+  return [...new Set(all.flatMap((one) => (one ? [`${one.bucket} at ${one.endpoint}`] : [])))];
+}
+
+function keptRows({ kept }: DestroyPlan, settings: Settings): readonly Row[] {
+  return [
+    [
+      "identities",
+      "the cluster's keys and generated passwords in the state, keys/, and the backups of the state",
+    ],
+    ...bucketsOf(settings).map((bucket) => [
+      "backups",
+      `the bucket ${bucket}, which its vendor keeps billing`,
+    ]),
+    ...kept.filter(isProtectedByOwner).map((one) => ["protected", `${nameOf(one)} (${one.type})`]),
+    ["names", "domains, delegations and records at your registrar and DNS provider"],
+  ];
+}
+
+/** What the owner reads before the question. */
+export function planText(
+  cluster: string,
+  plan: DestroyPlan,
+  settings: Settings,
+  warnings: readonly string[],
+): string {
+  const hasBackups = bucketsOf(settings).length > 0;
+  return [
+    "",
+    ...section(`This deletes the cluster ${cluster}`, deletedRows(plan)),
+    ...section("This is kept", keptRows(plan, settings)),
+    ...stayingLines(plan.staying, (where) => `This stays ${where}`),
+    hasBackups
+      ? "All data on the nodes and the deleted volumes is lost, unless it has a backup. 'hybrid doctor' shows which has none."
+      : "All data on the nodes and the deleted volumes is lost: the stack file configures no backups.",
+    ...(plan.servers.length === 0
+      ? []
+      : [
+          "Hetzner deletes its own backups of these servers. Held prices end: a new server costs today's price, and its type can be sold out.",
+        ]),
+    ...warnings.map((warning) => `warning: ${warning}`),
+    "",
+  ].join("\n");
+}

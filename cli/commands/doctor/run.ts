@@ -1,0 +1,50 @@
+import { nearest } from "../../../config/nearest";
+import { loadSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import type { Check } from "../../health/checks/check";
+import { checksFor, checks as coreChecks } from "../../health/doctor";
+import { createContext } from "../../stack/createContext";
+import { formatJson, formatText, maskSecrets } from "../../health/checks/report";
+import { exitCode, runChecks } from "../../health/checks/runChecks";
+
+interface Options {
+  readonly json: boolean;
+  readonly only: readonly string[];
+}
+
+/** The checks of `--only`; all without it. @throws UsageError for an unknown name */
+function selectChecks(checks: readonly Check[], only: readonly string[]): readonly Check[] {
+  const names = checks.map(({ name }) => name);
+  const unknownName = only.find((name) => !names.includes(name));
+  if (unknownName !== undefined) {
+    const site = coreChecks.find(({ name }) => name === unknownName)?.site;
+    if (site !== undefined) {
+      throw new UsageError(
+        `--only: the stack has no node at the site ${site}, got '${unknownName}'. Fix: use one of ${names.join(", ")}`,
+      );
+    }
+    const suggestion = nearest(unknownName, names);
+    const fix = suggestion === undefined ? "" : `; did you mean '${suggestion}'?`;
+    throw new UsageError(
+      `--only: unknown check, got '${unknownName}'${fix}\nThe checks are ${names.join(", ")}`,
+    );
+  }
+  return checks.filter(({ name }) => only.length === 0 || only.includes(name));
+}
+
+export async function run({
+  directory,
+  stack,
+  options: { json, only },
+}: Pick<Invocation<Options>, "directory" | "stack" | "options">): Promise<number> {
+  const context = createContext(directory, stack, loadSettings(directory, stack, features));
+  const selected = selectChecks(checksFor(context.settings), only);
+  if (!json) process.stderr.write(`running ${selected.length} checks; nothing is changed …\n`);
+  const results = await runChecks(context, selected);
+  const secrets = Object.values(await context.secrets().catch(() => ({})));
+  const report = json ? formatJson(stack, results) : formatText(results);
+  process.stdout.write(maskSecrets(report, secrets));
+  return ([exitCodes.success, exitCodes.failure, exitCodes.incomplete] as const)[exitCode(results)];
+}

@@ -1,0 +1,80 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { PassphraseCipher } from "../../../config/passphraseCipher";
+import { runPulumi } from "../../../config/pulumi/process";
+import type { ParsedStackFile } from "../../../config/stackText";
+import { parseYaml } from "../../../config/yamlText";
+import type { Invocation } from "../../base/command/definition";
+import { UsageError } from "../../base/command/exitCodes";
+import { ensurePassphrase } from "../../stack/passphrase";
+import { ensureTools } from "../../base/tools/ensureTools";
+
+type Stack = Pick<Invocation, "directory" | "stack" | "interruption">;
+type Values = ReadonlyMap<string, string>;
+
+async function byPassphrase(
+  { directory, stack, interruption }: Stack,
+  salt: string,
+  values: Values,
+): Promise<Values> {
+  await ensurePassphrase(directory, stack, interruption);
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file = "" } = process.env;
+  const cipher = new PassphraseCipher(given ?? readFileSync(file, "utf8").trim(), salt);
+  if (!cipher.isCorrect) {
+    throw new UsageError(
+      `passphrase: expected that of the stack ${stack}, got another one. Fix: read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE`,
+    );
+  }
+  return new Map([...values].map(([key, value]) => [key, cipher.encrypt(value)]));
+}
+
+/** Only Pulumi reaches another secrets provider. It writes to a copy, because it formats a file anew. */
+async function byPulumi(
+  { directory, stack, interruption }: Stack,
+  text: string,
+  values: Values,
+): Promise<Values> {
+  await ensureTools(["pulumi"], interruption);
+  const scratch = mkdtempSync(path.join(tmpdir(), "hybrid-import-"));
+  const copy = path.join(scratch, "stack.yaml");
+  const refusal = (reason: string): Error =>
+    new Error(
+      `Pulumi.${stack}.yaml: cannot encrypt the secrets: ${reason}. Fix: log in to its backend with 'pulumi login', or create a stack with 'hybrid init'. For a trial, omit --write`,
+    );
+  try {
+    writeFileSync(copy, text, { mode: 0o600 });
+    for (const [key, value] of values) {
+      interruption.throwIfAborted();
+      const args = ["config", "set", "--secret", "--config-file", copy, key];
+      // Pulumi removes one line end.
+      const { code, stderr } = await runPulumi(args, {
+        stack,
+        cwd: directory,
+        input: `${value}\n`,
+        interrupts: "nobody",
+      });
+      if (code !== 0) throw refusal(stderr.trim().replace(/^error: /, ""));
+    }
+    const { document } = parseYaml(readFileSync(copy, "utf8"));
+    if (document.has("encryptionsalt")) throw refusal("the file has no key yet");
+    return new Map(
+      [...values.keys()].map((key) => [key, String(document.getIn(["config", key, "secure"]))]),
+    );
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}
+
+/** Encrypts values with the key of a stack, and changes no file of the project. */
+export async function encrypted(
+  stack: Stack,
+  { yaml, text }: ParsedStackFile,
+  values: Values,
+): Promise<Values> {
+  if (values.size === 0) return values;
+  const salt = yaml.document.get("encryptionsalt");
+  return typeof salt === "string"
+    ? byPassphrase(stack, salt, values)
+    : byPulumi(stack, text, values);
+}

@@ -1,0 +1,187 @@
+import { marked } from "../../../config/checks/markedValues";
+import { textOrEmpty, valueAt } from "../../../config/values";
+import type { Entries } from "./composeFile";
+import {
+  capabilitiesOf,
+  imageOf,
+  mebibytes,
+  memoryOf,
+  probeOf,
+  programOf,
+  seconds,
+  userOf,
+} from "./container";
+import type { Draft } from "./draft";
+import { environmentOf } from "./environment";
+import { fillStepOf, handedOverBy } from "./imageFiles";
+import { labelOf, membersOf, programsOf, takeName } from "./pods";
+import { clashesOf, portsOf, routesOf } from "./ports";
+import { isPgvector } from "./roles";
+import type { Service } from "./service";
+import { type Storage, storageOf } from "./storage";
+
+/** The standard `baseline` allows these, and a container that runs as root has most of them. */
+const baselineCapability =
+  /^(AUDIT_WRITE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|MKNOD|NET_BIND_SERVICE|SETFCAP|SETGID|SETPCAP|SETUID|SYS_CHROOT)$/;
+
+/** @returns undefined for the default, which is everything */
+function mountsOf({ mounts }: Storage, service: Service): unknown {
+  const own = Object.entries(mounts.get(service) ?? {});
+  const all = new Set([...mounts.values()].flatMap((paths) => Object.values(paths)));
+  if (own.some(([target, path]) => target !== path)) return Object.fromEntries(own);
+  return own.length === all.size ? undefined : own.map(([target]) => target);
+}
+
+function noteReplaced(draft: Draft): void {
+  const { database, cache, hostnames, port, main } = draft.pod;
+  if (database?.mounts.some(({ target }) => target.startsWith("/docker-entrypoint-initdb.d"))) {
+    const fix = "Name extensions in 'database', and run SQL in a 'setup' step";
+    draft.note(database, "volumes", `its initialization scripts do not run. ${fix}`);
+  }
+  if (database !== undefined && database.command.length > 0) {
+    draft.note(database, "command", "the settings of hybrid:postgres apply (docs/postgres.md)");
+  }
+  if (cache?.mounts.some(({ target }) => /^\/(data|bitnami)/.test(target))) {
+    draft.note(cache, "volumes", "'cache' is empty in each new pod, so queued jobs are lost");
+  }
+  const creator = programsOf(draft.pod).find(({ entrypoint, command }) =>
+    /create[-_ ]?(db|database)|\bdb[: _-]create/i.test([...entrypoint, ...command].join(" ")),
+  );
+  if (database !== undefined && creator !== undefined) {
+    const reason = "its database exists, and it cannot connect to the database 'postgres'";
+    draft.note(creator, "command", `${reason}. Remove the step that creates one`);
+  }
+  if (port !== undefined && hostnames.length === 0) {
+    const isPublished = main.ports.some((one) => one.port === port && one.isPublished);
+    const fix = isPublished
+      ? "Add 'hostname', or import with --domain"
+      : "Docker did not publish it either";
+    draft.note(main, "ports", `it has no host name. ${fix}`);
+  }
+}
+
+/** The key `vpn` for Gluetun. Its secrets leave those of the application. */
+function vpnOf(draft: Draft, tunnel: Service) {
+  const set = /^(VPN_SERVICE_PROVIDER|FIREWALL_(INPUT_PORTS|OUTBOUND_SUBNETS))$/;
+  const variables = Object.entries(environmentOf(draft, tunnel)).filter(
+    ([name]) => !set.test(name),
+  );
+  const all = draft.secrets.of(draft.pod);
+  const secretOf = (value: string): string => /^\$\((\w+)\)$/.exec(value)?.[1] ?? "";
+  const secret = variables.filter(([, value]) => all.has(secretOf(value)));
+  return {
+    vpn: {
+      provider: tunnel.env.get("VPN_SERVICE_PROVIDER") ?? marked("write the provider of the VPN"),
+      // The default of Gluetun, which `vpn` does not have.
+      env: {
+        VPN_TYPE: "openvpn",
+        ...Object.fromEntries(variables.filter((one) => !secret.includes(one))),
+      },
+      secrets: Object.fromEntries(secret.map(([name, value]) => [name, all.get(secretOf(value))])),
+    },
+    moved: secret.map(([, value]) => secretOf(value)),
+  };
+}
+
+function databaseOf({ pod: { database }, site }: Draft): unknown {
+  if (database === undefined) return undefined;
+  const options = database.env.get("POSTGRES_INITDB_ARGS") ?? "";
+  const locale = /--(?:locale|lc-collate)[= ]['"]?(C|[a-z]{2}_[A-Z]{2}\.UTF-8)(?![\w.])/.exec(
+    options,
+  )?.[1];
+  const extensions = isPgvector(database) ? ["pgvector"] : undefined;
+  // The shared cluster may be on a VPS.
+  if (site === "home") return { site, extensions, locale };
+  return (locale ?? extensions) === undefined ? "postgres" : { extensions, locale };
+}
+
+/** The entry of `hybrid:apps` for a pod. Its keys without a value are undefined or empty. */
+export function entryOf(draft: Draft): Entries {
+  const { pod, site } = draft;
+  const { main } = pod;
+  const programs = programsOf(pod);
+  const { image, ...program } = programOf(draft, main);
+  const storage = storageOf(draft);
+  // Volumes need the user of the application, which is the default of its other containers.
+  const user = userOf(draft, main, Object.keys(storage.volumes).length > 0);
+  const users = new Map(
+    programs.map((one) => [one, one === main ? user : userOf(draft, one, user !== undefined)]),
+  );
+  const clashes = clashesOf(draft);
+  const names = new Set([pod.name]);
+  const otherUserOf = (service: Service): unknown =>
+    users.get(service) === user ? undefined : users.get(service);
+  const helper = (service: Service): Entries => ({
+    name: takeName(labelOf(service.name), names),
+    ...programOf(draft, service),
+    user: otherUserOf(service),
+    mounts: mountsOf(storage, service),
+  });
+  const containers = pod.containers.map((service) => ({
+    ...helper(service),
+    capabilities: capabilitiesOf(service),
+    ...memoryOf(draft, service),
+    port: clashes.get(service),
+    ...probeOf(draft, service, undefined),
+    // A sidecar would start before its volumes are filled.
+    sidecar:
+      (main.dependsOn.has(service.name) && handedOverBy(draft, service).length === 0) || undefined,
+  }));
+  const fillSteps = [main, ...pod.containers].flatMap((service) => {
+    const step = fillStepOf(draft, storage, service, users.get(service) === 0);
+    if (step === undefined) return [];
+    const name = takeName(`${labelOf(service.name)}-files`, names);
+    return { name, image: imageOf(draft, service), user: otherUserOf(service), ...step };
+  });
+  const setup = [...fillSteps, ...pod.steps.map(helper)];
+  const probe = probeOf(draft, main, pod.port);
+  const { vpn, moved = [] } = pod.vpn === undefined ? {} : vpnOf(draft, pod.vpn);
+  noteReplaced(draft);
+
+  const isPrivileged = programs
+    .flatMap(capabilitiesOf)
+    .some((one) => !baselineCapability.test(one));
+  const hasRoot = [...users.values()].some((one) => typeof one !== "number" || one === 0);
+  const startSeconds = seconds(valueAt(main.written, "healthcheck", "start_period"));
+  const stopSeconds = seconds(main.written["stop_grace_period"]);
+  const replicas = Number(textOrEmpty(valueAt(main.written, "deploy", "replicas")) || 1);
+  const callees = draft.pods.filter((other) =>
+    membersOf(other).some((one) => pod.callees.includes(one)),
+  );
+  const hostname = pod.hostnames.length === 1 ? pod.hostnames[0] : pod.hostnames;
+  return {
+    name: pod.name,
+    image,
+    site,
+    port: pod.portQuestion === undefined ? pod.port : marked(pod.portQuestion),
+    hostname: pod.hostnameQuestion === undefined ? hostname : marked(pod.hostnameQuestion),
+    routes: routesOf(draft),
+    ports: portsOf(draft),
+    database: databaseOf(draft),
+    cache: pod.cache && "valkey",
+    calls: callees.map(({ name }) => name),
+    ...program,
+    secrets: Object.fromEntries(
+      [...draft.secrets.of(pod)].filter(([name]) => !moved.includes(name)),
+    ),
+    vpn,
+    volumes: storage.volumes,
+    scratch: storage.scratch,
+    files: storage.files,
+    templates: storage.templates,
+    mounts: mountsOf(storage, main),
+    user: users.get(main),
+    podSecurity: isPrivileged ? "privileged" : hasRoot ? "baseline" : undefined,
+    capabilities: capabilitiesOf(main),
+    replicas: replicas > 1 ? replicas : undefined,
+    stopped: replicas === 0 ? true : undefined,
+    ...memoryOf(draft, main),
+    shmMiB:
+      Math.max(...programs.map(({ written }) => mebibytes(written["shm_size"]) ?? 0)) || undefined,
+    ...probe,
+    startSeconds: startSeconds > 300 ? Math.min(startSeconds, 3_600) : undefined,
+    stopSeconds: stopSeconds > 30 ? Math.min(stopSeconds, 600) : undefined,
+    containers,
+    setup,
+  };
+}

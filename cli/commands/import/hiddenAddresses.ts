@@ -1,0 +1,84 @@
+import { marked } from "../../../config/checks/markedValues";
+import { addressesIn, addressesInFiles } from "./addresses";
+import { databaseVariable } from "./databaseLogin";
+import type { Draft } from "./draft";
+import { podOf, withAddresses } from "./environment";
+import { membersOf, programsOf } from "./pods";
+import { variableNameOf } from "./secrets";
+import { grantsOf, type Service } from "./service";
+
+/* The addresses and logins that a program has as its defaults or in a file. The import cannot change them. */
+
+const asVariable = (what: string, value: string): string =>
+  marked(
+    `no variable names ${what}. Rename this one to the program's variable for it, and write ${value}`,
+  );
+
+function hiddenLogin(draft: Draft, program: Service, database: Service): Record<string, string> {
+  const { env, command, entrypoint } = program;
+  const texts = [...env, ...[...entrypoint, ...command].map((word) => ["", word] as const)].map(
+    ([name, value]) =>
+      databaseVariable(program, name, database) ?? withAddresses(draft, name, value),
+  );
+  const files = grantsOf(program, "secrets").map(({ source }) => source);
+  const hasFile = (key: string): boolean =>
+    grantsOf(database, "secrets").some(
+      ({ source, target }) =>
+        files.includes(source) && database.env.get(`POSTGRES_${key}_FILE`) === target,
+    );
+  const parts = [
+    ["USER", "PGUSER", "user"],
+    ["PASSWORD", "PGPASSWORD", "password"],
+    ["DB", "PGDATABASE", "name"],
+  ] as const;
+  return Object.fromEntries(
+    parts
+      .filter(([key, variable]) => !hasFile(key) && !texts.some((text) => text.includes(variable)))
+      .map(([, variable, noun]) => [
+        `DATABASE_${noun.toUpperCase()}`,
+        asVariable(`the ${noun} of the database`, `$(${variable})`),
+      ]),
+  );
+}
+
+/** Marked variables for one container. Another container does not have the variables of the main one. */
+export function hiddenAddressesOf(draft: Draft, program: Service): Record<string, string> {
+  const { pod } = draft;
+  const programs = programsOf(pod);
+  const all = draft.pods.flatMap(membersOf);
+  const names = (caller: Service, service: Service, find = addressesIn): boolean =>
+    find(caller, all).some((address) => address.service === service);
+  const isNeeded = (service: Service): boolean => {
+    // A worker waits for the main container of the same image, without a connection.
+    const waiting = programs.filter(
+      (one) => one.dependsOn.has(service.name) && one.image !== service.image,
+    );
+    if ([pod.main, ...pod.containers].includes(service)) return waiting.includes(program);
+    const users = waiting.length > 0 ? waiting : [pod.main];
+    return [pod.database, pod.cache, ...pod.callees].includes(service) && users.includes(program);
+  };
+  const marks = all.flatMap((service): [string, string][] => {
+    const other = podOf(draft, service);
+    const address =
+      service === pod.database
+        ? "$(PGHOST), with $(PGUSER), $(PGPASSWORD) and $(PGDATABASE)"
+        : other === pod || other === undefined
+          ? "127.0.0.1"
+          : `${other.name}.${other.name}`;
+    const variable = `${variableNameOf(service.name)}_ADDRESS`;
+    if (names(program, service, addressesInFiles)) {
+      const key = service === pod.database ? ", and move the file to 'templates'" : "";
+      const question = `a configuration file names ${service.name}. Write ${address} there${key}. Then remove this variable`;
+      return [[variable, marked(question)]];
+    }
+    const isNamed = programs.some(
+      (one) => names(one, service) || names(one, service, addressesInFiles),
+    );
+    return isNeeded(service) && !isNamed ? [[variable, asVariable(service.name, address)]] : [];
+  });
+  const { database } = pod;
+  return {
+    ...Object.fromEntries(marks),
+    ...(database && names(program, database) && hiddenLogin(draft, program, database)),
+  };
+}

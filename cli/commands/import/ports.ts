@@ -1,0 +1,125 @@
+import { marked } from "../../../config/checks/markedValues";
+import { cachePort } from "../../../config/planning/appContainers";
+import { addressesIn, addressesInFiles } from "./addresses";
+import type { Entries } from "./composeFile";
+import type { Draft } from "./draft";
+import { labelOf, membersOf, type Pod, programsOf } from "./pods";
+import { isBackend, usualPortOf } from "./roles";
+import type { Port, Service } from "./service";
+import { httpPortOf, routedNamesOf, webPortsOf } from "./web";
+
+/* The ports of an application besides its HTTP port. */
+
+/** The other containers that browsers reached, with their ports. */
+const otherPagesOf = ({ pod, images }: Draft) =>
+  pod.containers.flatMap((service) => {
+    const isReached =
+      routedNamesOf(service).length > 0 ||
+      webPortsOf(service).some(({ onHost }) => onHost !== undefined);
+    const { port } = httpPortOf(service, images.get(service.image), []);
+    return isReached && pod.port !== undefined && port !== undefined ? [{ service, port }] : [];
+  });
+
+export const routesOf = (draft: Draft): Entries =>
+  Object.fromEntries(
+    otherPagesOf(draft).map(({ service, port }) => [
+      `/${labelOf(service.name)}`,
+      marked(
+        `${service.name} has a port of its own. If browsers need it, write its path as this key, and ${port} as the value`,
+      ),
+    ]),
+  );
+
+/** Whether nothing in the file connects it with another application, so that one may know it by a default name. */
+const isUnconnected = ({ pod, pods }: Draft): boolean =>
+  pods.length > 1 &&
+  pods.every((other) => other === pod || other.main.image !== pod.main.image) &&
+  pod.callees.length === 0 &&
+  pod.main.ports.every(({ onHost }) => onHost === undefined) &&
+  pod.hostnames.length === 0;
+
+/** The question for an application that others may call, and that has no port. */
+function missingPortOf(draft: Draft): string | undefined {
+  const { pod, pods } = draft;
+  const isCalled = pods.some(({ callees }) => callees.includes(pod.main));
+  if (isCalled) return "it has no address until you write the port that its callers use";
+  if (pod.main.written["network_mode"] === "host") {
+    return "it used the network of the host. Write its HTTP port as 'port', and other ports here";
+  }
+  if (!isUnconnected(draft)) return undefined;
+  return `no variable names ${pod.main.name}. If another service knows it by default, write its port here. Then add ${pod.name} to 'calls' of that one, and configure the address ${pod.name}.${pod.name}`;
+}
+
+/** No port is opened to the internet unasked: behind a router, a published port of Docker is not public. */
+export function portsOf(draft: Draft): readonly (Entries | string)[] {
+  const { pod, pods } = draft;
+  const pages = [pod.port, ...otherPagesOf(draft).map(({ port }) => port)];
+  const isHttp = ({ port, protocol }: Port): boolean => pages.includes(port) && protocol === "tcp";
+  const own = [pod.main, ...pod.containers].flatMap((service) =>
+    service.ports
+      .filter((one) => !isHttp(one) && !(one.port === 443 && pod.port !== undefined))
+      .map((one) => ({ ...one, isAsked: one.isPublished && !isBackend(service) })),
+  );
+  // Callers keep the number of the HTTP port, which also leads past the proxy of a login.
+  const called = pod.calledPorts.map((port) => ({ port, protocol: "tcp" }) as const);
+  const all: readonly (Port & { readonly isAsked?: boolean | undefined })[] = [...called, ...own];
+  const unique = new Map(all.map((one) => [`${one.port}/${one.protocol}`, one]));
+  // `expose` may repeat a published port.
+  for (const one of own.filter(({ isAsked }) => isAsked))
+    unique.set(`${one.port}/${one.protocol}`, one);
+  if (pod.port !== undefined && unique.delete("80/tcp") && pod.port !== 80) {
+    const fix = "If 80 serves the pages, set 'port: 80'";
+    draft.note(pod.main, "ports", `80 is the port of the Service for ${pod.port}. ${fix}`);
+  }
+  const hasPort = (pod.port ?? pod.portQuestion) !== undefined || unique.size > 0;
+  const question = hasPort ? undefined : missingPortOf(draft);
+  if (question !== undefined) return [marked(question)];
+  if (isUnconnected(draft) && !pods.some(({ callees }) => callees.includes(pod.main))) {
+    const fix = `If one knows it by default, add ${pod.name} to its 'calls', and configure ${pod.name}.${pod.name}`;
+    draft.note(pod.main, "", `no other service names it. ${fix}`);
+  }
+  return [...unique.values()].map(({ port, to, protocol, onHost, isAsked }) => ({
+    port,
+    to,
+    protocol: protocol === "udp" ? protocol : undefined,
+    publish: isAsked
+      ? marked(
+          `Docker published it. Write ${onHost === port ? "true" : onHost} for the internet, or for the LAN with 'access: home'; false for other applications only`,
+        )
+      : undefined,
+  }));
+}
+
+/** The TCP ports on which a service listens, by the compose file and by its callers. */
+function listenersOf(service: Service, pods: readonly Pod[]): readonly number[] {
+  const all = pods.flatMap(membersOf);
+  const called = pods
+    .flatMap(programsOf)
+    .flatMap((caller) => [...addressesIn(caller, all), ...addressesInFiles(caller, all)])
+    .flatMap((address) => (address.service === service ? (address.port ?? []) : []));
+  const own = service.ports.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
+  return [...new Set([...own, ...called, ...[usualPortOf(service) ?? []].flat()])];
+}
+
+/** The containers of a pod share one address. @returns the marked `port` of each that has the port of another */
+export function clashesOf(draft: Draft): ReadonlyMap<Service, string> {
+  const { pod, pods } = draft;
+  const users = new Map<number, Service>(pod.port === undefined ? [] : [[pod.port, pod.main]]);
+  if (pod.cache !== undefined) users.set(cachePort, pod.cache);
+  const clashes = new Map<Service, string>();
+  for (const service of [pod.main, ...pod.containers]) {
+    for (const port of listenersOf(service, pods)) {
+      const other = users.get(port) ?? service;
+      users.set(port, other);
+      if (other === service) continue;
+      const question = `${other.name} in the same pod listens on ${port} too. Configure another port in ${service.name} and in its callers, and write it here and in 'ports'`;
+      clashes.set(service, marked(question));
+    }
+  }
+  for (const service of pod.containers) {
+    if (pod.port === undefined || service.image !== pod.main.image) continue;
+    const fix = `If it listens on ${pod.port} too, such as for health checks, configure another port`;
+    draft.note(service, "", `it has the image and the address of ${pod.main.name}. ${fix}`);
+  }
+  return clashes;
+}

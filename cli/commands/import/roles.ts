@@ -1,0 +1,106 @@
+import { readyMadeEntries } from "../../../catalog/apps/entries";
+import type { ReadyMade } from "../../../catalog/apps/entry";
+import { imageNameOf } from "./registry";
+import type { Service } from "./service";
+
+/* What a service is, by its image. */
+
+export function repositoryOf({ image }: Pick<Service, "image">): string {
+  const { registry, repository } = imageNameOf(image);
+  return `${registry}/${repository}`;
+}
+
+const isOneOf =
+  (names: RegExp) =>
+  (service: Service): boolean =>
+    names.test(repositoryOf(service));
+
+export const isPgvector = isOneOf(/\/pgvector$/);
+
+/** Images with other extensions, such as PostGIS, stay applications. */
+export const isPostgres = isOneOf(
+  /\/(library\/postgres|bitnami(legacy)?\/postgresql|pgautoupgrade|pgvector)$/,
+);
+
+export const isCache = isOneOf(/\/(redis|valkey|keydb)$/);
+
+export const isGluetun = isOneOf(/\/gluetun$/);
+
+/** Also an image that is built from it. */
+export const isElasticsearch = (service: Service): boolean =>
+  isOneOf(/\/elasticsearch$/)(service) ||
+  service.mounts.some(({ target }) => target.startsWith("/usr/share/elasticsearch/"));
+
+export const refusesRoot = (service: Service): boolean =>
+  isElasticsearch(service) || isOneOf(/\/(opensearch|solr)$/)(service);
+
+export const isWebServer = isOneOf(
+  /\/(caddy|envoy|haproxy|httpd|https-portal|nginx|nginx-proxy-manager|nginx-unprivileged|openresty|swag)$/,
+);
+
+/** The value of `use` that has the image of a service. */
+export const readyMadeOf = (service: Service): string | undefined =>
+  Object.entries<ReadyMade>(readyMadeEntries).find(([, { repositories }]) =>
+    repositories.includes(repositoryOf(service)),
+  )?.[0];
+
+const usualPorts: Readonly<Record<string, number>> = {
+  elasticsearch: 9_200,
+  mariadb: 3_306,
+  memcached: 11_211,
+  mongo: 27_017,
+  mysql: 3_306,
+  postgis: 5_432,
+  postgres: 5_432,
+  rabbitmq: 5_672,
+  redis: 6_379,
+  timescaledb: 5_432,
+  valkey: 6_379,
+};
+
+/** The port of a database or a broker, which compose files leave out. */
+export const usualPortOf = (service: Service): number | undefined =>
+  Object.entries(usualPorts).find(([name]) => repositoryOf(service).endsWith(`/${name}`))?.[1];
+
+/** A database, a cache or a broker. */
+export const isBackend = (service: Service): boolean =>
+  usualPortOf(service) !== undefined || isPostgres(service) || isCache(service);
+
+const otherProtocols = new Set(
+  [
+    21, 22, 25, 53, 110, 143, 389, 443, 465, 587, 636, 853, 993, 995, 1_883, 2_022, 2_222, 3_478,
+    6_881, 8_443, 9_443, 22_000, 51_413,
+  ].concat(Object.values(usualPorts)),
+);
+
+export const mayBeHttp = (port: number): boolean => !otherProtocols.has(port);
+
+export const isUsualHttpPort = (port: number): boolean =>
+  /^(80|[345]00\d|80\d\d|8888|9000|9090)$/.test(String(port));
+
+/** It has both ports of the web on the host, so it probably ends TLS, and redirects HTTP. */
+export const endsTls = ({ ports }: Service): boolean =>
+  [80, 443].every((number) =>
+    ports.some(({ port, onHost }) => onHost && [port, onHost].includes(number)),
+  );
+
+/** `SECRET_KEY` for `WIKI_SECRET_KEY` of the image `wiki`. */
+export function withoutProgram(variable: string, service: Service): string {
+  const [, prefix = "", rest = ""] = /^([A-Z\d]{3,})_+(.+)/.exec(variable.toUpperCase()) ?? [];
+  const words = imageNameOf(service.image).repository.toUpperCase().split("/");
+  const isOwn = words.some((word) => word.replaceAll(/[_-]/g, "").startsWith(prefix));
+  return prefix !== "" && isOwn ? rest : variable.toUpperCase();
+}
+
+export const isProxy = isOneOf(/\/(traefik|nginx-proxy|caddy-docker-proxy)$/);
+
+/** Why a service gets no entry, by its image alone. */
+export function omissionOf(service: Service): string | undefined {
+  if (isProxy(service) || isOneOf(/\/(acme-companion|certbot)$/)(service)) {
+    return "the Gateway routes host names and gets certificates";
+  }
+  if (isOneOf(/\/(watchtower|autoheal|(docker-)?socket-proxy)$/)(service)) {
+    return "it manages Docker, which the nodes do not run";
+  }
+  return undefined;
+}

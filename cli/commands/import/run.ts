@@ -1,0 +1,181 @@
+import { isUtf8 } from "node:buffer";
+import { realpathSync } from "node:fs";
+import path from "node:path";
+import { cleanArguments } from "../../../config/cleanForm";
+import { dnsName } from "../../../config/formats";
+import { messageOf } from "../../../config/messageOf";
+import { formatValue } from "../../../config/problem";
+import { textOrEmpty, valueAt } from "../../../config/values";
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { confirm } from "../../base/terminal/confirm";
+import { printableLines } from "../../base/terminal/printable";
+import { type ComposeFile, fileOf, readComposeFile } from "./composeFile";
+import { writtenImage } from "./container";
+import { printed } from "./print";
+import { type ImageFacts, inspectImage } from "./registry";
+import { isCache, isPostgres, omissionOf } from "./roles";
+import { byProfile } from "./selection";
+import { envFilesOf, grantsOf, type Service, serviceOf } from "./service";
+import { isFile, shown, Sources } from "./sources";
+import { translate } from "./translate";
+import { unsetIn } from "./variables";
+
+interface Options {
+  readonly domain: string | undefined;
+  readonly site: string | undefined;
+  readonly envFile: string | undefined;
+  readonly profile: readonly string[];
+  readonly offline: boolean;
+  readonly write: boolean;
+  readonly yes: boolean;
+  readonly stack: string | undefined;
+}
+
+type Import = Pick<Invocation<Options>, "args" | "options" | "interruption">;
+
+function domainOf(written: string): string {
+  const { data } = dnsName.safeParse(cleanArguments(dnsName, written));
+  if (data !== undefined) return data;
+  throw new UsageError(
+    `--domain: expected a DNS name, got ${formatValue(written)}. Fix: write it as example.org`,
+  );
+}
+
+async function inspect(
+  services: readonly Service[],
+  interruption: AbortSignal,
+): Promise<{ readonly images: Map<string, ImageFacts>; readonly failures: readonly string[] }> {
+  const needed = services.filter(
+    (service) =>
+      service.image !== "" &&
+      omissionOf(service) === undefined &&
+      !isPostgres(service) &&
+      !isCache(service),
+  );
+  const names = [...new Set(needed.map(({ image }) => image))];
+  if (names.length > 0) console.error("Asking the registries about the images …");
+  const images = new Map<string, ImageFacts>();
+  const failures = await Promise.all(
+    names.map(async (image) => {
+      try {
+        images.set(image, await inspectImage(writtenImage(image), interruption));
+        return [];
+      } catch (error) {
+        const reason = messageOf(error).replace(/.*(fetch failed|timeout).*/, "it is unreachable");
+        return `${image}: the registry gave no user, ports or volumes, because ${reason.slice(0, 100)}`;
+      }
+    }),
+  );
+  interruption.throwIfAborted();
+  return { images, failures: failures.flat() };
+}
+
+/** A compose file can name any file of the machine. A script that only prints is not asked. @throws UsageError */
+async function allow(
+  { options, interruption }: Import,
+  sources: Sources,
+  files: readonly string[],
+): Promise<void> {
+  const outside = new Set(
+    files
+      .filter((file) => isFile(file) && sources.isOutside(file))
+      .map((file) => realpathSync(file)),
+  );
+  const asks = options.write || (process.stdin.isTTY && process.stdout.isTTY);
+  if (outside.size === 0 || options.yes || !asks) return;
+  const names = printableLines([...outside].join(", "));
+  if (await confirm(`Read ${names}, outside the folder of the compose file?`, interruption)) return;
+  throw new UsageError(
+    `${names}: was not read, and nothing was written. Fix: answer yes, add --yes, or remove it from the compose file`,
+  );
+}
+
+/** The contents of the file's `secrets` that the services use, as far as they are texts. */
+async function secretFilesOf(
+  invocation: Import,
+  compose: ComposeFile,
+  services: readonly Service[],
+) {
+  const { sources, content, variables } = compose;
+  const names = services
+    .filter((one) => !isPostgres(one))
+    .flatMap((one) => grantsOf(one, "secrets"))
+    .map(({ source }) => source);
+  const field = (name: string, key: string): string =>
+    textOrEmpty(valueAt(content, "secrets", name, key));
+  const pathOf = (name: string): string => sources.pathOf(field(name, "file"));
+  await allow(invocation, sources, names.map(pathOf));
+  return new Map(
+    names.flatMap((name) => {
+      const bytes = isFile(pathOf(name)) ? sources.bytes(pathOf(name)) : undefined;
+      const isText = bytes !== undefined && isUtf8(bytes) && !bytes.includes(0);
+      const value = isText ? bytes.toString() : (variables.get(field(name, "environment")) ?? "");
+      return value.trim() === "" || unsetIn(value).length > 0 ? [] : [[name, value] as const];
+    }),
+  );
+}
+
+const overridesOf = ({ file }: ComposeFile): readonly string[] =>
+  ["yaml", "yml"]
+    .map((extension) => file.replace(/(?<=compose)\.ya?ml$/, `.override.${extension}`))
+    .filter((other) => other !== file && isFile(other))
+    .map(
+      (other) =>
+        `${path.basename(other)}: it is not read. Import the output of 'docker compose config'`,
+    );
+
+export async function run(invocation: Import): Promise<number> {
+  const {
+    args: [target = ""],
+    options,
+    interruption,
+  } = invocation;
+  const domain = options.domain === undefined ? undefined : domainOf(options.domain);
+  const stack = options.write
+    ? new (await import("./write")).TargetStack(options.stack)
+    : undefined;
+  const file = fileOf(target);
+  const sources = new Sources(path.dirname(file));
+  const beside = [sources.pathOf(".env")].filter(
+    (one) => options.envFile === undefined && isFile(one),
+  );
+  await allow(invocation, sources, beside);
+  const compose = readComposeFile(file, sources, options.envFile ?? beside[0]);
+  const { started, optional } = byProfile(compose, options.profile);
+  const envFiles = started
+    .flatMap(([, written]) => envFilesOf(compose, written))
+    .map(({ absolute }) => absolute);
+  await allow(
+    invocation,
+    sources,
+    envFiles.filter((one) => !sources.read.includes(one)),
+  );
+  const services = started.map(([name, written]) => serviceOf(compose, name, written));
+  const secretFiles = stack
+    ? await secretFilesOf(invocation, compose, services)
+    : new Map<string, string>();
+  console.error(printableLines(`Read ${sources.read.map(shown).join(", ")}.`));
+
+  const { images, failures } = await inspect(options.offline ? [] : services, interruption);
+  const translated = translate(compose, services, {
+    domain,
+    images,
+    optional,
+    secretFiles,
+    site: options.site ?? stack?.site ?? "home",
+    keepsValues: stack !== undefined,
+    takenKeys: stack?.takenKeys ?? [],
+  });
+  const translation = {
+    ...translated,
+    notes: [...overridesOf(compose), ...translated.notes, ...failures],
+  };
+  const hasEntries = translation.apps.length > 0;
+  console.log(
+    stack && hasEntries
+      ? (await stack.add(translation, interruption)).join("\n")
+      : printed(translation),
+  );
+  return hasEntries ? exitCodes.success : exitCodes.failure;
+}

@@ -1,0 +1,95 @@
+import { isPrivateHost } from "../../../config/backups/privateHost";
+import { bucketKeys } from "../../../config/bucketSchema";
+import { rootProblems } from "../../../config/checks/certificateAuthority";
+import { credentialProblems } from "../../../config/checks/endpoints";
+import { readProjectFile } from "../../../config/projectFile";
+import { UsageError } from "../../base/command/exitCodes";
+import { InvalidAnswer, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
+import type { Interview } from "../../deploy/interview/interview";
+import { flagOf, type QuestionKey } from "../../deploy/interview/questions";
+import type { StackDocument } from "./stackDocument";
+
+const required = ["backupBucket", "backupAccessKeyIdFile", "backupSecretKeyFile"] as const;
+const defaultRegion = bucketKeys.region.parse(undefined);
+const isNone = (answer: string): boolean => /^none$/i.test(answer);
+
+function endpointIn(answer: string): string | undefined {
+  if (isNone(answer)) return undefined;
+  const url = parseAnswer(
+    bucketKeys.endpoint,
+    answer.includes("://") ? answer : `https://${answer}`,
+    "an https:// URL, an http:// URL with a private address, or none",
+  );
+  refuseProblems(credentialProblems({ path: "backup.endpoint", url }));
+  if (new URL(url).pathname === "/") return url;
+  throw new InvalidAnswer("expected a URL without a path", "give the bucket in the next answer");
+}
+
+/** Amazon, Backblaze, Wasabi, Scaleway and Hetzner have the region in the host name. */
+const regionIn = (host: string): string | undefined =>
+  /^s3\.([a-z0-9-]+)\.(?:amazonaws\.com|backblazeb2\.com|wasabisys\.com|scw\.cloud)$/.exec(
+    host,
+  )?.[1] ?? /^([a-z0-9]+)\.your-objectstorage\.com$/.exec(host)?.[1];
+
+function rootsFileIn(answer: string, directory: string): string | undefined {
+  if (isNone(answer)) return undefined;
+  const text = readProjectFile(directory, answer, 65_536);
+  if (typeof text !== "string") throw new InvalidAnswer(text.message);
+  refuseProblems(rootProblems("backup", text, answer));
+  return answer;
+}
+
+function keyIn(answer: string): string {
+  if (answer === "") throw new InvalidAnswer("expected a key, got nothing");
+  return answer;
+}
+
+/**
+ * Offers `hybrid:backup`.
+ *
+ * @param directory of the stack file
+ * @returns the key of the bucket, by the names of its secrets
+ */
+export async function askBackup(
+  interview: Interview,
+  document: StackDocument,
+  directory: string,
+): Promise<Readonly<Record<string, string>>> {
+  const endpoint = await interview.text("backupEndpoint", { offered: "none" }, endpointIn);
+  if (endpoint === undefined) {
+    const keys: readonly QuestionKey[] = [...required, "backupRegion", "backupCaFile"];
+    const idle = keys.find((key) => interview.setting.options[key]);
+    if (idle === undefined) return {};
+    throw new UsageError(
+      `${flagOf(idle)}: has no effect without ${flagOf("backupEndpoint")}. Fix: add that, or remove it`,
+    );
+  }
+  interview.require(required);
+  const { protocol, hostname } = new URL(endpoint);
+  const bucket = await interview.text("backupBucket", {}, (answer) =>
+    parseAnswer(bucketKeys.bucket, answer, "the name of a bucket such as 'hybrid-backups'"),
+  );
+  const known = regionIn(hostname);
+  const region = await interview.text(
+    "backupRegion",
+    { offered: known ?? defaultRegion, kind: known === undefined ? undefined : "certain" },
+    (answer) => parseAnswer(bucketKeys.region, answer, "a region such as eu-central-1"),
+  );
+  const asksForRoots = protocol === "https:" && isPrivateHost(hostname);
+  const caFile =
+    asksForRoots || interview.has("backupCaFile")
+      ? await interview.text("backupCaFile", { offered: "none" }, (answer) =>
+          rootsFileIn(answer, directory),
+        )
+      : undefined;
+  document.set(["backup"], {
+    bucket,
+    endpoint,
+    ...(region !== defaultRegion && { region }),
+    ...(caFile !== undefined && { caFile }),
+  });
+  return {
+    backupAccessKeyId: await interview.secret("backupAccessKeyIdFile", keyIn),
+    backupSecretKey: await interview.secret("backupSecretKeyFile", keyIn),
+  };
+}

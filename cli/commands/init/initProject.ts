@@ -1,0 +1,261 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { settingsSchema } from "../../../config/schema";
+import { parseSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import { UsageError } from "../../base/command/exitCodes";
+import { labStack } from "../../stack/selectStack";
+import { folderFindings } from "../../health/doctor/bucket";
+import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
+import { createContext } from "../../stack/createContext";
+import { runChecks } from "../../health/checks/runChecks";
+import { InvalidAnswer, parseAnswer } from "../../deploy/interview/answers";
+import { applyTrialOptions, askCluster } from "./askCluster";
+import { askBackend, Stacks } from "../../deploy/interview/backend";
+import { askBackup } from "./backup";
+import { Draft, unfinishedStacks } from "./draft";
+import { Interview, type Setting } from "../../deploy/interview/interview";
+import { createFile, isTaken } from "../../base/files/newFile";
+import { writeBackupSettings, writeProject } from "../../deploy/interview/project";
+import { showSetup } from "../../deploy/interview/proxmoxAccount";
+import { flagOf, type QuestionKey, questions, shapes } from "../../deploy/interview/questions";
+import { generateSealingKeys } from "../../stack/project/sealingKeys";
+import { StackDocument } from "./stackDocument";
+import { summaryOf, trialSummaryOf } from "./summary";
+
+export interface InitRequest extends Setting {
+  readonly directory: string;
+  /** Installs the Pulumi CLI. @returns the environment that finds it */
+  readonly installPulumi: () => Promise<NodeJS.ProcessEnv>;
+}
+
+const stackFileOf = (stack: string): string => `Pulumi.${stack}.yaml`;
+
+const givenKeys = ({ options }: Setting): readonly QuestionKey[] =>
+  (Object.keys(questions) as QuestionKey[]).filter((key) => options[key]);
+
+function refuseIdleOptions(setting: Setting, document: StackDocument, isTrial: boolean): void {
+  for (const key of givenKeys(setting)) {
+    const { site, inTrial } = questions[key];
+    const isIdle = site !== undefined && !document.hasSite(site);
+    if (!isIdle && (inTrial || !isTrial)) continue;
+    const where = isIdle ? `in a shape without ${site === "vps" ? "a VPS" : "a VM"}` : "in a trial";
+    throw new UsageError(`${flagOf(key)}: has no effect ${where}. Fix: remove it`);
+  }
+}
+
+const askShape = (interview: Interview): Promise<string> =>
+  interview.choice(
+    "shape",
+    Object.entries(shapes).map(([value, [label, hint]]) => ({ value, label, hint })),
+  );
+
+const askIsTrial = async (interview: Interview): Promise<boolean> =>
+  (await interview.choice(
+    "trial",
+    [
+      {
+        value: "no",
+        label: "Deploy it",
+        hint: "nothing is created or paid for before 'hybrid up'",
+      },
+      {
+        value: "yes",
+        label: "Only try it",
+        hint: "example values for 'hybrid preview' and 'hybrid lab'",
+      },
+    ],
+    { offered: "no" },
+  )) === "yes";
+
+/** @param inBackend the stacks of all projects named hybrid */
+function stackIn(answer: string, directory: string, inBackend: readonly string[] = []): string {
+  const expected = "1 to 30 lower-case letters, digits and '-', a letter first";
+  const stack = parseAnswer(settingsSchema.shape.cluster.shape.name, answer, expected);
+  if (stack === labStack) throw new InvalidAnswer(`'${labStack}' is the stack of 'hybrid lab'`);
+  if (isTaken(path.join(directory, stackFileOf(stack)))) {
+    throw new InvalidAnswer(
+      `${stackFileOf(stack)} exists, and no file is overwritten`,
+      `give another name, or go on with 'hybrid preview --stack ${stack}'`,
+    );
+  }
+  if (!inBackend.includes(stack)) return stack;
+  throw new InvalidAnswer(`the backend already has a stack ${stack}`, "give another name");
+}
+
+function askStack(
+  interview: Interview,
+  directory: string,
+  usual: string,
+  inBackend: readonly string[] = [],
+): Promise<string> {
+  const isUsed = inBackend.includes(usual) || isTaken(path.join(directory, stackFileOf(usual)));
+  // A script that runs twice must fail, and not create a second cluster.
+  const offered = isUsed && interview.setting.dialog.prompts ? undefined : usual;
+  return interview.text("stack", { offered }, (answer) => stackIn(answer, directory, inBackend));
+}
+
+async function writeTrial(
+  request: InitRequest,
+  document: StackDocument,
+  stack: string,
+): Promise<void> {
+  const { directory, dialog } = request;
+  // The values of the example are not worth a question or a line.
+  const quiet = { ...dialog, prompts: undefined, say: () => undefined };
+  const interview = new Interview({ ...request, dialog: quiet });
+  await applyTrialOptions(interview, document, stack);
+  const text = document.text(directory);
+  parseSettings(text, stack, dialog.warn, directory, features);
+  const { todos } = writeProject(directory);
+  createFile(path.join(directory, stackFileOf(stack)), text);
+  dialog.show(trialSummaryOf(stack, todos));
+}
+
+/** Asks the remaining questions. @returns the text of the stack file */
+async function askStackFile(
+  request: InitRequest,
+  document: StackDocument,
+  draft: Draft,
+): Promise<string> {
+  const { directory, dialog } = request;
+  const { stack, cipher } = draft;
+  const interview = new Interview(request, draft);
+  const secrets = {
+    ...(await askCluster(interview, document, stack)),
+    ...(await askBackup(interview, document, directory)),
+  };
+  const values = { ...secrets, ...(await generateSealingKeys()) };
+  const text = document.text(directory, { values, cipher });
+  const settings = parseSettings(text, stack, dialog.warn, directory, features);
+  const context = {
+    ...createContext(directory, stack, settings),
+    secrets: () => Promise.resolve(values),
+  };
+  // The stack has no state yet.
+  const bucket = {
+    name: "bucket",
+    run: () => folderFindings(context, () => Promise.resolve(undefined)),
+  };
+  for (const { subject, seen, fix } of await runChecks(context, [proxmoxHosts, bucket])) {
+    // 'hybrid up' installs rclone, and checks the bucket again.
+    if (fix === undefined || seen === "rclone is not installed") continue;
+    dialog.warn(`${subject}: ${seen}. Fix: ${fix}`);
+  }
+  return text;
+}
+
+function requireValues(interview: Interview, document: StackDocument): void {
+  const hasHome = document.hasSite("home");
+  if (hasHome && !interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts) {
+    showSetup(interview);
+  }
+  interview.require([
+    ...(document.hasSite("vps") ? (["hcloudTokenFile"] as const) : []),
+    ...(hasHome ? (["proxmox", "proxmoxTokenFile"] as const) : []),
+    "email",
+  ]);
+}
+
+interface Project {
+  readonly stacks: Stacks;
+  readonly todos: readonly string[];
+}
+
+/** Writes the files without which Pulumi does not run, and chooses the backend. */
+async function openProject(interview: Interview, request: InitRequest): Promise<Project> {
+  const { directory, interruption } = request;
+  const { todos } = writeProject(directory);
+  const backend = await askBackend(interview, directory);
+  return {
+    todos,
+    stacks: new Stacks(backend, directory, await request.installPulumi(), interruption),
+  };
+}
+
+/** Each step can run again, and the draft is removed last. */
+async function writeStack(
+  request: InitRequest,
+  { stacks, todos }: Project,
+  document: StackDocument,
+  draft: Draft,
+): Promise<void> {
+  const { directory, dialog, interruption } = request;
+  const { stack, passphrase } = draft;
+  const file = path.join(directory, stackFileOf(stack));
+  if (!isTaken(file)) {
+    const text = await askStackFile(request, document, draft);
+    interruption.throwIfAborted();
+    createFile(file, text);
+  }
+  if (!readFileSync(file, "utf8").includes(draft.cipher.encryptionSalt)) {
+    throw new UsageError(
+      `${stackFileOf(stack)}: exists, and no file is overwritten. Fix: move it away, or keep it and run 'rm ${draft.name}'`,
+    );
+  }
+  await writeBackupSettings(directory);
+  await stacks.create(stack, passphrase.text);
+  draft.remove();
+  const result = { directory, stack, backend: stacks.backend, passphraseSource: passphrase.source };
+  dialog.show(summaryOf({ ...result, todos }));
+}
+
+async function start(request: InitRequest): Promise<void> {
+  const { directory, env } = request;
+  const answers = new Map<QuestionKey, string>();
+  const remember = (key: QuestionKey, answer: string): void => void answers.set(key, answer);
+  const interview = new Interview(request, { recall: () => undefined, remember });
+  const document = new StackDocument(await askShape(interview));
+  const isTrial = await askIsTrial(interview);
+  refuseIdleOptions(request, document, isTrial);
+  if (isTrial) return writeTrial(request, document, await askStack(interview, directory, "trial"));
+  requireValues(interview, document);
+  const project = await openProject(interview, request);
+  const stack = await askStack(interview, directory, "main", await project.stacks.names());
+  const draft = new Draft(directory, stack, env);
+  for (const [key, answer] of answers) draft.remember(key, answer);
+  return writeStack(request, project, document, draft);
+}
+
+async function resume(request: InitRequest, draft: Draft): Promise<void> {
+  const { directory, dialog } = request;
+  const { stack } = draft;
+  const isWritten = isTaken(path.join(directory, stackFileOf(stack)));
+  const change = isWritten
+    ? `${stackFileOf(stack)} is written, and no option changes it.`
+    : `An option replaces an answer; 'rm ${draft.name}' drops all.`;
+  dialog.say(`Going on with ${stack}. ${change}`);
+  const interview = new Interview(request, draft);
+  const document = new StackDocument(await askShape(interview));
+  refuseIdleOptions(request, document, false);
+  if (!isWritten) requireValues(interview, document);
+  const project = await openProject(interview, request);
+  if (!isWritten && (await project.stacks.names()).includes(stack)) {
+    throw new UsageError(
+      `--stack: the backend already has a stack ${stack}. Fix: 'rm ${draft.name}', then start again with another name`,
+    );
+  }
+  return writeStack(request, project, document, draft);
+}
+
+/** For a stack file that was copied into a new project. Its state exists elsewhere, so no stack is created. */
+function completeProject({ directory, dialog }: InitRequest, stack: string): void {
+  const { created, todos } = writeProject(directory);
+  const wrote = created.length === 0 ? "No file is missing." : `Wrote ${created.join(", ")}.`;
+  dialog.show([`${stackFileOf(stack)} exists, and was kept. ${wrote}`, ...todos]);
+}
+
+/** Writes a project and creates its stack, or goes on where an earlier run has stopped. */
+export async function initProject(request: InitRequest): Promise<void> {
+  const { directory, options, env } = request;
+  const named = typeof options.stack === "string" ? options.stack : undefined;
+  const unfinished = unfinishedStacks(directory).find((one) => (named ?? one) === one);
+  const isOnlyNamed = named !== undefined && givenKeys(request).length === 1;
+  if (unfinished !== undefined && !options.trial) {
+    await resume(request, new Draft(directory, unfinished, env));
+  } else if (isOnlyNamed && isTaken(path.join(directory, stackFileOf(named)))) {
+    completeProject(request, named);
+  } else {
+    await start(request);
+  }
+}

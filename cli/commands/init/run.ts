@@ -1,0 +1,34 @@
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes } from "../../base/command/exitCodes";
+import { ensureTools } from "../../base/tools/ensureTools";
+import { openDialog } from "../../base/terminal/dialog";
+import { initProject } from "./initProject";
+import { findProject } from "../../deploy/interview/project";
+import type { Options } from "../../deploy/interview/questions";
+
+export async function run({
+  directory: typedIn,
+  options,
+  interruption,
+}: Invocation<Options>): Promise<number> {
+  const directory = findProject(typedIn);
+  const installPulumi = async (): Promise<NodeJS.ProcessEnv> => {
+    await ensureTools(["pulumi"], interruption);
+    return process.env;
+  };
+  const dialog = await openDialog(interruption);
+  try {
+    await initProject({
+      directory,
+      dialog,
+      options,
+      env: process.env,
+      interruption,
+      installPulumi,
+    });
+  } catch (error) {
+    if (!interruption.aborted) throw error;
+    throw new Error("Interrupted. Run 'hybrid init' again to go on.", { cause: error });
+  }
+  return exitCodes.success;
+}

@@ -1,0 +1,3 @@
+import { startLabProgram } from "../../base/lab/labProgram";
+
+export const run = (): Promise<number> => startLabProgram("lab/makeLabDown.ts");

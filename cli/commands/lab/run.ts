@@ -1,0 +1,30 @@
+import { readStackFile } from "../../../config/stackFile";
+import type { Invocation } from "../../base/command/definition";
+import { UsageError } from "../../base/command/exitCodes";
+import { labStack, selectStack } from "../../stack/selectStack";
+import { startLabProgram } from "../../base/lab/labProgram";
+import { requireLinux } from "../../base/lab/linux";
+
+interface Options {
+  readonly stack: string | undefined;
+  readonly file: string | undefined;
+  readonly verbose: boolean;
+}
+
+/** The stack file that the lab copies. None for `Pulumi.lab.yaml`, which it deploys as it is written. */
+export function labFile(directory: string, options: Omit<Options, "verbose">): string | undefined {
+  if (options.file !== undefined) {
+    if (options.stack === undefined) return options.file;
+    throw new UsageError(`--file: excludes --stack, got "${options.stack}". Fix: give one of them`);
+  }
+  const stack = selectStack(directory, options.stack);
+  readStackFile(directory, stack);
+  return stack === labStack ? undefined : `Pulumi.${stack}.yaml`;
+}
+
+export function run({ directory, options }: Invocation<Options>): Promise<number> {
+  requireLinux();
+  const file = labFile(directory, options);
+  const verbose = options.verbose ? ["--verbose"] : [];
+  return startLabProgram("lab/makeLab.ts", ...verbose, ...(file === undefined ? [] : [file]));
+}

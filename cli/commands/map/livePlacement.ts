@@ -1,0 +1,137 @@
+import { galeraName, pdnsLabels } from "../../../components/dns/names";
+import { inferenceName } from "../../../components/inference/names";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { vaultNamespace } from "../../../components/vault/names";
+import { isExternal } from "../../../config/apps/external";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
+import { parseQuantity } from "../../../config/quantity";
+import { knativeServiceName } from "../../../config/planning/scaleToZero";
+import type { Settings } from "../../../config/schema";
+import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import {
+  controllerOf,
+  isActive,
+  isOfJob,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+} from "../../stack/cluster/objects";
+import { mayRunOn, requestOf, selects } from "../../health/pods/podFit";
+import {
+  databaseTitle,
+  kindOf,
+  type MapNode,
+  type MapPod,
+  type MapWorkload,
+  nameServers,
+  type Placement,
+  plannedNode,
+  quorumServices,
+} from "./model";
+import { runningApps } from "./plannedPlacement";
+
+/** The objects of a cluster that the map reads. */
+export type ClusterObjects = Readonly<Record<"nodes" | "pods" | "volumes", readonly Json[]>>;
+
+const mebibyte = 2 ** 20;
+
+/** The names that the docs use, by `<section>/<workload>`. */
+const titles: Readonly<Record<string, string>> = {
+  [`dns/${galeraName}`]: quorumServices.dns,
+  "dns/pdns-api": "PowerDNS API",
+  "vault/openbao": quorumServices.vault,
+  "vault/vault": quorumServices.vault,
+  [`inference/${inferenceName}`]: "model server",
+};
+
+function liveNode(planned: MapNode, object: Json | undefined): MapNode {
+  if (object === undefined) return { ...planned, problem: "not in the cluster" };
+  const addresses = objectsAt(object, "status", "addresses");
+  const address = addresses.find(({ type }) => type === "ExternalIP") ?? addresses[0];
+  const allocatable = parseQuantity(textAt(object, "status", "allocatable", "memory"));
+  return {
+    ...planned,
+    address: planned.address ?? (textAt(address, "address") || undefined),
+    capacityMiB: allocatable ? allocatable / mebibyte : planned.capacityMiB,
+    problem: isReady(object) ? undefined : "not ready",
+  };
+}
+
+const ownerKind = (pod: Json): string => textAt(controllerOf(pod), "kind");
+
+/** A ReplicaSet has the name of its Deployment and a hash. A static pod ends with the name of its node. */
+function workloadName(pod: Json): string {
+  // Each name server has a Deployment of its own.
+  if (selects({ matchLabels: pdnsLabels("server") }, pod)) return nameServers;
+  // Each revision of a Knative Service has a Deployment of its own.
+  const service = textAt(pod, "metadata", "labels", "serving.knative.dev/service");
+  if (service === knativeServiceName(namespaceOf(pod))) return namespaceOf(pod);
+  if (service !== "") return service;
+  const owner = textAt(controllerOf(pod), "name");
+  if (ownerKind(pod) === "ReplicaSet") return owner.replace(/-[^-]+$/, "");
+  if (textAt(pod, "metadata", "labels", "cnpg.io/cluster") !== "") return databaseTitle(owner);
+  if (ownerKind(pod) === "Node") return nameOf(pod).replace(`-${owner}`, "");
+  return owner || nameOf(pod);
+}
+
+const isPerNode = (pod: Json): boolean => ["DaemonSet", "Node"].includes(ownerKind(pod));
+
+function livePod(pod: Json, { nodes, volumes }: ClusterObjects): MapPod {
+  const claims = objectsAt(pod, "spec", "volumes").map((one) =>
+    textAt(one, "persistentVolumeClaim", "claimName"),
+  );
+  const hasVolume = volumes.some(
+    (volume) =>
+      textAt(volume, "spec", "claimRef", "namespace") === namespaceOf(pod) &&
+      claims.includes(textAt(volume, "spec", "claimRef", "name")) &&
+      textAt(volume, "spec", "storageClassName") !== sharedStorageClass,
+  );
+  // Other controllers wait until the failed node confirms the end of the pod.
+  const isReplaced = ownerKind(pod) === "ReplicaSet";
+  return {
+    node: nodeNameOf(pod) || undefined,
+    requestMiB: requestOf(pod, "memory") / mebibyte,
+    isReady: isReady(pod),
+    movesTo: isReplaced ? nodes.filter((node) => mayRunOn(pod, node, [], volumes)).map(nameOf) : [],
+    hasVolume,
+  };
+}
+
+/** The nodes of the stack file with the pods that the cluster runs. */
+export function livePlacement(settings: Settings, cluster: ClusterObjects): Placement {
+  const owners = namespaceOwners(settings);
+  const apps = runningApps(settings).map(({ name }) => name);
+  const external = runningApps(settings)
+    .filter(isExternal)
+    .map(({ name }) => name);
+  const groups = new Map<string, [Json, ...Json[]]>();
+  for (const pod of cluster.pods.filter((one) => isActive(one) && !isOfJob(one))) {
+    const key = `${namespaceOf(pod)}/${workloadName(pod)}`;
+    groups.set(key, [pod, ...(groups.get(key) ?? [])]);
+  }
+  const workloads = [...groups].map(([key, pods]): MapWorkload => {
+    const [first] = pods;
+    const [namespace, name] = [namespaceOf(first), workloadName(first)];
+    const common = { isPerNode: isPerNode(first), pods: pods.map((pod) => livePod(pod, cluster)) };
+    if (apps.includes(namespace) && name === namespace)
+      return { ...common, name, kind: "app", app: name };
+    // Git or Helm names these workloads.
+    if (external.includes(namespace)) return { ...common, name: key, kind: "app", app: namespace };
+    const isOurs = owners.has(namespace) || coreNamespaces.includes(namespace);
+    if (!isOurs || namespace === "default") return { ...common, name: key, kind: "app" };
+    // Every cluster has the namespace of Vault, so no section owns it.
+    const section = namespace === vaultNamespace ? "vault" : owners.get(namespace);
+    const kind = kindOf(name, section, common.isPerNode);
+    return { ...common, name: titles[`${section ?? ""}/${name}`] ?? name, kind, section };
+  });
+  const absent = apps
+    .filter((name) => !workloads.some(({ app }) => app === name))
+    .map((name): MapWorkload => ({ name, app: name, kind: "app", isPerNode: false, pods: [] }));
+  const objectOf = (name: string): Json | undefined =>
+    cluster.nodes.find((node) => nameOf(node) === name);
+  return {
+    nodes: settings.nodes.map((node) => liveNode(plannedNode(node), objectOf(node.name))),
+    workloads: [...workloads, ...absent],
+  };
+}

@@ -1,0 +1,129 @@
+import { appsIn } from "../../../config/apps/resolved";
+import { isStopped } from "../../../config/apps/stopped";
+import { type App, sidecarsOf } from "../../../config/planning/apps";
+import { homeAccessPods } from "../../../config/planning/homeAccess";
+import { type InstalledPods, installedPods } from "../../../config/planning/memory";
+import { isUntainted, topologyOf } from "../../../config/planning/topology";
+import type { NodeSettings, Settings, Site } from "../../../config/schema";
+import { hasClaim } from "../../deploy/cost/claims";
+import {
+  isNameServer,
+  kindOf,
+  type MapPod,
+  type MapWorkload,
+  nameServers,
+  type Placement,
+  plannedNode,
+  sum,
+} from "./model";
+
+/** A workload before its pods have nodes. */
+interface Demand extends Omit<MapWorkload, "pods"> {
+  readonly nodes: readonly NodeSettings[];
+  /** `each`: one pod on each of `nodes`, which stays there. */
+  readonly replicas: number | "each";
+  readonly requestMiB: number;
+  readonly hasVolume: boolean;
+}
+
+/** The applications that run permanently. */
+export const runningApps = (settings: Settings): readonly App[] =>
+  appsIn(settings).filter((app) => app.schedule === undefined && !isStopped(app));
+
+const workersAt = ({ nodes }: Settings, site: Site | undefined): readonly NodeSettings[] =>
+  nodes.filter((node) => isUntainted(node) && (site === undefined || node.site === site));
+
+const gpuNodes = ({ nodes }: Settings): readonly NodeSettings[] =>
+  nodes.filter((node) => node.site === "home" && node.gpu !== undefined);
+
+function installedDemand(settings: Settings, pods: InstalledPods): Demand {
+  const { name, section, placement, site, isSpread, replicas = 1, size } = pods;
+  const { quorum } = topologyOf(settings);
+  const isPerNode = placement === "every" || pods.isDaemonSet === true;
+  const atSite = settings.nodes.filter((node) => site === undefined || node.site === site);
+  const workers = workersAt(settings, site);
+  const fixed = {
+    members: quorum,
+    gpu: gpuNodes(settings),
+  };
+  const isBound = placement === "members" || placement === "gpu";
+  const servers = settings.nodes.filter((node) => isNameServer(settings, node.name));
+  const own = isBound ? fixed[placement] : name === nameServers ? servers : undefined;
+  // A CSI controller tolerates the taints of a site without workers.
+  const nodes = own ?? (isPerNode || workers.length === 0 ? atSite : workers);
+  const plan = settings.features?.find(({ key }) => key === section)?.plan;
+  return {
+    name,
+    section,
+    kind: kindOf(name, section, isPerNode),
+    isPerNode,
+    nodes,
+    replicas:
+      own !== undefined || isPerNode
+        ? "each"
+        : Math.min(replicas, isSpread === true ? nodes.length : replicas),
+    requestMiB: size.requestMiB,
+    hasVolume: isBound || hasClaim(plan ?? {}, name),
+  };
+}
+
+const appDemand = (settings: Settings, app: App): Demand => ({
+  name: app.name,
+  app: app.name,
+  kind: "app",
+  isPerNode: false,
+  nodes: app.gpu ? gpuNodes(settings) : workersAt(settings, app.site),
+  replicas: app.replicas,
+  requestMiB: app.memoryMiB + sum(sidecarsOf(app).map(({ memoryMiB }) => memoryMiB)),
+  hasVolume: Object.keys(app.volumes).length > 0,
+});
+
+const demandsOf = (settings: Settings): readonly Demand[] => [
+  ...runningApps(settings).map((app) => appDemand(settings, app)),
+  ...installedPods(settings)
+    // The program switches off the workloads of a chart that have no size.
+    .filter(({ size }) => size.requestMiB > 0)
+    // It is a container of the Galera pods.
+    .filter(({ name }) => name !== "Galera agent")
+    .map((pods) => installedDemand(settings, pods)),
+  ...homeAccessPods(settings).map(({ name, size }): Demand => ({
+    name,
+    kind: "system",
+    isPerNode: true,
+    nodes: workersAt(settings, "home"),
+    replicas: "each",
+    requestMiB: size.requestMiB,
+    hasVolume: false,
+  })),
+];
+
+/** Estimates the nodes of all pods: replicas avoid each other, and the emptiest node is next. */
+export function plannedPlacement(settings: Settings): Placement {
+  const nodes = settings.nodes.map(plannedNode);
+  const shares = new Map(nodes.map(({ name }) => [name, 0]));
+  const place = ({ nodes: allowed, replicas, requestMiB, hasVolume }: Demand): MapPod[] => {
+    const names = allowed.map(({ name }) => name);
+    const pods: MapPod[] = [];
+    const load = (name: string): number =>
+      10 * pods.filter(({ node }) => node === name).length + (shares.get(name) ?? 0);
+    while (pods.length < (replicas === "each" ? names.length : replicas)) {
+      const [best] = names.toSorted((one, other) => load(one) - load(other));
+      const node = nodes.find(({ name }) => name === best);
+      if (node) shares.set(node.name, (shares.get(node.name) ?? 0) + requestMiB / node.capacityMiB);
+      const movesTo = replicas === "each" ? [] : names;
+      pods.push({ node: best, requestMiB, isReady: best !== undefined, movesTo, hasVolume });
+    }
+    return pods;
+  };
+  const demands = demandsOf(settings);
+  const rank = ({ replicas, requestMiB }: Demand): number =>
+    replicas === "each" ? Number.MAX_SAFE_INTEGER : requestMiB;
+  const placed = new Map(
+    demands.toSorted((one, other) => rank(other) - rank(one)).map((one) => [one, place(one)]),
+  );
+  const workloads = demands.map((demand): MapWorkload => {
+    const { name, kind, section, app, isPerNode } = demand;
+    return { name, kind, section, app, isPerNode, pods: placed.get(demand) ?? [] };
+  });
+  return { nodes, workloads };
+}

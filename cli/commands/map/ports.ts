@@ -1,0 +1,62 @@
+import { firewallRules } from "../../../components/firewallRules";
+import { publishedPorts } from "../../../components/publishedPorts";
+import { appsIn } from "../../../config/apps/resolved";
+import { featurePortsOf, portText, publishedPortsOf } from "../../../config/planning/appPorts";
+import { isHomeOnly } from "../../../config/planning/homeAccess";
+import { topologyOf } from "../../../config/planning/topology";
+import type { Settings, Site } from "../../../config/schema";
+
+export interface OpenPort {
+  readonly site: Site;
+  /** Such as `443/tcp`. */
+  readonly port: string;
+  readonly clients: "Internet" | "Administrators" | "LAN";
+  /** The networks of the administrators. */
+  readonly sources?: readonly string[];
+  readonly purpose: string;
+}
+
+const vpsPorts = (settings: Settings): readonly OpenPort[] =>
+  firewallRules({ ...settings.network, publishedPorts: publishedPorts(settings) })
+    .toSorted((one, other) => Number(one.port) - Number(other.port))
+    .map(({ port, protocol, sourceIps, description }) => ({
+      site: "vps",
+      port: `${port}/${protocol}`,
+      ...(sourceIps.includes("0.0.0.0/0")
+        ? { clients: "Internet" }
+        : { clients: "Administrators", sources: sourceIps }),
+      purpose: description.replace(", administrators", ""),
+    }));
+
+/** What the nodes at home offer to clients. They have no firewall of their own. */
+function homePorts(settings: Settings): readonly OpenPort[] {
+  const { entry, homeEntry } = topologyOf(settings);
+  const isEntry = entry.site === "home";
+  const hasApi = settings.nodes.some(
+    ({ site, role }) => site === "home" && role === "controlplane",
+  );
+  const ofApps = appsIn(settings)
+    .filter((app) => isEntry || isHomeOnly(app))
+    .flatMap((app) =>
+      publishedPortsOf(app).map((port) => [portText(port), `Application ${app.name}`] as const),
+    );
+  const ports: readonly (readonly [string, string] | false)[] = [
+    isEntry && ["80/tcp", "HTTP"],
+    isEntry && settings.gateway.proxy?.tls !== false && ["443/tcp", "HTTPS"],
+    homeEntry.length > 0 && ["443/tcp", "Home proxy"],
+    ...ofApps,
+    ...featurePortsOf(settings.features).map(
+      (one) => isEntry && ([portText(one), one.description] as const),
+    ),
+    hasApi && ["6443/tcp", "Kubernetes API"],
+    ["50000/tcp", "Talos API"],
+  ];
+  return ports.flatMap((one) =>
+    one ? [{ site: "home", port: one[0], clients: "LAN", purpose: one[1] }] : [],
+  );
+}
+
+export const openPorts = (settings: Settings): readonly OpenPort[] =>
+  topologyOf(settings).sites.flatMap((site) =>
+    site === "vps" ? vpsPorts(settings) : homePorts(settings),
+  );

@@ -1,0 +1,53 @@
+import { table } from "../../base/terminal/table";
+import type { Result } from "./lookUp";
+
+const nameOf = ({ app, container }: Result): string =>
+  container === undefined ? app : `${app} (${container})`;
+
+const keyOf = ({ path }: Result): string => `hybrid:${path}`;
+
+const section = (title: string, rows: readonly (readonly string[])[]): readonly string[] =>
+  rows.length === 0 ? [] : [`${title}\n${table(rows)}`];
+
+/** The next major version, and the later ones. */
+function majorCells({ version, majors: [next, ...later] = [] }: Result): readonly string[] {
+  const listed = later.length > 2 ? [later[0], "…", later.at(-1)] : later;
+  return [`${version} → ${next}${later.length === 0 ? "" : `, then ${listed.join(", ")}`}`];
+}
+
+/** The results by what the owner can do about them. */
+export function outdatedReport(results: readonly Result[]): string {
+  if (results.length === 0) return "hybrid:apps has no application with an image.";
+  const inState = (wanted: Result["state"]): readonly Result[] =>
+    results.filter(({ state }) => state === wanted);
+  const [current, outdated] = [inState("current"), inState("outdated")];
+  const hasDigest = outdated.some(({ image }) => image.includes("@"));
+  return [
+    ...section(
+      "Newer versions",
+      outdated
+        .filter(({ newer }) => newer !== undefined)
+        .map((one) => [nameOf(one), `${one.version} → ${one.newer}`, keyOf(one)]),
+    ),
+    ...section(
+      "New major versions: read their release notes first",
+      outdated
+        .filter(({ majors = [] }) => majors.length > 0)
+        .map((one) => [nameOf(one), ...majorCells(one), keyOf(one)]),
+    ),
+    ...section(
+      "Not compared, because the tag is no version",
+      inState("unordered").map((one) => [nameOf(one), one.version]),
+    ),
+    ...section(
+      "Not checked",
+      inState("unknown").map((one) => [nameOf(one), one.reason ?? ""]),
+    ),
+    ...(current.length === 0 ? [] : [`Up to date: ${current.map(nameOf).join(", ")}`]),
+    ...(outdated.length === 0
+      ? []
+      : [
+          `To update, set 'version' or the tag of 'image'${hasDigest ? ", with the new digest or none," : ""} and run 'hybrid up': docs/updates.md`,
+        ]),
+  ].join("\n\n");
+}

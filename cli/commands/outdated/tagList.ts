@@ -1,0 +1,55 @@
+import { z } from "zod";
+import { RegistryClient, type RegistryLogin, registryUrl } from "../../base/http/registryClient";
+
+const pageSchema = z.object({ tags: z.array(z.string()).nullable() });
+const validTag = /^\w[\w.-]{0,127}$/;
+
+/** The largest page that all registries accept. Some return smaller ones. */
+const pageSize = 1_000;
+const maximumPages = 500;
+const pageSeconds = 30;
+
+const within = (seconds: number, interruption: AbortSignal): AbortSignal =>
+  AbortSignal.any([interruption, AbortSignal.timeout(seconds * 1_000)]);
+
+/** Resolves if a registry answers at all, with any status. */
+export async function contact(
+  registry: string,
+  seconds: number,
+  interruption: AbortSignal,
+): Promise<void> {
+  const signal = within(seconds, interruption);
+  const response = await fetch(registryUrl(registry), { signal, redirect: "manual" });
+  await response.body?.cancel();
+}
+
+function tagsIn(page: string): string[] {
+  try {
+    return pageSchema.parse(JSON.parse(page)).tags ?? [];
+  } catch {
+    throw new Error("its answer is no list of tags");
+  }
+}
+
+function nextPage({ headers, url }: Response): URL | undefined {
+  const [, link] = /<([^>]*)>[^,]*;\s*rel="?next\b/.exec(headers.get("link") ?? "") ?? [];
+  return link === undefined ? undefined : new URL(link, url);
+}
+
+/** All tags of a repository. @throws Error unless the list is complete */
+export async function listTags(
+  { registry, repository }: { readonly registry: string; readonly repository: string },
+  login: RegistryLogin | undefined,
+  interruption: AbortSignal,
+): Promise<readonly string[]> {
+  const client = new RegistryClient(registry, { ...(login && { login }) });
+  const pages: string[][] = [];
+  let next: string | URL | undefined = `${repository}/tags/list?n=${pageSize}`;
+  while (next !== undefined) {
+    if (pages.length === maximumPages) throw new Error(`it has over ${maximumPages} pages of tags`);
+    const response = await client.get(next, within(pageSeconds, interruption));
+    pages.push(tagsIn(await response.text()));
+    next = nextPage(response);
+  }
+  return pages.flat().filter((tag) => validTag.test(tag));
+}

@@ -1,0 +1,55 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { decodeText } from "../../../config/stackText";
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes } from "../../base/command/exitCodes";
+import { applyOverrides, isRefused, readOverrides } from "../../deploy/guard/overrides";
+import { PlanError } from "../../deploy/guard/planError";
+import { planCost } from "../../deploy/guard/prices";
+import { readPlan } from "../../deploy/guard/readPlan";
+import { requireSamePreview } from "./savedPlan";
+import { summary } from "../../deploy/guard/summary";
+import { clusterOutages, violations } from "../../deploy/guard/violations";
+
+interface Options {
+  readonly overrides?: string | undefined;
+  readonly savedPlan?: string | undefined;
+  readonly summary?: string | undefined;
+  readonly json?: boolean;
+}
+
+/** Reads and parses a file. Error messages begin with its name. */
+function load<T>(file: string, parse: (content: Buffer) => T): T {
+  const name = file === "-" ? "standard input" : file;
+  try {
+    return parse(readFileSync(file === "-" ? 0 : file));
+  } catch (error) {
+    if (error instanceof PlanError) throw new PlanError(`${name}: ${error.message}`);
+    if (!(error instanceof Error && "code" in error)) throw error;
+    throw new PlanError(`${name}: cannot be read: ${error.message}`);
+  }
+}
+
+export function run({ args, options }: Pick<Invocation<Options>, "args" | "options">): number {
+  const [file = ""] = args;
+  const { overrides, savedPlan, summary: summaryFile, json = false } = options;
+  const today = new Date().toISOString();
+  const plan = load(file, (content) => readPlan(decodeText(content)));
+  if (savedPlan !== undefined) {
+    load(savedPlan, (content) => {
+      requireSamePreview(decodeText(content), plan);
+    });
+  }
+  const accepted = overrides === undefined ? [] : load(overrides, readOverrides);
+  const verdict = applyOverrides(violations(plan, today), accepted, today);
+  const text = summary({
+    plan,
+    verdict,
+    today,
+    cost: planCost(plan, today),
+    clusters: clusterOutages(plan),
+  });
+  if (summaryFile !== undefined) writeFileSync(summaryFile, text);
+  const result = { isRefused: isRefused(verdict), ...verdict };
+  process.stdout.write(json ? `${JSON.stringify(result, null, 2)}\n` : text);
+  return result.isRefused ? exitCodes.failure : exitCodes.success;
+}

@@ -1,0 +1,48 @@
+import { placeholderProblems } from "../../../config/checks/placeholders";
+import { ConfigError } from "../../../config/configError";
+import type { ReadState } from "../../../config/deployedDatabases";
+import type { Settings } from "../../../config/schema";
+import { parseSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
+
+/** The settings of a stack file; undefined if it has problems, which the program reports. */
+function validSettings(text: string, readState?: ReadState): Settings | undefined {
+  try {
+    return parseSettings(text, undefined, undefined, undefined, features, readState);
+  } catch (error) {
+    if (error instanceof ConfigError) return undefined;
+    throw error;
+  }
+}
+
+function placeholderNote(settings: Settings): string | undefined {
+  const paths = placeholderProblems(settings)
+    .filter(({ isWarning }) => !isWarning)
+    .map(({ path }) => `hybrid:${path}`);
+  if (paths.length === 0) return undefined;
+  return `before a deployment, replace the example values in ${paths.join(", ")}`;
+}
+
+/**
+ * Checks what the engine cannot: the Talos provider validates no machine config in a preview, and the program
+ * accepts example values while the vendors are simulated. Prints notes on standard error.
+ *
+ * @param text the stack file with its settings decrypted
+ * @returns the settings; undefined if they have problems, which the program reports
+ * @throws StackFileError if Talos rejects a machine config
+ */
+export async function checkBeforePreview(
+  text: string,
+  stack: string,
+  { isLive, readState }: { readonly isLive: boolean; readonly readState?: ReadState },
+): Promise<Settings | undefined> {
+  const settings = validSettings(text, readState);
+  if (settings === undefined) return undefined;
+  const notes = [
+    await validateMachineConfigs(settings, stack),
+    isLive ? undefined : placeholderNote(settings),
+  ];
+  for (const note of notes) if (note !== undefined) process.stderr.write(`note: ${note}\n`);
+  return settings;
+}

@@ -1,0 +1,22 @@
+import { defineCommand } from "../../base/command/definition";
+
+export const previewCommand = defineCommand({
+  name: "preview",
+  summary: "check the stack file, and show its resources, cost and failure impact",
+  details:
+    "It runs Pulumi and the policy pack with simulated vendors and dummy secrets, so it needs no account and no network.",
+  stack: true,
+  arguments: [{ name: "[option...]", description: "after --, further options of pulumi preview" }],
+  options: {
+    live: { description: "show what a deployment would change in the running stack" },
+    diff: { description: "show every property of every resource" },
+    json: { description: "print the JSON of pulumi preview" },
+    skipTypes: { description: "in a clone, do not check the types of changed TypeScript code" },
+  },
+  needs: ({ live }) => ({
+    tools: ["pulumi", "gateway-api"],
+    passphrase: live ? "required" : "stored",
+  }),
+  examples: ["hybrid preview", "hybrid preview --live", "hybrid preview --diff -- --show-sames"],
+  load: () => import("./run"),
+});

@@ -1,0 +1,155 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { formatProblem } from "../../../config/configError";
+import { notesWithoutState, stateReader } from "../../../config/deployedDatabases";
+import { decryptSettings } from "../../../config/encryptedSettings";
+import { checkWithEngine } from "../../../config/engineParser";
+import { type Json, objectAt } from "../../../config/json";
+import { runPulumi } from "../../../config/pulumi/process";
+import { refuseMisreadValues } from "../../../config/rewriteGuard";
+import type { Settings } from "../../../config/schema";
+import { StackFileError, readStackFile } from "../../../config/stackFile";
+import { printWarning } from "../../../config/stackSettings";
+import { parseSection, parseStackFile } from "../../../config/stackText";
+import { features } from "../../../features";
+import { policyKey } from "../../../policies/engine/stackFileLine";
+import {
+  dummyStackFile,
+  encryptionSaltOf,
+  refuseSecretsInClear,
+} from "../../../simulation/engine/dummyStack";
+import { makeStack } from "../../../simulation/engine/makeStack";
+import {
+  type OfflineDirectories,
+  offlineEnvironment,
+} from "../../../simulation/engine/offlineEnvironment";
+import { installPlugins } from "../../../simulation/plugins/install";
+import { checkBeforePreview } from "./checks";
+import { previewReport } from "../../deploy/preview/report";
+import { shellWord } from "../../base/terminal/shell";
+
+export interface PreviewRequest {
+  /** Directory of Pulumi.yaml. */
+  readonly root: string;
+  readonly stack: string;
+  /** Options of `pulumi preview`. */
+  readonly options: readonly string[];
+  /** Once it is aborted, the engine does not start. */
+  readonly interruption?: AbortSignal;
+}
+
+/** Options with an output of their own. */
+const outputOptions = ["--diff", "--json", "-j", "--help", "-h", "--event-log"];
+
+/**
+ * Runs `pulumi preview` with the policy pack, and prints a summary in place of the engine's output.
+ *
+ * @returns the exit code of `pulumi preview`
+ */
+async function runPreview(
+  { root, stack, options, interruption }: PreviewRequest,
+  settings: Settings | undefined,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<number> {
+  interruption?.throwIfAborted();
+  const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
+  const engine = { stack, cwd: root, env, interrupts: "program" } as const;
+  if (options.some((option) => outputOptions.includes(option))) {
+    return (await runPulumi(command, { ...engine, stdio: ["ignore", "inherit", "inherit"] })).code;
+  }
+  const { config, problems } = parseStackFile(readStackFile(root, path.basename(stack)));
+  const policy = parseSection(config[policyKey]) as Json | undefined;
+  process.stderr.write(`previewing ${stack} …\n`);
+  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-preview-"));
+  const log = path.join(directory, "events.json");
+  try {
+    const { code, output } = await runPulumi([...command, "--event-log", log], {
+      ...engine,
+      env: { ...env, PULUMI_DEBUG_COMMANDS: "true" },
+    });
+    const report = existsSync(log)
+      ? previewReport(
+          stack,
+          readFileSync(log, "utf8"),
+          objectAt(policy),
+          settings?.features,
+          settings,
+        )
+      : "";
+    // Without any event, the engine has explained why it did not start.
+    process.stdout.write(`${report || output.trim()}\n`);
+    // The size of secrets is an estimate. The program, which prints this warning, has not started.
+    const size = problems.find(({ label }) => label === "config");
+    if (size && output.includes("argument list too long")) printWarning(formatProblem(size, stack));
+    return code;
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Previews the changes to the running stack, with the accounts, the backend and the passphrase of the user.
+ *
+ * @returns the exit code of `pulumi preview`
+ */
+export async function livePreview(request: PreviewRequest): Promise<number> {
+  const { root } = request;
+  const stack = path.basename(request.stack);
+  const written = readStackFile(root, stack);
+  // The engine writes a stack file that has no salt. The program prints the warnings.
+  refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined, features);
+  const settings = await checkBeforePreview(
+    decryptSettings(root, stack, written, features),
+    stack,
+    { isLive: true, readState: stateReader(request.stack, root) },
+  );
+  return runPreview(request, settings, [], process.env);
+}
+
+/**
+ * Previews a stack with the real engine and the policy pack, but with dummy secrets and simulated providers.
+ * It needs no account and no network.
+ *
+ * @returns the exit code of `pulumi preview`
+ */
+export async function preview(request: PreviewRequest): Promise<number> {
+  const { root, stack } = request;
+  const written = readStackFile(root, stack);
+  // The preview itself gets a copy with dummies, in which all values are written anew.
+  checkWithEngine(stack, written);
+  const text = decryptSettings(root, stack, written, features);
+  refuseSecretsInClear(text, stack, features);
+  const settings = await checkBeforePreview(text, stack, { isLive: false });
+  const work = path.join(root, ".lab", "preview");
+  const directories: OfflineDirectories = {
+    home: path.join(work, "home"),
+    state: path.join(work, "state"),
+  };
+  mkdirSync(directories.state, { recursive: true });
+  installPlugins(directories);
+  const env = offlineEnvironment(root, directories, process.env);
+
+  const configFile = path.join(work, `${stack}.config.yaml`);
+  const stackFile = await makeStack({
+    root,
+    directory: work,
+    stack,
+    pulumi: async (init) => {
+      const { code, stderr } = await runPulumi(init, { cwd: work, env, interrupts: "program" });
+      process.stderr.write(stderr);
+      if (code !== 0) {
+        throw new StackFileError(
+          `'pulumi stack init' failed. Fix: rm -r ${shellWord(work)}, then run the command again`,
+        );
+      }
+    },
+  });
+  const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
+  writeFileSync(configFile, dummyStackFile(text, salt, features));
+  const code = await runPreview(request, settings, ["--config-file", configFile], env);
+  const notes = code === 0 ? [] : notesWithoutState(parseStackFile(text, features).sections);
+  for (const note of notes) process.stderr.write(`note: ${note}\n`);
+  return code;
+}

@@ -1,0 +1,147 @@
+import { type Json, textAt, valueAt } from "../../../config/json";
+import { unwrapSecrets } from "../../../config/pulumi/state";
+import type { VpsNodeSettings } from "../../../config/schema";
+import { createContext } from "../../stack/createContext";
+import { jsonBody, sendRequest } from "../../base/http/request";
+import { setSecretCommand } from "../../stack/secrets";
+import { tokenPermissions } from "../../stack/vendors/hetzner";
+import { waitFor } from "../../deploy/nodes/health";
+import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import { machineOf } from "../../deploy/nodes/machine";
+import { tokenRunbook } from "../../stack/vendors/rejectedToken";
+
+interface HetznerApi {
+  readonly endpoint: string;
+  readonly authorization: string;
+}
+
+/** An address that Hetzner has created with a server is deleted with it, unless its auto delete is off. */
+async function keepAddress(
+  stack: Stack,
+  { endpoint, authorization }: HetznerApi,
+  { name, primaryIpv4 }: VpsNodeSettings,
+): Promise<void> {
+  if (primaryIpv4 === undefined) return;
+  const { id, address } = primaryIpv4;
+  stack.log(`  switching off the auto delete of ${address} …`);
+  const url = `${endpoint}/primary_ips/${id}`;
+  const body = JSON.stringify({ auto_delete: false });
+  const reply = jsonBody(
+    url,
+    await sendRequest(url, { method: "PUT", authorization, body }),
+  ) as Json;
+  if (valueAt(reply, "primary_ip", "auto_delete") === false) return;
+  const reason = textAt(reply, "error", "message") || "unexpected response";
+  throw new Error(
+    `${name}: the auto delete of ${address} cannot be switched off: ${reason}. Fix: hybrid doctor --stack ${stack.name} --only hetzner`,
+  );
+}
+
+/** The provider does not remove the protection before a deletion. */
+async function unprotectServer(
+  stack: Stack,
+  { endpoint, authorization }: HetznerApi,
+  node: DeployedNode,
+): Promise<void> {
+  const id = machineOf(stack, node)?.id;
+  if (id === undefined) return;
+  const server = `${endpoint}/servers/${id}`;
+  const body = JSON.stringify({ delete: false, rebuild: false });
+  const action = `${server}/actions/change_protection`;
+  const response = await sendRequest(action, { method: "POST", authorization, body });
+  if (response.status === 404) return;
+  if (response.status >= 400) {
+    const reason = textAt(jsonBody(action, response) as Json, "error", "message");
+    throw new Error(`Hetzner does not remove the protection of ${node.name}: ${reason}`);
+  }
+  await waitFor(stack, "Hetzner", async () => {
+    const found = jsonBody(server, await sendRequest(server, { authorization })) as Json;
+    return valueAt(found, "server", "protection", "delete") === false ? [] : ["still protected"];
+  });
+}
+
+async function hetznerApi({ name, settings }: Stack): Promise<HetznerApi> {
+  const { secrets, endpoints } = createContext(".", name, settings);
+  const authorization = `Bearer ${(await secrets())["hcloudToken"] ?? ""}`;
+  return { endpoint: endpoints.hetzner, authorization };
+}
+
+/** The token of the server's provider. A run with targets uses it in place of the one in the stack file. */
+function storedToken(stack: Stack, node: DeployedNode): string {
+  const reference = machineOf(stack, node)?.provider;
+  // A refresh removes a deleted server from the state.
+  const provider = stack.resources.find(({ urn, id = "" }) =>
+    reference === undefined
+      ? urn.endsWith("pulumi:providers:hcloud::hetzner")
+      : `${urn}::${id}` === reference,
+  );
+  return textAt(unwrapSecrets(provider?.inputs) as Json | undefined, "token");
+}
+
+async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly string[]> {
+  const context = createContext(".", stack.name, stack.settings);
+  const token = (await context.secrets())["hcloudToken"] ?? "";
+  const refusal = (fault: string): readonly string[] => [
+    `hybrid:hcloudToken: the token is ${fault}. ` +
+      `Fix: create one with read and write permissions, run '${setSecretCommand(context, "hcloudToken")}', ` +
+      `then follow ${tokenRunbook}`,
+  ];
+  const { status } = await sendRequest(`${context.endpoints.hetzner}/servers?per_page=1`, {
+    authorization: `Bearer ${token}`,
+  });
+  if (status === 401) return refusal("invalid");
+  if (status !== 200) {
+    return [
+      `Hetzner does not list the servers, got HTTP status ${status}. ` +
+        "Fix: check https://status.hetzner.com, then run the command again",
+    ];
+  }
+  // A token whose permissions stay unknown must not block a repair.
+  const permissionsOf = (one: string) => tokenPermissions(context, one).catch(() => undefined);
+  if ((await permissionsOf(token)) === "read") return refusal("read-only");
+  const stored = storedToken(stack, node);
+  if (stored === "" || stored === token) return [];
+  const permissions = await permissionsOf(stored);
+  if (permissions !== "read" && permissions !== "none") return [];
+  return [
+    `hybrid:hcloudToken: the state still has the previous token, which is ${permissions === "read" ? "read-only" : "invalid"}. ` +
+      `Fix: follow ${tokenRunbook}`,
+  ];
+}
+
+/** The new server needs the address of the old one. */
+async function addressRefusals(stack: Stack, node: VpsNodeSettings): Promise<readonly string[]> {
+  if (node.primaryIpv4 === undefined) return [];
+  const { id, address } = node.primaryIpv4;
+  const { endpoint, authorization } = await hetznerApi(stack);
+  const { status } = await sendRequest(`${endpoint}/primary_ips/${id}`, { authorization });
+  if (status === 200) return [];
+  if (status !== 404) {
+    return [
+      `primaryIpv4: Hetzner does not return the primary IP ${id} (${address}), got HTTP status ${status}. ` +
+        `Fix: hybrid doctor --stack ${stack.name} --only hetzner`,
+    ];
+  }
+  return [
+    `primaryIpv4: Hetzner no longer has the primary IP ${id} (${address}). ` +
+      "Fix: remove the node, and add one with another name (docs/runbooks/replace-nodes.md#the-node-is-lost)",
+  ];
+}
+
+/** Checks the token and the primary IP before the drain. */
+export async function hetznerRefusals(
+  stack: Stack,
+  node: DeployedNode,
+): Promise<readonly string[]> {
+  if (node.site !== "vps") return [];
+  const found = await tokenRefusals(stack, node);
+  return found.length > 0 ? found : addressRefusals(stack, node);
+}
+
+/** Lets Hetzner delete a server, but not its address. */
+export async function prepareServerDeletion(stack: Stack, node: DeployedNode): Promise<void> {
+  if (node.site !== "vps") return;
+  const api = await hetznerApi(stack);
+  await keepAddress(stack, api, node);
+  await unprotectServer(stack, api, node);
+}

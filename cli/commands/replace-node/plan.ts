@@ -1,0 +1,175 @@
+import { type ClusterStatus, clusterStatus } from "../../../components/gate/clusterStatus";
+import { topologyOf } from "../../../config/planning/topology";
+import { healthProblems } from "../../deploy/nodes/health";
+import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import { isResponding } from "../../deploy/nodes/liveness";
+import {
+  describeVolume,
+  isRecoverable,
+  type LocalVolume,
+  localVolumes,
+} from "../../deploy/nodes/volumes";
+
+/** What the operator has stated on the command line. */
+export interface Consent {
+  /** Do not wait for the node, although it responds. */
+  readonly isLost: boolean;
+  readonly deletesData: boolean;
+  readonly resetsGpu: boolean;
+}
+
+/** A node before its replacement, and the rest of its cluster. */
+export interface Plan {
+  readonly node: DeployedNode;
+  /** The stack file can give a VM another address. */
+  readonly newAddress?: string | undefined;
+  /** Whether it can be drained, and can leave etcd by itself. */
+  readonly responds: boolean;
+  /** Whether clients reach the cluster through no other node. */
+  readonly isOnlyEntry?: boolean;
+  readonly volumes: readonly LocalVolume[];
+  readonly etcd: ClusterStatus;
+  readonly otherProblems: readonly string[];
+}
+
+export const volumesOn = async (
+  { api, settings }: Stack,
+  nodeName: string,
+): Promise<readonly LocalVolume[]> =>
+  localVolumes(
+    nodeName,
+    await api.list("/api/v1/persistentvolumes"),
+    await api.list("/api/v1/pods"),
+    topologyOf(settings).quorum.length > 1,
+  );
+
+/** The address of the new server or VM. */
+export function addressAfter({ settings }: Stack, { name, address }: DeployedNode): string {
+  const entry = settings.nodes.find((one) => one.name === name);
+  return entry?.site === "home" ? entry.address : address;
+}
+
+export async function readPlan(
+  stack: Stack,
+  node: DeployedNode,
+  { isLost }: Consent,
+): Promise<Plan> {
+  const { clients, controlPlanes } = stack;
+  const responds = !isLost && (await isResponding(stack, node));
+  const [volumes, etcd, otherProblems] = await Promise.all([
+    volumesOn(stack, node.name),
+    clusterStatus(controlPlanes, clients),
+    healthProblems(stack, node.name),
+  ]);
+  const isOnlyEntry = topologyOf(stack.settings).entry.nodes.every(
+    ({ name }) => name === node.name,
+  );
+  return {
+    node,
+    newAddress: addressAfter(stack, node),
+    responds,
+    isOnlyEntry,
+    volumes,
+    etcd,
+    otherProblems,
+  };
+}
+
+function etcdProblems({ node, etcd }: Plan): readonly string[] {
+  if (etcd.membersUnknown !== undefined)
+    return [`its members are unknown (${etcd.membersUnknown})`];
+  const others = etcd.controlPlanes.filter(({ name, member }) => name !== node.name && member);
+  if (others.length === 0) return [`${node.name} is its only member`];
+  return others.flatMap(({ name, ready, detail }) =>
+    ready ? [] : `${name} is not ready (${detail})`,
+  );
+}
+
+/** A new control plane copies the etcd data from another one. */
+export const shapeRefusals = (
+  controlPlanes: readonly DeployedNode[],
+  { name, role, site }: DeployedNode,
+): readonly string[] =>
+  role === "controlplane" && controlPlanes.length === 1
+    ? [
+        `etcd: ${name} is the only control plane, and all Kubernetes objects would be deleted with it. ` +
+          `Fix: ${site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/one-node.md#replace-the-node)`,
+      ]
+    : [];
+
+/** Why the node must not be replaced now, each with its fix. */
+export function refusals(plan: Plan, consent: Consent, command: string): readonly string[] {
+  const { node, responds, volumes, otherProblems } = plan;
+  const hasGpu = node.site === "home" && node.gpu?.allowReboot === false;
+  const isMember = plan.etcd.controlPlanes.some(({ name, member }) => name === node.name && member);
+  const refusal = (subject: string, problems: readonly string[], fix: string): readonly string[] =>
+    problems.length === 0 ? [] : [`${subject}: ${problems.join("; ")}. Fix: ${fix}`];
+  return [
+    ...refusal(
+      "etcd",
+      node.role === "controlplane" ? etcdProblems(plan) : [],
+      "docs/runbooks/etcd.md",
+    ),
+    ...refusal(
+      "role",
+      isMember && node.role !== "controlplane" ? [`it is an etcd member, got ${node.role}`] : [],
+      "set its role to controlplane, or remove the node first (docs/runbooks/replace-nodes.md)",
+    ),
+    // Lost nodes do not block each other: the first of them could never be replaced.
+    ...refusal(
+      "other nodes",
+      responds ? otherProblems : [],
+      "repair, uncordon or replace them first",
+    ),
+    ...refusal(
+      "data would be lost",
+      consent.deletesData ? [] : volumes.filter((one) => !isRecoverable(one)).map(describeVolume),
+      `repair the other replicas, or back up the data and run: ${command} --delete-data`,
+    ),
+    ...refusal(
+      "GPU",
+      hasGpu && !consent.resetsGpu ? ["it may not work again until the Proxmox host restarts"] : [],
+      `when you can restart the host, run: ${command} --gpu`,
+    ),
+  ];
+}
+
+/** The steps for the operator to confirm. */
+export function describePlan({
+  node,
+  newAddress = node.address,
+  responds,
+  isOnlyEntry,
+  volumes,
+}: Plan): string {
+  const onControlPlane = (step: string): readonly string[] =>
+    node.role === "controlplane" ? [step] : [];
+  const steps = [
+    ...onControlPlane("save an etcd snapshot"),
+    responds ? "drain the node" : "delete its pods without waiting for the node",
+    ...volumes.map((volume) => `delete the volume ${describeVolume(volume)}`),
+    ...onControlPlane(
+      "remove it from etcd. Until the new node joins, no other control plane may fail",
+    ),
+    node.site === "vps"
+      ? `delete the server, and order a ${node.serverType} at today's price with the address ${node.address}`
+      : `delete the VM ${node.vmId}, and create it again with the address ${newAddress}`,
+    "wait until the new node and its pods are ready" +
+      (responds ? "" : ". KubeSpan may not reach it until 30 minutes after the old one stopped"),
+  ];
+  return [
+    `${node.name} ${responds ? "responds" : "is lost"}. Plan:`,
+    ...steps.map((step, index) => `  ${index + 1}. ${step}`),
+    ...(node.site === "vps" && node.backups
+      ? ["Hetzner deletes its backups of the server with it."]
+      : []),
+    ...(node.site === "vps"
+      ? []
+      : [
+          "Hardware that you have added to the VM in Proxmox, such as a USB stick, must be added again.",
+        ]),
+    ...(isOnlyEntry === true
+      ? ["It is the only ingress node: no client reaches the cluster until the new node is ready."]
+      : []),
+  ].join("\n");
+}

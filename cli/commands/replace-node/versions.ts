@@ -1,0 +1,51 @@
+import { imageKind } from "../../../components/schematic";
+import { configuredInstaller, nodeInstaller } from "../../../components/talos/installer";
+import { deployedVersions, versionKeys } from "../../../config/deployedVersions";
+import { schematicIdOf, shortSchematic } from "../../../config/schematicId";
+import { configurationUrn } from "../../deploy/nodes/health";
+import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import { Journal } from "../../deploy/nodes/upgradeJournal";
+import type { Target } from "../../deploy/nodes/upgradeSteps";
+
+/**
+ * A new node gets the versions of the stack file, so it would be upgraded without the checks of an upgrade.
+ *
+ * @param wanted the versions that the stack file names
+ */
+export async function versionRefusals(
+  { api, name, resources }: Stack,
+  wanted: Target,
+): Promise<readonly string[]> {
+  if ((await Journal.read(api)).progress !== undefined) {
+    return [
+      `an upgrade is unfinished. Fix: finish it, or run: hybrid upgrade --stack ${name} --abandon`,
+    ];
+  }
+  const deployed = deployedVersions(resources);
+  return versionKeys.flatMap((key) => {
+    const [old, version] = [deployed?.[key], wanted[key]];
+    if (old === undefined || version === undefined || old === version) return [];
+    return (
+      `hybrid:cluster.${key}: the cluster runs ${old}, got ${version}. ` +
+      `Fix: set ${old} in Pulumi.${name}.yaml, and upgrade after the replacement`
+    );
+  });
+}
+
+/** The policy pack rejects a new node with another schematic than the machine configs of the nodes of its kind. */
+export function schematicRefusals(stack: Stack, node: DeployedNode): readonly string[] {
+  const { name, settings, nodes, resources } = stack;
+  const wanted = schematicIdOf(nodeInstaller(settings, node));
+  const old = nodes
+    .filter((other) => other.name !== node.name && imageKind(other) === imageKind(node))
+    .map((other) => resources.find(({ urn }) => urn === configurationUrn(stack, other.name)))
+    .map((configuration) =>
+      schematicIdOf(configuredInstaller(configuration?.inputs?.["configPatches"])),
+    )
+    .find((id) => id !== "" && id !== wanted);
+  if (old === undefined) return [];
+  return [
+    `hybrid:sites.${node.site}.extensions: the other nodes have the schematic ${shortSchematic(old)}, got ${shortSchematic(wanted)}. ` +
+      `Fix: undo that edit of Pulumi.${name}.yaml, and upgrade after the replacement`,
+  ];
+}

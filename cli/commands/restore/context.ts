@@ -1,0 +1,146 @@
+import { mkdirSync } from "node:fs";
+import path from "node:path";
+import { ageKey, ageKeyPair } from "../../../config/backups/ageIdentity";
+import { deriveKey } from "../../../config/keys/derive";
+import { keyNumberOf } from "../../../config/keys/keyNumbers";
+import { seedIn } from "../../../config/keys/seed";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import { withFix } from "../../../config/pulumi/error";
+import { parseTime } from "../../base/time";
+import type { Invocation } from "../../base/command/definition";
+import { UsageError } from "../../base/command/exitCodes";
+import type { Resource } from "../../stack/state/resources";
+import type { CheckContext } from "../../stack/checkContext";
+import { createContext } from "../../stack/createContext";
+import { confirm } from "../../base/terminal/confirm";
+import { type Stack, withStack } from "../../stack/cluster/administrator";
+import { ensurePassphrase } from "../../stack/passphrase";
+import { Progress } from "../../base/terminal/progress";
+import { indented, type UpContext } from "../../deploy/up/context";
+import { settingsOf } from "../../stack/settings";
+import type { BucketContext } from "../../backups/loss/loss";
+
+export type RestoreInvocation = Invocation<{
+  readonly stack: string | undefined;
+  readonly lost: readonly string[];
+  readonly into: string | undefined;
+  readonly at: string | undefined;
+  readonly skip: readonly string[];
+  readonly proxmox: string | undefined;
+  readonly proxmoxInsecure: boolean;
+  readonly proxmoxTokenFile: string | undefined;
+  readonly hcloudTokenFile: string | undefined;
+  readonly backend: string | undefined;
+  readonly replace: boolean;
+  readonly planAgain?: boolean;
+  readonly yes: boolean;
+  readonly verbose: boolean;
+}>;
+
+/** What the steps of one `hybrid restore` share, for one stack. */
+export interface RestoreRun extends UpContext, RestoreInvocation {
+  readonly pulumi: PulumiCli;
+  readonly doctor: CheckContext;
+}
+
+/** The value of `--at`. @throws UsageError */
+export function timeOf({ options }: RestoreInvocation): Date {
+  const at = parseTime(options.at);
+  if (at instanceof Date) return at;
+  throw new UsageError(at.problem);
+}
+
+export const timeLimitOf = (invocation: RestoreInvocation): string | undefined =>
+  invocation.options.at ? timeOf(invocation).toISOString() : undefined;
+
+const variable = "PULUMI_CONFIG_PASSPHRASE";
+const ofShell = process.env[variable];
+const passphrases = new Map<string, string | undefined>();
+
+/** Gives Pulumi the passphrase of this stack. A move alternates between two stacks. */
+export async function usePassphrase({
+  directory,
+  stack,
+  interruption,
+}: RestoreInvocation): Promise<void> {
+  const known = passphrases.get(stack) ?? ofShell;
+  if (known === undefined) Reflect.deleteProperty(process.env, variable);
+  else process.env[variable] = known;
+  await ensurePassphrase(directory, stack, interruption);
+  passphrases.set(stack, process.env[variable]);
+}
+
+/** Reads the stack file. Call it again after an edit, and after the use of another stack. */
+export async function openStack(invocation: RestoreInvocation): Promise<RestoreRun> {
+  const { directory, stack, options, interruption } = invocation;
+  await usePassphrase(invocation);
+  const settings = settingsOf(directory, stack);
+  const progress = new Progress({ isVerbose: options.verbose });
+  const logFile = path.join(directory, ".tools", "log", `restore-${stack}.log`);
+  mkdirSync(path.dirname(logFile), { recursive: true });
+  return {
+    ...invocation,
+    settings,
+    progress,
+    logFile,
+    pulumi: new PulumiCli({ stack, cwd: directory, interrupts: "nobody", explain: withFix }),
+    doctor: createContext(directory, stack, settings),
+    canAsk: process.stdin.isTTY && !options.yes,
+    requireConsent: async (question) => {
+      if (options.yes) progress.say(`${question} yes`);
+      else if (!(await confirm(question, interruption))) {
+        const fix = process.stdin.isTTY ? "" : ". Fix: answer yes, or add --yes";
+        throw new Error(`not confirmed: the cluster was not changed${fix}`);
+      }
+    },
+  };
+}
+
+/** @param resources of the decrypted state */
+export function bucketContextOf(
+  { directory, stack, settings, interruption, doctor }: RestoreRun,
+  resources: readonly Resource[],
+): BucketContext {
+  const seed = seedIn(resources);
+  const key =
+    seed && deriveKey(seed, ...ageKey, keyNumberOf(settings.keyNumbers, ...ageKey)).toString("hex");
+  const identity = key && ageKeyPair(key).identity;
+  return {
+    directory,
+    stack,
+    settings,
+    interruption,
+    identity,
+    secrets: doctor.secrets,
+    run: doctor.run,
+  };
+}
+
+export const sayer =
+  ({ progress }: RestoreRun) =>
+  (line: string): void => {
+    progress.say(line);
+  };
+
+/** Works with the credentials that the state gives. */
+export const inCluster = <T>(run: RestoreRun, work: (cluster: Stack) => Promise<T>): Promise<T> =>
+  withStack(
+    {
+      name: run.stack,
+      settings: run.settings,
+      command: `hybrid restore --stack ${run.stack}`,
+      signal: run.interruption,
+      log: sayer(run),
+    },
+    work,
+  );
+
+/** @throws Error with all problems, each of which has its fix */
+export function refuse(problems: readonly string[]): void {
+  if (problems.length === 0) return;
+  throw new Error(
+    ["The restore cannot start. The cluster was not changed.", ...problems.map(indented)].join(
+      "\n",
+    ),
+  );
+}

@@ -1,0 +1,59 @@
+import {
+  dnsBackupJob,
+  dnsNamespace,
+  dumpSuffix,
+  galeraPrimary,
+} from "../../../../components/dns/names";
+import { run } from "../../../../config/processes";
+import { namespaceOf } from "../../../stack/cluster/objects";
+import { ensureTools } from "../../../base/tools/ensureTools";
+import { readSealed, timedFiles } from "../../../backups/loss/files";
+import type { DataContext } from "../../../backups/loss/loss";
+import type { Store } from "../../../backups/loss/store";
+
+/** With `--binary-mode`, a dump cannot run commands of the client, such as a shell. */
+const client = "MYSQL_PWD=$MARIADB_ROOT_PASSWORD exec mariadb --binary-mode -uroot";
+
+async function kubectl(
+  { kubeconfig, interruption }: DataContext,
+  args: readonly string[],
+  input = "",
+): Promise<void> {
+  const env = { ...process.env, KUBECONFIG: kubeconfig };
+  const { code, stderr } = await run("kubectl", args, { env, input, signal: interruption });
+  if (code === 0) return;
+  // MariaDB prints the statement before its error, and that can have the key of a zone.
+  const cause = /^ERROR \d+ \(\w+\)/m.exec(stderr)?.[0] ?? stderr.trim().split("\n").at(-1) ?? "";
+  throw new Error(
+    `kubectl ${args[0] ?? ""}: ${cause}. Fix: run the command again, or follow docs/runbooks/dns-database.md#restore-a-backup and add --skip dns`,
+  );
+}
+
+export const dnsStore: Store = {
+  name: "dns",
+  title: "DNS database",
+  users: [],
+  job: `${dnsNamespace}/${dnsBackupJob}`,
+  afterSkip: "dns: signed zones have new keys. Give the registrar their DS records (docs/dns.md)",
+  owns: (claim) => namespaceOf(claim) === dnsNamespace,
+  list: (context) => timedFiles(context, context.settings.dns.backup, dumpSuffix),
+  restore: async (context, { id }, log) => {
+    const dump = await readSealed(context, context.settings.dns.backup, id);
+    await ensureTools(["kubectl"], context.interruption);
+    log(`loading ${id} …`);
+    const inPrimary = [
+      "exec",
+      "-i",
+      "-n",
+      dnsNamespace,
+      `service/${galeraPrimary}`,
+      "-c",
+      "mariadb",
+      "--",
+    ];
+    await kubectl(context, [...inPrimary, "sh", "-c", client], dump);
+    // The dump has the records of its time. powerdns-operator writes today's when their objects change.
+    const touch = `hybrid.cluster/touched=${new Date().toISOString()}`;
+    await kubectl(context, ["annotate", "clusterrrset", "--all", "--overwrite", touch]);
+  },
+};

@@ -1,0 +1,205 @@
+import { databaseSecretSuffix } from "../../../../components/backup/claims/pods";
+import { nodeAnnotation } from "../../../../components/backup/claims/search";
+import { backupLabel } from "../../../../components/backup/names";
+import {
+  type JsonObject,
+  mergeJson,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../../config/json";
+import type { Log } from "../../../backups/data/holder";
+import { mountedBy } from "../../../backups/data/workloads";
+import { controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { list, readObject, remove, waitUntil } from "../../../stack/cluster/apiObjects";
+import { clusterOf, type DataContext } from "../../../backups/loss/loss";
+import { createIfMissing, type Manifest, manifestOf, patch } from "../../../backups/loss/manifest";
+import { enforce, waitsAsWhole } from "./policy";
+import {
+  type LostClaim,
+  recordName,
+  type Recovery,
+  RestoreRecord,
+  steps,
+} from "../../../backups/loss/record";
+
+async function deletePods(
+  context: DataContext,
+  namespace: string,
+  isChosen: (pod: JsonObject) => boolean,
+  options?: JsonObject,
+): Promise<void> {
+  const path = `/api/v1/namespaces/${namespace}/pods`;
+  for (const pod of (await list(context, path)).filter(isChosen))
+    await remove(context, `${path}/${nameOf(pod)}`, options);
+}
+
+/** Deletes the former object, and none that has taken its name. */
+async function deleteFormer(
+  context: DataContext,
+  { path, uid }: Manifest,
+  release?: () => Promise<void>,
+): Promise<void> {
+  const isGone = async (): Promise<boolean> => {
+    const { metadata } = objectAt(await readObject(context.cluster, path));
+    if (textAt(metadata, "uid") !== uid) return true;
+    if (textAt(metadata, "deletionTimestamp") === "") await remove(context, path);
+    await release?.();
+    return false;
+  };
+  await waitUntil(context, isGone, `${path} is not deleted. Fix: remove its finalizers`);
+}
+
+/** No driver can detach a disk that is gone, so none would remove its finalizer. */
+async function forgetVolume(context: DataContext, name: string): Promise<void> {
+  const attachments = "/apis/storage.k8s.io/v1/volumeattachments";
+  const paths = (await list(context, attachments))
+    .filter((one) => textAt(one, "spec", "source", "persistentVolumeName") === name)
+    .map((one) => `${attachments}/${nameOf(one)}`);
+  for (const path of [...paths, `/api/v1/persistentvolumes/${name}`]) {
+    await remove(context, path);
+    await patch(context, path, { metadata: { finalizers: null } });
+  }
+}
+
+/**
+ * Creates a claim again, with the default StorageClass if the cluster lacks its own.
+ *
+ * @param isPinned to its former node, so that claims which are restored one by one can serve one pod
+ */
+export async function createClaim(
+  context: DataContext,
+  claim: LostClaim,
+  isPinned: boolean,
+): Promise<void> {
+  const className = textAt(claim.object, "spec", "storageClassName");
+  const hasClass =
+    (await readObject(context.cluster, `/apis/storage.k8s.io/v1/storageclasses/${className}`)) !==
+    null;
+  const hasNode = context.settings.nodes.some(({ name }) => name === claim.node);
+  const changes = hasClass
+    ? {
+        metadata: { annotations: { ...(isPinned && hasNode && { [nodeAnnotation]: claim.node }) } },
+      }
+    : { spec: { storageClassName: null } };
+  await createIfMissing(context, { ...claim, object: objectAt(mergeJson(claim.object, changes)) });
+}
+
+async function replaceClaims(context: DataContext, recovery: Recovery, log: Log): Promise<void> {
+  for (const { name } of recovery.waiting.filter(waitsAsWhole))
+    await deletePods(
+      context,
+      name,
+      (pod) => controllerOf(pod) !== undefined && clusterOf(pod) === "",
+    );
+  // The owner can be wrong about a loss, so no driver may delete a disk.
+  for (const { volume } of recovery.claims)
+    await patch(context, `/api/v1/persistentvolumes/${volume}`, {
+      spec: { persistentVolumeReclaimPolicy: "Retain" },
+    });
+  for (const claim of recovery.claims) {
+    const [namespace, name] = [namespaceOf(claim.object), nameOf(claim.object)];
+    log(`replacing the claim ${namespace}/${name} …`);
+    await deleteFormer(context, claim, () =>
+      deletePods(context, namespace, (pod) => mountedBy(objectAt(pod, "spec")).includes(name), {
+        gracePeriodSeconds: 0,
+      }),
+    );
+    await forgetVolume(context, claim.volume);
+    const parts = recovery.waiting.find((one) => one.name === namespace)?.parts ?? [];
+    // One with a backup of its own returns with that, when its node does.
+    if (!claim.isReplica && !parts.some((part) => part.name === name))
+      await createClaim(context, claim, false);
+  }
+  // After their claims. Crossplane creates a cluster again at once, and one that meets a former claim never starts.
+  for (const database of recovery.databases) {
+    const { object } = database;
+    // The new cluster takes the password that its clients have.
+    const secret = `/api/v1/namespaces/${namespaceOf(object)}/secrets/${nameOf(object)}${databaseSecretSuffix}`;
+    await patch(context, secret, { metadata: { ownerReferences: null } });
+    await deleteFormer(context, database);
+    if (database.isRecreated) await createIfMissing(context, database);
+  }
+}
+
+/** A claim binds the volume that names it. CloudNativePG takes over only the claims that precede its cluster. */
+async function offerDisks(
+  context: DataContext,
+  { volumes, adopted, namespaces }: Recovery,
+): Promise<void> {
+  for (const object of volumes) {
+    await createIfMissing(context, { ...manifestOf(object, "persistentvolumes"), object });
+  }
+  const used = adopted.map(({ object }) => namespaceOf(object));
+  for (const manifest of [
+    ...namespaces.filter(({ object }) => used.includes(nameOf(object))),
+    ...adopted,
+  ])
+    await createIfMissing(context, manifest);
+}
+
+/**
+ * Keeps the users of lost data from starting, and gives each claim its surviving disk or a new one. It can be repeated.
+ * It precedes the new nodes of a cluster that has survived, and the objects of a new one.
+ */
+export async function holdBack(context: DataContext, recovery: Recovery, log: Log): Promise<void> {
+  const found = await RestoreRecord.read(context.cluster);
+  if (
+    found?.isDataBack === false &&
+    ![recovery.id, recovery.continues].includes(found.recovery.id)
+  ) {
+    throw new Error(
+      "the cluster has data of an earlier restore that is not back. Fix: end that one first with 'hybrid restore'",
+    );
+  }
+  const record =
+    found?.recovery.id === recovery.id
+      ? found
+      : await RestoreRecord.create(context.cluster, recovery);
+  await enforce(context, record);
+  if (record.has(steps.claims)) return;
+  await (recovery.isNewCluster
+    ? offerDisks(context, recovery)
+    : replaceClaims(context, recovery, log));
+  await record.finish(steps.claims);
+}
+
+/** A controller whose pods were refused waits for up to 17 minutes, unless its object changes. */
+export async function wakeControllers(context: DataContext, namespace: string): Promise<void> {
+  for (const [group, resource] of [
+    ["apps", "replicasets"],
+    ["apps", "statefulsets"],
+    ["apps", "daemonsets"],
+    ["batch", "jobs"],
+  ] as const) {
+    const path = `/apis/${group}/v1/namespaces/${namespace}/${resource}`;
+    for (const object of await list(context, path)) {
+      if (valueAt(object, "spec", "replicas") === 0) continue;
+      for (const value of ["true", null])
+        await patch(context, `${path}/${nameOf(object)}`, {
+          metadata: { annotations: { [recordName]: value } },
+        });
+    }
+  }
+}
+
+/** Ends the Jobs that a killed run has left. They would write beside those of this run, and beside the application. */
+export async function endJobs(context: DataContext, namespace: string): Promise<void> {
+  const [labelSelector = ""] = Object.keys(backupLabel);
+  const path = `/apis/batch/v1/namespaces/${namespace}/jobs`;
+  const haveEnded = async (): Promise<boolean> => {
+    const jobs = objectsAt(
+      await context.cluster.ask({ method: "GET", path, query: { labelSelector } }),
+      "items",
+    ).filter((job) => controllerOf(job) === undefined);
+    for (const job of jobs)
+      await remove(context, `${path}/${nameOf(job)}`, { propagationPolicy: "Foreground" });
+    return jobs.length === 0;
+  };
+  await waitUntil(
+    context,
+    haveEnded,
+    `a Job of an earlier run does not end. Fix: kubectl -n ${namespace} get pods`,
+  );
+}

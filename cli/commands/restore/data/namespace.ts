@@ -1,0 +1,226 @@
+import { searchSettings } from "../../../../components/backup/claims/search";
+import { isReady } from "../../../../components/kubernetes/readiness";
+import { type Json, textAt } from "../../../../config/json";
+import { messageOf } from "../../../../config/messageOf";
+import { claimsOf } from "../../../stack/cluster/job";
+import { volumeHolder } from "../../../backups/volumes/volumes";
+import { claimHolder } from "../../../backups/data/claims/claimHolder";
+import { dumpHolder } from "../../../backups/data/claims/dumpHolder";
+import { ClaimJobs } from "../../../backups/data/claims/jobs";
+import { siteOfClaim } from "../../../backups/data/claims/search";
+import type { Backup, Holder, Log } from "../../../backups/data/holder";
+import { findHolders, searchesOf } from "../../../backups/data/searches";
+import { nearestBackup } from "../../../backups/data/selection";
+import { shortId, timeText, titleOf } from "../../../backups/data/text";
+import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import { readObject, waitUntil } from "../../../stack/cluster/apiObjects";
+import { confirmedBackups, lastUntil } from "../../../backups/loss/files";
+import { createClaim, endJobs } from "./hold";
+import type { DataContext } from "../../../backups/loss/loss";
+import { createIfMissing, type Manifest } from "../../../backups/loss/manifest";
+import { type Part, RestoreRecord, type Waiting } from "../../../backups/loss/record";
+import { bucketsOf } from "./stores";
+import { restoreObjects } from "./tenantObjects";
+
+interface Source {
+  readonly holder: Holder;
+  /** The lost ones, if other volumes of the holder have survived. */
+  readonly volumes?: readonly string[];
+}
+
+/** Brings back the data of one namespace, whose pods are held back. Each step can be repeated. */
+export class NamespaceRestore {
+  readonly #notes: string[] = [];
+  /** The backup that gives the time of the other parts. */
+  #anchor: Backup | undefined;
+
+  /** @param inTurn runs the recoveries of databases one at a time: each needs a temporary cluster */
+  public constructor(
+    private readonly context: DataContext,
+    private readonly record: RestoreRecord,
+    private readonly waiting: Waiting,
+    private readonly log: Log,
+    private readonly inTurn: (work: () => Promise<void>) => Promise<void>,
+  ) {}
+
+  /** Creates what holds the data, unless the program has. @returns what the owner must know */
+  public async createObjects(): Promise<readonly string[]> {
+    const { context } = this;
+    const { recovery } = this.record;
+    const { name, parts } = this.waiting;
+    const isPart = ({ object }: Manifest): boolean =>
+      namespaceOf(object) === name && parts.some((part) => part.name === nameOf(object));
+    await endJobs(context, name);
+    const [claims, databases] = [recovery.claims.filter(isPart), recovery.databases.filter(isPart)];
+    const namespace = recovery.namespaces.find(({ object }) => nameOf(object) === name);
+    if (namespace && claims.length + databases.length > 0)
+      await createIfMissing(context, namespace);
+    for (const claim of claims) await createClaim(context, claim, true);
+    for (const database of databases)
+      if (database.isRecreated) await createIfMissing(context, database);
+    if (recovery.objects === undefined || !parts.some(({ kind }) => kind === "objects")) return [];
+    this.log("creating its objects …");
+    return restoreObjects(context, recovery.objects, name, false);
+  }
+
+  /** A part that fails does not keep the others back, unless they follow its time. @returns what the owner must know */
+  public async run(): Promise<readonly string[]> {
+    this.#notes.push(...(await this.createObjects()));
+    const failures: string[] = [];
+    for (const part of this.waiting.parts) {
+      try {
+        for (const source of await this.#sourcesOf(part)) {
+          const work = (): Promise<void> => this.#restore(part, source);
+          await (source.holder.isContinuous ? this.inTurn(work) : work());
+        }
+      } catch (error) {
+        if (this.waiting.isMatched || this.context.interruption.aborted) throw error;
+        failures.push(messageOf(error));
+      }
+    }
+    if (failures.length > 0) throw new Error(failures.join("\n"));
+    return this.#notes;
+  }
+
+  async #restore({ survives }: Part, { holder, volumes }: Source): Promise<void> {
+    const { log } = this;
+    const backup = await this.#backupOf(holder);
+    if (backup === undefined) return;
+    this.#anchor ??= backup;
+    if (backup.isIncomplete)
+      this.#notes.push(`${titleOf(holder)}: a repair had removed damaged files from its backup`);
+    for (const volume of volumes ?? [undefined]) {
+      const prepared = await holder.prepareRestore?.({
+        backup,
+        volume,
+        log,
+        isAfterLoss: !survives,
+      });
+      if (prepared === undefined) throw new Error(`${titleOf(holder)}: no command restores it`);
+      try {
+        // The script that saves a bucket also creates it.
+        const undo =
+          (survives ?? ["bucket", "database"].includes(holder.kind)) && (await prepared.save());
+        const step = `saved.${holder.owner}.${holder.kind}`;
+        // A second attempt has saved the result of the first.
+        if (undo && (survives ?? holder.isContinuous) && !this.record.has(step)) {
+          await this.record.finish(step, [
+            `${titleOf(holder)}: is set back to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
+          ]);
+        }
+        await prepared.write(true);
+      } finally {
+        await prepared.cleanUp?.();
+      }
+    }
+  }
+
+  async #backupOf(holder: Holder): Promise<Backup | undefined> {
+    const { at } = this.record.recovery;
+    const anchor = this.waiting.isMatched ? this.#anchor : undefined;
+    if (holder.isContinuous) {
+      const time = anchor?.time ?? at;
+      return time === undefined ? undefined : { id: time, time };
+    }
+    const backups = await confirmedBackups(this.context, holder, this.log);
+    const backup = anchor ? nearestBackup(backups, anchor) : lastUntil(backups, at);
+    if (backup !== undefined) return backup;
+    if (backups.some(({ isBeforeRestore }) => !isBeforeRestore)) {
+      throw new Error(
+        `${titleOf(holder)}: has only backups after ${at ? timeText(at) : "now"}. Fix: restore one with 'hybrid app restore ${holder.owner} --at <id> --replace --all', then add --skip ${holder.owner}`,
+      );
+    }
+    this.#notes.push(`${titleOf(holder)}: had no backup`);
+    return undefined;
+  }
+
+  async #sourcesOf({ kind, name = "" }: Part): Promise<readonly Source[]> {
+    const { context, log } = this;
+    const owner = this.waiting.name;
+    switch (kind) {
+      case "objects":
+        return [];
+      case "volumes":
+        return this.#volumes();
+      case "claim":
+        return [{ holder: claimHolder(await this.#jobs("volumes", name, name)) }];
+      case "dump":
+        return [
+          { holder: dumpHolder(await this.#jobs("database", name, await this.#primaryOf(name))) },
+        ];
+      case "bucket": {
+        const holders = await bucketsOf(context.settings)?.holders(
+          context,
+          owner,
+          this.record.recovery.at,
+          log,
+        );
+        return (holders ?? []).map((holder) => ({ holder }));
+      }
+      case "database": {
+        const searches = searchesOf(context.settings).filter(({ what }) => what === "databases");
+        const { holders, failures } = await findHolders(context, [owner], searches);
+        if (holders.length > 0) return holders.map((holder) => ({ holder }));
+        throw new Error(
+          failures[0] ?? `${owner}: its database is not deployed. Fix: hybrid status`,
+        );
+      }
+    }
+  }
+
+  async #volumes(): Promise<readonly Source[]> {
+    const { context } = this;
+    const { recovery } = this.record;
+    const { name } = this.waiting;
+    const template = await readObject(
+      context.cluster,
+      `/apis/batch/v1/namespaces/${name}/cronjobs/restore`,
+    );
+    if (template === null) {
+      throw new Error(
+        `${name}: the program has not created its job 'restore'. Fix: correct the other failures first`,
+      );
+    }
+    const lost = recovery.claims.map(({ object }) => qualifiedName(object));
+    const all = claimsOf(template);
+    const volumes = all.filter((claim) => lost.includes(`${name}/${claim}`));
+    return [
+      { holder: volumeHolder(context, name), ...(volumes.length < all.length && { volumes }) },
+    ];
+  }
+
+  /** Waits for a cluster of CloudNativePG. Its primary has a claim of the same name. */
+  async #primaryOf(name: string): Promise<string> {
+    const namespace = this.waiting.name;
+    let cluster: Json = null;
+    const isUp = async (): Promise<boolean> => {
+      cluster = await readObject(
+        this.context.cluster,
+        `/apis/postgresql.cnpg.io/v1/namespaces/${namespace}/clusters/${name}`,
+      );
+      return isReady(cluster);
+    };
+    this.log(`waiting for ${name} …`);
+    await waitUntil(
+      this.context,
+      isUp,
+      `${name} is not ready. Fix: kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
+    );
+    return textAt(cluster, "status", "currentPrimary");
+  }
+
+  async #jobs(kind: "volumes" | "database", name: string, claim: string): Promise<ClaimJobs> {
+    const { context } = this;
+    const namespace = this.waiting.name;
+    const path = `/api/v1/namespaces/${namespace}`;
+    const site = siteOfClaim(
+      await readObject(context.cluster, `${path}/persistentvolumeclaims/${claim}`),
+      searchSettings(context.settings),
+    );
+    return new ClaimJobs(
+      context,
+      { kind, namespace, name, site, isBackedUp: true },
+      await readObject(context.cluster, path),
+    );
+  }
+}

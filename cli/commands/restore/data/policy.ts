@@ -1,0 +1,126 @@
+import { accountName } from "../../../../components/backup/claims/access";
+import { backupLabel } from "../../../../components/backup/names";
+import { ApiError } from "../../../../components/kubernetes/connection";
+import { databaseLabel } from "../../../../config/backups/claims";
+import { objectsJob } from "../../../../config/backups/objects";
+import { backupNamespace } from "../../../../config/backups/server";
+import type { JsonObject } from "../../../../config/json";
+import { admissionPolicy, cel, type Refusal } from "../../../../features/admission/policy";
+import { tenantAccount } from "../../../../features/gitops/requests";
+import { checksumOf } from "../../../base/files/checksum";
+import { remove, waitUntil } from "../../../stack/cluster/apiObjects";
+import type { DataContext } from "../../../backups/loss/loss";
+import { apply, manifestOf } from "../../../backups/loss/manifest";
+import {
+  recordName,
+  recordNamespace,
+  RestoreRecord,
+  steps,
+  type Waiting,
+} from "../../../backups/loss/record";
+
+/* The admission policy that keeps pods, backups and Flux from data that is not back. It outlasts a killed command. */
+
+const [backupKey = ""] = Object.keys(backupLabel);
+const probeName = `${recordName}-probe`;
+
+/** Elsewhere, only the pods that mount a lost claim wait: the namespace can be `default` or `kube-system`. */
+export const waitsAsWhole = ({ parts, stores }: Waiting): boolean =>
+  stores.length > 0 || parts.some(({ kind }) => kind !== "claim");
+
+const isAmong = (expression: string, texts: readonly string[]): string =>
+  texts.length === 0 ? "false" : `${expression} in ${cel(texts)}`;
+
+const refusal = (when: string, what: string): Refusal => ({
+  when,
+  message: cel(`${what}. Fix: let 'hybrid restore' end, or run it again`),
+});
+
+function refusalsOf(record: RestoreRecord): readonly Refusal[] {
+  const { waiting, stores } = record;
+  const isIn = (some: readonly Waiting[]): string =>
+    isAmong(
+      "variables.ns",
+      some.map(({ name }) => name),
+    );
+  const isHeld = isIn(waiting.filter(waitsAsWhole));
+  const claims = waiting.flatMap(({ name, parts }) =>
+    parts.flatMap((part) => (part.name ? `${name}/${part.name}` : [])),
+  );
+  const mountsLost = `dyn(object).spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim)
+    && ${isAmong("variables.ns + '/' + v.persistentVolumeClaim.claimName", claims)})`;
+  const jobs = [
+    `${backupNamespace}/${objectsJob}`,
+    ...stores.map(({ job }) => job),
+    ...waiting.flatMap((one) => one.jobs),
+  ];
+  const isJob = (name: string): string => isAmong(`variables.ns + '/' + ${name}`, jobs);
+  const isBackup = `variables.kind == '/Pod' && ${isIn(waiting)}
+      && request.userInfo.username == 'system:serviceaccount:${backupNamespace}:${accountName}'
+    || variables.kind == 'batch/Job'
+      && object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'CronJob' && (${isHeld} || ${isJob("o.name")}))
+    || variables.kind == 'postgresql.cnpg.io/Backup' && ${isJob("dyn(object).spec.cluster.name")}`;
+  const isFlux = `request.userInfo.username.matches('^system:serviceaccount:(flux-system:kustomize-controller|[^:]+:${tenantAccount})$')
+    && !(request.kind.kind in ['Lease', 'Event'])`;
+  return [
+    refusal(
+      `variables.kind == '/Pod' && (${isHeld} || ${mountsLost})
+        && !object.metadata.?labels.orValue({}).exists(key, key in ${cel([backupKey, databaseLabel])})`,
+      "its data is not restored yet",
+    ),
+    refusal(isBackup, "this job waits, because its data is not restored yet"),
+    ...(record.has(steps.flux)
+      ? []
+      : [refusal(isFlux, "Flux waits until the claims are restored")]),
+  ];
+}
+
+/** The API server loads a policy with a delay. @returns what the one in force says to the probe */
+async function answerToProbe({ cluster }: DataContext): Promise<string> {
+  const path = `/api/v1/namespaces/${recordNamespace}/configmaps`;
+  try {
+    await cluster.ask({
+      method: "POST",
+      path,
+      query: { dryRun: "All" },
+      body: { metadata: { name: probeName } },
+    });
+    return "";
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 403) return error.message;
+    throw error;
+  }
+}
+
+/** Makes the policy agree with the record, and waits until it is in force. Without waiting data, it is deleted. */
+export async function enforce(context: DataContext, record: RestoreRecord): Promise<void> {
+  const [refusals, { isDataBack }] = [refusalsOf(record), record];
+  const revision = checksumOf(JSON.stringify(refusals));
+  const objects = admissionPolicy({
+    name: recordName,
+    resources: [{ group: "*", resources: ["*"] }],
+    operations: ["CREATE"],
+    variables: {
+      ns: "request.?namespace.orValue('')",
+      kind: "request.kind.group + '/' + request.kind.kind",
+    },
+    refusals: [
+      ...refusals,
+      { when: `request.?name.orValue('') == '${probeName}'`, message: cel(revision) },
+    ],
+  });
+  for (const object of objects) {
+    const resource = `${object.kind.toLowerCase().replace(/y$/, "ie")}s`;
+    const manifest = manifestOf(object as JsonObject, resource);
+    await (isDataBack ? remove(context, manifest.path) : apply(context, manifest));
+  }
+  const isInForce = async (): Promise<boolean> => {
+    const answer = await answerToProbe(context);
+    return isDataBack ? !answer.includes(`'${recordName}'`) : answer.includes(revision);
+  };
+  await waitUntil(
+    context,
+    isInForce,
+    `the API server has not loaded the admission policy ${recordName}`,
+  );
+}

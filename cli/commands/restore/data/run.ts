@@ -1,0 +1,256 @@
+import { messageOf } from "../../../../config/messageOf";
+import { forEachHolder, type Task } from "../../../backups/data/each";
+import type { Log } from "../../../backups/data/holder";
+import { platform } from "../../../backups/data/platform";
+import { Progress } from "../../../base/terminal/progress";
+import type { Deployer } from "./deployer";
+import { lastUntil } from "../../../backups/loss/files";
+import { wakeControllers } from "./hold";
+import type { DataContext } from "../../../backups/loss/loss";
+import { NamespaceRestore } from "./namespace";
+import { enforce } from "./policy";
+import {
+  dataStep,
+  type LostStore,
+  type Part,
+  RestoreRecord,
+  steps,
+  storeStep,
+  type Waiting,
+} from "../../../backups/loss/record";
+import { featureNamespaces, isDeferred, type Stage } from "./stages";
+import { storesOf } from "./stores";
+import { restoreObjects } from "./tenantObjects";
+
+export interface DataOptions {
+  readonly progress: Progress;
+  /** The stores and namespaces that start without the data that they still lack. */
+  readonly skipped: readonly string[];
+}
+
+export interface DataResult {
+  /** An empty name stands for the last run of the program. */
+  readonly failures: readonly { readonly name: string; readonly cause: string }[];
+  readonly notes: readonly string[];
+}
+
+/** Namespaces at a time. Each can start a pod. */
+const width = 3;
+const quotedLines = 8;
+
+/** A function that runs its works one at a time. */
+function queue(): (work: () => Promise<void>) => Promise<void> {
+  let last = Promise.resolve();
+  return (work) => (last = last.then(work, work));
+}
+
+/** The order of a restore: the stores, the data of features, that of applications, their pods, their routes. */
+class DataRestore {
+  readonly #failures = new Map<string, string>();
+  readonly #databases = queue();
+  readonly #policies = queue();
+  /** The URNs that the last run of the program has left out. */
+  #deferred: string | undefined;
+
+  public constructor(
+    private readonly context: DataContext,
+    private readonly deployer: Deployer,
+    private readonly record: RestoreRecord,
+    private readonly options: DataOptions,
+  ) {}
+
+  public async run(): Promise<DataResult> {
+    const { context, record } = this;
+    if (!record.isDataBack) await this.#restoreAll();
+    await record.finish(steps.flux);
+    await enforce(context, record);
+    const back = record.recovery.waiting.filter((one) => !record.waiting.includes(one));
+    // A killed run may not have.
+    for (const { name } of back) await wakeControllers(context, name);
+    await this.#attempt("", () => this.#deploy("starting the applications", "pods"));
+    for (const waiting of back)
+      await this.#attempt(waiting.name, () => this.#publishTenant(waiting));
+    await this.#attempt("", () => this.#deploy("publishing the applications", "routes"));
+    if (record.isDataBack && [...this.#failures.keys()].every((name) => name === "")) {
+      await record.finish(steps.end);
+      await this.#saveObjects();
+    }
+    return {
+      failures: [...this.#failures].map(([name, cause]) => ({ name, cause })),
+      notes: record.notes,
+    };
+  }
+
+  async #restoreAll(): Promise<void> {
+    const { record, deployer } = this;
+    const deploy = (): Promise<void> =>
+      this.#attempt("", () => this.#deploy("deploying the platform", "storage"));
+    await deploy();
+    for (const lost of record.stores)
+      await this.options.progress.phase(`restoring ${lost.title}`, () => this.#store(lost));
+    await this.#namespaces(({ parts }) => parts.length === 0);
+    for (const namespace of featureNamespaces(deployer.objects, this.#held)) {
+      await deploy();
+      await this.#namespaces(({ name }) => name === namespace);
+    }
+    if (record.waiting.length > 0) await deploy();
+    await this.#namespaces(() => true);
+  }
+
+  get #held(): readonly string[] {
+    return this.record.waiting.map(({ name }) => name);
+  }
+
+  async #deploy(title: string, stage: Stage): Promise<void> {
+    const pending = this.record.stores.map(({ name }) => name);
+    const stores = storesOf(this.context.settings).filter(({ name }) => pending.includes(name));
+    const deferred = this.deployer.objects.filter(
+      (object) =>
+        isDeferred(object, stage, this.#held) ||
+        stores.some(({ name, defers }) => defers?.(object, this.#failures.has(name))),
+    );
+    const urns = deferred.map(({ urn }) => urn).join();
+    if (urns === this.#deferred) return;
+    this.#deferred = urns;
+    await this.deployer.deploy(title, deferred);
+    this.#failures.delete("");
+  }
+
+  /** Notes a failure with the end of its log. */
+  async #attempt(name: string, work: (log: Log) => Promise<void>): Promise<void> {
+    const { progress } = this.options;
+    const lines: string[] = [];
+    try {
+      await work((line) => {
+        lines.push(`| ${line.trim()}`);
+        progress.log(`${name}: ${line.trim()}\n`);
+        progress.status(`${name}: ${line.trim()}`);
+      });
+    } catch (error) {
+      this.context.interruption.throwIfAborted();
+      this.#failures.set(name, [...lines.slice(-quotedLines), messageOf(error)].join("\n"));
+      progress.say(`  ${name || "the deployment"}: FAILED; the others continue`);
+    }
+  }
+
+  async #release(name: string, step: string, notes: readonly string[]): Promise<void> {
+    const { context, record, options } = this;
+    const isSkipped = options.skipped.includes(name);
+    await record.finish(
+      step,
+      isSkipped ? [`${name}: was skipped, and lacks data`, ...notes] : notes,
+    );
+    await this.#policies(() => enforce(context, record));
+    options.progress.say(`  ${name}: ${isSkipped ? "skipped" : "done"}`);
+  }
+
+  #store({ name, backup }: LostStore): Promise<void> {
+    const { context, record } = this;
+    const store = storesOf(context.settings).find((one) => one.name === name);
+    const isSkipped = this.options.skipped.includes(name);
+    return this.#attempt(name, async (log) => {
+      if (!record.recovery.isNewCluster && (isSkipped || backup === undefined))
+        await store?.reset?.(context, log);
+      if (!isSkipped && backup !== undefined) {
+        // The owner may have moved a damaged one away.
+        const last = store && lastUntil(await store.list(context), backup.time);
+        await store?.restore(context, last ?? backup, log);
+      }
+      await this.#release(
+        name,
+        storeStep(name),
+        isSkipped && store?.afterSkip ? [store.afterSkip] : [],
+      );
+    });
+  }
+
+  async #namespace(waiting: Waiting, log: Log): Promise<void> {
+    const { context, record, deployer } = this;
+    const { name } = waiting;
+    const missing = record.stores.find((store) => waiting.stores.includes(store.name));
+    if (missing !== undefined) {
+      throw new Error(
+        `${name}: needs ${missing.title}. Fix: restore or skip ${missing.name} first`,
+      );
+    }
+    // The claims of a removed application stay in the cluster.
+    const isRemoved = ({ kind }: Part): boolean =>
+      kind === "volumes" && !deployer.apps.includes(name);
+    const parts = waiting.parts.filter((part) => !isRemoved(part));
+    const restore = new NamespaceRestore(
+      context,
+      record,
+      { ...waiting, parts },
+      log,
+      this.#databases,
+    );
+    const notes = await (this.options.skipped.includes(name)
+      ? restore.createObjects().catch((error: unknown) => [messageOf(error)])
+      : restore.run());
+    context.interruption.throwIfAborted();
+    const removed = `${name}: is not in the stack file. If you add it again, run: hybrid app restore ${name}`;
+    await this.#release(
+      name,
+      dataStep(name),
+      waiting.parts.some(isRemoved) ? [...notes, removed] : notes,
+    );
+    await wakeControllers(context, name);
+  }
+
+  async #namespaces(isDue: (waiting: Waiting) => boolean): Promise<void> {
+    const due = this.record.waiting.filter((one) => isDue(one) && !this.#failures.has(one.name));
+    if (due.length === 0) return;
+    const title = `restoring ${due.length > width ? `${due.length} applications` : due.map(({ name }) => name).join(", ")}`;
+    const next = due.values();
+    const worker = async (): Promise<void> => {
+      for (const waiting of next)
+        await this.#attempt(waiting.name, (log) => this.#namespace(waiting, log));
+    };
+    // After Ctrl-C, each deletes its Job first.
+    await this.options.progress.phase(title, () =>
+      Promise.allSettled(Array.from({ length: width }, worker)),
+    );
+    this.context.interruption.throwIfAborted();
+  }
+
+  async #publishTenant({ name, parts }: Waiting): Promise<void> {
+    const { context, record } = this;
+    const [step, file] = [`routes.${name}`, record.recovery.objects];
+    if (file === undefined || record.has(step) || !parts.some(({ kind }) => kind === "objects"))
+      return;
+    const notes = await restoreObjects(context, file, name, true).catch((error: unknown) => {
+      if (!this.options.skipped.includes(name)) throw error;
+      return [messageOf(error)];
+    });
+    await record.finish(step, notes);
+  }
+
+  /** The last backup of objects names the former disks. The CronJob would replace it only within an hour. */
+  async #saveObjects(): Promise<void> {
+    const { context, options } = this;
+    const task: Task<void> = {
+      title: "backing up the new claims",
+      width: 1,
+      work: (holder, log) => holder.backUp(log),
+    };
+    await forEachHolder(
+      await platform.find(context, "objects"),
+      task,
+      options.progress,
+      context.interruption,
+    );
+  }
+}
+
+/** Brings back all data of the recovery that `holdBack` has stored, and deploys the program. It can be repeated. */
+export async function restoreData(
+  context: DataContext,
+  deployer: Deployer,
+  options: DataOptions,
+): Promise<DataResult> {
+  const record = await RestoreRecord.read(context.cluster);
+  if (record?.has(steps.claims) !== true) {
+    throw new Error("the cluster has no record of this restore. Fix: run the command again");
+  }
+  return new DataRestore(context, deployer, record, options).run();
+}

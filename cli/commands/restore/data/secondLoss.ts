@@ -1,0 +1,76 @@
+import { type JsonObject, mergeJson, objectAt } from "../../../../config/json";
+import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
+import type { Manifest } from "../../../backups/loss/manifest";
+import { type Part, type Recovery, RestoreRecord } from "../../../backups/loss/record";
+import { partTitle } from "./text";
+
+/* A loss during a restore. The disks that the first restore has created can be half filled. */
+
+/** For a cluster that is lost again: those disks stay unbound, and the ones that it had bound are looked for again. */
+export function disksAfter<Fates extends Pick<Loss, "lostClaims" | "volumes">>(
+  earlier: Recovery | undefined,
+  claims: readonly JsonObject[],
+  fatesOf: (claims: readonly JsonObject[]) => Fates,
+): Fates {
+  const unfilled = earlier?.claims.map(({ object }) => qualifiedName(object)) ?? [];
+  const others = claims
+    .filter((claim) => !unfilled.includes(qualifiedName(claim)))
+    .map((claim) => {
+      const volume = earlier?.volumes.find((one) => claimOfVolume(one) === qualifiedName(claim));
+      return volume ? objectAt(mergeJson(claim, { spec: { volumeName: nameOf(volume) } })) : claim;
+    });
+  const fates = fatesOf(others);
+  return { ...fates, lostClaims: [...fates.lostClaims, ...unfilled] };
+}
+
+/** Of two with the same key, the later one counts. */
+const unique = <One>(all: readonly One[], keyOf: (one: One) => string): readonly One[] => [
+  ...new Map(all.map((one) => [keyOf(one), one])).values(),
+];
+
+/** For a cluster that survives: the new plan, with all that the first restore has not brought back. */
+export function withUnfinished(
+  next: Recovery,
+  { recovery: earlier, stores, waiting }: Pick<RestoreRecord, "recovery" | "stores" | "waiting">,
+): Recovery {
+  const all = [...waiting, ...next.waiting];
+  const joined = unique(all, ({ name }) => name).map((one) => {
+    const both = all.filter(({ name }) => name === one.name);
+    const parts = unique(
+      both.flatMap((each) => each.parts),
+      partTitle,
+    );
+    // A database follows the time of the other parts.
+    const rank = ({ kind }: Part): number => Number(kind === "database");
+    return {
+      ...one,
+      parts: parts.toSorted((a, b) => rank(a) - rank(b)),
+      stores: both.flatMap((each) => each.stores),
+    };
+  });
+  const withWaiting = <One extends Manifest>(
+    former: readonly One[],
+    own: readonly One[],
+  ): readonly One[] =>
+    unique(
+      [
+        ...former.filter(({ object }) =>
+          waiting.some(({ name }) => name === (namespaceOf(object) || nameOf(object))),
+        ),
+        ...own,
+      ],
+      ({ path }) => path,
+    );
+  return {
+    ...next,
+    continues: earlier.id,
+    objects: earlier.objects,
+    stores: unique([...stores, ...next.stores], ({ name }) => name),
+    waiting: joined,
+    namespaces: withWaiting(earlier.namespaces, next.namespaces),
+    claims: withWaiting(earlier.claims, next.claims),
+    databases: withWaiting(earlier.databases, next.databases),
+    withoutBackup: [...new Set([...earlier.withoutBackup, ...next.withoutBackup])],
+  };
+}

@@ -1,0 +1,77 @@
+import { Connection } from "../../../../components/kubernetes/connection";
+import { backupFolder } from "../../../../config/backups/destination";
+import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
+import type { StateResource } from "../../../../config/pulumi/state";
+import { outputsOf } from "../../../stack/state/resources";
+import { qualifiedName } from "../../../stack/cluster/objects";
+import { readObject } from "../../../stack/cluster/apiObjects";
+import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
+import type { BucketContext, Storage } from "../../../backups/loss/loss";
+
+/** The objects of a backup by the path of their list. */
+export type SavedObjects = ReadonlyMap<string, readonly JsonObject[]>;
+
+/** The items of a built-in kind do not state it. */
+const itemsOf = (answer: Json | undefined): readonly JsonObject[] =>
+  objectsAt(answer, "items").map((item) => ({
+    apiVersion: textAt(answer, "apiVersion"),
+    kind: textAt(answer, "kind").replace(/List$/, ""),
+    ...item,
+  }));
+
+export async function savedObjects(context: BucketContext, file: string): Promise<SavedObjects> {
+  const text = await readSealed(context, backupFolder(context.settings, "objects"), file);
+  const lines = text.trimEnd().split("\n");
+  return new Map(
+    lines.flatMap((path, index) =>
+      index % 2 === 0 ? [[path, itemsOf(JSON.parse(lines[index + 1] ?? "") as Json)] as const] : [],
+    ),
+  );
+}
+
+function storageIn(objects: SavedObjects): Storage {
+  const at = (path: string): readonly JsonObject[] =>
+    (objects.get(path) ?? []).filter((one) => textAt(one, "metadata", "deletionTimestamp") === "");
+  return {
+    namespaces: at(storagePaths.namespaces),
+    claims: at(storagePaths.claims).filter((claim) => textAt(claim, "spec", "volumeName") !== ""),
+    databases: at(storagePaths.databases),
+  };
+}
+
+export async function liveStorage(cluster: Pick<Connection, "ask">): Promise<Storage> {
+  const lists = Object.values(storagePaths).map(
+    async (path) => [path, itemsOf(await readObject(cluster, path))] as const,
+  );
+  return storageIn(new Map(await Promise.all(lists)));
+}
+
+/** The program does not wait for their volumes. A driver names a disk by the UID of its claim. */
+const claimsOfProgram = (resources: readonly StateResource[]): readonly JsonObject[] =>
+  resources
+    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+    .map(outputsOf)
+    .map((claim) => ({
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: objectAt(claim, "metadata"),
+      spec: { volumeName: `pvc-${textAt(claim, "metadata", "uid")}`, ...objectAt(claim, "spec") },
+      status: { phase: "Bound" },
+    }));
+
+/** The storage of a lost cluster, by the last backup of its objects and by its state. */
+export async function formerStorage(
+  context: BucketContext,
+  resources: readonly StateResource[],
+  at?: string,
+): Promise<Storage> {
+  const files = await timedFiles(context, backupFolder(context.settings, "objects"), objectsSuffix);
+  const backup = lastUntil(files, at);
+  const saved = storageIn(backup ? await savedObjects(context, backup.id) : new Map());
+  const createdAt = (claim: Json): string => textAt(claim, "metadata", "creationTimestamp");
+  const claims = [...claimsOfProgram(resources), ...saved.claims]
+    .toSorted((one, other) => createdAt(one).localeCompare(createdAt(other)))
+    .map((claim) => [qualifiedName(claim), claim] as const);
+  return { ...saved, claims: [...new Map(claims).values()], backup };
+}

@@ -1,0 +1,19 @@
+import { hasRaftStorage } from "../../../../config/backups/destination";
+import { featureFile } from "../../../../config/features/featureFile";
+import type { Settings } from "../../../../config/schema";
+import { dnsStore } from "./dns";
+import type { FeatureLoss, Store } from "../../../backups/loss/store";
+import { vaultStore } from "./vault";
+
+const ofFeatures = ({ features = [] }: Settings): readonly FeatureLoss[] =>
+  features.flatMap(({ key }) => (featureFile(key, "loss") as FeatureLoss | undefined) ?? []);
+
+/** The stores of the core, and of the features that are on. */
+export const storesOf = (settings: Settings): readonly Store[] => [
+  ...(settings.dns.zones.length > 0 ? [dnsStore] : []),
+  ...(hasRaftStorage(settings) ? [vaultStore] : []),
+  ...ofFeatures(settings).flatMap(({ stores }) => stores?.(settings) ?? []),
+];
+
+export const bucketsOf = (settings: Settings): FeatureLoss["buckets"] =>
+  ofFeatures(settings).find(({ buckets }) => buckets !== undefined)?.buckets;

@@ -1,0 +1,120 @@
+import { ApiError } from "../../../../components/kubernetes/connection";
+import { tenantObjectsRole } from "../../../../config/backups/objects";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
+import { managedLabel, reservedPrefix } from "../../../../features/tenants/requests";
+import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import { list, waitUntil } from "../../../stack/cluster/apiObjects";
+import { printable } from "../../../base/terminal/printable";
+import { clusterOf, type DataContext } from "../../../backups/loss/loss";
+import {
+  apply,
+  createIfMissing,
+  type Manifest,
+  manifestOf,
+  patch,
+} from "../../../backups/loss/manifest";
+import { type SavedObjects, savedObjects } from "./storage";
+
+/** The others return with their owner, or with the program. */
+const isTenantsOwn = (object: JsonObject): boolean =>
+  (controllerOf(object) === undefined || object["kind"] === "PersistentVolumeClaim") &&
+  clusterOf(object) === "" &&
+  textAt(object, "metadata", "deletionTimestamp") === "" &&
+  !nameOf(object).startsWith(reservedPrefix) &&
+  !(managedLabel in objectAt(object, "metadata", "labels")) &&
+  nameOf(object) !== "kube-root-ca.crt";
+
+/** An administrator applies the backup, and age does not sign it. */
+export function isOfTenantsKind({ path }: Pick<Manifest, "path">, role: Json): boolean {
+  const [, group = "", resource] =
+    /^\/(?:api|apis\/([\w.-]+))\/v\w+\/namespaces\/[\w-]+\/(\w+)\/\w[^/]*$/.exec(path) ?? [];
+  return objectsAt(role, "rules").some(
+    ({ apiGroups, resources }) =>
+      resource !== undefined &&
+      [apiGroups].flat().includes(group) &&
+      [resources].flat().includes(resource),
+  );
+}
+
+const isUncounted = ({ message }: ApiError): boolean =>
+  message.includes("status unknown for quota");
+
+/** A quota counts a new kind only after five minutes, or after a change of its limits. */
+export async function recountQuotas(context: DataContext, namespace: string): Promise<void> {
+  const path = `/api/v1/namespaces/${namespace}/resourcequotas`;
+  for (const quota of await list(context, path)) {
+    if (!Object.keys(objectAt(quota, "spec", "hard")).some((key) => key.startsWith("count/")))
+      continue;
+    for (const limit of ["0", null])
+      await patch(context, `${path}/${nameOf(quota)}`, {
+        spec: { hard: { "count/podtemplates": limit } },
+      });
+  }
+}
+
+/** A new cluster needs time for the kinds of self-service, and for counting them in a quota. */
+const isEarly = (error: ApiError): boolean =>
+  [404, 409].includes(error.status) || error.status >= 500 || isUncounted(error);
+
+const downloads = new WeakMap<DataContext, ReadonlyMap<string, SavedObjects>>();
+
+/** One backup has the objects of all tenants, so a run downloads it once. */
+async function objectsOfAll(context: DataContext, file: string): Promise<SavedObjects> {
+  const objects = downloads.get(context)?.get(file) ?? (await savedObjects(context, file));
+  downloads.set(context, new Map([[file, objects]]));
+  return objects;
+}
+
+/**
+ * Creates the objects of a tenant again: its routes, or all others.
+ *
+ * @returns a line for each that the cluster refuses
+ */
+export async function restoreObjects(
+  context: DataContext,
+  file: string,
+  namespace: string,
+  areRoutes: boolean,
+): Promise<readonly string[]> {
+  const manifests = [...(await objectsOfAll(context, file))]
+    .filter(
+      ([path]) =>
+        path.includes(`/namespaces/${namespace}/`) && path.endsWith("/httproutes") === areRoutes,
+    )
+    .flatMap(([path, objects]) =>
+      objects
+        .filter((object) => namespaceOf(object) === namespace && isTenantsOwn(object))
+        .map((object) => manifestOf(object, path.replace(/.*\//, ""))),
+    );
+  const role = await context.cluster.ask({
+    method: "GET",
+    path: `/apis/rbac.authorization.k8s.io/v1/clusterroles/${tenantObjectsRole}`,
+  });
+  const refusals: string[] = [];
+  for (const manifest of manifests) {
+    const { object } = manifest;
+    const title = `${textAt(object, "kind")} ${qualifiedName(object)}`;
+    if (!isOfTenantsKind(manifest, role)) {
+      refusals.push(`${printable(title)} is not restored: a tenant cannot create this kind`);
+      continue;
+    }
+    const isDecided = async (): Promise<boolean> => {
+      try {
+        // Kubernetes has created the ServiceAccount `default`, without the tenant's pull secrets.
+        await (object["kind"] === "ServiceAccount" ? apply : createIfMissing)(context, manifest);
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        if (isUncounted(error)) await recountQuotas(context, namespace);
+        if (isEarly(error)) return false;
+        refusals.push(`${title} is not restored: ${printable(error.message)}`);
+      }
+      return true;
+    };
+    await waitUntil(
+      context,
+      isDecided,
+      `the cluster does not accept ${title} yet. Fix: hybrid status`,
+    );
+  }
+  return refusals;
+}

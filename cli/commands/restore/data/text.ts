@@ -1,0 +1,57 @@
+import { nameOf } from "../../../stack/cluster/objects";
+import { table } from "../../../base/terminal/table";
+import { ageOf, timeText } from "../../../backups/data/text";
+import { claimOfVolume } from "../../../backups/loss/loss";
+import type { Part, Recovery } from "../../../backups/loss/record";
+
+const nouns: Readonly<Record<Part["kind"], string>> = {
+  objects: "Kubernetes objects",
+  volumes: "volumes",
+  claim: "volume",
+  dump: "database",
+  bucket: "bucket",
+  database: "database",
+};
+
+export const partTitle = ({ kind, name }: Pick<Part, "kind" | "name">): string =>
+  name === undefined ? nouns[kind] : `${nouns[kind]} ${name}`;
+
+const when = (time: string): readonly string[] => [timeText(time), ageOf({ id: "", time })];
+
+const section = (title: string, rows: readonly (readonly string[])[]): readonly string[] =>
+  rows.length === 0 ? [] : [`${title}\n${table(rows)}`];
+
+/** Empty if all that was lost has a backup. */
+export const withoutBackupText = ({ withoutBackup }: Recovery): string =>
+  section(
+    "Lost, and without a backup",
+    withoutBackup.map((line) => [line]),
+  ).join("");
+
+/** What returns, with the age of each backup. */
+export function recoveryText(recovery: Recovery): string {
+  const { stores, waiting, volumes } = recovery;
+  const rows = (hasSurvived: boolean): readonly (readonly string[])[] =>
+    waiting.flatMap(({ name, parts }) =>
+      parts
+        .filter(({ survives = false }) => survives === hasSurvived)
+        .map((part) => [name, partTitle(part), ...when(part.time)]),
+    );
+  const ofStores = stores.flatMap(({ name, title, backup }) =>
+    backup ? [[name, title, ...when(backup.time)]] : [],
+  );
+  return [
+    ...section("Returns from its backup", [...ofStores, ...rows(false)]),
+    ...section(
+      "Has survived, and is set back to match its application; its present data is saved",
+      rows(true),
+    ),
+    ...section(
+      "Has survived, and is bound again as it is",
+      volumes.map((one) => [claimOfVolume(one), nameOf(one)]),
+    ),
+    withoutBackupText(recovery),
+  ]
+    .filter(Boolean)
+    .join("\n\n");
+}

@@ -1,0 +1,160 @@
+import { backupLabel } from "../../../../components/backup/names";
+import { snapshotSpec } from "../../../../components/vault/snapshots";
+import { isReady } from "../../../../components/kubernetes/readiness";
+import { bucketFolder, trustScript } from "../../../../components/platform/bucketUpload";
+import { type Flavor, flavors } from "../../../../components/vault/flavors";
+import { accountTokenFile, jobDirectories } from "../../../../components/vault/initializationJob";
+import { initializationCommand } from "../../../../components/vault/initializationScript";
+import { accounts, vaultClientLabel, vaultNamespace } from "../../../../components/vault/names";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
+import { placementOf } from "../../../../config/planning/placement";
+import { topologyOf } from "../../../../config/planning/topology";
+import type { Settings } from "../../../../config/schema";
+import { Application } from "../../../stack/cluster/application";
+import { runStep } from "../../../stack/cluster/job";
+import type { Backup, Log } from "../../../backups/data/holder";
+import { isActive, nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { list, remove, waitUntil } from "../../../stack/cluster/apiObjects";
+import { shellWord } from "../../../base/terminal/shell";
+import { timedFiles } from "../../../backups/loss/files";
+import { endJobs } from "./hold";
+import type { DataContext } from "../../../backups/loss/loss";
+import type { Store } from "../../../backups/loss/store";
+
+const pods = `/api/v1/namespaces/${vaultNamespace}/pods`;
+const byHand =
+  "follow docs/runbooks/vault.md#restore-a-snapshot, then run the command with --skip vault";
+const directory = "/snapshot";
+
+/** The request returns before the restore. Its end revokes the token, which the snapshot does not have. */
+const restoreScript = ({ binary, variablePrefix }: Flavor): string => `set -eu
+retry() { for attempt in $(seq 150); do "$@" && return; sleep 2; done; echo "$1: no result after 5 minutes"; return 1; }
+log_in() {
+  unset ${variablePrefix}_TOKEN
+  ${variablePrefix}_TOKEN=$(${binary} write -field=token auth/kubernetes/login role=admin jwt=@${accountTokenFile}) &&
+    export ${variablePrefix}_TOKEN
+}
+is_restored() { ${binary} token lookup 2>&1 | grep -q 'Code: 403'; }
+replicates() { [ "$(${binary} operator raft autopilot state | grep 'Last Index' | sort -u | wc -l)" = 1 ]; }
+retry log_in
+${binary} operator raft snapshot restore -force ${directory}/restored
+retry is_restored
+retry log_in
+retry replicates
+${binary} token revoke -self >/dev/null`;
+
+async function runPod(
+  context: DataContext,
+  log: Log,
+  title: string,
+  spec: object,
+  script: string,
+): Promise<void> {
+  const pod = { metadata: { labels: { ...vaultClientLabel, ...backupLabel } }, spec: spec as Json };
+  const template = {
+    metadata: { name: "vault-restore" },
+    spec: { jobTemplate: { spec: { activeDeadlineSeconds: 3_600, template: pod } } },
+  };
+  const app = new Application(vaultNamespace, context.cluster, context.interruption, log);
+  await runStep(app, {
+    title,
+    template,
+    script,
+    fix: `run the command again, or ${byHand}`,
+    givesUp: true,
+  });
+}
+
+/** Runs the program's job again. It initializes an empty Vault, and gives any Vault today's configuration. */
+async function configure(context: DataContext, log: Log): Promise<void> {
+  const jobs = await list(context, `/apis/batch/v1/namespaces/${vaultNamespace}/jobs`);
+  const job = jobs.find((one) => nameOf(one).startsWith("vault-initialization-"));
+  if (job === undefined) throw new Error(`Vault has no initialization job. Fix: ${byHand}`);
+  const script = `exec ${initializationCommand({ directories: jobDirectories }).join(" ")}`;
+  await runPod(
+    context,
+    log,
+    "configuring Vault",
+    objectAt(job, "spec", "template", "spec"),
+    script,
+  );
+}
+
+/** The pod of a snapshot in reverse: rclone downloads, and the administrator restores. */
+function restorePod(
+  flavor: Flavor,
+  settings: Settings,
+  bucket: NonNullable<Settings["vault"]["snapshots"]>,
+  file: string,
+): object {
+  const spec = objectAt(
+    snapshotSpec(flavor, bucket, placementOf(settings)) as unknown as Json,
+    "jobTemplate",
+    "spec",
+    "template",
+    "spec",
+  );
+  const download = `${trustScript(bucket)}rclone copyto ${shellWord(`${bucketFolder(bucket)}/${file}`)} ${directory}/restored`;
+  return {
+    ...spec,
+    serviceAccountName: accounts.admin,
+    initContainers: objectsAt(spec, "containers").map((one) => ({
+      ...one,
+      name: "download",
+      command: ["/bin/sh", "-c", download],
+    })),
+    containers: objectsAt(spec, "initContainers").map((one) => ({ ...one, name: "restore" })),
+  };
+}
+
+const serversOf = async (context: DataContext): Promise<readonly JsonObject[]> =>
+  (await list(context, pods)).filter(
+    (pod) => textAt(pod, "metadata", "labels", "component") === "server",
+  );
+
+async function awaitServers(context: DataContext, log: Log): Promise<void> {
+  const count = topologyOf(context.settings).quorum.length;
+  const areReady = async (): Promise<boolean> =>
+    (await serversOf(context)).filter((pod) => isActive(pod) && isReady(pod)).length === count;
+  log("waiting for its pods …");
+  await waitUntil(context, areReady, "Vault is not ready. Fix: docs/runbooks/vault.md");
+}
+
+async function restore(context: DataContext, { id }: Backup, log: Log): Promise<void> {
+  const { settings } = context;
+  const { snapshots, unseal } = settings.vault;
+  if (unseal.by === "shamir") throw new Error(`Vault needs its key holders. Fix: ${byHand}`);
+  if (snapshots === undefined) throw new Error("Vault has no bucket. Fix: set hybrid:backup again");
+  const flavor = flavors[settings.vault.flavor];
+  await endJobs(context, vaultNamespace);
+  // A new cluster has done so.
+  if (!(await serversOf(context)).some(isReady)) await configure(context, log);
+  await awaitServers(context, log);
+  await runPod(
+    context,
+    log,
+    `restoring ${id}`,
+    restorePod(flavor, settings, snapshots, id),
+    restoreScript(flavor),
+  );
+  // Each holds keys of the empty Vault, and a restarted pod rejects one that keeps them.
+  await Promise.all(
+    (await serversOf(context)).map((pod) => remove(context, `${pods}/${nameOf(pod)}`)),
+  );
+  await awaitServers(context, log);
+  // HashiCorp Vault accepts this login only while its provider answers, which can be an application that waits.
+  if (flavor.name === "openbao" || settings.vault.oidc === undefined) await configure(context, log);
+}
+
+export const vaultStore: Store = {
+  name: "vault",
+  title: "Vault",
+  users: [],
+  job: `${vaultNamespace}/vault-snapshot`,
+  owns: (claim) => namespaceOf(claim) === vaultNamespace,
+  list: (context) => timedFiles(context, context.settings.vault.snapshots, ".snap"),
+  // They would generate new values, and copy them to the pods.
+  defers: ({ kind }) => ["ExternalSecret", "PushSecret", "SecretProviderClass"].includes(kind),
+  restore,
+  reset: configure,
+};

@@ -1,0 +1,156 @@
+import { hcloudStorageClass } from "../../../components/platform/hcloudCsiValues";
+import { proxmoxStorageClass } from "../../../components/platform/proxmoxCsiValues";
+import { type Json, type JsonObject, textAt, valueAt } from "../../../config/json";
+import { homeRegion } from "../../../config/nodeLabels";
+import type { Site } from "../../../config/schema";
+import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { localVolumes } from "../../deploy/nodes/volumes";
+import type { Loss } from "../../backups/loss/loss";
+import type { Views } from "./vendors";
+
+/* Which claims have lost their disks. The CSI drivers name a disk after its PersistentVolume. */
+
+const drivers = { vps: "csi.hetzner.cloud", home: "csi.proxmox.sinextra.dev" } as const;
+const regionKey = "topology.kubernetes.io/region";
+
+interface FoundDisk {
+  readonly storage: string;
+  readonly csi: JsonObject;
+  readonly topology: Readonly<Record<string, readonly string[]>>;
+}
+
+const volumeNameOf = (claim: Json): string => textAt(claim, "spec", "volumeName");
+const classOf = (claim: Json): string => textAt(claim, "spec", "storageClassName");
+
+/** Any other name was chosen by a person, and may be that of a foreign disk. */
+const isProvisioned = (claim: Json): boolean => /^pvc-[\da-f-]{36}$/.test(volumeNameOf(claim));
+
+function siteOfClass(name: string): Site | undefined {
+  if (name === hcloudStorageClass) return "vps";
+  return name.split("-")[0] === proxmoxStorageClass ? "home" : undefined;
+}
+
+function atHetzner({ vps }: Views, claim: Json, handle = ""): FoundDisk | undefined {
+  const volume = vps?.volumes.find(
+    ({ id, name }) => `${id}` === handle || (isProvisioned(claim) && name === volumeNameOf(claim)),
+  );
+  return (
+    volume && {
+      storage: `${volume.size}Gi`,
+      csi: { driver: drivers.vps, volumeHandle: `${volume.id}` },
+      // The driver's own label has the same value, but a node gets it only when the driver starts.
+      topology: { [regionKey]: [volume.location.name] },
+    }
+  );
+}
+
+function atHome({ home }: Views, claim: Json, handle = ""): FoundDisk | undefined {
+  const copies = (home?.disks ?? []).filter(
+    ({ volid }) =>
+      handle.endsWith(`/${volid.replace(":", "/")}`) ||
+      (isProvisioned(claim) && volid.includes(`-${volumeNameOf(claim)}`)),
+  );
+  const [disk] = copies;
+  if (disk === undefined) return undefined;
+  const { volid, size, isShared, host } = disk;
+  return {
+    storage: `${Math.ceil(size / 2 ** 20)}Mi`,
+    csi: {
+      driver: drivers.home,
+      volumeHandle: [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/"),
+      volumeAttributes: { storage: volid.slice(0, volid.indexOf(":")), cache: "none", ssd: "true" },
+    },
+    topology: {
+      [regionKey]: [homeRegion],
+      ...(!isShared && { "topology.kubernetes.io/zone": [host] }),
+    },
+  };
+}
+
+function persistentVolume(claim: Json, { storage, csi, topology }: FoundDisk): JsonObject {
+  const matchExpressions = Object.entries(topology).map(([key, values]) => ({
+    key,
+    operator: "In",
+    values,
+  }));
+  // Without it, the driver ignores the request of `hybrid app purge` to delete the disk.
+  const annotations = { "pv.kubernetes.io/provisioned-by": textAt(csi, "driver") };
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: volumeNameOf(claim), annotations },
+    spec: {
+      capacity: { storage },
+      accessModes: valueAt(claim, "spec", "accessModes") ?? ["ReadWriteOnce"],
+      volumeMode: textAt(claim, "spec", "volumeMode") || "Filesystem",
+      persistentVolumeReclaimPolicy: "Retain",
+      storageClassName: classOf(claim),
+      claimRef: { namespace: namespaceOf(claim), name: nameOf(claim) },
+      csi: { ...csi, fsType: "ext4" },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    },
+  };
+}
+
+export interface DiskFates extends Pick<Loss, "lostClaims" | "volumes"> {
+  /** Why some disks may exist although no vendor lists them. */
+  readonly doubts: readonly string[];
+}
+
+function doubtsAbout({ home }: Views, missing: readonly Json[]): readonly string[] {
+  const names = missing
+    .filter((claim) => siteOfClass(classOf(claim)) === "home")
+    .map(qualifiedName);
+  if (names.length === 0 || home === undefined || home.unlisted.length === 0) return [];
+  return [
+    `${names.join(", ")}: Proxmox VE does not list the disks of ${home.unlisted.join(", ")}. Fix: bring that online. If it will never return, remove it from Proxmox VE`,
+  ];
+}
+
+/** A new cluster binds the disks that the vendors have. A volume that was declared, such as one of NFS, is declared again. */
+export function disksOfNewCluster(claims: readonly JsonObject[], views: Views): DiskFates {
+  const found = claims.map((claim) => ({
+    claim,
+    disk: atHetzner(views, claim) ?? atHome(views, claim),
+  }));
+  const missing = found
+    .filter(({ claim, disk }) => !disk && (isProvisioned(claim) || siteOfClass(classOf(claim))))
+    .map(({ claim }) => claim);
+  return {
+    lostClaims: missing.map(qualifiedName),
+    volumes: found.flatMap(({ claim, disk }) => (disk ? [persistentVolume(claim, disk)] : [])),
+    doubts: doubtsAbout(views, missing),
+  };
+}
+
+/** @param volumes the PersistentVolumes of the cluster */
+export function disksOfLiveCluster(
+  claims: readonly JsonObject[],
+  volumes: readonly JsonObject[],
+  views: Views,
+  lostNodes: readonly string[],
+): DiskFates {
+  const onLostNodes = lostNodes
+    .flatMap((node) => localVolumes(node, volumes, []))
+    .map(({ name }) => name);
+  const missing = claims.filter((claim) => {
+    if (onLostNodes.includes(volumeNameOf(claim))) return true;
+    const volume = volumes.find((candidate) => nameOf(candidate) === volumeNameOf(claim));
+    const driver =
+      textAt(volume, "spec", "csi", "driver") ||
+      textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by");
+    const handle = textAt(volume, "spec", "csi", "volumeHandle");
+    if (driver === drivers.vps) return views.vps !== undefined && !atHetzner(views, claim, handle);
+    return driver === drivers.home && views.home !== undefined && !atHome(views, claim, handle);
+  });
+  return {
+    lostClaims: missing.map(qualifiedName),
+    volumes: [],
+    doubts: [
+      ...Object.entries(views.silence).map(
+        ([site, cause]) => `${site}: its disks are unknown: ${cause}. Fix: run the command again`,
+      ),
+      ...doubtsAbout(views, missing),
+    ],
+  };
+}

@@ -1,0 +1,153 @@
+import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import { messageOf } from "../../../config/messageOf";
+import { exitCodes } from "../../base/command/exitCodes";
+import { writeCredentials } from "../credentials/run";
+import { requireSecret } from "../../stack/secrets";
+import type { Stack } from "../../stack/cluster/administrator";
+import { unlock } from "../../stack/state/lock";
+import { indented } from "../../deploy/up/context";
+import { finish } from "../up/run";
+import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
+import { bucketContextOf, inCluster, type RestoreRun, sayer } from "./context";
+import { engineDeployer } from "./data/deployer";
+import { holdBack } from "./data/hold";
+import type { DataContext } from "../../backups/loss/loss";
+import { RestoreRecord } from "../../backups/loss/record";
+import { type DataResult, restoreData } from "./data/run";
+import { withoutBackupText } from "./data/text";
+import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
+import { forgetLost } from "./lostResources";
+import { checkedPlan, createMachines, forgetUnknownReleases, importOrphans } from "./machines";
+import { takeOverDns } from "./move/dns";
+import { carryOver } from "./move/move";
+import { removeLostNodes, restartSurvivors } from "./nodes";
+import { saveProgress } from "./state";
+import { withAccess } from "./survey";
+
+/* The steps after the question. Each of them can be repeated. */
+
+async function dataContextOf(
+  run: RestoreRun,
+  { api, resources, credentialFiles }: Stack,
+): Promise<DataContext> {
+  const cluster = await api.readyConnection();
+  return {
+    ...bucketContextOf(run, resources),
+    cluster,
+    kubeconfig: credentialFiles["KUBECONFIG"] ?? "",
+  };
+}
+
+async function prepareState(
+  run: RestoreRun,
+  journal: RestoreJournal,
+  isContinued: boolean,
+): Promise<void> {
+  const { pulumi, progress, settings, doctor } = run;
+  const { done, unfinished } = await progress.phase("checking the lock", async () =>
+    unlock(pulumi, await pulumi.backendUrl()),
+  );
+  done.forEach(sayer(run));
+  await forgetLost(pulumi, journal.lostResources);
+  await saveProgress(run);
+  if (needsSnapshot(settings)) {
+    const project = {
+      endpoint: doctor.endpoints.hetzner,
+      token: await requireSecret(doctor, "hcloudToken"),
+    };
+    // The plan has named it.
+    const requireConsent = (): Promise<void> => Promise.resolve();
+    const { deployment } = await pulumi.state();
+    await ensureSnapshot({ ...run, requireConsent }, deployment.resources, project);
+  }
+  if (isContinued) await importOrphans(run, unfinished);
+}
+
+async function bringBack(run: RestoreRun, journal: RestoreJournal): Promise<DataResult> {
+  const { progress, options } = run;
+  const { recovery, isNewCluster, lostNodes, movedFrom } = journal;
+  const hold = async (cluster: Stack): Promise<void> => {
+    const context = await dataContextOf(run, cluster);
+    refuseOutdated(journal, (await RestoreRecord.read(context.cluster))?.recovery.id, run.stack);
+    await progress.phase("holding back what lacks its data", () =>
+      holdBack(context, recovery, sayer(run)),
+    );
+  };
+  const first = await checkedPlan(run, movedFrom === undefined);
+  if (!isNewCluster) {
+    await inCluster(run, async (cluster) => {
+      await progress.phase("removing the lost nodes", () => removeLostNodes(cluster, lostNodes));
+      await hold(cluster);
+    });
+  }
+  const hasNewMachines = await createMachines(run, first);
+  if (hasNewMachines) await saveProgress(run);
+  await writeCredentials(run.directory, run.stack, run.settings);
+  return inCluster(run, async (cluster) => {
+    if (isNewCluster) await hold(cluster);
+    if (isNewCluster && lostNodes.length > 0) await restartSurvivors(cluster, lostNodes);
+    const plan = hasNewMachines ? await checkedPlan(run, false) : first;
+    const context = await dataContextOf(run, cluster);
+    if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
+    return restoreData(context, engineDeployer(run, plan), { progress, skipped: options.skip });
+  });
+}
+
+function failureText(again: string, { failures }: DataResult): string {
+  const skippable = failures.find(({ name }) => name !== "")?.name;
+  return [
+    "The restore has not ended. An application stays stopped until its data is back.",
+    ...failures.map(({ name, cause }) =>
+      indented(`${name || "the deployment"}:\n${indented(cause)}`),
+    ),
+    `Fix: correct the cause, and run '${again}'${skippable ? `. To start one without its data, add --skip ${skippable}` : ""}`,
+  ].join("\n");
+}
+
+/** The status reads only the Jobs of the cluster. */
+const earlierBackups =
+  "The status counts only backups since the restore. 'hybrid backups' lists the earlier ones, and 'hybrid backup' takes new ones.";
+
+/** Carries a confirmed plan out, or continues it. @returns the exit code */
+export async function carryOut(
+  opened: RestoreRun,
+  journal: RestoreJournal,
+  isContinued: boolean,
+): Promise<number> {
+  const { stack, pulumi, progress, interruption } = opened;
+  const { movedFrom, recovery } = journal;
+  const again = `hybrid restore --stack ${stack}`;
+  let run = opened;
+  let outcome: DataResult;
+  try {
+    if (movedFrom !== undefined) await carryOver(run, movedFrom);
+    if (isContinued) run = await withAccess(run, await pulumi.state());
+    await prepareState(run, journal, isContinued);
+    outcome = await bringBack(run, journal);
+    if (movedFrom !== undefined && outcome.failures.length === 0) await takeOverDns(run, movedFrom);
+  } catch (error) {
+    // A locked state has no backup. The next run takes it.
+    await saveProgress(run).catch(() => undefined);
+    const cause = interruption.aborted ? "interrupted" : messageOf(error);
+    throw new Error(`${cause}\nThe restore has not ended. Fix: '${again}' continues it`, {
+      cause: error,
+    });
+  }
+  const isComplete = outcome.failures.length === 0;
+  if (isComplete) removeJournal(run);
+  // The lost nodes have not responded, and the firewall is not the cause.
+  takeFailedConnections();
+  const code = await finish(run, {
+    hasChanges: true,
+    findings: [],
+    plan: { stack, resources: [] },
+  });
+  const texts = [
+    outcome.notes.join("\n"),
+    withoutBackupText(recovery),
+    isComplete && recovery.isNewCluster ? earlierBackups : "",
+    isComplete ? `${stack}: restored` : failureText(again, outcome),
+  ];
+  for (const text of texts.filter(Boolean)) progress.say(`\n${text}`);
+  return isComplete ? code : exitCodes.failure;
+}

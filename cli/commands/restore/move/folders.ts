@@ -1,0 +1,107 @@
+import { rootCertificates } from "node:tls";
+import { isDeepStrictEqual } from "node:util";
+import { bucketFolder, bucketVariables } from "../../../../components/platform/bucketUpload";
+import { backupFolder, backupPrefix } from "../../../../config/backups/destination";
+import { type BackupFolder, backupSchedules } from "../../../../config/backups/schema";
+import { writtenBuckets } from "../../../../config/backups/writtenBuckets";
+import type { BucketSettings } from "../../../../config/bucketSchema";
+import type { Settings } from "../../../../config/schema";
+import { rclone } from "../../../stack/bucket/rclone";
+import { maskSecrets } from "../../../health/checks/report";
+import { withBucketAccess } from "../../../stack/bucket/access";
+import type { RestoreRun } from "../context";
+import type { StackKeys } from "./keys";
+
+const ownSettings: Readonly<Partial<Record<BackupFolder, string>>> = {
+  etcd: "cluster.etcd.snapshots",
+  vault: "vault.snapshots",
+  dns: "dns.backup",
+  postgres: "postgres.backup",
+  volumes: "appBackups",
+};
+
+const kinds = Object.keys(backupSchedules) as readonly BackupFolder[];
+
+const folderOf = (settings: Settings, kind: BackupFolder): BucketSettings | undefined =>
+  (writtenBuckets(settings).find(({ path }) => path === ownSettings[kind])?.bucket as
+    BucketSettings | undefined) ?? backupFolder(settings, kind);
+
+const placeOf = ({ endpoint, bucket, prefix }: BucketSettings): string =>
+  `${new URL(endpoint).host}/${bucket}/${prefix}/`;
+
+/** The new cluster must not write to a folder of the old one. */
+export function folderProblems(from: Settings, to: Settings): readonly string[] {
+  if (to.backup === undefined)
+    return [
+      "hybrid:backup: is missing. Fix: copy the section from the old stack file, without 'prefix'",
+    ];
+  const old = kinds.flatMap((kind) => folderOf(from, kind) ?? []).map(placeOf);
+  const problems = kinds.flatMap((kind) => {
+    const folder = folderOf(to, kind);
+    if (
+      !folder ||
+      !old.some((place) => place.startsWith(placeOf(folder)) || placeOf(folder).startsWith(place))
+    )
+      return [];
+    const [setting, prefix] = folder.isFilled
+      ? ["backup", backupPrefix(to)]
+      : [ownSettings[kind], folder.prefix];
+    return `hybrid:${setting}.prefix: the old cluster has this folder, got "${prefix}". Fix: set another prefix`;
+  });
+  return [...new Set(problems)];
+}
+
+const keysOf = ({ secrets }: StackKeys) => ({
+  accessKeyId: secrets["backupAccessKeyId"] ?? "",
+  secretKey: secrets["backupSecretKey"] ?? "",
+});
+
+/** Copies the backups of the data. Those of the state and of etcd have the old authorities. */
+export async function copyBackups(
+  from: StackKeys,
+  to: StackKeys,
+  { progress, interruption }: RestoreRun,
+): Promise<void> {
+  for (const kind of kinds.filter((name) => name !== "state" && name !== "etcd")) {
+    const [source, target] = [folderOf(from.settings, kind), folderOf(to.settings, kind)];
+    if (source === undefined || target === undefined) continue;
+    progress.status(kind);
+    const ofSource = Object.entries(bucketVariables(source, keysOf(from))).map(
+      ([name, value]) => [name.replace("_STORE_", "_OLD_"), value] as const,
+    );
+    // rclone has one list of roots for both.
+    const ca =
+      (source.ca ?? target.ca) &&
+      [source, target].map((folder) => folder.ca ?? rootCertificates.join("\n")).join("\n");
+    // Within one remote, the S3 service copies the data itself.
+    const isOneRemote = isDeepStrictEqual(
+      bucketVariables(source, keysOf(from)),
+      bucketVariables(target, keysOf(to)),
+    );
+    const origin = isOneRemote ? bucketFolder(source) : `old:${source.bucket}/${source.prefix}`;
+    const args = [
+      "copy",
+      "--s3-no-check-bucket",
+      "--exclude=_repositories/*/locks/*",
+      origin,
+      bucketFolder(target),
+    ];
+    const { code, stderr } = await withBucketAccess(
+      { ...target, ...(ca && { ca }) },
+      keysOf(to),
+      (variables) =>
+        rclone(args, undefined, interruption, {
+          ...variables,
+          ...Object.fromEntries(ofSource),
+          RCLONE_CONFIG: "/dev/null",
+        }),
+    );
+    interruption.throwIfAborted();
+    if (code === 0) continue;
+    const cause = maskSecrets(
+      stderr.trim(),
+      [from, to].flatMap((stack) => Object.values(keysOf(stack))),
+    );
+    throw new Error(`${placeOf(source)}: cannot be copied to ${placeOf(target)}: ${cause}`);
+  }
+}

@@ -1,0 +1,84 @@
+import type { ExportedState } from "../../../../config/pulumi/state";
+import { resourceType } from "../../../../config/resourceTypes";
+import type { Settings } from "../../../../config/schema";
+import { keyOf, type Resource } from "../../../stack/state/resources";
+import { without } from "../../../deploy/removal/stateEdits";
+import type { StackEdits } from "../stackEdits";
+
+export interface Names {
+  readonly stack: string;
+  readonly cluster: string;
+}
+
+/** The generated keys of a state with their parents and providers, under the names of another stack. No authority is among them. */
+export function carriedResources(
+  state: ExportedState,
+  from: Names,
+  to: Names,
+): readonly Resource[] {
+  const { resources } = state.deployment;
+  const kept = new Set(resources.filter(({ type }) => type.startsWith("random:")));
+  // The loop also visits what it adds.
+  for (const { parent, provider } of kept) {
+    for (const other of resources) {
+      if ((other.urn === parent && !other.custom) || keyOf(other) === provider) kept.add(other);
+    }
+  }
+  const renamed = (urn: string): string => {
+    const [, project = "", type = "", ...rest] = urn.split("::");
+    const old = rest.join("::");
+    const hasPrefix = type.startsWith("hybrid:") && `${old}-`.startsWith(`${from.cluster}-`);
+    const name = hasPrefix ? to.cluster + old.slice(from.cluster.length) : old;
+    return [
+      `urn:pulumi:${to.stack}`,
+      project,
+      type,
+      type === resourceType.stack ? `${project}-${to.stack}` : name,
+    ].join("::");
+  };
+  const reduced = without(
+    state,
+    resources.filter((resource) => !kept.has(resource)),
+  );
+  return reduced.deployment.resources.map(({ urn, parent, provider, ...rest }) => ({
+    ...rest,
+    urn: renamed(urn),
+    ...(parent && { parent: renamed(parent) }),
+    ...(provider && { provider: renamed(provider) }),
+    ...(!rest.custom && { outputs: {} }),
+    aliases: [],
+    dependencies: [],
+    propertyDependencies: {},
+  }));
+}
+
+const ofVendors = ["hcloudToken", "hcloudCsiToken", "proxmoxApiToken"];
+const ofSealing = ["sealingCertificate", "sealingPrivateKey"];
+
+/** A stack file with its decrypted secrets. */
+export interface StackKeys {
+  readonly settings: Settings;
+  readonly secrets: StackEdits["secrets"];
+}
+
+/** The secrets and the key numbers on which the data of the old stack depends. */
+export function carriedSettings(from: StackKeys, to: StackKeys): StackEdits {
+  const secrets = Object.entries(from.secrets).filter(([key, value]) =>
+    ofSealing.includes(key)
+      ? to.secrets[key] !== value
+      : !ofVendors.includes(key) && !to.secrets[key],
+  );
+  const ids = Object.keys({ ...from.settings.keyNumbers, ...to.settings.keyNumbers });
+  const numbersOf = ({ keyNumbers, vault }: Settings): ReadonlyMap<string, number> =>
+    new Map([
+      ...ids.map((id) => [`keyNumbers[${JSON.stringify(id)}]`, keyNumbers?.[id] ?? 1] as const),
+      ["vault.unseal.keyNumber", vault.unseal.keyNumber],
+    ]);
+  const present = numbersOf(to.settings);
+  return {
+    changes: [...numbersOf(from.settings)]
+      .filter(([path, value]) => present.get(path) !== value)
+      .map(([path, value]) => ({ path, value })),
+    secrets: Object.fromEntries(secrets),
+  };
+}

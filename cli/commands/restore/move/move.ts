@@ -1,0 +1,194 @@
+import { withKeptVersions } from "../../../../config/apps/keptVersions";
+import type { JsonObject } from "../../../../config/json";
+import { fixedSettingsOf } from "../../../../config/planning/fixedSettings";
+import { isEmpty } from "../../../../config/pulumi/state";
+import { resourceType } from "../../../../config/resourceTypes";
+import type { Settings } from "../../../../config/schema";
+import { readStackFile } from "../../../../config/stackFile";
+import { fullKey } from "../../../../config/stackKeys";
+import { databasesOf } from "../../../../features/postgres/databases";
+import { saltOfStackFile } from "../../../backups/state/stackBucket";
+import { StackSecrets } from "../../../stack/project/stackSecrets";
+import {
+  bucketContextOf,
+  openStack,
+  refuse,
+  type RestoreRun,
+  timeLimitOf,
+  usePassphrase,
+} from "../context";
+import { planRecovery } from "../data/plan";
+import { formerStorage } from "../data/storage";
+import { disksOfNewCluster } from "../disks";
+import { endedPrices, type Proposal } from "../proposal";
+import { unmetRequirements } from "../requirements";
+import { withPending } from "../stackEdits";
+import { askVendors, type Views } from "../vendors";
+import { copyBackups, folderProblems } from "./folders";
+import { carriedResources, carriedSettings, type Names, type StackKeys } from "./keys";
+
+/* A move is a new cluster with the keys and a copy of the backups of the old one. */
+
+/** Call it while Pulumi has the passphrase of this stack. A section with a secret in it is no secret of its own. */
+async function keysOf(run: RestoreRun): Promise<StackKeys> {
+  const file = new StackSecrets(run);
+  const secrets = Object.entries(await run.doctor.secrets()).filter(
+    ([key]) => file.stateOf(key.includes(":") ? key : fullKey(key)) === "set",
+  );
+  return { settings: run.settings, secrets: Object.fromEntries(secrets) };
+}
+
+function databaseProblems(from: Settings, to: Settings): readonly string[] {
+  const [before, after] = [databasesOf(from), databasesOf(to)];
+  return after.flatMap(({ app, path, cluster }) => {
+    const old = before.find((database) => database.app === app);
+    if (old === undefined) {
+      if (!from.apps.some(({ name }) => name === app)) return [];
+      return `hybrid:${path}: ${app} has its data in no PostgreSQL, got a database. Fix: set it to false`;
+    }
+    if (old.cluster === cluster) return [];
+    const fix =
+      old.site === undefined ? "remove 'site' from its database" : "give its database 'site: home'";
+    return `hybrid:${path}: the backup of ${app} is that of the PostgreSQL cluster ${old.cluster}, got ${cluster}. Fix: ${fix}`;
+  });
+}
+
+/** Why the data of one stack cannot return in another, each with its fix. */
+export function moveProblems(from: Settings, to: Settings): readonly string[] {
+  const [before, after] = [fixedSettingsOf(from), fixedSettingsOf(to)];
+  const fixed = [
+    "vault.flavor",
+    "vault.storage.backend",
+    "vault.unseal.by",
+    "dns.externalDns.ownerId",
+  ]
+    .filter((key) => key in before && key in after && before[key] !== after[key])
+    .map(
+      (key) =>
+        `hybrid:${key}: the backups need "${before[key]}", got "${after[key]}". Fix: set that value`,
+    );
+  const { name } = to.cluster;
+  // Firewalls, accounts and DNS records are named after their cluster.
+  const twin = `hybrid:cluster.name: the old cluster has this name, got "${name}". Fix: set another one`;
+  return [
+    ...(name === from.cluster.name ? [twin] : []),
+    ...folderProblems(from, to),
+    ...fixed,
+    ...databaseProblems(from, to),
+  ];
+}
+
+/** The old cluster keeps its addresses until it is destroyed. */
+function addressProblems(from: Settings, to: Settings, { vps, home }: Views): readonly string[] {
+  const vms = from.nodes
+    .filter((node) => node.site === "home")
+    .filter(({ name }) => home?.guests.some((guest) => guest.name === name));
+  const taken = (path: string, value: string): string =>
+    `hybrid:${path}: is in use by the old cluster, got "${value}". Fix: choose another one`;
+  const { address } = to.gateway;
+  return [
+    ...to.nodes.flatMap((node, index) => {
+      if (node.site === "home")
+        return vms.some((vm) => vm.address === node.address)
+          ? taken(`nodes[${index}].address`, node.address)
+          : [];
+      const hasAddress = vps?.objects[resourceType.primaryIp]?.some(
+        ({ name }) => name === node.name,
+      );
+      return hasAddress && !node.primaryIpv4 ? taken(`nodes[${index}].name`, node.name) : [];
+    }),
+    ...(address && vms.length > 0 && address === from.gateway.address
+      ? [taken("gateway.address", address)]
+      : []),
+  ];
+}
+
+export async function proposeMove(old: RestoreRun, stack: string): Promise<Proposal> {
+  const { resources } = (await old.pulumi.decryptedState()).deployment;
+  const from = await keysOf(old);
+  const opened = await openStack({ ...old, stack });
+  const { settings, progress, pulumi } = opened;
+  if (!isEmpty(await pulumi.state())) {
+    refuse([
+      `--into: expected a stack that was never deployed, got "${stack}". Fix: create another one with 'hybrid init'`,
+    ]);
+  }
+  const inFile = (problem: string): string => `Pulumi.${stack}.yaml: ${problem}`;
+  refuse(moveProblems(old.settings, settings).map(inFile));
+  const edits = carriedSettings(from, await keysOf(opened));
+  const run = withPending(opened, edits.secrets);
+  const created = settings.nodes.map(({ name }) => name);
+  await progress.phase("asking the vendors", async () => {
+    const views = await askVendors(run, []);
+    refuse(
+      [
+        ...(await unmetRequirements(run, created, views)),
+        ...addressProblems(old.settings, settings, views),
+      ].map(inFile),
+    );
+  });
+  const recovery = await progress.phase("looking for backups", async () => {
+    const [bucket, at] = [bucketContextOf(old, resources), timeLimitOf(old)];
+    const storage = await formerStorage(bucket, resources, at);
+    const { lostClaims } = disksOfNewCluster(storage.claims, { silence: {} });
+    return planRecovery(
+      bucket,
+      { isNewCluster: true, storage, lostClaims, volumes: [], at },
+      settings,
+    );
+  });
+  const left = old.settings.apps
+    .map(({ name }) => name)
+    .filter((name) => !settings.apps.some((app) => app.name === name));
+  // The new state has no applications, and the backups are of the old versions.
+  const { kept } = withKeptVersions(settings.apps, () => resources as unknown as JsonObject[]);
+  return {
+    journal: {
+      recovery,
+      isNewCluster: true,
+      lostNodes: [],
+      lostResources: [],
+      movedFrom: old.stack,
+    },
+    edits: { ...edits, changes: [...edits.changes, ...endedPrices(settings, created), ...kept] },
+    created,
+    notes: [
+      `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
+      `${old.stack} keeps its machines, disks and cost. What it writes after these backups does not move.`,
+      ...(left.length > 0
+        ? [`Pulumi.${stack}.yaml lacks these applications, so they do not move: ${left.join(", ")}`]
+        : []),
+    ],
+  };
+}
+
+/** Gives the new stack the backups, then the keys. With the keys in its state, this step is complete. */
+export async function carryOver(run: RestoreRun, movedFrom: string): Promise<void> {
+  const { pulumi, progress } = run;
+  const empty = await pulumi.state();
+  if (!isEmpty(empty)) return;
+  const old = await openStack({ ...run, stack: movedFrom });
+  const [state, from] = [await old.pulumi.decryptedState(), await keysOf(old)];
+  await usePassphrase(run);
+  const to = await keysOf(run);
+  refuse(moveProblems(old.settings, run.settings));
+  await progress.phase("copying the backups", async () => {
+    await copyBackups(from, to, run);
+    // Completes a backup that the old cluster has written meanwhile.
+    await copyBackups(from, to, run);
+  });
+  const namesOf = ({ stack, settings }: RestoreRun): Names => ({
+    stack,
+    cluster: settings.cluster.name,
+  });
+  const resources = carriedResources(state, namesOf(old), namesOf(run));
+  // The import encrypts the secrets with the provider that the state names.
+  const salt = saltOfStackFile(readStackFile(run.directory, run.stack));
+  const provider = salt !== undefined && {
+    secrets_providers: { type: "passphrase", state: { salt } },
+  };
+  await pulumi.importState({
+    ...empty,
+    deployment: { ...empty.deployment, ...provider, resources },
+  });
+}

@@ -1,0 +1,50 @@
+import type { Change } from "../../../config/fix";
+import { tokenPermissions } from "../../stack/vendors/hetzner";
+import { InvalidAnswer } from "../../deploy/interview/answers";
+import { openDialog } from "../../base/terminal/dialog";
+import { Interview } from "../../deploy/interview/interview";
+import { askProxmoxAccount, showSetup } from "../../deploy/interview/proxmoxAccount";
+import type { RestoreRun } from "./context";
+import { type StackEdits, withPending } from "./stackEdits";
+import type { Views } from "./vendors";
+
+/** Asks for the successor of each lost site whose account in the stack file no longer works. It writes nothing. */
+export async function askNewAccounts(
+  run: RestoreRun,
+  { silence }: Views,
+): Promise<{ readonly run: RestoreRun; readonly edits: StackEdits }> {
+  const { stack, options, interruption, doctor } = run;
+  const { lost, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
+  const interview = new Interview({
+    dialog: await openDialog(interruption),
+    options: { proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile },
+    env: process.env,
+    interruption,
+  });
+  const [changes, secrets]: [Change[], Record<string, string>] = [[], {}];
+  let { settings } = run;
+  if (lost.includes("vps") && (silence.vps ?? hcloudTokenFile) !== undefined) {
+    const token = await interview.secret("hcloudTokenFile", async (answer) => {
+      if ((await tokenPermissions(doctor, answer)) === "read and write") return answer;
+      throw new InvalidAnswer("expected a token of Hetzner that can read and write");
+    });
+    Object.assign(secrets, { hcloudToken: token, hcloudCsiToken: token });
+  }
+  if (lost.includes("home") && (silence.home ?? proxmox ?? proxmoxTokenFile) !== undefined) {
+    if (!interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts)
+      showSetup(interview);
+    interview.require(["proxmox", "proxmoxTokenFile"]);
+    const { access, token } = await askProxmoxAccount(interview, stack);
+    const [{ home }, given] = [settings.sites, access.settings.sites.home.proxmox];
+    secrets["proxmoxApiToken"] = token;
+    for (const key of ["endpoint", "insecure"] as const) {
+      if (given[key] !== home.proxmox[key])
+        changes.push({ path: `sites.home.proxmox.${key}`, value: given[key] });
+    }
+    settings = {
+      ...settings,
+      sites: { ...settings.sites, home: { ...home, proxmox: { ...home.proxmox, ...given } } },
+    };
+  }
+  return { run: withPending(run, secrets, settings), edits: { changes, secrets } };
+}

@@ -1,0 +1,115 @@
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import path from "node:path";
+import { run } from "../../../config/processes";
+import { program } from "../../../config/root";
+import { stackNames } from "../../../config/stackNames";
+import { warnOfLostFolder } from "../../backups/state/fetch";
+import { fetchArchive, writeKeys, writeProject } from "../../backups/state/fetchProject";
+import { maximumTime } from "../../base/time";
+import { localRemote } from "../../backups/state/settings";
+import { UsageError } from "../../base/command/exitCodes";
+import { selectStack } from "../../stack/selectStack";
+import { replaceFile } from "../../base/files/newFile";
+import { Progress } from "../../base/terminal/progress";
+import { readSheet } from "../../backups/sheet/readSheet";
+import { recordSheet } from "../../backups/sheet/record";
+import { sheetFile } from "../../backups/sheet/sheet";
+import { ensureTools } from "../../base/tools/ensureTools";
+import type { RestoreInvocation } from "./context";
+
+/** It exists from the first file of a backup until its packages are installed. */
+const markerOf = (directory: string): string => path.join(directory, ".tools", "restore-fetches");
+
+/** Names the stack for the process that continues after the installation. */
+const fetchedVariable = "HYBRID_FETCHED_STACK";
+
+/** `npm ci` would first delete this command, which a killed run needs again. */
+async function installPackages(
+  { directory, interruption }: RestoreInvocation,
+  stack: string,
+): Promise<void> {
+  const { code, output } = await new Progress().phase("installing the packages", () =>
+    run("npm", ["install", "--no-audit", "--no-fund"], { cwd: directory, signal: interruption }),
+  );
+  if (code !== 0) {
+    throw new Error(
+      `${output.trim()}\n'npm install' failed. Fix: correct this, then run the command again. With the argument ${path.relative(directory, sheetFile(directory, stack))}, it does not ask for the sheet`,
+    );
+  }
+}
+
+/** `hybrid init` has written the folder `backups/` of the lost project into `backup.yaml`. */
+function moveLocalRemote(directory: string): void {
+  const file = path.join(directory, "backup.yaml");
+  if (!existsSync(file)) return;
+  const text = readFileSync(file, "utf8");
+  const moved = text.replace(/^remote: "(\/.*\/backups)"$/m, (line, folder: string) =>
+    existsSync(folder) ? line : `remote: ${JSON.stringify(localRemote(directory))}`,
+  );
+  if (moved !== text) replaceFile(file, moved);
+}
+
+/** The backup can have another release of hybrid than this process. @returns its exit code */
+export async function continueInProject(stack: string, typedIn: string): Promise<number> {
+  const { code } = await run(
+    process.execPath,
+    [...program("cli/main.ts"), ...process.argv.slice(2)],
+    {
+      cwd: typedIn,
+      env: { ...process.env, [fetchedVariable]: stack },
+      stdio: "inherit",
+      // A terminal sends Ctrl-C to both processes.
+      ...(!process.stdin.isTTY && { interrupts: "program" }),
+    },
+  );
+  return code;
+}
+
+/** Fetches the project, unless the folder has it. Nothing of a backup is written before it is authenticated. */
+export async function ensureProject(
+  invocation: RestoreInvocation,
+): Promise<{ readonly stack: string; readonly hasNewPackages?: boolean }> {
+  const {
+    directory,
+    args: [file],
+    options,
+    interruption,
+  } = invocation;
+  const fetched = process.env[fetchedVariable];
+  if (fetched) return { stack: fetched };
+  const marker = markerOf(directory);
+  const replaces = options.replace || existsSync(marker);
+  const isComplete = !replaces && existsSync(path.join(directory, "Pulumi.yaml"));
+  if (isComplete && file === undefined) return { stack: selectStack(directory, options.stack) };
+
+  const sheet = await readSheet(file);
+  const { stack } = sheet;
+  if ((options.stack ?? stack) !== stack) {
+    throw new UsageError(
+      `--stack: the sheet is that of "${stack}", got "${options.stack}". Fix: remove the option`,
+    );
+  }
+  await ensureTools(["rclone"], interruption);
+  const place = { directory, log: console.log };
+  // Its fixes name `hybrid state fetch`: the `--at` of this command sets only the data back.
+  const archive = await fetchArchive({ sheet, at: maximumTime, file }, place.log);
+  place.log(`the backup of ${archive.time.toISOString()} is authentic`);
+  if (isComplete && stackNames(directory).includes(stack)) {
+    writeKeys(sheet, place);
+    return { stack };
+  }
+  const beforeWriting = (): void => {
+    replaceFile(marker, "");
+  };
+  writeProject(archive, { sheet, replaces }, { ...place, beforeWriting });
+  if (options.replace) place.log("Omit --replace from now on: it would overwrite your edits.");
+  moveLocalRemote(directory);
+  // The doctor only asks for a new sheet if this fails.
+  await recordSheet(directory, stack).catch(() => undefined);
+  await warnOfLostFolder(directory, stack);
+  const { content } = archive;
+  const hasNewPackages = content?.hybrid.isClone === false && "package-lock.json" in content.files;
+  if (hasNewPackages) await installPackages(invocation, stack);
+  rmSync(marker);
+  return { stack, hasNewPackages };
+}

@@ -1,0 +1,77 @@
+import { totalEuros } from "../../../config/cost/bill";
+import type { Change } from "../../../config/fix";
+import { locationOf } from "../../../config/nodeLabels";
+import { hostOf } from "../../../config/planning/topology";
+import type { Settings } from "../../../config/schema";
+import { billOf } from "../../deploy/cost/monthlyCost";
+import { table } from "../../base/terminal/table";
+import { indented } from "../../deploy/up/context";
+import { needsSnapshot } from "../../deploy/up/snapshot";
+import type { RestoreRun } from "./context";
+import { recoveryText } from "./data/text";
+import type { RestoreJournal } from "../../backups/loss/journal";
+import { editLines, type StackEdits } from "./stackEdits";
+
+/** What the owner confirms. */
+export interface Proposal {
+  readonly journal: RestoreJournal;
+  readonly edits: StackEdits;
+  /** The nodes that get a new machine. */
+  readonly created: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** A new server has today's price. */
+export const endedPrices = ({ nodes }: Settings, created: readonly string[]): readonly Change[] =>
+  nodes.flatMap((node, index) =>
+    node.site === "vps" && node.orderedOn !== undefined && created.includes(node.name)
+      ? { path: `nodes[${index}].orderedOn` }
+      : [],
+  );
+
+function costLine(settings: Settings, created: readonly string[]): string {
+  const nodes = settings.nodes.map((node) =>
+    created.includes(node.name) ? { ...node, orderedOn: undefined } : node,
+  );
+  const [former, bill] = [billOf(settings), billOf(settings, undefined, nodes)];
+  const [before, after] = [former, bill].map(({ lines }) => totalEuros(lines).toFixed(2));
+  const unpriced = bill.unpriced.length > 0 ? ", without the servers whose price is unknown" : "";
+  return `Cost: ${after} EUR a month, net${unpriced}${before === after || former.unpriced.length > 0 ? "" : `; ${before} with the prices that the lost servers held`}`;
+}
+
+export function proposalText(
+  { stack, settings }: Pick<RestoreRun, "stack" | "settings">,
+  { journal, edits, created, notes }: Proposal,
+): string {
+  const { nodes, sites } = settings;
+  const rows = nodes.map((node) => {
+    if (!created.includes(node.name))
+      return [
+        node.name,
+        "stays",
+        journal.isNewCluster ? "restarts, and joins the new cluster" : "",
+      ];
+    const machine =
+      node.site === "vps"
+        ? `${node.serverType} in ${locationOf(node, sites)}`
+        : `VM ${node.vmId} on ${hostOf(node, sites)}`;
+    return [node.name, journal.lostNodes.includes(node.name) ? "lost" : "new", `a new ${machine}`];
+  });
+  const lines = editLines(edits);
+  const snapshot =
+    "If the Hetzner project lacks the Talos snapshot, a temporary server creates it for about 0.01 EUR.";
+  return [
+    `\nMachines\n${table(rows)}`,
+    recoveryText(journal.recovery).trim(),
+    ...(lines.length > 0
+      ? [[`Changes of Pulumi.${stack}.yaml`, ...lines.map(indented)].join("\n")]
+      : []),
+    [
+      ...notes,
+      "No server, VM or disk is deleted.",
+      ...(needsSnapshot(settings) ? [snapshot] : []),
+      costLine(settings, created),
+      "",
+    ].join("\n"),
+  ].join("\n\n");
+}

@@ -1,0 +1,102 @@
+import { locationOf } from "../../../config/nodeLabels";
+import { deployedStackOf } from "../../../config/planning/deployedSettings";
+import { fixedSettingProblems } from "../../../config/planning/fixedSettings";
+import { hasSite } from "../../../config/planning/topology";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Settings } from "../../../config/schema";
+import { serverTypes } from "../../../config/serverTypes";
+import { outputsOf, type Resource } from "../../stack/state/resources";
+import { bucket } from "../../health/doctor/bucket";
+import { hetznerTokens } from "../../health/doctor/hetznerTokens";
+import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
+import { proxmoxToken } from "../../health/doctor/proxmoxToken";
+import { secretsSet } from "../../health/doctor/secretsSet";
+import { maskSecrets } from "../../health/checks/report";
+import { runChecks } from "../../health/checks/runChecks";
+import { requireSecret } from "../../stack/secrets";
+import { serverOffers } from "../../stack/vendors/hetzner";
+import type { RestoreRun } from "./context";
+import type { Views } from "./vendors";
+
+/* What would stop a restore halfway. It is checked before the question. */
+
+/** The names, IDs and addresses of new machines must be free, or exist. */
+export function conflictsOf(
+  { nodes }: Pick<Settings, "nodes">,
+  created: readonly string[],
+  { vps, home }: Views,
+): readonly string[] {
+  return nodes.flatMap((node, index) => {
+    if (!created.includes(node.name)) return [];
+    const entry = `hybrid:nodes[${index}]`;
+    const orImport = "If it belongs to this stack, run 'hybrid recover'";
+    if (node.site === "home") {
+      const guest = home?.guests.find(({ vmid }) => vmid === node.vmId);
+      return guest
+        ? `${entry}.vmId: the guest '${guest.name ?? ""}' has this ID, got ${node.vmId}. Fix: choose another one. ${orImport}`
+        : [];
+    }
+    if (vps?.objects[resourceType.server]?.some(({ name }) => name === node.name)) {
+      return `${entry}.name: a server has this name, got "${node.name}". Fix: choose another one. ${orImport}`;
+    }
+    const wanted = node.primaryIpv4?.id;
+    if (
+      wanted === undefined ||
+      vps?.objects[resourceType.primaryIp]?.some(({ id }) => id === wanted)
+    )
+      return [];
+    return `${entry}.primaryIpv4: the Hetzner project lacks this address, got the ID ${wanted}. Fix: remove the key, and the server gets a new address`;
+  });
+}
+
+async function soldOut(
+  { doctor, settings }: RestoreRun,
+  created: readonly string[],
+): Promise<readonly string[]> {
+  const { nodes, sites } = settings;
+  if (!nodes.some(({ name, site }) => site === "vps" && created.includes(name))) return [];
+  const offers = await serverOffers(doctor, await requireSecret(doctor, "hcloudToken"));
+  return nodes.flatMap((node, index) => {
+    if (node.site !== "vps" || !created.includes(node.name)) return [];
+    const place = locationOf(node, sites);
+    const types = offers
+      .filter(({ type, location }) => location === place && type in serverTypes)
+      .map(({ type }) => type);
+    if (types.includes(node.serverType)) return [];
+    return `hybrid:nodes[${index}].serverType: is sold out in ${place}, got "${node.serverType}". Fix: wait, or set one of ${types.join(", ")}`;
+  });
+}
+
+/** @param created the nodes that get a new machine @returns the problems, each with its fix */
+export async function unmetRequirements(
+  run: RestoreRun,
+  created: readonly string[],
+  views: Views,
+): Promise<readonly string[]> {
+  const { doctor, settings } = run;
+  const checks = [secretsSet, hetznerTokens, proxmoxToken, proxmoxHosts, bucket].filter(
+    ({ site }) => site === undefined || hasSite(settings, site),
+  );
+  const secrets = Object.values(await doctor.secrets());
+  const findings = (await runChecks(doctor, checks))
+    .filter(({ outcome }) => outcome !== "ok")
+    .map(({ subject, seen, fix }) => maskSecrets(`${subject}: ${seen}. Fix: ${fix}`, secrets));
+  if (findings.length > 0) return findings;
+  const silent = Object.entries(views.silence).map(
+    ([site, cause]) => `${site}: ${cause}. Fix: hybrid doctor`,
+  );
+  return [...silent, ...conflictsOf(settings, created, views), ...(await soldOut(run, created))];
+}
+
+/** The edits of the stack file that the surviving resources cannot take, such as another datastore for the volumes. */
+export function refusedEdits(
+  { settings }: RestoreRun,
+  surviving: readonly Resource[],
+): readonly string[] {
+  const byUrn = surviving.map(
+    (resource) => [resource.urn, { type: resource.type, outputs: outputsOf(resource) }] as const,
+  );
+  return fixedSettingProblems(settings, deployedStackOf(Object.fromEntries(byUrn)))
+    .filter(({ path }) => !path.endsWith(".orderedOn"))
+    .map(({ path, message, fix }) => `hybrid:${path}: ${message}. Fix: ${fix}`);
+}

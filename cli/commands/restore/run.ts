@@ -1,0 +1,136 @@
+import path from "node:path";
+import { messageOf } from "../../../config/messageOf";
+import { stackNames } from "../../../config/stackNames";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { labStack } from "../../stack/selectStack";
+import { writeCredentials } from "../credentials/run";
+import { findProject } from "../../deploy/interview/project";
+import { printStatus } from "../status/run";
+import { wantedOf } from "../../stack/wantedSettings";
+import { ensureTools } from "../../base/tools/ensureTools";
+import { openStack, type RestoreInvocation, type RestoreRun, timeOf } from "./context";
+import { recoveryText } from "./data/text";
+import { carryOut } from "./execute";
+import { readJournal, writeJournal } from "../../backups/loss/journal";
+import { proposeMove } from "./move/move";
+import { continueInProject, ensureProject } from "./project";
+import { proposalText } from "./proposal";
+import { checkSkipped } from "./skipped";
+import { applyEdits } from "./stackEdits";
+import { ensureState } from "./state";
+import { type NoLoss, surveyLoss } from "./survey";
+
+function refuseIdleOptions({ options }: RestoreInvocation): void {
+  const { lost, into, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
+  if (into !== undefined && lost.length > 0) {
+    throw new UsageError(
+      "--lost: has no effect with --into, which only reads the backups. Fix: remove it",
+    );
+  }
+  const given = [
+    ["--proxmox", proxmox, "home"],
+    ["--proxmox-insecure", proxmoxInsecure || undefined, "home"],
+    ["--proxmox-token-file", proxmoxTokenFile, "home"],
+    ["--hcloud-token-file", hcloudTokenFile, "vps"],
+  ] as const;
+  for (const [flag, value, site] of given) {
+    if (value === undefined || lost.includes(site)) continue;
+    throw new UsageError(
+      `${flag}: has no effect without --lost ${site}. Fix: add that. For a site that still exists, edit the stack file`,
+    );
+  }
+}
+
+/** Changes into the project. Paths still lead to the files that the owner meant. */
+function inProject(typed: RestoreInvocation): RestoreInvocation {
+  const directory = findProject(typed.directory);
+  const located = (file: string): string =>
+    file === "-" || directory === typed.directory ? file : path.resolve(typed.directory, file);
+  const { proxmoxTokenFile, hcloudTokenFile } = typed.options;
+  const options = {
+    ...typed.options,
+    proxmoxTokenFile: proxmoxTokenFile && located(proxmoxTokenFile),
+    hcloudTokenFile: hcloudTokenFile && located(hcloudTokenFile),
+  };
+  process.chdir(directory);
+  return { ...typed, directory, args: typed.args.map(located), options };
+}
+
+async function reportNoLoss(
+  { directory, stack, settings, progress }: RestoreRun,
+  { doubts }: NoLoss,
+): Promise<number> {
+  await writeCredentials(directory, stack, settings);
+  progress.say("");
+  const code = await printStatus(
+    wantedOf(directory, stack),
+    path.join(directory, "kubeconfig"),
+    false,
+  ).catch((error: unknown) => {
+    progress.say(messageOf(error));
+    return exitCodes.failure;
+  });
+  const verdict = doubts.length === 0 ? "No machine and no disk is lost" : "No loss is confirmed";
+  progress.say(
+    [
+      `\n${verdict}, so the cluster was not changed. The project has its state, kubeconfig and talosconfig.`,
+      ...doubts,
+    ].join("\n"),
+  );
+  return doubts.length === 0 ? code : exitCodes.incomplete;
+}
+
+export async function run(typed: RestoreInvocation): Promise<number> {
+  refuseIdleOptions(typed);
+  timeOf(typed);
+  const located = inProject(typed);
+  const { stack, hasNewPackages } = await ensureProject(located);
+  if (hasNewPackages) return continueInProject(stack, typed.directory);
+  const { directory, options, interruption } = located;
+  const { into } = options;
+  if ([stack, into].includes(labStack)) {
+    throw new UsageError(`${labStack}: has no backups. Fix: 'hybrid lab down', then 'hybrid lab'`);
+  }
+  await ensureTools(
+    ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
+    interruption,
+  );
+  const [source, target] = [
+    { ...located, stack },
+    { ...located, stack: into ?? stack },
+  ];
+  await ensureState(source);
+  if (into === stack)
+    throw new UsageError(
+      `--into: expected another stack than the old one, got "${into}". Fix: name the old one with --stack`,
+    );
+  if (into !== undefined && !stackNames(directory).includes(into)) {
+    throw new UsageError(
+      `--into: Pulumi.${into}.yaml does not exist. Fix: 'hybrid init --stack ${into}', then copy your applications and features into it`,
+    );
+  }
+
+  const journal = readJournal(target);
+  if (journal !== undefined && !options.planAgain) {
+    checkSkipped(journal.recovery, options.skip);
+    console.log(
+      `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
+    );
+    const continued = await openStack(target);
+    await continued.requireConsent(`Continue the restore of the stack ${target.stack}?`);
+    return carryOut(continued, journal, true);
+  }
+  const opened = await openStack(source);
+  const found = await (into === undefined ? surveyLoss(opened) : proposeMove(opened, into));
+  if ("doubts" in found) return reportNoLoss(opened, found);
+  const planned = await openStack(target);
+  const notes = [...found.notes, ...checkSkipped(found.journal.recovery, options.skip)];
+  planned.progress.say(proposalText(planned, { ...found, notes }));
+  await planned.requireConsent(
+    `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,
+  );
+  await applyEdits(planned, found.edits);
+  const next = { ...journal, ...found.journal };
+  writeJournal(target, next);
+  return carryOut(await openStack(target), next, journal !== undefined);
+}

@@ -1,0 +1,51 @@
+import { type Change, typeOption } from "../../../config/fix";
+import { fullKey } from "../../../config/stackKeys";
+import { StackSecrets } from "../../stack/project/stackSecrets";
+import type { RestoreRun } from "./context";
+
+/** What a restore writes to the stack file, after its question. */
+export interface StackEdits {
+  readonly changes: readonly Change[];
+  /** By key, without `hybrid:`. */
+  readonly secrets: Readonly<Record<string, string>>;
+}
+
+/** The run as it will be with these secrets and settings. */
+export function withPending(
+  run: RestoreRun,
+  secrets: StackEdits["secrets"],
+  settings = run.settings,
+): RestoreRun {
+  const merged = async (): Promise<StackEdits["secrets"]> => ({
+    ...(await run.doctor.secrets()),
+    ...secrets,
+  });
+  return { ...run, settings, doctor: { ...run.doctor, settings, secrets: merged } };
+}
+
+export const editLines = ({ changes, secrets }: StackEdits): readonly string[] => [
+  ...changes.map(({ path, value }) => `hybrid:${path}: ${value ?? "removed"}`),
+  ...Object.keys(secrets).map((key) => `the secret ${key}`),
+];
+
+export async function applyEdits(run: RestoreRun, { changes, secrets }: StackEdits): Promise<void> {
+  for (const { path, value } of changes) {
+    const key = `hybrid:${path}`;
+    await run.pulumi.runOrFail(
+      value === undefined
+        ? ["config", "rm", "--path", key]
+        : [
+            "config",
+            "set",
+            "--path",
+            "--plaintext",
+            ...typeOption(value).split(" ").filter(Boolean),
+            key,
+            `${value}`,
+          ],
+    );
+  }
+  for (const [key, value] of Object.entries(secrets)) {
+    await new StackSecrets(run).set(key.includes(":") ? key : fullKey(key), value);
+  }
+}

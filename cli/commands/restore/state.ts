@@ -1,0 +1,132 @@
+import { existsSync, readFileSync } from "node:fs";
+import { type Json, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import { type PulumiError, withFix } from "../../../config/pulumi/error";
+import { type ExportedState, isEmpty, parseState } from "../../../config/pulumi/state";
+import { decodeText } from "../../../config/yamlText";
+import { backUp } from "../../backups/state/backUp";
+import { destinationsOf, stackSettings } from "../../backups/state/destinations";
+import { readIdentities } from "../../backups/state/encryption";
+import { projectName } from "../../stack/project/pulumiFiles";
+import { restore } from "../../backups/state/restore";
+import { maximumTime } from "../../base/time";
+import { restoreAccess, storedSheet } from "../../backups/state/run";
+import { readBackup, selectBackup } from "../../backups/state/selectBackup";
+import { hasSettings } from "../../backups/state/settings";
+import { hasBucket } from "../../backups/state/stackBucket";
+import { UsageError } from "../../base/command/exitCodes";
+import { askBackend, hasBackend } from "../../deploy/interview/backend";
+import { openDialog } from "../../base/terminal/dialog";
+import { Interview } from "../../deploy/interview/interview";
+import { confirm } from "../../base/terminal/confirm";
+import { removeCorruptAttributes } from "../../stack/state/lock";
+import { kubernetesAuthority } from "../../deploy/recovery/machineSecrets";
+import { identityFile } from "../../stack/passphrase";
+import { type RestoreInvocation, type RestoreRun, usePassphrase } from "./context";
+import { readJournal } from "../../backups/loss/journal";
+
+async function logIn({
+  directory,
+  stack,
+  options,
+  interruption,
+}: RestoreInvocation): Promise<void> {
+  const { env } = process;
+  if (options.backend === undefined && hasBackend(directory, env)) return;
+  const { backend: former = "file:" } = storedSheet(directory, stack) ?? {};
+  const backend = options.backend ?? (former.startsWith("file:") ? "local" : former);
+  const dialog = await openDialog(interruption);
+  const { url, isCurrent } = await askBackend(
+    new Interview({ dialog, options: { backend }, env, interruption }),
+    directory,
+  );
+  const explain = (error: PulumiError): Error =>
+    withFix(error, "give Pulumi the credentials of this backend, or add --backend local");
+  if (!isCurrent) await new PulumiCli({ explain }).runOrFail(["login", url]);
+}
+
+const writtenAt = ({ deployment }: ExportedState): number =>
+  Date.parse(textAt(deployment as unknown as Json, "manifest", "time"));
+
+/** Why a restore must not build on the state in the backend; undefined if it is as new as the backup. */
+export function stateFault(current: ExportedState, backup: ExportedState): string | undefined {
+  const [own, saved] = [current, backup].map(({ deployment }) =>
+    kubernetesAuthority(deployment.resources),
+  );
+  if (saved !== undefined && own !== saved) return "has other authorities than its backup";
+  return writtenAt(current) < writtenAt(backup) ? "is older than its backup" : undefined;
+}
+
+/** Restores the state, unless the backend has one. */
+export async function ensureState(invocation: RestoreInvocation): Promise<void> {
+  const { directory, stack, interruption } = invocation;
+  const { log } = console;
+  await logIn(invocation);
+  await usePassphrase(invocation);
+  const pulumi = new PulumiCli({ explain: withFix });
+  removeCorruptAttributes(await pulumi.backendUrl());
+  const exists = (await pulumi.stacks()).some(({ name }) => name === stack);
+  const current = exists ? await pulumi.with({ stack }).state() : undefined;
+  const hasState = current !== undefined && !isEmpty(current);
+  // The new stack of a move gets its state later.
+  if (exists && !hasState && readJournal(invocation)?.movedFrom !== undefined) return;
+  const file = identityFile(directory);
+  if (!existsSync(file)) {
+    if (hasState) return;
+    throw new UsageError(
+      `${stack}: the backend has no state, and keys/ no age identity. Fix: 'pulumi login' to its backend, or: hybrid restore <file with the sheet>`,
+    );
+  }
+  const { sources, keys } = await restoreAccess(
+    directory,
+    stack,
+    await stackSettings(directory, stack, "restore"),
+  );
+  const identities = await readIdentities(decodeText(readFileSync(file)));
+  const request = { stack, identities, keys, at: maximumTime };
+  if (!hasState) {
+    const ask = process.stdin.isTTY
+      ? (question: string) => confirm(question, interruption)
+      : undefined;
+    await restore(
+      { ...request, replaces: false, forgetsPending: true },
+      { pulumi, sources, directory, log, confirm: ask },
+    );
+    return;
+  }
+  const selection = {
+    ...request,
+    project: projectName(directory),
+    command: `hybrid state restore --stack ${stack}`,
+  };
+  const quiet = (): void => undefined;
+  const archive = await selectBackup(selection, sources, quiet)
+    .then((backup) => readBackup(backup, selection, quiet))
+    .catch((error: unknown) => {
+      log(`warning: the state was not compared with its backup: ${messageOf(error)}`);
+    });
+  const fault = archive ? stateFault(current, parseState(archive.state)) : undefined;
+  if (fault === undefined) return;
+  throw new Error(
+    `${stack}: the state in the backend ${fault}. Nothing was changed. ` +
+      `Fix: name another backend with --backend. To overwrite this state: hybrid state restore --stack ${stack} --replace`,
+  );
+}
+
+/** Backs up state and journal to where the sheet leads. Another destination may be at the lost site. */
+export async function saveProgress({ directory, stack, progress }: RestoreRun): Promise<void> {
+  if (!hasBucket(directory, stack) && !hasSettings(directory)) return;
+  const settings = await stackSettings(directory, stack, "backup");
+  const used = settings.usesBucket ? { ...settings, remote: undefined } : settings;
+  const context = {
+    pulumi: new PulumiCli(),
+    recipients: settings.recipients,
+    destinationsOf: () => destinationsOf(directory, stack, used),
+    directory,
+    log: (line: string): void => {
+      progress.log(`${line}\n`);
+    },
+  };
+  await progress.phase("backing up the state", () => backUp(context, stack));
+}

@@ -1,0 +1,250 @@
+import { withKeptVersions } from "../../../config/apps/keptVersions";
+import { withDeployedDatabases } from "../../../config/deployedDatabases";
+import type { Change } from "../../../config/fix";
+import { type JsonObject, textAt } from "../../../config/json";
+import { topologyOf } from "../../../config/planning/topology";
+import type { ExportedState } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import { readStackFile } from "../../../config/stackFile";
+import { parseStackFile } from "../../../config/stackText";
+import { features } from "../../../features";
+import { addressTowards, isAdmitted, refusalText } from "../../deploy/adminAddress/diagnosis";
+import { recoverAccess, silentServers } from "../../deploy/adminAddress/recover";
+import { refuseDuringDestruction } from "../../deploy/removal/record";
+import { outputsOf, type Resource } from "../../stack/state/resources";
+import { without } from "../../deploy/removal/stateEdits";
+import { runsTalos } from "../../deploy/nodes/liveness";
+import {
+  bucketContextOf,
+  inCluster,
+  openStack,
+  refuse,
+  type RestoreRun,
+  timeLimitOf,
+} from "./context";
+import type { Loss } from "../../backups/loss/loss";
+import { planRecovery } from "./data/plan";
+import { RestoreRecord, steps } from "../../backups/loss/record";
+import { disksAfter, withUnfinished } from "./data/secondLoss";
+import { formerStorage, liveStorage } from "./data/storage";
+import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
+import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
+import { fingerprintOf, lostResourcesOf } from "./lostResources";
+import { askNewAccounts } from "./newAccounts";
+import { endedPrices, type Proposal } from "./proposal";
+import { refusedEdits, unmetRequirements } from "./requirements";
+import type { StackEdits } from "./stackEdits";
+import { askVendors } from "./vendors";
+import {
+  type Evidence,
+  isListed,
+  isMachine,
+  lossRunbook,
+  lostNodesOf,
+  type Verdict,
+  verdictOf,
+} from "./verdict";
+
+/** The cluster needs no restore, as far as anybody can tell. */
+export interface NoLoss {
+  readonly doubts: readonly string[];
+}
+
+/** Opens the firewall of the surviving servers to this machine, after a question. */
+export async function withAccess(run: RestoreRun, state: ExportedState): Promise<RestoreRun> {
+  return (await recoverAccess(run, run.doctor, state, await silentServers(state)))
+    ? openStack(run)
+    : run;
+}
+
+const respondingNodes = (run: RestoreRun): Promise<readonly string[]> =>
+  inCluster(run, async (cluster) => {
+    const answers = await Promise.all(cluster.nodes.map((node) => runsTalos(cluster, node)));
+    return cluster.nodes.filter((_, index) => answers[index]).map(({ name }) => name);
+  });
+
+/** A new server is configured from this machine, which may be at another place now. */
+async function adminAddressChange(
+  run: RestoreRun,
+  lost: readonly Resource[],
+): Promise<readonly Change[]> {
+  const { adminCidrs } = run.settings.network;
+  const servers = lost
+    .filter(({ type }) => type === resourceType.server)
+    .map((server) => textAt(outputsOf(server), "ipv4Address"));
+  const address = await addressTowards(servers, run.interruption);
+  if (address === undefined || isAdmitted(adminCidrs, address)) return [];
+  if (!run.canAsk) {
+    refuse([
+      `${refusalText(address, adminCidrs)}. Fix: add ${address}/32 to that list, or run the command on a terminal without --yes`,
+    ]);
+  }
+  return [{ path: `network.adminCidrs[${adminCidrs.length}]`, value: `${address}/32` }];
+}
+
+/** The settings that the lost resources have implied, or that name one of them. */
+function impliedChanges(
+  { directory, stack, settings }: RestoreRun,
+  resources: readonly Resource[],
+  verdict: Verdict,
+): readonly Change[] {
+  if (verdict.isNewCluster) {
+    const { sections } = parseStackFile(readStackFile(directory, stack), features);
+    const readState = (): readonly JsonObject[] => resources as unknown as readonly JsonObject[];
+    const { problems } = withDeployedDatabases(sections, readState);
+    return [
+      ...problems.map(({ path }) => ({ path: `${path}.database`, value: false })),
+      ...withKeptVersions(settings.apps, readState).kept,
+    ];
+  }
+  const [lost, names] = [lostNodesOf(verdict), topologyOf(settings).api.map(({ name }) => name)];
+  const value = names.find((name) => !lost.includes(name));
+  return value && lost.includes(settings.cluster.apiThrough ?? names[0] ?? "")
+    ? [{ path: "cluster.apiThrough", value }]
+    : [];
+}
+
+function notesOf(
+  { isNewCluster, replacedSites }: Verdict,
+  lost: readonly Resource[],
+): readonly string[] {
+  return [
+    isNewCluster
+      ? "No control plane is left, so the cluster is created again, with the same identities."
+      : "The cluster keeps running.",
+    ...replacedSites.map(
+      (site) =>
+        `The former machines of the site ${site} must never start again: they have the keys of the cluster.`,
+    ),
+    ...lost
+      .filter(({ type }) => type === resourceType.primaryIp)
+      .map(
+        (address) =>
+          `The address ${textAt(outputsOf(address), "ipAddress")} is lost. Change the DNS records that have it.`,
+      ),
+  ];
+}
+
+interface DataSurvey extends DiskFates, Pick<Loss, "storage">, Pick<RestoreJournal, "follows"> {
+  /** Of a restore that has not ended. */
+  readonly unfinished?: RestoreRecord | undefined;
+}
+
+async function surveyData(
+  run: RestoreRun,
+  { resources, views }: Evidence,
+  verdict: Verdict,
+): Promise<DataSurvey> {
+  if (verdict.isNewCluster) {
+    const storage = await formerStorage(
+      bucketContextOf(run, resources),
+      resources,
+      timeLimitOf(run),
+    );
+    const fatesOf = (claims: readonly JsonObject[]): DiskFates => disksOfNewCluster(claims, views);
+    return { storage, ...disksAfter(readJournal(run)?.recovery, storage.claims, fatesOf) };
+  }
+  return inCluster(run, async ({ api }) => {
+    const cluster = await api.readyConnection();
+    const storage = await liveStorage(cluster);
+    const volumes = await api.list("/api/v1/persistentvolumes");
+    // After the claims: the disk of a new claim would be missing in an earlier list.
+    const disks = disksOfLiveCluster(
+      storage.claims,
+      volumes,
+      await askVendors(run, resources),
+      lostNodesOf(verdict),
+    );
+    const record = await RestoreRecord.read(cluster);
+    const unfinished = record?.has(steps.end) ? undefined : record;
+    return { storage, ...disks, follows: record?.recovery.id, unfinished };
+  });
+}
+
+async function propose(
+  run: RestoreRun,
+  evidence: Evidence,
+  edits: StackEdits,
+): Promise<Proposal | NoLoss> {
+  const { resources, views, responding } = evidence;
+  const verdict = verdictOf(evidence);
+  const { isNewCluster, nodes } = verdict;
+  const lostNodes = lostNodesOf(verdict);
+  const existing = nodes.filter(({ fate }) => fate === "exists").map(({ name }) => name);
+  // Without a control plane, the certificate of a worker's Talos API expires within a day.
+  const silent = existing
+    .filter((name) => !isNewCluster && !responding.includes(name))
+    .map(
+      (name) =>
+        `${name}: exists, but does not respond. Fix: start it, and check that this machine reaches it. Otherwise: ${lossRunbook}#a-machine-is-broken`,
+    );
+  const doubts = [...verdict.doubts, ...silent];
+  const hasLoss = lostNodes.length > 0 || isNewCluster;
+  refuse([...verdict.refusals, ...(hasLoss ? doubts : [])]);
+  if (doubts.length > 0) return { doubts };
+
+  const {
+    unfinished,
+    follows,
+    doubts: ofDisks,
+    ...data
+  } = await surveyData(run, evidence, verdict);
+  if (!hasLoss && !unfinished && (ofDisks.length > 0 || data.lostClaims.length === 0))
+    return { doubts: ofDisks };
+  const lost = lostResourcesOf(resources, verdict, views);
+  const created = run.settings.nodes
+    .map(({ name }) => name)
+    .filter((name) => !existing.includes(name));
+  refuse([
+    ...ofDisks,
+    ...(await unmetRequirements(run, created, views)),
+    ...refusedEdits(
+      run,
+      resources.filter((resource) => !lost.includes(resource)),
+    ),
+  ]);
+  const changes = [
+    ...edits.changes,
+    ...endedPrices(run.settings, created),
+    ...impliedChanges(run, resources, verdict),
+    ...(await adminAddressChange(run, lost)),
+  ];
+  const planned = await planRecovery(bucketContextOf(run, resources), {
+    ...data,
+    isNewCluster,
+    at: timeLimitOf(run),
+  });
+  const continued =
+    unfinished &&
+    (data.lostClaims.length > 0 ? withUnfinished(planned, unfinished) : unfinished.recovery);
+  const recovery = continued ?? planned;
+  return {
+    journal: { recovery, follows, isNewCluster, lostNodes, lostResources: lost.map(fingerprintOf) },
+    edits: { ...edits, changes },
+    created,
+    notes: notesOf(verdict, lost),
+  };
+}
+
+/** Finds out what is lost, and plans its return. @throws Error if a restore is not safe, or would fail */
+export async function surveyLoss(opened: RestoreRun): Promise<Proposal | NoLoss> {
+  const { stack, pulumi, progress, options } = opened;
+  const state = await pulumi.decryptedState();
+  refuseDuringDestruction(state, stack);
+  const { resources } = state.deployment;
+  const former = await progress.phase("asking the vendors", () => askVendors(opened, resources));
+  const unlisted = resources.filter(
+    (resource) => isMachine(resource) && !isListed(former, resource),
+  );
+  const admitted = await withAccess(opened, without(state, unlisted));
+  const responding = resources.some(isMachine)
+    ? await progress.phase("asking the nodes", () => respondingNodes(admitted))
+    : [];
+  const evidence = { resources, views: former, named: options.lost, responding };
+  refuse(verdictOf(evidence).refusals);
+  const { run, edits } = await askNewAccounts(admitted, former);
+  const views = Object.keys(edits.secrets).length > 0 ? await askVendors(run, resources) : former;
+  return progress.phase("looking for disks and backups", () =>
+    propose(run, { ...evidence, views }, edits),
+  );
+}

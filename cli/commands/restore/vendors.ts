@@ -1,0 +1,129 @@
+import { z } from "zod";
+import { datastoresByClass } from "../../../components/platform/proxmoxCsiValues";
+import { messageOf } from "../../../config/messageOf";
+import { hasSite } from "../../../config/planning/topology";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Site } from "../../../config/schema";
+import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
+import { proxmoxTokenFault } from "../../deploy/removal/proxmox";
+import type { Resource } from "../../stack/state/resources";
+import type { CheckContext } from "../../stack/checkContext";
+import { requireSecret } from "../../stack/secrets";
+import { list } from "../../stack/vendors/hetzner";
+import {
+  type ClusterResource,
+  clusterResources,
+  datastoresOn,
+  disksOn,
+} from "../../stack/vendors/proxmox";
+import type { RestoreRun } from "./context";
+
+const named = z.object({ id: z.number(), name: z.string() });
+const volumeSchema = named.extend({ size: z.number(), location: z.object({ name: z.string() }) });
+
+/** The objects of a Hetzner project. */
+export interface HetznerView {
+  /** Whether the token is that of the state. */
+  readonly isSameAccount: boolean;
+  /** By the type of their resources. */
+  readonly objects: Readonly<Record<string, readonly z.infer<typeof named>[]>>;
+  readonly volumes: readonly z.infer<typeof volumeSchema>[];
+}
+
+export interface HomeDisk {
+  readonly volid: string;
+  /** In bytes. */
+  readonly size: number;
+  readonly isShared: boolean;
+  readonly host: string;
+}
+
+/** The objects of a Proxmox cluster. */
+export interface ProxmoxView {
+  readonly isSameAccount: boolean;
+  readonly guests: readonly ClusterResource[];
+  /** One on a shared datastore is listed for each host. */
+  readonly disks: readonly HomeDisk[];
+  /** Hosts and datastores whose disks are unknown. */
+  readonly unlisted: readonly string[];
+}
+
+/** A site is absent if it has no nodes, or its vendor has not answered. */
+export interface Views {
+  readonly vps?: HetznerView | undefined;
+  readonly home?: ProxmoxView | undefined;
+  /** Why a vendor has not answered. */
+  readonly silence: Readonly<Partial<Record<Site, string>>>;
+}
+
+const collections = [
+  [resourceType.server, "servers"],
+  [resourceType.primaryIp, "primary_ips"],
+  [resourceType.firewall, "firewalls"],
+  ["hcloud:index/placementGroup:PlacementGroup", "placement_groups"],
+] as const;
+
+type Access = CheckContext & { readonly signal: AbortSignal };
+
+async function askHetzner(access: Access, { vps }: Accounts): Promise<HetznerView> {
+  const token = await requireSecret(access, "hcloudToken");
+  const lists = collections.map(
+    async ([type, key]) => [type, await list(access, token, key, named)] as const,
+  );
+  return {
+    isSameAccount: vps?.token.trim() === token,
+    objects: Object.fromEntries(await Promise.all(lists)),
+    volumes: await list(access, token, "volumes", volumeSchema),
+  };
+}
+
+async function askProxmox(access: Access, { home }: Accounts): Promise<ProxmoxView> {
+  const token = await requireSecret(access, "proxmoxApiToken");
+  // Without its privileges, a token gets empty lists.
+  const fault = await proxmoxTokenFault({ ...access, token }, access.signal);
+  if (fault !== undefined) throw new Error(`hybrid:proxmoxApiToken ${fault}`);
+  const resources = await clusterResources(access, token);
+  const [disks, unlisted]: [HomeDisk[], string[]] = [[], []];
+  for (const { node: host, status } of resources.filter(({ type }) => type === "node")) {
+    if (status !== "online") {
+      unlisted.push(`the host ${host}`);
+      continue;
+    }
+    const used = Object.values(datastoresByClass(access.settings.sites.home.proxmox));
+    for (const { storage, content, active, shared: isShared } of await datastoresOn(
+      access,
+      token,
+      host,
+    )) {
+      if (active && content.includes("images")) {
+        const found = await disksOn(access, token, host, storage);
+        disks.push(...found.map((disk) => ({ ...disk, host, isShared })));
+      } else if (used.includes(storage)) unlisted.push(`the datastore ${storage} of ${host}`);
+    }
+  }
+  const guests = resources.filter(({ vmid }) => vmid !== undefined);
+  return { isSameAccount: home?.token.trim() === token, guests, disks, unlisted };
+}
+
+/** Asks the vendors, with the tokens of the stack file. @param resources of the decrypted state */
+export async function askVendors(
+  { doctor, interruption: signal }: Pick<RestoreRun, "doctor" | "interruption">,
+  resources: readonly Resource[],
+): Promise<Views> {
+  const former = await accountsOf(doctor, resources);
+  const silence: Partial<Record<Site, string>> = {};
+  const ask = async <View>(
+    site: Site,
+    read: (access: Access, accounts: Accounts) => Promise<View>,
+  ) => {
+    try {
+      return hasSite(doctor.settings, site) ? await read({ ...doctor, signal }, former) : undefined;
+    } catch (error) {
+      signal.throwIfAborted();
+      silence[site] = messageOf(error);
+      return undefined;
+    }
+  };
+  const [vps, home] = await Promise.all([ask("vps", askHetzner), ask("home", askProxmox)]);
+  return { vps, home, silence };
+}

@@ -1,0 +1,32 @@
+import { fullKey } from "../../../config/stackKeys";
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes } from "../../base/command/exitCodes";
+import { generateSealingKeys } from "../../stack/project/sealingKeys";
+import { StackSecrets } from "../../stack/project/stackSecrets";
+
+const pair = ["sealingCertificate", "sealingPrivateKey"] as const;
+
+/** Never replaces a key: nothing else decrypts what was sealed for it. */
+export async function run(invocation: Invocation): Promise<number> {
+  const { stack, interruption } = invocation;
+  const secrets = new StackSecrets(invocation);
+  const [missing, present] = [true, false].map((isMissing) =>
+    pair.find((key) => (secrets.stateOf(fullKey(key)) === "missing") === isMissing),
+  );
+  if (missing === undefined) {
+    console.log(`${pair.join(" and ")} are set; nothing was changed`);
+    return exitCodes.success;
+  }
+  if (present !== undefined) {
+    throw new Error(
+      `${missing}: is missing, but ${present} is set. Fix: 'hybrid secret set ${missing} --from-file <file> --stack ${stack}'; ` +
+        `for a new pair, first remove ${fullKey(present)} from Pulumi.${stack}.yaml`,
+    );
+  }
+  secrets.refuseMisreadValues();
+  const keys = await generateSealingKeys();
+  interruption.throwIfAborted();
+  for (const key of pair) await secrets.set(fullKey(key), keys[key].trim());
+  console.log(`generated ${pair.join(" and ")} in Pulumi.${stack}.yaml`);
+  return exitCodes.success;
+}

@@ -1,0 +1,85 @@
+import { readFileSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
+import { addAbortSignal } from "node:stream";
+import { messageOf } from "../../../config/messageOf";
+import { nearest } from "../../../config/nearest";
+import { coreSecrets, type SecretSpec } from "../../../config/secrets";
+import { fullKey, shortKey } from "../../../config/stackKeys";
+import { decodeText } from "../../../config/yamlText";
+import { features } from "../../../features";
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { StackSecrets } from "../../stack/project/stackSecrets";
+
+type SetInvocation = Invocation<{ readonly fromFile: string | undefined }>;
+
+const knownSecrets: readonly SecretSpec[] = [
+  ...coreSecrets,
+  ...Object.values(features).flatMap(({ secrets = [] }) => secrets),
+];
+
+/** The secret of a key; none for another namespace. No message has the word, which may be the value by mistake. */
+function specOf(word: string): SecretSpec | undefined {
+  if (/^(?!hybrid:)\w[\w-]*:[\w.-]+$/.test(word)) return undefined;
+  const spec = knownSecrets.find(({ key }) => key === shortKey(word));
+  if (spec !== undefined) return spec;
+  const meant = nearest(
+    shortKey(word).replace(/=.*/s, ""),
+    knownSecrets.map(({ key }) => key),
+  );
+  const fix =
+    meant === undefined ? "use a key of 'hybrid secret list'" : `hybrid secret set ${meant}`;
+  throw new UsageError(`key: expected a secret of the stack file, or apps:<key>. Fix: ${fix}`);
+}
+
+async function ask(key: string, signal: AbortSignal): Promise<string> {
+  const { password } = await import("@clack/prompts");
+  const answer = await password({ message: key, output: process.stderr, signal });
+  if (typeof answer !== "symbol") return answer;
+  // The question reads Ctrl-C as a key.
+  if (!signal.aborted) process.emit("SIGINT", "SIGINT");
+  throw new Error("interrupted: nothing was changed");
+}
+
+async function readValue(
+  { stack, options: { fromFile }, interruption }: SetInvocation,
+  key: string,
+  spec?: SecretSpec,
+): Promise<string> {
+  if (fromFile !== undefined && fromFile !== "-") {
+    try {
+      return decodeText(readFileSync(fromFile));
+    } catch (error) {
+      throw new UsageError(`--from-file: ${messageOf(error)}. Fix: correct the path`);
+    }
+  }
+  if (!process.stdin.isTTY)
+    return decodeText(await buffer(addAbortSignal(interruption, process.stdin)));
+  if (spec?.file === undefined) return ask(key, interruption);
+  throw new UsageError(
+    `${key}: has several lines. Fix: hybrid secret set ${key} --from-file ${spec.file} --stack ${stack}`,
+  );
+}
+
+/** Removes what an editor or a clipboard has added. The password of an application may have spaces at its ends. */
+function cleanValue(text: string, spec?: SecretSpec): string {
+  if (spec === undefined) return text.replace(/\r?\n$/, "");
+  return text.replaceAll("\r\n", "\n").trim();
+}
+
+export async function run(invocation: SetInvocation): Promise<number> {
+  const [word = ""] = invocation.args;
+  const spec = specOf(word);
+  const key = shortKey(word);
+  const secrets = new StackSecrets(invocation);
+  secrets.refuseMisreadValues();
+  const value = cleanValue(await readValue(invocation, key, spec), spec);
+  if (value.trim() === "") {
+    throw new UsageError(
+      `${key}: expected a value, got none. Fix: type it, or use --from-file <file>`,
+    );
+  }
+  await secrets.set(spec === undefined ? key : fullKey(key), value);
+  console.log(`${key} is set in Pulumi.${invocation.stack}.yaml. 'hybrid up' applies it.`);
+  return exitCodes.success;
+}

@@ -1,0 +1,90 @@
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { canonicalRoots } from "../../../config/certificates/roots";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import { readStackFile } from "../../../config/stackFile";
+import { decodeText } from "../../../config/yamlText";
+import { authenticationKeyOf, passphrasesOf, unlock } from "../../backups/state/authentication";
+import { stackSettings } from "../../backups/state/destinations";
+import { readIdentities } from "../../backups/state/encryption";
+import { hybridSource } from "../../backups/state/hybridSource";
+import { projectName } from "../../stack/project/pulumiFiles";
+import { bucketOf, saltOfStackFile } from "../../backups/state/stackBucket";
+import { UsageError } from "../../base/command/exitCodes";
+import type { Sheet } from "../../backups/sheet/sheet";
+
+/** The identity in a file that decrypts the next backups. */
+async function identityIn(file: string, recipients: readonly string[]) {
+  if (!existsSync(file)) return undefined;
+  const { identityToRecipient } = await import("age-encryption");
+  for (const identity of await readIdentities(decodeText(readFileSync(file))).catch(() => [])) {
+    if (recipients.includes(await identityToRecipient(identity))) return identity;
+  }
+  return undefined;
+}
+
+async function stackKey(directory: string, stack: string): Promise<Partial<Sheet>> {
+  const salt = saltOfStackFile(readStackFile(directory, stack));
+  if (salt === undefined) {
+    const authenticationKey = await authenticationKeyOf(new PulumiCli({ stack }));
+    if (authenticationKey !== undefined) return { authenticationKey };
+    throw new Error(`${stack}: the state has no seed yet. Fix: hybrid up --stack ${stack}`);
+  }
+  const passphrase = unlock(salt, passphrasesOf(directory, stack))?.passphrase;
+  if (passphrase !== undefined) return { passphrase };
+  throw new UsageError(
+    `PULUMI_CONFIG_PASSPHRASE: expected the passphrase of the stack '${stack}', got an empty or another one. Fix: set it`,
+  );
+}
+
+export interface Collected {
+  readonly sheet: Sheet;
+  /** What a restore needs, and the sheet lacks. */
+  readonly warnings: readonly string[];
+}
+
+/** Collects the values of the sheet. Each key is checked against what it must decrypt. */
+export async function collectSheet(
+  directory: string,
+  stack: string,
+  identityFile: string,
+): Promise<Collected> {
+  const key = await stackKey(directory, stack);
+  const { recipients, remote } = await stackSettings(directory, stack, "backup");
+  const bucket = await bucketOf(directory, stack);
+  const identity = await identityIn(identityFile, recipients);
+  const { version, source, isClone } = hybridSource(directory);
+  const { settings, keys } = bucket ?? {};
+  const sheet: Sheet = {
+    project: projectName(directory),
+    stack,
+    ...(settings === undefined
+      ? { remote }
+      : {
+          endpoint: settings.endpoint,
+          region: settings.region,
+          bucket: settings.bucket,
+          prefix: path.posix.dirname(settings.prefix),
+          ca: canonicalRoots(settings.ca),
+          ...keys,
+        }),
+    identity,
+    ...key,
+    backend: await new PulumiCli().backendUrl().catch(() => undefined),
+    version,
+    ...(source !== "" && { [isClone ? "clone" : "source"]: source }),
+  };
+  const warnings = [
+    identity === undefined &&
+      `${path.relative(directory, identityFile)}: has no identity of a recipient in backup.yaml. Fix: write one on the sheet, or use --identity <file>`,
+    bucket === undefined &&
+      (path.isAbsolute(remote ?? "")
+        ? `the backups are only in the folder ${remote ?? ""}, and the sheet is of no use without it. Fix: set hybrid:backup (docs/backups.md)`
+        : "the login of the remote is not on the sheet. Fix: keep its section of 'rclone config show' with it"),
+    (source === "" || /^(file:|[./])/.test(source)) &&
+      `hybrid ${version} was not installed from a URL. Fix: keep a copy of it with the sheet`,
+    key.passphrase === undefined &&
+      "the login of the stack's secrets provider is not on the sheet. Fix: keep it with the sheet",
+  ].filter((text) => text !== false);
+  return { sheet, warnings };
+}

@@ -1,0 +1,40 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import type { Invocation } from "../../base/command/definition";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { createKeysFolder, privateMode } from "../../backups/keys";
+import { replaceFile } from "../../base/files/newFile";
+import { identityFile } from "../../stack/passphrase";
+import { collectSheet } from "./collect";
+import { recordSheet } from "../../backups/sheet/record";
+import { formatSheet, sheetFile } from "../../backups/sheet/sheet";
+
+export async function run({
+  directory,
+  stack,
+  options,
+}: Invocation<{ readonly save: boolean; readonly identity: string | undefined }>): Promise<number> {
+  if (!options.save && !process.stdout.isTTY) {
+    throw new UsageError(
+      `the sheet gives full control, so it goes only to a terminal or to keys/. Fix: hybrid sheet --stack ${stack} --save`,
+    );
+  }
+  const { identity = identityFile(directory) } = options;
+  if (options.identity !== undefined && !existsSync(identity)) {
+    throw new UsageError(
+      `--identity: expected an existing file, got "${identity}". Fix: correct the path`,
+    );
+  }
+  const { sheet, warnings } = await collectSheet(directory, stack, identity);
+  const file = sheetFile(directory, stack);
+  if (options.save) {
+    createKeysFolder(directory);
+    replaceFile(file, formatSheet(sheet), privateMode);
+    process.stdout.write(
+      `${path.relative(directory, file)}: written. It gives full control of the cluster. Print it, or copy it to a password manager.\n`,
+    );
+  } else process.stdout.write(formatSheet(sheet));
+  await recordSheet(directory, stack);
+  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
+  return exitCodes.success;
+}

@@ -1,0 +1,90 @@
+import { defineCommand, type GroupDefinition } from "../../base/command/definition";
+import { jsonOption } from "../../base/command/options";
+
+const remote = {
+  value: "remote",
+  description: "an rclone remote, in place of that in backup.yaml and of the bucket",
+} as const;
+
+export const stateGroup: GroupDefinition = {
+  name: "state",
+  summary: "back up and restore the state and the project",
+};
+
+export const stateBackupCommand = defineCommand({
+  name: "state backup",
+  summary: "back up the state and the project, encrypted",
+  stack: true,
+  options: { all: { description: "back up every stack of the backend" }, remote },
+  needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
+  stopsAtOnce: true,
+  examples: ["hybrid state backup", "hybrid state backup --all"],
+  load: async () => ({ run: (await import("../../backups/state/run")).runBackup }),
+});
+
+export const stateBackupsCommand = defineCommand({
+  name: "state backups",
+  summary: "list the backups of all stacks",
+  options: { remote, json: jsonOption },
+  needs: () => ({ tools: ["rclone"] }),
+  stopsAtOnce: true,
+  examples: ["hybrid state backups"],
+  load: async () => ({ run: (await import("../../backups/state/run")).runList }),
+});
+
+export const stateFetchCommand = defineCommand({
+  name: "state fetch",
+  summary: "restore the project into an empty folder, with the sheet",
+  details:
+    "It authenticates the backup before it writes a file, and runs nothing of it. `hybrid state restore` then restores the state.",
+  project: false,
+  arguments: [
+    {
+      name: "[sheet]",
+      description:
+        "a file with the text of `hybrid sheet`; by default questions, or standard input",
+      isPath: true,
+    },
+  ],
+  options: {
+    at: { value: "time", description: "use the last backup before this day's end or this time" },
+    replace: { description: "overwrite files that differ from the backup" },
+  },
+  needs: () => ({ tools: ["rclone"] }),
+  stopsAtOnce: true,
+  examples: ["hybrid state fetch", "hybrid state fetch ~/sheet.txt --at 2026-11-21"],
+  load: () => import("../../backups/state/fetch"),
+});
+
+export const stateRestoreCommand = defineCommand({
+  name: "state restore",
+  summary: "restore the state and the stack file from a backup, and run a preview",
+  stack: true,
+  options: {
+    identity: {
+      value: "file",
+      isPath: true,
+      description: "the age identity of a recipient; by default keys/age-identity.txt",
+    },
+    at: { value: "time", description: "use the last backup before this day's end or this time" },
+    remote,
+    replace: { description: "overwrite a stack that is not empty" },
+    forgetPending: { description: "drop the pending operations of a killed run" },
+  },
+  needs: () => ({ tools: ["pulumi", "gateway-api", "rclone"], passphrase: "optional" }),
+  stopsAtOnce: true,
+  examples: [
+    "hybrid state restore --stack main --identity identity.txt",
+    "hybrid state restore --stack main --at 2026-11-21T22:45:00Z --replace",
+  ],
+  load: async () => ({ run: (await import("../../backups/state/run")).runRestore }),
+});
+
+export const stateForgetHomeCommand = defineCommand({
+  name: "state forget-home",
+  summary: "let the next deployment drop an unreachable home, without a call to Proxmox",
+  stack: true,
+  needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+  examples: ["hybrid state forget-home"],
+  load: () => import("./forget"),
+});

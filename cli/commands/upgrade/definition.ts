@@ -1,0 +1,29 @@
+import { defineCommand } from "../../base/command/definition";
+import { verboseOption, yesOption } from "../../base/command/options";
+
+export const upgradeCommand = defineCommand({
+  name: "upgrade",
+  summary: "bring the nodes to the versions and Talos extensions of the stack file",
+  details:
+    "It prints its plan, asks, and changes one node after the other. The same command continues an interrupted upgrade.",
+  stack: true,
+  options: {
+    yes: yesOption,
+    gpu: { description: "allow the reboot of a GPU node" },
+    abandon: { description: "cancel an unfinished upgrade; nothing is rolled back" },
+    verbose: verboseOption,
+  },
+  needs: () => ({
+    tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm"],
+    passphrase: "required",
+  }),
+  onLab: ({ stack, options }) => [
+    "lab/upgrade/main.ts",
+    ...(["yes", "gpu", "abandon", "verbose"] as const).flatMap((name) =>
+      options[name] ? `--${name}` : [],
+    ),
+    stack,
+  ],
+  examples: ["hybrid upgrade", "hybrid upgrade --stack lab --gpu"],
+  load: () => import("./run"),
+});

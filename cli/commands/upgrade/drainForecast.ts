@@ -1,0 +1,114 @@
+import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
+import {
+  controllerOf,
+  isActive,
+  isOfJob,
+  isOfTenant,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
+import { isMovablePrimary } from "../../deploy/nodes/postgres";
+import type { Stack } from "../../stack/cluster/administrator";
+import { mayRunOn, requestOf, selects, shortages } from "../../health/pods/podFit";
+
+/** The objects that decide the result of a drain. */
+export type Placement = Readonly<Record<"nodes" | "pods" | "volumes" | "budgets", readonly Json[]>>;
+
+export const readPlacement = async ({ api }: Stack): Promise<Placement> => ({
+  nodes: await api.list("/api/v1/nodes"),
+  pods: (await api.list("/api/v1/pods")).filter(isActive),
+  volumes: await api.list("/api/v1/persistentvolumes"),
+  budgets: await api.list("/apis/policy/v1/poddisruptionbudgets"),
+});
+
+/** A workload keeps a replica, restarts on another node, or waits for the drained one. */
+export type Downtime = "none" | "restart" | "waits";
+
+export interface DrainForecast {
+  readonly node: string;
+  /** By `<namespace>/<workload>`. */
+  readonly downtimes: ReadonlyMap<string, Downtime>;
+  /** Why the node cannot be drained. */
+  readonly refusals: readonly string[];
+}
+
+/** The name of a ReplicaSet is that of its Deployment and a hash. */
+function workloadOf(pod: Json): string {
+  const owner = controllerOf(pod);
+  const name = textAt(owner, "name") || nameOf(pod);
+  return `${namespaceOf(pod)}/${textAt(owner, "kind") === "ReplicaSet" ? name.replace(/-[^-]+$/, "") : name}`;
+}
+
+const isEvicted = (pod: Json): boolean =>
+  !["DaemonSet", "Node"].includes(textAt(controllerOf(pod), "kind"));
+
+const covers = (budget: Json, pod: Json): boolean =>
+  namespaceOf(budget) === namespaceOf(pod) && selects(valueAt(budget, "spec", "selector"), pod);
+
+/** Places the pods of a node on the others, the largest first. Those of tenants yield their room, and can wait. */
+export function forecastDrain(
+  node: string,
+  { nodes, pods, volumes, budgets }: Placement,
+): DrainForecast {
+  const podsOn = (name: string): Json[] =>
+    pods.filter((pod) => nodeNameOf(pod) === name && !isOfTenant(pod));
+  const others = nodes
+    .filter((one) => nameOf(one) !== node)
+    .map((object) => ({ object, pods: podsOn(nameOf(object)) }));
+  const remaining = others.flatMap((other) => other.pods);
+  const evicted = podsOn(node)
+    .filter((pod) => isEvicted(pod) && !isOfJob(pod))
+    .sort((one, other) => requestOf(other, "memory") - requestOf(one, "memory"));
+  const waiting: Json[] = [];
+  const refusals: string[] = [];
+
+  for (const pod of evicted) {
+    if (controllerOf(pod) === undefined) {
+      refusals.push(
+        `${node}: no controller would recreate the pod ${qualifiedName(pod)}. Fix: kubectl -n ${namespaceOf(pod)} delete pod ${nameOf(pod)}`,
+      );
+    }
+    const allowed = others.filter((other) => mayRunOn(pod, other.object, other.pods, volumes));
+    const destination = allowed.find(
+      (other) => shortages(pod, other.object, other.pods).length === 0,
+    );
+    (destination?.pods ?? waiting).push(pod);
+    if (destination !== undefined || allowed.length === 0) continue;
+    const lacks = allowed.map(
+      (other) =>
+        `${nameOf(other.object)} lacks ${shortages(pod, other.object, other.pods).join(" and ")}`,
+    );
+    refusals.push(
+      `${node}: too little room to drain it: ${lacks.join(", ")} for ${workloadOf(pod)}. Fix: lower its requests, scale a workload down for the upgrade, or add a node`,
+    );
+  }
+
+  // The only node is not drained, so no budget applies.
+  const applying = others.length === 0 ? [] : budgets;
+  // The budget of a PostgreSQL primary allows no eviction, but the pod is a standby by then.
+  const budgeted = evicted.filter((pod) => !isMovablePrimary(pod, pods));
+  for (const budget of applying.filter((one) => budgeted.some((pod) => covers(one, pod)))) {
+    const needed = Math.max(1, waiting.filter((pod) => covers(budget, pod)).length);
+    const allowed = numberAt(budget, "status", "disruptionsAllowed");
+    if (allowed >= needed) continue;
+    refusals.push(
+      `${node}: the PodDisruptionBudget ${qualifiedName(budget)} allows ${allowed} of the ${needed} evictions that its drain needs. Fix: relax the budget, or change the number of replicas for the upgrade`,
+    );
+  }
+
+  const downtimeOf = (pod: Json): Downtime => {
+    // One budget can cover several workloads that replace each other, such as the name servers.
+    const own = budgets.filter((budget) => covers(budget, pod));
+    const isReplica = (other: Json): boolean =>
+      workloadOf(other) === workloadOf(pod) || own.some((budget) => covers(budget, other));
+    if (remaining.some(isReplica)) return "none";
+    return waiting.includes(pod) ? "waits" : "restart";
+  };
+  return {
+    node,
+    refusals,
+    downtimes: new Map(evicted.map((pod) => [workloadOf(pod), downtimeOf(pod)])),
+  };
+}

@@ -1,0 +1,82 @@
+import { hostname } from "node:os";
+import { nodeInstaller } from "../../../components/talos/installer";
+import { versionKeys } from "../../../config/deployedVersions";
+import type { Settings } from "../../../config/schema";
+import { schematicIdOf } from "../../../config/schematicId";
+import { isNotFound } from "../../../components/kubernetes/connection";
+import { uncordon } from "../../deploy/nodes/drain";
+import type { Stack } from "../../stack/cluster/administrator";
+import { isDeadLocalProcess } from "../../stack/state/lock";
+import type { Journal, Progress } from "../../deploy/nodes/upgradeJournal";
+import { refuse } from "./refusals";
+import { describeStep, type Step, type Target } from "../../deploy/nodes/upgradeSteps";
+
+export const describeTarget = (
+  { talosVersion, kubernetesVersion }: Target,
+  steps: readonly Step[] = [],
+): string =>
+  [
+    talosVersion && `Talos ${talosVersion}`,
+    kubernetesVersion && `Kubernetes ${kubernetesVersion}`,
+    steps.some(({ schematic }) => schematic) && "the new extensions",
+  ]
+    .filter(Boolean)
+    .join(" and ") || "no version";
+
+/** Why this run cannot continue an earlier one. */
+export function earlierRunRefusals(
+  { holder, target }: Progress,
+  wanted: Target,
+  command: string,
+): readonly string[] {
+  const giveUp = `'${command} --abandon'`;
+  if (holder !== undefined && !isDeadLocalProcess(holder)) {
+    const fix =
+      holder.host === hostname()
+        ? ""
+        : `. If it was killed, repeat the command there, or run ${giveUp}`;
+    return [
+      `another upgrade is running on ${holder.host} (pid ${holder.pid}). Fix: wait for its end${fix}`,
+    ];
+  }
+  if (versionKeys.every((key) => target[key] === wanted[key])) return [];
+  return [
+    `the upgrade to ${describeTarget(target)} is unfinished, and the stack file names ${describeTarget(wanted)}. ` +
+      `Fix: set the earlier versions and finish it, or give it up with ${giveUp}`,
+  ];
+}
+
+/** The interrupted step may have installed its schematic already, so it cannot continue with another one. */
+export function schematicRefusals(
+  { step }: Progress,
+  settings: Settings,
+  command: string,
+): readonly string[] {
+  const node = settings.nodes.find(({ name }) => name === step?.node);
+  if (step?.schematic === undefined || node === undefined) return [];
+  if (step.schematic.to === schematicIdOf(nodeInstaller(settings, node))) return [];
+  return [
+    `the step '${describeStep(step)}' is unfinished, and the stack file has another schematic. ` +
+      `Fix: set the earlier extensions and finish it, or give it up with '${command} --abandon'`,
+  ];
+}
+
+/** Forgets an unfinished upgrade, and uncordons its node. */
+export async function abandon(stack: Stack, journal: Journal): Promise<void> {
+  const { progress } = journal;
+  if (progress === undefined) {
+    stack.log("No upgrade is unfinished.");
+    return;
+  }
+  const { holder, step, target } = progress;
+  if (holder?.host === hostname()) refuse(earlierRunRefusals(progress, target, stack.command));
+  if (step?.part === "talos") {
+    await uncordon(stack, step.node).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
+  }
+  await journal.remove();
+  stack.log(
+    `The upgrade to ${describeTarget(target, step && [step])} is abandoned. Each node keeps what is installed on it.`,
+  );
+}

@@ -1,0 +1,42 @@
+import { kubernetesImages } from "../../../catalog/images";
+import { nodeInstaller } from "../../../components/talos/installer";
+import { imageFields } from "../../../components/talos/versions";
+import { messageOf } from "../../../config/messageOf";
+import { talosctl } from "../../deploy/nodes/programs";
+import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import { keyOf, type Step } from "../../deploy/nodes/upgradeSteps";
+
+async function pullOn(
+  stack: Stack,
+  node: DeployedNode,
+  steps: readonly Step[],
+): Promise<readonly string[]> {
+  for (const { part, to, schematic } of steps.filter((step) => step.node === node.name)) {
+    const images =
+      part === "talos"
+        ? [nodeInstaller(stack.settings, node, to)]
+        : imageFields[part].map(([, name]) => `${kubernetesImages[name]}:${to}`);
+    const namespace = part === "talos" || part === "kubelet" ? "system" : "cri";
+    for (const image of images) {
+      try {
+        await talosctl(stack, node, ["image", "pull", "--namespace", namespace, image]);
+      } catch (error) {
+        stack.signal.throwIfAborted();
+        const extensions = schematic
+          ? `, that it has the extensions in hybrid:sites.${node.site}.extensions`
+          : "";
+        return [
+          `${node.name}: cannot pull ${image} (${messageOf(error)}). ` +
+            `Fix: check that the release in hybrid:cluster.${keyOf(part)} exists${extensions}, and that the node reaches the registry`,
+        ];
+      }
+    }
+  }
+  return [];
+}
+
+/** Pulls the images of all steps on their nodes. Returns a line for each node that lacks one. */
+export async function pullImages(stack: Stack, steps: readonly Step[]): Promise<readonly string[]> {
+  stack.log("pulling the images on the nodes …");
+  return (await Promise.all(stack.nodes.map((node) => pullOn(stack, node, steps)))).flat();
+}

@@ -1,0 +1,78 @@
+import { versionKeys } from "../../../config/deployedVersions";
+import { decryptSettings } from "../../../config/encryptedSettings";
+import { messageOf } from "../../../config/messageOf";
+import { hasSite } from "../../../config/planning/topology";
+import { readStackFile } from "../../../config/stackFile";
+import { parseStackFile } from "../../../config/stackText";
+import { valueAt } from "../../../config/values";
+import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
+import { otherChanges } from "../../deploy/nodes/otherChanges";
+import { pulumiOf } from "../../deploy/nodes/programs";
+import type { Stack } from "../../stack/cluster/administrator";
+import { snapshotCommand } from "../../deploy/render/renderedFiles";
+import { policyPack } from "../../stack/state/runEngine";
+import { deprecatedApis } from "./deprecatedApis";
+import { type DrainForecast, forecastDrain, readPlacement } from "./drainForecast";
+import { wholeStack } from "./execute";
+import type { Step, Target } from "../../deploy/nodes/upgradeSteps";
+
+export function targetOf({ name, settings }: Stack): Target {
+  const { sections } = parseStackFile(decryptSettings(".", name, readStackFile(".", name)));
+  const named = versionKeys.filter((key) => typeof valueAt(sections, "cluster", key) === "string");
+  return Object.fromEntries(named.map((key) => [key, settings.cluster[key]]));
+}
+
+export async function healthRefusals(stack: Stack): Promise<readonly string[]> {
+  const problems = await healthProblems(stack);
+  if (problems.length === 0) return [];
+  return [
+    `the cluster is not healthy: ${problems.join("; ")}. ` +
+      "Fix: repair it first (docs/runbooks/README.md); scale a broken workload to 0 replicas to upgrade without it",
+  ];
+}
+
+export async function forecastDrains(
+  stack: Stack,
+  steps: readonly Step[],
+): Promise<readonly DrainForecast[]> {
+  const placement = await readPlacement(stack);
+  return steps
+    .filter(({ part }) => part === "talos")
+    .map(({ node }) => forecastDrain(node, placement));
+}
+
+export async function showDeprecatedApis(stack: Stack, steps: readonly Step[]): Promise<void> {
+  const step = steps.find(({ part }) => part === "apiServer");
+  if (step === undefined) return;
+  const apis = await deprecatedApis(stack, step.to);
+  stack.log(
+    `Deprecated APIs in use since the API servers started:\n  ${apis.join("\n  ") || "none"}\n`,
+  );
+}
+
+/** Each step of Kubernetes is a Pulumi run for one node. Some other edits of the stack file would make it fail. */
+export async function otherChangeRefusals(
+  stack: Stack,
+  steps: readonly Step[],
+): Promise<readonly string[]> {
+  const nodes = new Set(steps.filter(({ part }) => part !== "talos").map(({ node }) => node));
+  if (nodes.size === 0) return [];
+  const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(stack, node)]);
+  const { variables } = wholeStack;
+  const { output } = await pulumiOf(stack, { variables }).run(["preview", ...targets]);
+  return otherChanges(stack, output);
+}
+
+/** Shows what the last step changes, including other edits of the stack file. */
+export async function showPreview(stack: Stack, steps: readonly Step[]): Promise<void> {
+  try {
+    const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
+    await pulumiOf(stack, { ...wholeStack, isShown: true }).runOrFail(args);
+  } catch (error) {
+    const talosVersion = steps.find(({ part }) => part === "talos")?.to;
+    if (talosVersion === undefined || !hasSite(stack.settings, "vps")) throw error;
+    const settings = { ...stack.settings, cluster: { ...stack.settings.cluster, talosVersion } };
+    const hint = `If Hetzner has no snapshot with the new version and extensions, create it:\n  ${snapshotCommand(settings)}`;
+    throw new Error(`${messageOf(error)}. ${hint}`, { cause: error });
+  }
+}

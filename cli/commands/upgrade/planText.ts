@@ -1,0 +1,113 @@
+import { topologyOf } from "../../../config/planning/topology";
+import type { Settings } from "../../../config/schema";
+import { table } from "../../base/terminal/table";
+import type { DrainForecast } from "./drainForecast";
+import { describeChange, partNames, raisesEtcd, type Step } from "../../deploy/nodes/upgradeSteps";
+
+/** Estimates. Talos publishes no figures. */
+const minutes = { talos: 6, kubernetes: 1, update: 3 } as const;
+
+const noWayBack =
+  "This Talos can bring a newer etcd. Once all control planes run it, the only way back is the etcd\n" +
+  "snapshot that this command saves first.";
+
+function minutesOf({ nodes, cluster }: Settings, { part, node }: Step): number {
+  const isGated = nodes.some(({ name, role }) => name === node && role === "controlplane");
+  const gate = isGated ? Math.round((2 * cluster.gate.settleSeconds) / 60) : 0;
+  return gate + (part === "talos" ? minutes.talos : minutes.kubernetes);
+}
+
+function downtimeRows(
+  settings: Settings,
+  steps: readonly Step[],
+  drains: readonly DrainForecast[],
+): readonly string[][] {
+  const workloads = [...new Set(drains.flatMap(({ downtimes }) => [...downtimes.keys()]))].sort();
+  return workloads.map((workload) => {
+    const waitsFor = drains.find(({ downtimes }) => downtimes.get(workload) === "waits")?.node;
+    const step = steps.find(({ node }) => node === waitsFor);
+    if (step !== undefined)
+      return [workload, `about ${minutesOf(settings, step)} min: waits for ${step.node}`];
+    const restarts = drains.some(({ downtimes }) => downtimes.get(workload) === "restart");
+    return [
+      workload,
+      restarts ? "a restart each time it moves to another node" : "none: another replica runs",
+    ];
+  });
+}
+
+/** The downtime that clients see while the nodes of the entry reboot. */
+function entryRows(settings: Settings, reboots: readonly Step[]): readonly string[][] {
+  const { site, nodes, address } = topologyOf(settings).entry;
+  const step = reboots.find(({ node }) => nodes.some(({ name }) => name === node));
+  if (step === undefined) return [];
+  if (nodes.length === 1) {
+    return [
+      [
+        "all traffic from clients",
+        `about ${minutesOf(settings, step)} min: ${step.node} is the only ingress node`,
+      ],
+    ];
+  }
+  if (address !== undefined)
+    return [[`address ${address}`, "up to 20 s each time another node takes it over"]];
+  return [
+    [
+      `address of each ${site === "vps" ? "VPS" : "node"}`,
+      "while it reboots: clients must try another one",
+    ],
+  ];
+}
+
+function downtimesOf(
+  settings: Settings,
+  steps: readonly Step[],
+  drains: readonly DrainForecast[],
+): readonly string[][] {
+  const reboots = steps.filter(({ part }) => part === "talos");
+  const [reboot] = reboots;
+  if (settings.nodes.length === 1 && reboot !== undefined) {
+    return [
+      [
+        "everything",
+        `about ${minutesOf(settings, reboot)} min: the only node reboots, and is not drained`,
+      ],
+    ];
+  }
+  const [only, second] = settings.nodes.filter(({ role }) => role === "controlplane");
+  const stopsApi = second === undefined && steps.some(({ node }) => node === only?.name);
+  return [
+    ...(stopsApi ? [["Kubernetes API", "while the only control plane restarts"]] : []),
+    ...entryRows(settings, reboots),
+    ...downtimeRows(settings, steps, drains),
+  ];
+}
+
+/** Order, time and downtimes of an upgrade. */
+export function planText(
+  settings: Settings,
+  steps: readonly Step[],
+  drains: readonly DrainForecast[],
+): string {
+  const total = steps.reduce<number>(
+    (sum, step) => sum + minutesOf(settings, step),
+    minutes.update,
+  );
+  const rows = [
+    ...steps.map((step) => [
+      step.node,
+      partNames[step.part],
+      describeChange(step),
+      `${minutesOf(settings, step)} min`,
+    ]),
+    ["the stack", "pulumi up", "", `${minutes.update} min`],
+  ];
+  const downtimes = downtimesOf(settings, steps, drains);
+  return [
+    `Plan, about ${total} min:`,
+    table(rows.map((row, index) => [`${index + 1}.`, ...row])),
+    "",
+    downtimes.length === 0 ? "Downtime: none." : `Downtime:\n${table(downtimes)}`,
+    ...(steps.some(raisesEtcd) ? ["", noWayBack] : []),
+  ].join("\n");
+}

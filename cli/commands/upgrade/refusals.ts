@@ -1,0 +1,93 @@
+import { nodeInstaller } from "../../../components/talos/installer";
+import { imageFields, imageIn } from "../../../components/talos/versions";
+import type { Json } from "../../../config/json";
+import { formatValue } from "../../../config/problem";
+import type { Settings } from "../../../config/schema";
+import { schematicIdOf } from "../../../config/schematicId";
+import {
+  minorDistance,
+  minorOf,
+  parseVersion,
+  supportedVersions,
+  tagOf,
+  versionObstacle,
+} from "../../../config/versions";
+import type { RunningNode } from "../../deploy/nodes/runningVersions";
+import { keyOf, type Step, type Target } from "../../deploy/nodes/upgradeSteps";
+
+/** @throws Error with the reasons, if there are any */
+export function refuse(reasons: readonly string[]): void {
+  if (reasons.length === 0) return;
+  throw new Error(["The upgrade is refused:", ...new Set(reasons)].join("\n  "));
+}
+
+/** Skipped and older minor versions. */
+export const pathRefusals = (steps: readonly Step[]): readonly string[] =>
+  steps.flatMap(({ part, from, to }) => {
+    const obstacle = versionObstacle(from, to);
+    if (obstacle === undefined) return [];
+    const next = minorOf(parseVersion(from).inc("minor").version);
+    const fix = minorDistance(from, to) < 0 ? from : `the newest release of ${next} first`;
+    return `hybrid:cluster.${keyOf(part)}: ${obstacle}, got ${formatValue(to)} for ${formatValue(from)}. Fix: set it to ${fix}`;
+  });
+
+/** Pairs of Talos and Kubernetes that a node would run during or after the upgrade, and that are not supported. */
+export const pairRefusals = (target: Target, running: readonly RunningNode[]): readonly string[] =>
+  running.flatMap(({ versions }) => {
+    const talos = target.talosVersion ?? versions.talos[0];
+    if (talos === undefined) return [];
+    const supported = supportedVersions.find((one) => one.talos === minorOf(talos))?.kubernetes;
+    const fix =
+      supported === undefined
+        ? `set hybrid:cluster.talosVersion to a release of ${supportedVersions.map((one) => one.talos).join(", ")}`
+        : `use Kubernetes ${supported.join(", ")} with it`;
+    return [...versions.apiServer, ...versions.kubelet, target.kubernetesVersion ?? []]
+      .flat()
+      .filter((version) => supported?.includes(minorOf(version)) !== true)
+      .map(
+        (version) =>
+          `hybrid:cluster: Talos ${talos} with Kubernetes ${version} is not supported. Fix: ${fix}`,
+      );
+  });
+
+/** Images in `talosPatches`, which would keep a part of Kubernetes at its version. */
+export function patchRefusals(
+  { talosPatches }: Settings,
+  steps: readonly Step[],
+): readonly string[] {
+  const patches = Object.values(talosPatches).flat() as readonly Json[];
+  return steps.flatMap(({ part }) =>
+    (part === "talos" ? [] : imageFields[part])
+      .filter((field) => imageIn(patches, ...field) !== "")
+      .map(
+        (field) =>
+          `hybrid:talosPatches: ${field.join(".")}.image overrides the Kubernetes version. Fix: remove it`,
+      ),
+  );
+}
+
+/** Installers in `talosPatches` that have another version than their node must boot. */
+export const installerRefusals = (settings: Settings, steps: readonly Step[]): readonly string[] =>
+  steps.flatMap(({ part, node: name, to }) => {
+    const node = settings.nodes.find((one) => one.name === name);
+    if (part !== "talos" || node === undefined) return [];
+    const installer = nodeInstaller(settings, node, to);
+    // Only the tags of an Image Factory are known to be versions.
+    if (schematicIdOf(installer) === "" || tagOf(installer) === to) return [];
+    return `hybrid:talosPatches: machine.install.image: expected the tag ${to}, got ${formatValue(installer)}. Fix: set this tag`;
+  });
+
+/** GPU nodes that would reboot without `gpu.allowReboot`. */
+export const gpuRefusals = (
+  { nodes }: Settings,
+  steps: readonly Step[],
+  command: string,
+): readonly string[] =>
+  nodes
+    .filter((node) => node.site === "home" && node.gpu?.allowReboot === false)
+    .filter(({ name }) => steps.some(({ node, part }) => node === name && part === "talos"))
+    .map(
+      ({ name }) =>
+        `${name}: its GPU may hang after a reboot, until the Proxmox host restarts. ` +
+        `Fix: when you can restart the host, run '${command} --gpu'`,
+    );

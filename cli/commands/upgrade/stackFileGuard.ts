@@ -1,0 +1,21 @@
+import { isDeepStrictEqual } from "node:util";
+import { withFilesBeside } from "../../../config/filesBeside";
+import { readStackFile } from "../../../config/stackFile";
+import { parseStackFile } from "../../../config/stackText";
+
+/**
+ * Each Pulumi run of an upgrade reads the stack file again, without a question or the version guard.
+ *
+ * @returns a function that throws if the settings have changed since this call
+ */
+export function guardStackFile(root: string, stack: string): () => void {
+  const read = (): unknown =>
+    withFilesBeside(root, parseStackFile(readStackFile(root, stack)).sections).sections;
+  const planned = read();
+  return () => {
+    if (isDeepStrictEqual(read(), planned)) return;
+    throw new Error(
+      `Pulumi.${stack}.yaml has changed since the plan, or a file that it names has. This needs a new preview.`,
+    );
+  };
+}

@@ -1,0 +1,156 @@
+import { machineStage } from "../../../components/gate/machineState";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { nodeInstaller } from "../../../components/talos/installer";
+import { type Json, textAt } from "../../../config/json";
+import { shortSchematic } from "../../../config/schematicId";
+import { minorDistance } from "../../../config/versions";
+import { drain, uncordon } from "../../deploy/nodes/drain";
+import { awaitHealthy, passGate, waitFor } from "../../deploy/nodes/health";
+import { talosctl } from "../../deploy/nodes/programs";
+import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import type { Journal } from "../../deploy/nodes/upgradeJournal";
+import { reportedSchematic } from "../../deploy/nodes/runningVersions";
+import { raisesEtcd, type Step } from "../../deploy/nodes/upgradeSteps";
+
+interface Boot {
+  readonly id: string;
+  readonly version: string;
+  /** Only in a step that changes it. */
+  readonly schematic?: string | undefined;
+}
+
+/** Talos lists the schematic as an extension. The annotation of the Node follows only later. */
+async function bootedSchematic(stack: Stack, node: DeployedNode): Promise<string> {
+  const output = await talosctl(stack, node, ["get", "extensions", "--output", "json"]);
+  // The output has one object for each extension, and may have warnings.
+  const extensions = (output.match(/^\{$[^]*?^\}$/gm) ?? []).map(
+    (text) => JSON.parse(text) as Json,
+  );
+  const found = extensions.find((one) => textAt(one, "spec", "metadata", "name") === "schematic");
+  return textAt(found, "spec", "metadata", "version");
+}
+
+const hasBooted = ({ to, schematic }: Step, boot: Boot): boolean =>
+  boot.version === to && boot.schematic === schematic?.to;
+
+/** During a short reboot, the Node keeps its old status. */
+function isReportedBy(object: Json, { id, version, schematic }: Boot): boolean {
+  const info = (key: string): string => textAt(object, "status", "nodeInfo", key);
+  if (schematic === undefined) return info("osImage").includes(`(${version})`);
+  return info("bootID") === id && reportedSchematic(object) === schematic;
+}
+
+/** Waits until the Talos API responds, from another boot than `previous`. */
+async function awaitBoot(
+  stack: Stack,
+  node: DeployedNode,
+  step: Step,
+  previous?: Boot,
+): Promise<Boot> {
+  const readId = async (): Promise<string> =>
+    (await talosctl(stack, node, ["read", "/proc/sys/kernel/random/boot_id"])).trim();
+  let [id, version] = ["", ""];
+  let schematic: string | undefined;
+  await waitFor(stack, `${node.name} to boot`, async () => {
+    try {
+      id = await readId();
+    } catch {
+      return [`its Talos API at ${node.address} does not respond`];
+    }
+    if (id === previous?.id) return ["it has not shut down yet"];
+    const output = await talosctl(stack, node, ["version", "--short"]);
+    version = /Server:[^]*Tag:\s+(\S+)/.exec(output)?.[1] ?? "";
+    if (step.schematic !== undefined) schematic = await bootedSchematic(stack, node);
+    return version === "" ? ["it reports no version"] : [];
+  });
+  return { id, version, schematic };
+}
+
+/** Talos 1.13 checks neither etcd nor pods before a reboot, so this is the only protection. */
+async function prepareReboot(stack: Stack, { name }: DeployedNode): Promise<void> {
+  await awaitHealthy(stack, name);
+  // The pods of the only node have no other place. They run until Talos stops them for the reboot.
+  if (stack.nodes.length > 1) await drain(stack, name);
+  await passGate(stack, name, "before-change");
+}
+
+/** Installs and boots an image on one node. Continues an interrupted step at any point. */
+export async function upgradeTalos(
+  stack: Stack,
+  journal: Journal,
+  node: DeployedNode,
+  step: Step,
+): Promise<void> {
+  let boot = await awaitBoot(stack, node, step);
+  if (!hasBooted(step, boot) && boot.id === journal.progress?.bootId) {
+    // Only a reboot shows whether the image is installed. A second installation would overwrite the
+    // boot entry that a rollback needs.
+    await prepareReboot(stack, node);
+    if ((await awaitBoot(stack, node, step)).id === boot.id) {
+      stack.log(`  rebooting ${node.name}, because an earlier run has started its installation …`);
+      await talosctl(stack, node, ["reboot", "--wait=false"]);
+    }
+    boot = await awaitBoot(stack, node, step, boot);
+  }
+  if (!hasBooted(step, boot)) {
+    await prepareReboot(stack, node);
+    await journal.update({ bootId: boot.id });
+    const image = nodeInstaller(stack.settings, node, step.to);
+    stack.log(`  installing ${image} …`);
+    const args = ["upgrade", "--image", image, "--drain=false", "--wait=false"];
+    // Older versions install and reboot in one request, and check etcd themselves.
+    const canDelayReboot = minorDistance("v1.13.0", boot.version) >= 0;
+    if (canDelayReboot) args.push("--no-reboot");
+    // Talos stops the installer when its client disconnects.
+    await talosctl(stack, node, args, { isUninterrupted: true });
+    if (canDelayReboot) {
+      // Another node may have failed during the installation.
+      await prepareReboot(stack, node);
+      await talosctl(stack, node, ["reboot", "--wait=false"]);
+    }
+    stack.log(`  ${node.name} reboots …`);
+    boot = await awaitBoot(stack, node, step, boot);
+  }
+  if (!hasBooted(step, boot)) {
+    const image =
+      boot.schematic === undefined ? "" : ` with the schematic ${shortSchematic(boot.schematic)}`;
+    throw new Error(`it has booted ${boot.version}${image} again, and needs no rollback`);
+  }
+
+  await waitFor(stack, `the kubelet of ${node.name}`, async () => {
+    const object = await stack.api.ask({ method: "GET", path: `/api/v1/nodes/${node.name}` });
+    return isReportedBy(object, boot) && isReady(object) ? [] : ["it is not ready"];
+  });
+  await passGate(stack, node.name, "after-change");
+  await waitFor(stack, `the services of ${node.name}`, async () => {
+    const stage = await machineStage(node.address, stack.clients.talos);
+    if (stage === "running") return [];
+    return [
+      `Talos is in the stage '${stage}'; 'talosctl -n ${node.address} services' shows what it waits for (docs/talos.md#a-node-reboots-every-70-minutes)`,
+    ];
+  });
+  await uncordon(stack, node.name);
+}
+
+/** How to return a node to its previous image. */
+export function talosRollback({ name }: Stack, node: DeployedNode, step: Step): readonly string[] {
+  const { from, to, schematic } = step;
+  const client = `talosctl --talosconfig talosconfig -e ${node.address} -n ${node.address}`;
+  const reset =
+    node.site === "vps"
+      ? `hcloud server reset ${node.name}`
+      : `qm reset ${node.vmId}   # on the Proxmox host`;
+  return [
+    `  hybrid credentials --stack ${name}`,
+    `  ${client} ${schematic === undefined ? "version" : "get extensions"}`,
+    `Only if the node reports ${schematic === undefined ? to : `the schematic ${schematic.to}`}:`,
+    `  ${client} rollback`,
+    `If it does not respond, reset it. If it hangs again, select ${from === to ? "the other entry" : from} in the boot menu of its console:`,
+    `  ${reset}`,
+    ...(node.role === "controlplane" && raisesEtcd(step)
+      ? [
+          `Once etcd has run with ${to} on all control planes, a rollback also needs the etcd snapshot: docs/runbooks/etcd.md#restore-etcd`,
+        ]
+      : []),
+  ];
+}

@@ -1,0 +1,51 @@
+import { defineCommand } from "../../base/command/definition";
+import { jsonOption } from "../../base/command/options";
+
+/** In the order in which they run. `policy` restricts the pods of the checks before it. */
+export const checkNames = [
+  "kubespan",
+  "pods",
+  "network",
+  "services",
+  "dns",
+  "nameservers",
+  "delegation",
+  "gateway",
+  "https",
+  "login",
+  "registry",
+  "policy",
+  "volumes",
+  "vault",
+] as const;
+export type CheckName = (typeof checkNames)[number];
+
+export const defaultTimeoutSeconds = 180;
+
+export const verifyCommand = defineCommand({
+  name: "verify",
+  summary: "test network, DNS, HTTPS, login, volumes and secrets of the running cluster",
+  details:
+    "It runs small pods in a namespace that it removes afterwards. Each failure names its likely cause. " +
+    "It uses the cluster of $KUBECONFIG and $TALOSCONFIG, or else of the files kubeconfig and talosconfig.",
+  stack: true,
+  options: {
+    only: {
+      value: "check",
+      repeats: true,
+      choices: checkNames,
+      description: "run only this check; may be repeated",
+    },
+    timeout: {
+      value: "seconds",
+      description: `how long to wait for a pod, a volume or a secret; by default ${defaultTimeoutSeconds}`,
+    },
+    json: jsonOption,
+  },
+  needs: ({ only }) => ({
+    tools: only.length === 0 || only.includes("kubespan") ? ["kubectl", "talosctl"] : ["kubectl"],
+    passphrase: "stored",
+  }),
+  examples: ["hybrid verify", "hybrid verify --only network --only gateway --json"],
+  load: () => import("./run"),
+});

@@ -1,0 +1,102 @@
+import { isList, type Json, type JsonObject, objectsAt } from "../../../config/json";
+import type { ExportedState, StateResource } from "../../../config/pulumi/state";
+import { withChanges } from "../../stack/state/stateEdits";
+import { type HetznerProject, hetznerRequest } from "../../stack/vendors/hetznerRequest";
+import { isAdmitted, kubernetesPort, talosPort } from "./diagnosis";
+
+/** The cluster's firewall, as Hetzner has it now. */
+export interface Firewall {
+  readonly rules: readonly JsonObject[];
+}
+
+function sourcesOf(rule: JsonObject, key: string): readonly string[] {
+  const sources = rule[key];
+  return isList(sources) ? sources.map(String) : [];
+}
+
+const isRuleOf = (port: number, rule: JsonObject): boolean =>
+  rule["direction"] === "in" && rule["protocol"] === "tcp" && rule["port"] === `${port}`;
+
+export const readFirewall = async (project: HetznerProject, id: string): Promise<Firewall> => ({
+  rules: objectsAt(await hetznerRequest(project, "GET", `firewalls/${id}`), "firewall", "rules"),
+});
+
+export const admits = ({ rules }: Firewall, address: string): boolean =>
+  [talosPort, kubernetesPort].every((port) =>
+    rules.some(
+      (rule) => isRuleOf(port, rule) && isAdmitted(sourcesOf(rule, "source_ips"), address),
+    ),
+  );
+
+/** A network to which the APIs of Talos and Kubernetes are opened, in place of another. */
+export interface AdminChange {
+  readonly added: string;
+  readonly removed?: string | undefined;
+}
+
+const withChange = (
+  cidrs: readonly string[],
+  { added, removed }: AdminChange,
+): readonly string[] => [
+  ...new Set([...cidrs.map((cidr) => (cidr === removed ? added : cidr)), added]),
+];
+
+/** @param key of the sources: Hetzner and the provider spell it differently */
+function changed(
+  rules: readonly JsonObject[],
+  key: string,
+  change: AdminChange,
+): readonly JsonObject[] {
+  return rules.map((rule) => {
+    if (!isRuleOf(talosPort, rule) && !isRuleOf(kubernetesPort, rule)) return rule;
+    return { ...rule, [key]: withChange(sourcesOf(rule, key), change) };
+  });
+}
+
+/** Changes the two rules at Hetzner. All others stay. */
+export async function changeAdminRules(
+  project: HetznerProject,
+  id: string,
+  change: AdminChange,
+): Promise<void> {
+  const { rules } = await readFirewall(project, id);
+  // A request omits the fields that a response has as null or empty.
+  const sent = changed(rules, "source_ips", change).map((rule) =>
+    Object.fromEntries(
+      Object.entries(rule).filter(
+        ([, value]) => value !== null && !(isList(value) && value.length === 0),
+      ),
+    ),
+  );
+  await hetznerRequest(project, "POST", `firewalls/${id}/actions/set_rules`, {
+    body: { rules: sent },
+  });
+}
+
+/** The same change in the state. A refresh would reorder the rules, and the plan would show them all as changed. */
+export function withAdminChange(
+  state: ExportedState,
+  urn: string,
+  change: AdminChange,
+): ExportedState {
+  const withRules = (
+    properties: StateResource["inputs"] = {},
+  ): Readonly<Record<string, unknown>> => {
+    const rules = objectsAt(properties as Json, "rules");
+    return rules.length === 0
+      ? properties
+      : { ...properties, rules: changed(rules, "sourceIps", change) };
+  };
+  const { resources } = state.deployment;
+  const { inputs, outputs, parent } = resources.find((one) => one.urn === urn) ?? {};
+  const changes = new Map<string, Partial<StateResource>>([
+    [urn, { inputs: withRules(inputs), outputs: withRules(outputs) }],
+  ]);
+  // The component has the list as an input, for the policy pack.
+  const cluster = resources.find((one) => one.urn === parent);
+  if (cluster?.inputs?.["adminCidrs"] !== undefined) {
+    const adminCidrs = withChange(sourcesOf(cluster.inputs as JsonObject, "adminCidrs"), change);
+    changes.set(cluster.urn, { inputs: { ...cluster.inputs, adminCidrs } });
+  }
+  return withChanges(state, changes);
+}

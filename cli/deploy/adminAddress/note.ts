@@ -1,0 +1,44 @@
+import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import type { Invocation } from "../../base/command/definition";
+import { selectStack } from "../../stack/selectStack";
+
+type Command = Pick<Invocation, "directory" | "stack" | "interruption">;
+
+/** What a command adds if connections to the nodes have failed, and the firewall refuses this machine. */
+export async function addressNote({
+  directory,
+  stack,
+  interruption,
+}: Command): Promise<string | undefined> {
+  const failed = takeFailedConnections();
+  if (failed.length === 0 || interruption.aborted) return undefined;
+  const [{ explainFailures }, { settingsOf }] = await Promise.all([
+    import("./diagnosis"),
+    import("../../stack/settings"),
+  ]);
+  try {
+    // Some commands need only a kubeconfig, and have no --stack.
+    const name = stack || selectStack(directory);
+    return await explainFailures(name, settingsOf(directory, name), failed, interruption);
+  } catch {
+    // A missing or invalid stack file must not hide the result of the command.
+    return undefined;
+  }
+}
+
+/** Runs a command, and ends its error or its output with the note. */
+export async function withAddressNote(
+  command: Command,
+  run: () => Promise<number> | number,
+): Promise<number> {
+  try {
+    const code = await run();
+    const note = await addressNote(command);
+    if (note !== undefined) process.stderr.write(`\n${note}\n`);
+    return code;
+  } catch (error) {
+    const note = await addressNote(command);
+    if (note !== undefined && error instanceof Error) error.message += `\n\n${note}`;
+    throw error;
+  }
+}

@@ -1,0 +1,40 @@
+import { askLine } from "../../base/terminal/askLine";
+
+/** Without `replaced`, the new address is added. */
+export interface Choice {
+  readonly replaced?: string;
+}
+
+/**
+ * Asks which entry the new address replaces. A network is never replaced, because others may be in it.
+ *
+ * @returns undefined if the owner declines
+ */
+export async function askForChoice(
+  adminCidrs: readonly string[],
+  cidr: string,
+  interruption: AbortSignal,
+  ask: typeof askLine = askLine,
+): Promise<Choice | undefined> {
+  const single = adminCidrs.filter((one) => one.endsWith("/32") && !one.includes(":"));
+  const where = "in the stack file and in the firewall";
+  if (single.length > 1) {
+    const numbers = single.map((_, index) => `${index + 1}`);
+    const question = [
+      ...single.map((one, index) => `  ${index + 1}  ${one}`),
+      `Which address does ${cidr} replace ${where}? [${numbers.join("/")}/add/no]`,
+    ].join("\n");
+    const answer = (await ask(question, interruption)).toLowerCase();
+    const replaced = single[numbers.indexOf(answer)];
+    if (replaced !== undefined) return { replaced };
+    return answer === "add" ? {} : undefined;
+  }
+  const [replaced] = single;
+  const question =
+    replaced === undefined
+      ? `Add ${cidr} ${where}? [yes/no]`
+      : `Replace ${replaced} by ${cidr} ${where}? 'add' keeps both. [yes/add/no]`;
+  const answer = await ask(question, interruption);
+  if (/^add$/i.test(answer)) return {};
+  return /^y(es)?$/i.test(answer) ? { ...(replaced && { replaced }) } : undefined;
+}

@@ -1,0 +1,129 @@
+import { realpathSync, statSync } from "node:fs";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import { contains } from "../../../config/cidr";
+import { type Json, textAt } from "../../../config/json";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import { withFix } from "../../../config/pulumi/error";
+import type { ExportedState } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import { readStackFile } from "../../../config/stackFile";
+import type { CheckContext } from "../../stack/checkContext";
+import { connectionError } from "../../health/doctor/reachability";
+import { requireSecret } from "../../stack/secrets";
+import { writeAtomically } from "../../base/files/atomicFile";
+import type { UpContext } from "../up/context";
+import { addressTowards, isAdmitted, refusalFix, refusalText, talosPort } from "./diagnosis";
+import { admits, changeAdminRules, readFirewall, withAdminChange } from "./firewall";
+import { askForChoice, type Choice } from "./question";
+import { withAdminCidr } from "./stackFileEdit";
+
+/* `hybrid up` cannot deploy a new admin address through a firewall that refuses it, so it opens the firewall first. */
+
+const openingSeconds = 30;
+
+const isAnyReachable = (servers: readonly string[]): Promise<boolean> =>
+  Promise.any(
+    servers.map(async (address) => {
+      if ((await connectionError(address, talosPort)) !== undefined) throw new Error(address);
+      return true;
+    }),
+  ).catch(() => false);
+
+/** The addresses of the servers if none of them accepts a connection; otherwise none. */
+export async function silentServers({ deployment }: ExportedState): Promise<readonly string[]> {
+  const servers = deployment.resources
+    .filter(({ urn }) => urn.includes(`${resourceType.talosNode}$${resourceType.server}::`))
+    .map(({ outputs }) => textAt(outputs as Json | undefined, "ipv4Address"))
+    .filter(Boolean);
+  return (await isAnyReachable(servers)) ? [] : servers;
+}
+
+function editStackFile({ directory, stack }: UpContext, cidr: string, { replaced }: Choice): void {
+  const name = `Pulumi.${stack}.yaml`;
+  const text = withAdminCidr(readStackFile(directory, stack), cidr, replaced);
+  if (text === undefined) {
+    throw new Error(
+      `hybrid:network.adminCidrs: expected a plain list without anchors. Nothing was changed. Fix: add ${cidr} to it in ${name}, and run the command again`,
+    );
+  }
+  const file = realpathSync(path.join(directory, name));
+  writeAtomically(file, text, statSync(file).mode);
+}
+
+/** @returns undefined if the owner does not agree, and the cluster can be deployed without its servers */
+async function choiceFor(context: UpContext, address: string): Promise<Choice | undefined> {
+  const { stack, settings, progress, interruption } = context;
+  const { adminCidrs } = settings.network;
+  const refusal = refusalText(address, adminCidrs);
+  const canAsk = process.stdin.isTTY;
+  if (canAsk) progress.say(`${refusal}.`);
+  const choice = canAsk ? await askForChoice(adminCidrs, `${address}/32`, interruption) : undefined;
+  if (choice !== undefined) return choice;
+  // The note at the end of the command would repeat this.
+  takeFailedConnections();
+  const text = `${canAsk ? "the address was not changed" : refusal}. ${refusalFix(stack, address)}`;
+  if (settings.nodes.some(({ site, role }) => site === "vps" && role === "controlplane")) {
+    throw new Error(`${text}\nNothing was deployed.`);
+  }
+  progress.say(`warning: ${text}`);
+  return undefined;
+}
+
+/**
+ * Opens the firewall to this machine, if that is why no server answers. An address that the stack file lacks needs an
+ * answer on a terminal, also with `--yes`: the machine may be a runner, or in a hotel.
+ *
+ * @returns whether the firewall has changed, and perhaps the stack file
+ */
+export async function recoverAccess(
+  context: UpContext,
+  doctor: CheckContext,
+  { deployment }: ExportedState,
+  servers: readonly string[],
+): Promise<boolean> {
+  const { directory, stack, settings, progress, interruption } = context;
+  const resource = deployment.resources.find(({ urn }) =>
+    urn.includes(`${resourceType.hybridCluster}$${resourceType.firewall}::`),
+  );
+  const address = await addressTowards(servers, interruption);
+  if (resource?.id === undefined || address === undefined) return false;
+  const { id } = resource;
+  const project = {
+    endpoint: doctor.endpoints.hetzner,
+    token: await requireSecret(doctor, "hcloudToken"),
+  };
+  // A firewall that cannot be read explains nothing.
+  const firewall = await readFirewall(project, id).catch(() => undefined);
+  if (firewall === undefined || admits(firewall, address)) return false;
+
+  const { adminCidrs, kubernetesCidrs } = settings.network;
+  const cidr = adminCidrs.find((one) => contains(one, address)) ?? `${address}/32`;
+  let choice: Choice | undefined = {};
+  if (isAdmitted(adminCidrs, address)) {
+    await context.requireConsent(
+      `The firewall at Hetzner refuses this machine. Open it to ${cidr}, which the stack file lists?`,
+    );
+  } else {
+    choice = await choiceFor(context, address);
+    if (choice === undefined) return false;
+    editStackFile(context, cidr, choice);
+  }
+  const { replaced } = choice;
+  await progress.phase("opening the firewall", async () => {
+    const removed = kubernetesCidrs.includes(replaced ?? "") ? undefined : replaced;
+    await changeAdminRules(project, id, { added: cidr, removed });
+    const pulumi = new PulumiCli({ stack, cwd: directory, interrupts: "nobody", explain: withFix });
+    await pulumi.importState(
+      withAdminChange(await pulumi.state(), resource.urn, { added: cidr, removed }),
+    );
+    const deadline = performance.now() + openingSeconds * 1_000;
+    while (!(await isAnyReachable(servers)) && performance.now() < deadline) {
+      await sleep(1_000, undefined, { signal: interruption });
+    }
+  });
+  takeFailedConnections();
+  progress.say(`Pulumi.${stack}.yaml and the firewall admit ${cidr}`);
+  return true;
+}

@@ -1,0 +1,21 @@
+import { isKeptNamespace } from "../../../config/apps/keptNamespace";
+import { resourceType } from "../../../config/resourceTypes";
+import { isRetained, type PlannedResource } from "./plan";
+import { isSharedAccess } from "./protectedTypes";
+
+/** Generated values on which no data depends, by URN. A later run creates a new one for both of its users. */
+const renewable: readonly RegExp[] = [
+  /hybrid:(app:App|feature:\w+)\$[^$]*:RandomPassword::.*-digest-salt$/,
+  /:feature:(buckets|postgres)\$.*:RandomPassword::/,
+  /:feature:login\$.*:RandomPassword::.*-login-(client|cookie)-/,
+  /:feature:tenants\$.*:RandomBytes::.*-deploy-key$/,
+];
+
+/** Whether a plan deletes a resource of a protected type, and loses nothing by it. */
+export function isHarmless(resource: PlannedResource): boolean {
+  const { urn, action, before } = resource;
+  if (action !== "delete" || before?.isProtected === true) return false;
+  if (isKeptNamespace(urn)) return isRetained(resource);
+  if (isSharedAccess(resource)) return urn.includes(`${resourceType.app}$`);
+  return renewable.some((pattern) => pattern.test(urn));
+}

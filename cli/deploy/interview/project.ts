@@ -1,0 +1,91 @@
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { packageDirectory, projectDirectory } from "../../../config/root";
+import { decodeText, parseYaml } from "../../../config/yamlText";
+import { localRemote } from "../../backups/state/settings";
+import { UsageError } from "../../base/command/exitCodes";
+import { ensureIdentity } from "../../backups/keys";
+import { createFile, isTaken } from "../../base/files/newFile";
+import { projectFiles } from "../../stack/project/templates";
+
+const textOf = (file: string): string => decodeText(readFileSync(file));
+
+/** YAML includes JSON, so this reads `package.json` too. */
+const valueIn = (file: string, key: string): unknown =>
+  existsSync(file) ? parseYaml(textOf(file)).document.get(key) : undefined;
+
+/** The folder in which npm has installed the package, or the project around the working directory. */
+export function findProject(typedIn: string): string {
+  const around = projectDirectory();
+  const isInside =
+    isTaken(path.join(around, "Pulumi.yaml")) && typedIn.startsWith(around + path.sep);
+  const directory = isInside && !isTaken(path.join(typedIn, "package.json")) ? around : typedIn;
+  const manifest = path.join(directory, "package.json");
+  if (!existsSync(manifest)) {
+    throw new UsageError(
+      `package.json: not found in ${directory}. Fix: change into the folder in which you installed the package`,
+    );
+  }
+  if (valueIn(manifest, "type") === "module") {
+    throw new UsageError(
+      'package.json: expected CommonJS, got "type": "module". Fix: npm pkg delete type',
+    );
+  }
+  const name = valueIn(path.join(directory, "Pulumi.yaml"), "name");
+  if (name === undefined || name === "hybrid" || directory === packageDirectory) return directory;
+  throw new UsageError(
+    `Pulumi.yaml: belongs to another project, ${JSON.stringify(name)}. Fix: install the package in an empty folder`,
+  );
+}
+
+export interface Written {
+  readonly created: readonly string[];
+  /** What the owner must add to files that existed. */
+  readonly todos: readonly string[];
+}
+
+function todoFor(directory: string, name: string, wanted: string): readonly string[] {
+  const file = path.join(directory, name);
+  const text = existsSync(file) ? textOf(file).replaceAll("\r\n", "\n") : "";
+  if (name === ".gitignore") {
+    const present = text.split("\n").map((line) => line.trim());
+    const lacking = wanted
+      .split("\n")
+      .filter((line) => /^[^#]/.test(line) && !present.includes(line));
+    return lacking.length === 0
+      ? []
+      : [`.gitignore was kept. Add these lines: ${lacking.join(" ")}`];
+  }
+  if (name === "plan-guard.yaml" || name === "renovate.json") return [];
+  // Owners edit these files. Without the package's name, one belongs to something else.
+  if (text.includes("hybrid")) return [];
+  return [`${name} was kept, but does not use hybrid. Move it away, and run 'hybrid init' again.`];
+}
+
+/** Writes the files of a project that are missing. A clone has its own. */
+export function writeProject(directory: string): Written {
+  if (directory === packageDirectory) return { created: [], todos: [] };
+  const files = Object.entries(projectFiles);
+  const created = files.filter(([name, text]) => createFile(path.join(directory, name), text));
+  return {
+    created: created.map(([name]) => name),
+    todos: files.flatMap(([name, text]) => todoFor(directory, name, text)),
+  };
+}
+
+/** Generates the age identity, unless the backups have a recipient, and writes `backup.yaml`, unless it exists. */
+export async function writeBackupSettings(directory: string): Promise<void> {
+  const file = path.join(directory, "backup.yaml");
+  if (existsSync(file) && /^[^#\n]*age1/m.test(textOf(file))) return;
+  const recipient = await ensureIdentity(directory);
+  const remote = `remote: ${JSON.stringify(localRemote(directory))}`;
+  const lines = [
+    "# Where 'hybrid up' stores encrypted backups of the state. A folder is lost with this machine:",
+    "# replace it by a remote of 'rclone config', such as gdrive:hybrid-state.",
+    remote,
+    "# Public age keys. keys/age-identity.txt is the private key of the first one.",
+    "recipients:",
+    `  - ${recipient}`,
+  ];
+  createFile(file, `${lines.join("\n")}\n`);
+}

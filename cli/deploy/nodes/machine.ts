@@ -1,0 +1,60 @@
+import { imageKind } from "../../../components/schematic";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { imageSuffix } from "../../../config/planning/proxmoxHosts";
+import type { StateResource } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import { policyPack } from "../../stack/state/runEngine";
+
+const typeOf = ({ site }: DeployedNode): string =>
+  site === "vps" ? resourceType.server : resourceType.homeVm;
+
+export const machineOf = ({ resources }: Stack, node: DeployedNode): StateResource | undefined =>
+  resources.find(({ urn }) => urn.endsWith(`$${typeOf(node)}::${node.name}`));
+
+/** Tells the old server or VM from the new one; empty if the state has none. A new VM has the same ID. */
+export function identityOf(stack: Stack, node: DeployedNode): string {
+  const machine = machineOf(stack, node);
+  const [device] = objectsAt(machine?.outputs as Json | undefined, "networkDevices");
+  return textAt(device, "macAddress") || (machine?.id ?? "");
+}
+
+/**
+ * Options of `pulumi preview` and `pulumi up` that change only this node and its boot image. Such a run
+ * needs no Kubernetes API, which the program may reach through this very node.
+ */
+export function pulumiOptions(
+  { settings }: Stack,
+  node: DeployedNode,
+  replaces: boolean,
+): readonly string[] {
+  const own = (type: string, suffix = ""): string =>
+    `**$${resourceType.talosNode}$${type}::${node.name}${suffix}`;
+  const shared = (type: string, name = "**"): string =>
+    `**${resourceType.hybridCluster}$${type}::${name}`;
+  const targets = [
+    own(typeOf(node)),
+    own(resourceType.configurationApply),
+    ...(node.site === "home"
+      ? [
+          own(resourceType.pciMapping, "-gpu"),
+          own(resourceType.haResource),
+          own(resourceType.haRule),
+          shared(resourceType.schematic),
+          // Another host may be down.
+          shared(
+            resourceType.homeImage,
+            `*-image-${imageKind(node)}${imageSuffix(settings, node)}`,
+          ),
+        ]
+      : []),
+  ];
+  return [
+    ...policyPack,
+    // The server or VM may have been deleted without Pulumi.
+    "--refresh",
+    "--suppress-outputs",
+    ...targets.flatMap((target) => ["--target", target]),
+    ...(replaces ? ["--replace", own(typeOf(node)), "--ignore-protect"] : []),
+  ];
+}

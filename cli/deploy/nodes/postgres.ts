@@ -1,0 +1,165 @@
+import { isReady } from "../../../components/kubernetes/readiness";
+import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
+import { topologyOf } from "../../../config/planning/topology";
+import { waitFor } from "./health";
+import {
+  isActive,
+  isOfTenant,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
+import { kubectl } from "./programs";
+import type { Stack } from "../../stack/cluster/administrator";
+
+/*
+ * CloudNativePG selects the target of a switchover while the primary still accepts writes. A commit that only
+ * another standby has confirmed can then be lost. A cordon is enough to start such a switchover.
+ */
+
+const clusterLabel = "cnpg.io/cluster";
+const roleLabel = "cnpg.io/instanceRole";
+/** Has the usual number of synchronous standbys while it is raised, so that a later run can restore it. */
+const usualNumber = "hybrid.cluster/synchronous-number";
+
+const labelOf = (pod: Json, key: string): string => textAt(pod, "metadata", "labels", key);
+
+/** `<namespace>/<name>` of the CloudNativePG cluster of which a pod is an instance; otherwise undefined. */
+export const postgresClusterOf = (pod: Json): string | undefined =>
+  labelOf(pod, roleLabel) === "" ? undefined : `${namespaceOf(pod)}/${labelOf(pod, clusterLabel)}`;
+
+const isPrimary = (pod: Json): boolean => labelOf(pod, roleLabel) === "primary";
+
+const standbysOf = (primary: Json, pods: readonly Json[]): readonly Json[] =>
+  pods.filter(
+    (pod) =>
+      !isPrimary(pod) && isActive(pod) && postgresClusterOf(pod) === postgresClusterOf(primary),
+  );
+
+/** Whether a pod is a primary that becomes a standby before its node is drained. */
+export const isMovablePrimary = (pod: Json, pods: readonly Json[]): boolean =>
+  isPrimary(pod) && standbysOf(pod, pods).length > 0;
+
+/** A cluster, by the pod that is its primary at the start. */
+class Cluster {
+  readonly #path: string;
+
+  public constructor(
+    private readonly stack: Stack,
+    private readonly primary: Json,
+  ) {
+    this.#path = `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(primary)}/clusters/${labelOf(primary, clusterLabel)}`;
+  }
+
+  public read(): Promise<Json> {
+    return this.stack.api.ask({ method: "GET", path: this.#path });
+  }
+
+  public async patch(body: JsonObject, subresource = ""): Promise<void> {
+    const contentType = "application/merge-patch+json";
+    await this.stack.api.ask({
+      method: "PATCH",
+      path: this.#path + subresource,
+      body,
+      contentType,
+    });
+  }
+
+  public setSynchronous(number: number, usual: string | null): Promise<void> {
+    const metadata = { annotations: { [usualNumber]: usual } };
+    return this.patch({ metadata, spec: { postgresql: { synchronous: { number } } } });
+  }
+
+  /** Waits until a query of the primary returns true. */
+  public waitUntil(what: string, query: string, problem: string): Promise<void> {
+    return waitFor(this.stack, what, async () =>
+      (await this.ask(query)) === "t" ? [] : [problem],
+    );
+  }
+
+  /** @returns the last line, because kubectl can print warnings */
+  public async ask(query: string): Promise<string> {
+    const pod = ["-n", namespaceOf(this.primary), nameOf(this.primary), "-c", "postgres"];
+    const output = await kubectl(this.stack, ["exec", ...pod, "--", "psql", "-qAtc", query]);
+    return output.trim().split("\n").at(-1) ?? "";
+  }
+}
+
+/** The database of a tenant has one instance. */
+const listPods = async ({ api }: Stack): Promise<readonly Json[]> =>
+  (await api.list("/api/v1/pods")).filter((pod) => !isOfTenant(pod));
+
+/** A standby on another node; of the core site if there is one, because commits are faster there. */
+async function targetFor(stack: Stack, primary: Json): Promise<string> {
+  const { alwaysOn } = topologyOf(stack.settings);
+  const candidates = standbysOf(primary, await listPods(stack)).filter(
+    (pod) => nodeNameOf(pod) !== nodeNameOf(primary),
+  );
+  const target =
+    candidates.find((pod) => alwaysOn.some(({ name }) => name === nodeNameOf(pod))) ??
+    candidates[0];
+  if (target !== undefined) return nameOf(target);
+  throw new Error(`${qualifiedName(primary)}: has no standby on another node`);
+}
+
+/** Makes every commit wait for all standbys, and then promotes one. */
+async function switchOver(stack: Stack, primary: Json, standbys: number, usual: number) {
+  const cluster = new Cluster(stack, primary);
+  const what = `the standbys of ${qualifiedName(primary)}`;
+  const allStandbys = (condition: string): string =>
+    `SELECT count(*) = ${standbys} FROM pg_stat_replication WHERE usename = 'streaming_replica' AND state = 'streaming' AND ${condition}`;
+  const catchUp = async (): Promise<void> => {
+    const position = await cluster.ask("SELECT pg_current_wal_flush_lsn()");
+    const query = allStandbys(`flush_lsn >= '${position}'`);
+    await cluster.waitUntil(what, query, "one is absent or behind");
+  };
+  // Otherwise the next step would stop all writes.
+  await catchUp();
+  const target = await targetFor(stack, primary);
+  stack.log(`  moving the PostgreSQL primary from ${qualifiedName(primary)} to ${target} …`);
+  try {
+    await cluster.setSynchronous(standbys, String(usual));
+    const isRaised = `SELECT current_setting('synchronous_standby_names') ~ '^(ANY|FIRST) ${standbys} '`;
+    await cluster.waitUntil(what, isRaised, "not all are synchronous yet");
+    await catchUp();
+    const status = {
+      targetPrimary: target,
+      // The operator expects microseconds.
+      targetPrimaryTimestamp: new Date().toISOString().replace("Z", "000Z"),
+      phase: "Switchover in progress",
+      phaseReason: `Switching over to ${target}`,
+    };
+    await cluster.patch({ status }, "/status");
+    // The number must stay raised until the primary has stopped, also after Ctrl-C.
+    const uninterrupted = { ...stack, signal: new AbortController().signal };
+    await waitFor(uninterrupted, `the promotion of ${target}`, async () => {
+      const current = textAt(await cluster.read(), "status", "currentPrimary");
+      return current === nameOf(primary) ? [`${current} is still the primary`] : [];
+    });
+  } finally {
+    await cluster.setSynchronous(usual, null);
+  }
+  await waitFor(stack, `${qualifiedName(primary)} to follow ${target}`, async () => {
+    const pod = (await listPods(stack)).find(
+      (one) => qualifiedName(one) === qualifiedName(primary),
+    );
+    return pod !== undefined && !isPrimary(pod) && isReady(pod) ? [] : ["it is no ready standby"];
+  });
+}
+
+/** Moves each synchronously replicated PostgreSQL primary off a node, without the loss of a commit. */
+export async function movePrimaries(stack: Stack, nodeName: string): Promise<void> {
+  for (const primary of (await listPods(stack)).filter(isPrimary).filter(isActive)) {
+    const cluster = new Cluster(stack, primary);
+    const object = await cluster.read();
+    const synchronous = objectAt(object, "spec", "postgresql", "synchronous");
+    if (!("number" in synchronous)) continue;
+    const left = textAt(object, "metadata", "annotations", usualNumber);
+    const usual = left === "" ? numberAt(synchronous, "number") : Number(left);
+    // A killed run has left it raised. The drain of a standby would stop all writes.
+    if (left !== "") await cluster.setSynchronous(usual, null);
+    if (nodeNameOf(primary) !== nodeName) continue;
+    await switchOver(stack, primary, numberAt(object, "spec", "instances") - 1, usual);
+  }
+}

@@ -1,0 +1,38 @@
+import { textAt } from "../../../config/json";
+import { isNotFound } from "../../../components/kubernetes/connection";
+import type { Stack } from "../../stack/cluster/administrator";
+
+/*
+ * A ConfigMap names the server or VM that an unfinished replacement removes. With it, a repeated command
+ * does not replace the new one, on whichever workstation it runs.
+ */
+
+const configMaps = "/api/v1/namespaces/kube-system/configmaps";
+const recordName = (nodeName: string): string => `replace-${nodeName}`;
+const pathOf = (nodeName: string): string => `${configMaps}/${recordName(nodeName)}`;
+
+/** For `catch`: a missing object is no error. */
+export function ignoreMissing(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+}
+
+export async function recordedIdentity(
+  { api }: Stack,
+  nodeName: string,
+): Promise<string | undefined> {
+  const record = await api.ask({ method: "GET", path: pathOf(nodeName) }).catch(ignoreMissing);
+  return record === undefined ? undefined : textAt(record, "data", "identity");
+}
+
+export async function createRecord(
+  { api }: Stack,
+  nodeName: string,
+  identity: string,
+): Promise<void> {
+  const body = { metadata: { name: recordName(nodeName) }, data: { identity } };
+  await api.ask({ method: "POST", path: configMaps, body });
+}
+
+export async function deleteRecord({ api }: Stack, nodeName: string): Promise<void> {
+  await api.ask({ method: "DELETE", path: pathOf(nodeName) }).catch(ignoreMissing);
+}

@@ -1,0 +1,74 @@
+import { nodeInstaller } from "../../../components/talos/installer";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { schematicAnnotation, schematicIdOf } from "../../../config/schematicId";
+import type { KubernetesPart } from "../../../config/upgradeRun";
+import { tagOf } from "../../../config/versions";
+import { nameOf, qualifiedName } from "../../stack/cluster/objects";
+import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+
+export type Part = "talos" | KubernetesPart;
+
+/** The schematic that a node has booted, empty if it reports none, and the one of the stack file. */
+export interface SchematicChange {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** The versions that a node reports. A part has none while it restarts, or if the node does not run it. */
+export interface RunningNode {
+  readonly node: DeployedNode;
+  readonly versions: Readonly<Record<Part, readonly string[]>>;
+  /** Set if the node runs another schematic than its installer has. */
+  readonly schematic?: SchematicChange | undefined;
+}
+
+export const reportedSchematic = (node: Json | undefined): string =>
+  textAt(node, "metadata", "annotations", schematicAnnotation);
+
+/** An installer that is not from an Image Factory has no schematic to compare. */
+function schematicChange(
+  { settings }: Stack,
+  node: DeployedNode,
+  nodes: readonly Json[],
+): SchematicChange | undefined {
+  const from = reportedSchematic(nodes.find((one) => nameOf(one) === node.name));
+  const to = schematicIdOf(nodeInstaller(settings, node));
+  return to === "" || to === from ? undefined : { from, to };
+}
+
+/** Reads the versions from the Node, and from the mirror pods of a control plane. */
+function versionsOf(
+  name: string,
+  nodes: readonly Json[],
+  pods: readonly Json[],
+): RunningNode["versions"] {
+  const info = (key: string): string =>
+    textAt(
+      nodes.find((node) => nameOf(node) === name),
+      "status",
+      "nodeInfo",
+      key,
+    );
+  const staticPod = (program: string): string => {
+    const pod = pods.find((one) => qualifiedName(one) === `kube-system/${program}-${name}`);
+    return tagOf(textAt(objectsAt(pod, "spec", "containers")[0], "image"));
+  };
+  const known = (...versions: readonly string[]): readonly string[] =>
+    versions.includes("") ? [] : versions;
+  return {
+    talos: known(/\((v\d.*)\)/.exec(info("osImage"))?.[1] ?? ""),
+    apiServer: known(staticPod("kube-apiserver")),
+    controllers: known(staticPod("kube-controller-manager"), staticPod("kube-scheduler")),
+    kubelet: known(info("kubeletVersion")),
+  };
+}
+
+export async function runningVersions(stack: Stack): Promise<readonly RunningNode[]> {
+  const nodes = await stack.api.list("/api/v1/nodes");
+  const pods = await stack.api.list("/api/v1/namespaces/kube-system/pods");
+  return stack.nodes.map((node) => ({
+    node,
+    versions: versionsOf(node.name, nodes, pods),
+    schematic: schematicChange(stack, node, nodes),
+  }));
+}

@@ -1,0 +1,79 @@
+import { hostname } from "node:os";
+import { textAt } from "../../../config/json";
+import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
+import type { KubernetesApi } from "../../stack/cluster/kubernetesApi";
+import type { Step, Target } from "./upgradeSteps";
+
+/** An upgrade that has started and not ended. */
+export interface Progress {
+  readonly target: Target;
+  /** Hash of the settings whose preview was confirmed. */
+  readonly settingsHash: string;
+  /** File of the etcd snapshot. */
+  readonly snapshot: string;
+  /** The process that works on it, or that was killed. */
+  readonly holder?: { readonly host: string; readonly pid: number } | undefined;
+  /** The step that has started. */
+  readonly step?: Step | undefined;
+  /** The boot of its node during which the installation has started. */
+  readonly bootId?: string | undefined;
+}
+
+const name = "hybrid-upgrade";
+const collection = "/api/v1/namespaces/kube-system/configmaps";
+const path = `${collection}/${name}`;
+
+/** The progress of an upgrade. It is kept in the cluster, so that a run on any machine finds it. */
+export class Journal {
+  private constructor(
+    private readonly api: Pick<KubernetesApi, "ask">,
+    public progress?: Progress,
+    private readonly resourceVersion = "",
+  ) {}
+
+  public static async read(api: Pick<KubernetesApi, "ask">): Promise<Journal> {
+    try {
+      const object = await api.ask({ method: "GET", path });
+      const progress = JSON.parse(textAt(object, "data", "progress")) as Progress;
+      return new Journal(api, progress, textAt(object, "metadata", "resourceVersion"));
+    } catch (error) {
+      if (isNotFound(error)) return new Journal(api);
+      throw error;
+    }
+  }
+
+  /** Makes this process the holder. @throws Error if another run has written since `read` */
+  public async claim(start: Progress): Promise<void> {
+    const { resourceVersion } = this;
+    const progress = { ...start, holder: { host: hostname(), pid: process.pid } };
+    const body = {
+      metadata: { name, resourceVersion },
+      data: { progress: JSON.stringify(progress) },
+    };
+    try {
+      await this.api.ask(
+        resourceVersion === ""
+          ? { method: "POST", path: collection, body }
+          : { method: "PUT", path, body },
+      );
+    } catch (error) {
+      if (!(error instanceof ApiError && error.status === 409)) throw error;
+      throw new Error("another upgrade has started meanwhile. Fix: wait for its end", {
+        cause: error,
+      });
+    }
+    this.progress = progress;
+  }
+
+  public async update(change: Partial<Progress>): Promise<void> {
+    if (this.progress === undefined) return;
+    this.progress = { ...this.progress, ...change };
+    const body = { metadata: { name }, data: { progress: JSON.stringify(this.progress) } };
+    await this.api.ask({ method: "PUT", path, body });
+  }
+
+  public async remove(): Promise<void> {
+    await this.api.ask({ method: "DELETE", path });
+    delete this.progress;
+  }
+}

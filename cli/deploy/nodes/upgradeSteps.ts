@@ -1,0 +1,78 @@
+import { partsOf } from "../../../components/talos/versions";
+import type { ClusterVersions } from "../../../config/deployedVersions";
+import { hasGpu } from "../../../config/nodeLabels";
+import { shortSchematic } from "../../../config/schematicId";
+import { type HeldVersions, kubernetesParts } from "../../../config/upgradeRun";
+import { minorDistance } from "../../../config/versions";
+import type { Part, RunningNode, SchematicChange } from "./runningVersions";
+
+/** The versions that the stack file names. A missing one keeps what runs. */
+export type Target = Partial<ClusterVersions>;
+
+/** The upgrade of one part on one node. */
+export interface Step {
+  readonly part: Part;
+  readonly node: string;
+  readonly from: string;
+  readonly to: string;
+  /** Set if a step of Talos changes the schematic. `from` and `to` may then be equal. */
+  readonly schematic?: SchematicChange | undefined;
+  /** The versions of the node's later parts of Kubernetes. */
+  readonly held: HeldVersions;
+}
+
+export const partNames: Readonly<Record<Part, string>> = {
+  talos: "Talos",
+  apiServer: "API server",
+  controllers: "controller manager and scheduler",
+  kubelet: "kubelet",
+};
+
+export const keyOf = (part: Part): keyof Target =>
+  part === "talos" ? "talosVersion" : "kubernetesVersion";
+
+/** Whether a step raises the minor version of Talos, and with it that of etcd. */
+export const raisesEtcd = ({ part, from, to }: Step): boolean =>
+  part === "talos" && minorDistance(from, to) > 0;
+
+export const describeChange = ({ from, to, schematic }: Step): string =>
+  [
+    from === to ? to : `${from} to ${to}`,
+    ...(schematic
+      ? [`schematic ${shortSchematic(schematic.from)} to ${shortSchematic(schematic.to)}`]
+      : []),
+  ].join(", ");
+
+export const describeStep = (step: Step): string =>
+  `${step.node}: ${partNames[step.part]} ${describeChange(step)}`;
+
+/** A worker tries a version first, because the quorum does not need it. A GPU may hang, so it is last. */
+const rank = ({ node }: RunningNode): number =>
+  2 * Number(hasGpu(node)) + Number(node.role === "controlplane");
+
+/** The steps from the running versions to the target. Talos is first: it must support the new Kubernetes. */
+export function stepsTo(target: Target, running: readonly RunningNode[]): readonly Step[] {
+  const nodes = running.toSorted((one, other) => rank(one) - rank(other));
+  return (["talos", ...kubernetesParts] as const).flatMap((part, index) =>
+    nodes.flatMap(({ node, versions, schematic: change }) => {
+      const schematic = part === "talos" ? change : undefined;
+      // A new schematic is also installed with the version that runs.
+      const reinstalled = schematic && versions.talos[0];
+      const to = target[keyOf(part)] ?? reinstalled;
+      const from = versions[part].find((version) => version !== to) ?? reinstalled;
+      if (to === undefined || from === undefined) return [];
+      const held = kubernetesParts
+        .slice(index)
+        .flatMap((later) => versions[later].map((version) => [later, version] as const));
+      return { part, node: node.name, from, to, schematic, held: Object.fromEntries(held) };
+    }),
+  );
+}
+
+/** Parts whose version is unknown. `stepsTo` cannot plan them. */
+export const unknownVersions = (running: readonly RunningNode[]): readonly string[] =>
+  running.flatMap(({ node, versions }) =>
+    (["talos", ...partsOf(node.role)] as const)
+      .filter((part) => versions[part].length === 0)
+      .map((part) => `${node.name} reports no version of its ${partNames[part]}`),
+  );

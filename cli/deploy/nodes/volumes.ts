@@ -1,0 +1,69 @@
+import { dnsNamespace, galeraName } from "../../../components/dns/names";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { vaultNamespace } from "../../../components/vault/names";
+import { isList, type Json, objectsAt, textAt } from "../../../config/json";
+import {
+  isActive,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
+
+/** A PersistentVolume on the disk of a node. */
+export interface LocalVolume {
+  readonly name: string;
+  readonly claim: { readonly namespace: string; readonly name: string; readonly uid: string };
+  /** Ready pods on other nodes that have the same data; undefined if it is not replicated. */
+  readonly replicas: number | undefined;
+}
+
+const replicaName = new RegExp(
+  `^(${dnsNamespace}/(storage-)?${galeraName}|${vaultNamespace}/(data-)?(openbao|vault)|databases/postgres)-\\d+$`,
+);
+
+/** Whether a pod belongs to Galera, Vault or the shared PostgreSQL cluster, which copy their data to a new pod. */
+export const isReplica = (pod: Json): boolean => replicaName.test(qualifiedName(pod));
+
+const isOnDisk = (volume: Json, nodeName: string): boolean => {
+  const hosts = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms")
+    .flatMap((term) => objectsAt(term, "matchExpressions"))
+    .filter(({ key, operator }) => key === "kubernetes.io/hostname" && operator === "In")
+    .flatMap(({ values }) => (isList(values) ? values : []));
+  return hosts.length > 0 && hosts.every((host) => host === nodeName);
+};
+
+/**
+ * The volumes that are lost with a node. Those of Proxmox and Hetzner are not.
+ *
+ * @param hasReplicas false if Vault has one server
+ */
+export function localVolumes(
+  nodeName: string,
+  volumes: readonly Json[],
+  pods: readonly Json[],
+  hasReplicas = true,
+): readonly LocalVolume[] {
+  const others = pods.filter(
+    (pod) => isReplica(pod) && isActive(pod) && isReady(pod) && nodeNameOf(pod) !== nodeName,
+  );
+  return volumes
+    .filter((volume) => isOnDisk(volume, nodeName))
+    .map((volume) => {
+      const field = (key: string): string => textAt(volume, "spec", "claimRef", key);
+      const claim = { namespace: field("namespace"), name: field("name"), uid: field("uid") };
+      const replicas =
+        hasReplicas && replicaName.test(`${claim.namespace}/${claim.name}`)
+          ? others.filter((pod) => namespaceOf(pod) === claim.namespace).length
+          : undefined;
+      return { name: nameOf(volume), claim, replicas };
+    });
+}
+
+/** Whether the other two of three pods have the data and a quorum. */
+export const isRecoverable = ({ replicas = 0 }: LocalVolume): boolean => replicas >= 2;
+
+export function describeVolume({ name, claim, replicas }: LocalVolume): string {
+  const data = replicas === undefined ? "not replicated" : `${replicas} of 2 other replicas ready`;
+  return `${claim.name === "" ? name : `${claim.namespace}/${claim.name}`} (${data})`;
+}

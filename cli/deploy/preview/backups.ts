@@ -1,0 +1,97 @@
+import { backupPrefix } from "../../../config/backups/destination";
+import { type DataEntry, inventoryOf } from "../../../config/backups/inventory";
+import { verifyRunsOf } from "../../../config/backups/server";
+import { daysPerMonth } from "../../../config/cron";
+import type { Settings } from "../../../config/schema";
+
+const width = 110;
+
+/** A list in indented lines. */
+function wrapped(items: readonly string[]): readonly string[] {
+  const lines = [" "];
+  for (const [index, item] of items.entries()) {
+    const text = index + 1 < items.length ? `${item},` : item;
+    const last = lines.pop() ?? "";
+    lines.push(
+      ...(last.length + text.length < width ? [`${last} ${text}`] : [last, `    ${text}`]),
+    );
+  }
+  return lines;
+}
+
+const groupedBy = (entries: readonly DataEntry[], keyOf: (entry: DataEntry) => string) =>
+  [...new Set(entries.map(keyOf))].map(
+    (key) => [key, entries.filter((entry) => keyOf(entry) === key)] as const,
+  );
+
+const withSize = (text: string, { sizeGiB }: DataEntry): string =>
+  sizeGiB === undefined ? text : `${text} (${sizeGiB} GiB)`;
+
+/** `volumes of a` and `volumes of b` become `volumes of a`, `b`. The first group has all that stand alone. */
+function groupsOf(entries: readonly DataEntry[]): readonly (readonly string[])[] {
+  const groups = groupedBy(entries, ({ name }) => /^\w+ of /.exec(name)?.[0] ?? name);
+  const alone = groups.flatMap(([, some]) => (some.length === 1 ? some : []));
+  return [
+    alone.map((entry) => withSize(entry.name, entry)),
+    ...groups
+      .filter(([, some]) => some.length > 1)
+      .map(([start, some]) =>
+        some.map((entry, index) =>
+          withSize(index === 0 ? entry.name : entry.name.slice(start.length), entry),
+        ),
+      ),
+  ].filter((items) => items.length > 0);
+}
+
+/** The heading of an entry: its place, or the reason for which it has none. */
+function headingOf({ backup }: DataEntry, settings: Settings): string {
+  if (backup.by === "nothing") return backup.reason;
+  const { bucket, endpoint, retentionDays } = backup.bucket;
+  const folder = backup.setting === "backup" ? `/${backupPrefix(settings)}` : "";
+  return `to ${bucket}${folder} at ${new URL(endpoint).host}, kept ${retentionDays} days`;
+}
+
+/** Some S3 services charge for downloads, or limit them. */
+function downloadLines(inventory: readonly DataEntry[], { appBackups }: Settings): string[] {
+  const verified = inventory.filter(({ backup }) => backup.by === "restic");
+  if (appBackups === undefined || verified.length === 0 || appBackups.verifyRuns === 0) return [];
+  const passes = daysPerMonth(appBackups.cron) / verifyRunsOf(appBackups);
+  const times = Number(passes.toFixed(1));
+  const sizeGiB = verified.reduce((sum, entry) => sum + (entry.sizeGiB ?? 0), 0);
+  const size = sizeGiB > 0 ? `, ${Math.round(sizeGiB * times)} GiB if these are full` : "";
+  return [
+    `verification: downloads the backups of volumes ${times === 1 ? "once" : `${times} times`} a month${size} (verifyRuns)`,
+  ];
+}
+
+/** What is backed up and where, with the sizes that the stack file allows, and what is not. */
+export function backupLines(settings: Settings): readonly string[] {
+  const inventory = inventoryOf(settings);
+  const isSaved = ({ backup }: DataEntry): boolean => backup.by !== "nothing";
+  const byHeading = (entries: readonly DataEntry[]) =>
+    groupedBy(entries, (entry) => headingOf(entry, settings));
+  const saved = byHeading(inventory.filter(isSaved)).flatMap(([heading, entries]) => {
+    const totalGiB = entries.reduce((sum, { sizeGiB = 0 }) => sum + sizeGiB, 0);
+    return [
+      `${heading}${totalGiB > 0 ? `; sizes are limits, ${totalGiB} GiB in all` : ""}:`,
+      ...groupsOf(entries).flatMap((items) => wrapped(items)),
+    ];
+  });
+  const others = byHeading(inventory.filter((entry) => !isSaved(entry))).flatMap(
+    ([reason, entries]) => {
+      const items = groupsOf(entries).flat();
+      return wrapped(items.with(-1, `${items.at(-1) ?? ""}: ${reason}`));
+    },
+  );
+  const isReadable = inventory.some(({ backup }) => backup.by !== "nothing" && backup.isReadable);
+  return [
+    ...saved,
+    ...downloadLines(inventory, settings),
+    ...(isReadable
+      ? [
+          "not encrypted: the archive of PostgreSQL. The bucket's key reads it (docs/backups.md#keys)",
+        ]
+      : []),
+    ...(others.length > 0 ? ["not backed up:", ...others] : []),
+  ];
+}

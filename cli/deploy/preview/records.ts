@@ -1,0 +1,123 @@
+import { isIPv4 } from "node:net";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { terminatesTls } from "../../../config/planning/gatewayListeners";
+import { homeAccessOf, homeHostnames } from "../../../config/planning/homeAccess";
+import { gatewayNames, gatewayRecord, manualRecords } from "../../../config/planning/hostnames";
+import { recordTargets, scopeOf } from "../../../config/planning/recordTargets";
+import { providerZones } from "../../../config/planning/zones/managedZones";
+import { isWithin } from "../../../config/planning/zones/names";
+import { parseZones, zoneOf } from "../../../config/planning/zones/parseZones";
+import type { Settings } from "../../../config/schema";
+
+const deployedAddresses = (outputs: Json): ReadonlyMap<string, string> =>
+  new Map(
+    objectsAt(outputs, "nodes")
+      .map((node) => [textAt(node, "name"), textAt(node, "address")] as const)
+      .filter(([, address]) => isIPv4(address)),
+  );
+
+/** The settings with the host names of more routes, such as those of the owner's code. */
+const withRoutes = (settings: Settings, routed: readonly string[]): Settings => ({
+  ...settings,
+  gateway: { ...settings.gateway, hostnames: [...gatewayNames(settings), ...routed] },
+});
+
+/**
+ * The DNS records that the owner creates, as lines of a zone file.
+ *
+ * @param outputs of the stack, with the addresses of the servers that exist
+ * @param routed host names of the routes in the run
+ */
+export function recordLines(
+  settings: Settings,
+  outputs: Json,
+  routed: readonly string[] = [],
+): readonly string[] {
+  const records = manualRecords(withRoutes(settings, routed), deployedAddresses(outputs));
+  const width = Math.max(...records.map(({ name }) => name.length + 1));
+  return records.flatMap(({ name, type, values }) =>
+    values.map(
+      (value) => `${`${name}.`.padEnd(width)}  ${type}  ${value}${type === "CNAME" ? "." : ""}`,
+    ),
+  );
+}
+
+/** Names on indented lines of about 100 characters. */
+const nameLines = (names: readonly string[]): readonly string[] =>
+  (names.join(", ").match(/\S.{0,99}(?= |$)|\S+/g) ?? []).map((line) => `  ${line}`);
+
+/** The host names in the zones of `hybrid:dns`, below the record that they share. Parameters as for `recordLines`. */
+export function managedLines(
+  settings: Settings,
+  outputs: Json,
+  routed: readonly string[],
+): readonly string[] {
+  const { dns, gateway, inference } = settings;
+  const { zones } = parseZones(dns);
+  const { type, values } = gatewayRecord(settings, deployedAddresses(outputs));
+  const provider = dns.provider?.name === "rfc2136" ? dns.provider.server : "Cloudflare";
+  const withRoute = [
+    ...routed,
+    inference.hostname,
+    ...gatewayNames({ ...settings, gateway: { ...gateway, hostnames: [] } }),
+  ];
+  const headingOf = (name: string): string | undefined => {
+    const zone = zoneOf(name, zones);
+    if (!zone && !providerZones(dns).some((one) => isWithin(name, one))) return undefined;
+    // ExternalDNS leaves these records as they are.
+    const written = (zone?.records ?? [])
+      .filter((one) => one.name === name && ["A", "AAAA", "CNAME"].includes(one.type))
+      .map((one) => `${one.type} ${one.values.map(({ content }) => content).join(", ")}`);
+    if (written.length > 0) return `${written.join(", ")} (a record in hybrid:dns.zones)`;
+    const place = zone ? "on its name servers" : `at ${provider}`;
+    return `${type} ${values.join(", ")} (${place}${withRoute.includes(name) ? "" : ", once a route has the name"})`;
+  };
+  const groups = new Map<string, readonly string[]>();
+  for (const name of gatewayNames(withRoutes(settings, routed)).toSorted()) {
+    const heading = headingOf(name);
+    if (heading !== undefined) groups.set(heading, [...(groups.get(heading) ?? []), name]);
+  }
+  return [...groups].flatMap(([heading, names]) => [heading, ...nameLines(names)]);
+}
+
+/** What lies between the target of the records and the Gateway. Empty if clients connect to a VPS. */
+export function entryLines(settings: Settings, outputs: Json): readonly string[] {
+  const { dns, gateway } = settings;
+  const direct = {
+    ...settings,
+    dns: { ...dns, target: undefined },
+    gateway: { ...gateway, proxy: undefined },
+  };
+  const { values } = gatewayRecord(direct, deployedAddresses(outputs));
+  const [target] = recordTargets(settings);
+  const forwarder = gateway.proxy ? "Your proxy" : dns.target;
+  const ports = terminatesTls(gateway) ? "ports 80 and 443" : "port 80";
+  return [
+    ...(forwarder === undefined || values.includes(forwarder)
+      ? []
+      : [`${forwarder} must lead to ${ports} of ${values.join(" or ")}.`]),
+    ...(target !== undefined && scopeOf(target) === "private"
+      ? [
+          "Only your LAN reaches these names. A router with DNS rebind protection needs an exception (docs/internet.md).",
+        ]
+      : []),
+  ];
+}
+
+/**
+ * The records that the resolver of the LAN needs for applications with `access: home`, and who can use them.
+ *
+ * @param declared host names of such applications in the run, which also has those of the owner's code
+ */
+export function homeLines(settings: Settings, declared: readonly string[] = []): readonly string[] {
+  const hostnames = [...new Set([...homeHostnames(settings.apps), ...declared])];
+  const home = homeAccessOf(settings);
+  if (home === undefined || hostnames.length === 0) return [];
+  const width = Math.max(...hostnames.map(({ length }) => length + 1));
+  return [
+    ...hostnames.flatMap((name) =>
+      home.addresses.map((address) => `${`${name}.`.padEnd(width)}  A  ${address}`),
+    ),
+    `Only clients in ${home.clientCidrs.join(", ")} can connect (hybrid:sites.home.clientCidrs).`,
+  ];
+}

@@ -1,0 +1,43 @@
+import { z } from "zod";
+import type { ExportedState } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+
+const claimSchema = z.object({
+  /** `namespace/name` */
+  name: z.string(),
+  /** The name of its PersistentVolume, `pvc-<uid>`. The CSI drivers give it to the disk. */
+  volume: z.string(),
+  driver: z.string().optional(),
+  handle: z.string().optional(),
+});
+
+export type Claim = z.infer<typeof claimSchema>;
+
+const recordSchema = z.object({ cluster: z.string(), claims: z.array(claimSchema) });
+
+/** A destruction that has started. It is the only stack output until the end, so a run on any machine finds it. */
+export type Destruction = z.infer<typeof recordSchema>;
+
+export const destructionIn = ({ deployment }: ExportedState): Destruction | undefined =>
+  recordSchema.safeParse(
+    deployment.resources.find(({ type }) => type === resourceType.stack)?.outputs?.["destroying"],
+  ).data;
+
+/** Replaces the stack outputs. */
+export function withDestruction(state: ExportedState, destroying?: Destruction): ExportedState {
+  const resources = state.deployment.resources.map((one) =>
+    one.type === resourceType.stack
+      ? { ...one, outputs: { ...(destroying && { destroying }) } }
+      : one,
+  );
+  return { ...state, deployment: { ...state.deployment, resources } };
+}
+
+/** The state no longer has the content of the cluster, so a deployment would bootstrap nodes that still run. */
+export function refuseDuringDestruction(state: ExportedState, stack: string): void {
+  if (destructionIn(state) === undefined) return;
+  throw new Error(
+    `${stack}: its destruction has not ended. Nothing was deployed. Fix: hybrid destroy --stack ${stack}. ` +
+      "To keep the cluster instead: docs/runbooks/leave.md#after-an-interruption",
+  );
+}

@@ -1,0 +1,40 @@
+import {
+  endpointDocument,
+  joinAddress,
+  nearestControlPlane,
+} from "../../../components/talos/cluster";
+import { serializeDocument } from "../../../components/talos/document";
+import { addressDocument, nodeDocuments } from "../../../components/talos/machineDocuments";
+import { clusterMtu } from "../../../config/planning/mtuChain";
+import type { NodeSettings, Settings } from "../../../config/schema";
+
+/** Documentation network (RFC 5737), for addresses that Hetzner assigns during the deployment. */
+const placeholderPrefix = "203.0.113.";
+
+/** Address of a node, or a placeholder if Hetzner assigns it. */
+function addressOf(node: NodeSettings, index: number): string {
+  if (node.site === "home") return node.address;
+  return node.primaryIpv4?.address ?? `${placeholderPrefix}${index + 1}`;
+}
+
+/** Address of the Kubernetes API endpoint in the machine config of a node. */
+function apiServerAddress(nodes: readonly NodeSettings[], node: NodeSettings): string {
+  const [first, ...others] = nodes.filter(({ role }) => role === "controlplane");
+  if (node.role === "controlplane" || first === undefined) {
+    return joinAddress(nodes, node.name) ?? addressOf(node, nodes.indexOf(node));
+  }
+  const apiServer = nearestControlPlane([first, ...others], node.site);
+  return addressOf(apiServer, nodes.indexOf(apiServer));
+}
+
+/** The patches that the program applies to the generated machine config of a node. */
+export function nodeConfiguration(settings: Settings, node: NodeSettings): string {
+  const { nodes, sites } = settings;
+  return [
+    ...nodeDocuments(settings, node, clusterMtu(sites)),
+    addressDocument(node, addressOf(node, nodes.indexOf(node))),
+    endpointDocument(apiServerAddress(nodes, node)),
+  ]
+    .map(serializeDocument)
+    .join("---\n");
+}

@@ -1,0 +1,229 @@
+import {
+  devicePluginValues,
+  gpuOperatorValues,
+} from "../../../components/inference/gpuChartValues";
+import { listenerHostnames } from "../../../config/planning/apps";
+import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
+import { stringify } from "yaml";
+import { type InstalledChart, charts } from "../../../catalog";
+import { type ChartValues, mergeValues, releaseValues } from "../../../catalog/values";
+import {
+  externalSecretsValues,
+  reloaderValues,
+  sealedSecretsValues,
+} from "../../../components/secrets/chartValues";
+import { csiDriverValues } from "../../../components/secrets/csi";
+import { flavors } from "../../../components/vault/flavors";
+import { vaultValues } from "../../../components/vault/values";
+import {
+  externalDnsValues,
+  mariaDbOperatorValues,
+  pdnsWebhookValues,
+  powerDnsOperatorValues,
+} from "../../../components/dns/chartValues";
+import { mariaDbSpec } from "../../../components/dns/mariaDb";
+import { configurationFiles } from "../../../components/dns/nameServerConfiguration";
+import { networkPolicies } from "../../../components/dns/networkPolicies";
+import { planZones } from "../../../config/planning/zones/plan";
+import { vpsFirewallRules } from "../../../components/firewallRules";
+import { certManagerValues } from "../../../components/platform/certManagerValues";
+import { ciliumValues, featureCiliumValues } from "../../../components/platform/ciliumValues";
+import { providerDnsValues } from "../../../components/dns/provider";
+import { issuerSpecOf } from "../../../components/platform/clusterIssuer";
+import { gatewaySpec } from "../../../components/platform/gateway";
+import { gatewayAddressObjects } from "../../../components/platform/gatewayAddress";
+import { defaultStorageClass } from "../../../components/platform/defaultStorageClass";
+import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
+import { localPathNodes, localPathValues } from "../../../components/platform/localPathValues";
+import { metadataDeny } from "../../../components/platform/metadataPolicy";
+import { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
+import { clusterMtu, type MtuChain } from "../../../config/planning/mtuChain";
+import {
+  diskImageUrl,
+  imageKind,
+  nodeSchematic,
+  snapshotSelector,
+} from "../../../components/schematic";
+import { homeObjects } from "../../../components/homeAccess";
+import { publishedPorts } from "../../../components/publishedPorts";
+import { failureImpactSummary } from "../../../config/planning/failureImpact";
+import type { Settings } from "../../../config/schema";
+import { hasOtherLocations } from "../../../config/nodeLabels";
+import { placementOf } from "../../../config/planning/placement";
+import { hasSite } from "../../../config/planning/topology";
+import { controllerTolerations } from "../../../components/platform/placement";
+import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
+import { featureFiles } from "./featureFiles";
+import { nodeConfiguration } from "./nodeConfiguration";
+
+/** A file below `dist/render/<stack>`. */
+export interface RenderedFile {
+  readonly name: string;
+  readonly text: string;
+}
+
+export { nodeConfiguration };
+
+/** Placeholder for the digest of a secret, which is known only during a deployment. */
+const digestPlaceholder = "digest-of-the-secret";
+
+/** Chart values of the program, merged with `helmValues` of the stack file. */
+const valuesOf =
+  ({ helmValues }: Settings) =>
+  (chart: InstalledChart, own: object): ChartValues =>
+    releaseValues(chart, own, helmValues[chart.name]);
+
+/** Chart values and custom resources of the platform by file name. */
+function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<string, object>> {
+  const placement = placementOf(settings);
+  const { dns, gateway, inference, nodes, sites, vault } = settings;
+  const defaultClass = defaultStorageClass(nodes);
+  const values = valuesOf(settings);
+  return {
+    cilium: values(
+      charts.cilium,
+      mergeValues(ciliumValues(mtu, placement, gateway), featureCiliumValues(settings)),
+    ),
+    ...(hasSite(settings, "vps") && {
+      "hcloud-csi": values(
+        charts.hcloudCsi,
+        hcloudCsiValues({
+          nodes,
+          location: sites.vps.location,
+          hasOtherLocations: hasOtherLocations(settings),
+          tokenHash: digestPlaceholder,
+          defaultClass,
+        }),
+      ),
+    }),
+    ...(hasSite(settings, "home") && {
+      "proxmox-csi": values(charts.proxmoxCsi, {
+        ...proxmoxCsiValues(
+          sites.home.proxmox,
+          digestPlaceholder,
+          defaultClass,
+          proxmoxHosts(settings),
+        ),
+        ...controllerTolerations(nodes, "home"),
+      }),
+    }),
+    "local-path": values(charts.localPath, localPathValues(localPathNodes(nodes), placement)),
+    "cert-manager": values(charts.certManager, certManagerValues(placement, dns.provider)),
+    ...(dns.provider !== undefined && {
+      "external-dns-provider": values(
+        charts.providerExternalDns,
+        providerDnsValues(settings, dns.provider, digestPlaceholder),
+      ),
+    }),
+    "external-secrets": values(charts.externalSecrets, externalSecretsValues(placement)),
+    "sealed-secrets": values(charts.sealedSecrets, sealedSecretsValues(placement)),
+    reloader: values(charts.reloader, reloaderValues(placement)),
+    ...(vault.external === undefined && {
+      vault: values(flavors[vault.flavor].chart, vaultValues(settings)),
+    }),
+    ...(vault.csi === true && {
+      "secrets-store-csi": values(charts.secretsStoreCsi, csiDriverValues),
+    }),
+    "cluster-issuer": issuerSpecOf(settings),
+    gateway: gatewaySpec(
+      listenerHostnames(settings),
+      gateway,
+      tenantListenersOf(settings),
+      hasTenants(settings),
+    ),
+    ...(gateway.address !== undefined && gatewayAddressObjects(gateway.address)),
+    "metadata-policy": metadataDeny,
+    ...(inference.hostname !== undefined && {
+      "gpu-stack":
+        inference.gpuStack === "gpu-operator"
+          ? values(charts.gpuOperator, gpuOperatorValues())
+          : values(charts.nvidiaDevicePlugin, devicePluginValues()),
+    }),
+  };
+}
+
+const zoneNames = ({ dns }: Settings): readonly string[] => planZones(dns).map(({ name }) => name);
+
+/** Configuration of the DNS services; none without zones. */
+function dnsFiles(settings: Settings): readonly RenderedFile[] {
+  const { dns } = settings;
+  if (dns.zones.length === 0) return [];
+  const placement = placementOf(settings);
+  const values = valuesOf(settings);
+  const documents = {
+    galera: mariaDbSpec(settings),
+    "mariadb-operator-crds": values(charts.mariaDbOperatorCrds, {}),
+    "mariadb-operator": values(charts.mariaDbOperator, mariaDbOperatorValues(placement)),
+    "powerdns-operator": values(
+      charts.powerDnsOperator,
+      powerDnsOperatorValues(digestPlaceholder, placement),
+    ),
+    "external-dns": values(
+      charts.externalDns,
+      externalDnsValues(dns.externalDns, zoneNames(settings), digestPlaceholder, placement),
+    ),
+    "cert-manager-webhook-pdns": values(charts.pdnsWebhook, pdnsWebhookValues(placement)),
+    "network-policies": networkPolicies,
+    zones: planZones(dns),
+  };
+  const roles = ["api", "server"] as const;
+  return [
+    ...Object.entries(documents).map(([name, document]) => ({
+      name: `dns/${name}.yaml`,
+      text: stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 }),
+    })),
+    ...roles.map((role) => ({
+      name: `dns/pdns-${role}.conf`,
+      text: configurationFiles(role, settings)["pdns.conf"] ?? "",
+    })),
+  ];
+}
+
+/** The objects of the home proxy and the home resolver; none without `access: home`. */
+const homeFiles = (settings: Settings): readonly RenderedFile[] =>
+  Object.entries(homeObjects(settings))
+    .filter(([, objects]) => objects.length > 0)
+    .map(([name, objects]) => ({
+      name: `home/${name}.yaml`,
+      text: objects
+        .map((one) => stringify(one, { aliasDuplicateObjects: false, lineWidth: 0 }))
+        .join("---\n"),
+    }));
+
+/** All rendered documents of a stack. None contains a secret. */
+export function renderedFiles(settings: Settings): readonly RenderedFile[] {
+  const { sites, network, nodes } = settings;
+  const mtu = clusterMtu(sites);
+  const firewall = vpsFirewallRules({ ...network, publishedPorts: publishedPorts(settings) });
+  const schematics = new Map(
+    nodes.map((node) => [imageKind(node), nodeSchematic(settings, node).document]),
+  );
+  return [
+    ...nodes.map((node) => ({
+      name: `nodes/${node.name}.yaml`,
+      text: nodeConfiguration(settings, node),
+    })),
+    ...[...schematics].map(([kind, text]) => ({ name: `schematic-${kind}.yaml`, text })),
+    ...Object.entries(platformDocuments(settings, mtu)).map(([name, document]) => ({
+      name: `platform/${name}.yaml`,
+      text: stringify(document, { aliasDuplicateObjects: false }),
+    })),
+    ...dnsFiles(settings),
+    ...homeFiles(settings),
+    ...featureFiles(settings),
+    ...(hasSite(settings, "vps") ? [{ name: "firewall.yaml", text: stringify(firewall) }] : []),
+    { name: "mtu.yaml", text: stringify(mtu) },
+    { name: "survival.yaml", text: stringify(failureImpactSummary(settings), { lineWidth: 0 }) },
+  ];
+}
+
+/** The command that creates the snapshot from which new VPS boot. */
+export function snapshotCommand(settings: Settings): string {
+  const { cluster } = settings;
+  const { id } = nodeSchematic(settings, "vps");
+  return [
+    "hcloud-upload-image upload --architecture x86 --compression xz",
+    `--image-url ${diskImageUrl("hcloud", id, cluster.talosVersion)}`,
+    `--labels ${snapshotSelector(cluster.talosVersion, id)} --description "Talos ${cluster.talosVersion}"`,
+  ].join(" ");
+}

@@ -1,0 +1,71 @@
+import { messageOf } from "../../../config/messageOf";
+import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";
+import { backUpStateNow } from "../../backups/state/stackBackups";
+import { checkDestinations } from "../../health/doctor/stateBackup";
+import { createContext } from "../../stack/createContext";
+import { sheetProblem } from "../../backups/sheet/record";
+import { indented, type UpContext } from "./context";
+
+export interface BackupResult {
+  /** Where the state is backed up. */
+  readonly remote?: string;
+  /** What the owner must do. */
+  readonly task?: string;
+  /** Whether a configured backup has failed. */
+  readonly hasFailed?: true;
+}
+
+const risk = "The keys of the cluster exist only in the state, which has no current backup.";
+
+async function isCurrent({ directory, stack, settings }: UpContext): Promise<boolean> {
+  const checked = checkDestinations(createContext(directory, stack, settings));
+  const { findings } = await checked.catch(() => ({ findings: undefined }));
+  return findings?.every(({ outcome }) => outcome === "ok") ?? false;
+}
+
+/** What still ties a restore to this machine. */
+async function remainingTasks({ directory, stack }: UpContext, isLocal: boolean) {
+  if (isLocal) {
+    return [
+      "The state backups are in a folder of this machine. Set hybrid:backup, or 'remote' in backup.yaml (docs/state-backup.md).",
+    ];
+  }
+  const problem = await sheetProblem(directory, stack).catch(() => undefined);
+  if (problem === undefined) return [];
+  return [`Keep the keys of the backups away from this machine: hybrid sheet --stack ${stack}`];
+}
+
+/** Backs up the state. It reports a failure in its result, because the deployment before it counts all the same. */
+export async function backUpState(context: UpContext, hasChanged: boolean): Promise<BackupResult> {
+  const { directory, stack, progress, interruption } = context;
+  const task = (cause: string): string =>
+    `${risk}\n${indented(cause)}\nAfter the fix: hybrid state backup --stack ${stack}`;
+  const settings = await stackSettings(directory, stack, "backup").catch(messageOf);
+  if (typeof settings === "string") return { task: task(settings) };
+  const log = (line: string): void => {
+    progress.log(`${line}\n`);
+  };
+  const wasInterrupted = interruption.aborted;
+  const tasks: string[] = [];
+  try {
+    await progress.phase("backing up the state", async () => {
+      if (!hasChanged && (await isCurrent(context))) return;
+      tasks.push(...(await backUpStateNow(directory, stack, log)).warnings);
+    });
+  } catch (error) {
+    const isInterrupted = interruption.aborted && !wasInterrupted;
+    return {
+      task: isInterrupted
+        ? `${risk} Fix: hybrid state backup --stack ${stack}`
+        : task(messageOf(error)),
+      hasFailed: true,
+    };
+  }
+  const { all } = await destinationsOf(directory, stack, settings);
+  const isLocal = all.every((one) => isOnThisMachine(one, directory));
+  tasks.push(...(await remainingTasks(context, isLocal)));
+  return {
+    remote: all.map(({ store }) => store.root).join(" and "),
+    ...(tasks.length > 0 && { task: tasks.join("\n") }),
+  };
+}

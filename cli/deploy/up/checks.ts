@@ -1,0 +1,59 @@
+import { once } from "node:events";
+import type { CheckContext } from "../../stack/checkContext";
+import { checksFor } from "../../health/doctor";
+import { formatText, maskSecrets } from "../../health/checks/report";
+import { type CheckResult, runChecks } from "../../health/checks/runChecks";
+import { skippable } from "../../commands/up/definition";
+
+/** The checks that can pass before a first deployment. */
+const required = ["secrets", "lock", ...skippable];
+/** Pulumi Cloud has no lock files, not every server sends its time, and not every machine reaches a NAS. */
+const mayBeUnknown = ["lock", "clock", "bucket"];
+/** `hybrid up` installs the tools, refuses placeholders, renews the certificates and backs up the state. */
+const covered = ["versions", "placeholders", "certificates", "state-backup"];
+/** Their results do not depend on a deployment. */
+const unrelated = ["support", "pins"];
+
+export const stopsDeployment = ({ check, outcome }: CheckResult): boolean =>
+  required.includes(check) &&
+  (outcome === "problem" || (outcome === "unknown" && !mayBeUnknown.includes(check)));
+
+/** Rejects at Ctrl-C. The checks change nothing, so the process does not wait for their open connections. */
+async function interrupted(interruption: AbortSignal): Promise<never> {
+  await once(interruption, "abort");
+  throw interruption.reason;
+}
+
+/**
+ * Runs the doctor's checks.
+ *
+ * @returns the findings that do not stop a deployment, without secrets
+ * @throws Error with those that do
+ */
+export async function checkRequirements(
+  doctor: CheckContext,
+  skipped: readonly string[],
+  interruption: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  interruption.throwIfAborted();
+  const checks = checksFor(doctor.settings).filter(
+    ({ name }) => ![...covered, ...unrelated, ...skipped].includes(name),
+  );
+  const results = await Promise.race([runChecks(doctor, checks), interrupted(interruption)]).catch(
+    (error: unknown) => {
+      setTimeout(() => process.exit(), 2_000).unref();
+      throw error;
+    },
+  );
+  const secrets = Object.values(await doctor.secrets().catch(() => ({})));
+  const findings = results
+    .filter(({ outcome }) => outcome !== "ok")
+    .map((result) => ({ ...result, seen: maskSecrets(result.seen, secrets) }));
+  const stopping = findings.filter(stopsDeployment);
+  if (stopping.length === 0) return findings.filter(({ check }) => !required.includes(check));
+  // Without the secrets, every check of a vendor repeats their error.
+  const ofSecrets = stopping.filter(({ check }) => check === "secrets");
+  const shown = ofSecrets.length > 0 ? ofSecrets : stopping;
+  const text = formatText(shown, "These checks must pass first. Nothing was deployed.");
+  throw new Error(maskSecrets(text, secrets).trimEnd());
+}

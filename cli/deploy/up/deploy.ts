@@ -1,0 +1,111 @@
+import { lock } from "../../health/doctor/lock";
+import { createContext } from "../../stack/createContext";
+import { runChecks } from "../../health/checks/runChecks";
+import { writeCredentials } from "../../commands/credentials/run";
+import { removeCorruptAttributes } from "../../stack/state/lock";
+import {
+  engineFailure,
+  type EngineOptions,
+  policyPack,
+  runEngine,
+} from "../../stack/state/runEngine";
+import { backUpState } from "./backup";
+import type { UpContext } from "./context";
+import type { Prepared } from "./prepare";
+import { DeploymentWatch, providerConnection } from "./watch";
+
+/** Saves what a run that did not end has created. @returns the lines that say how to continue */
+async function saveIncompleteRun(context: UpContext, next: string): Promise<readonly string[]> {
+  const { directory, stack, settings } = context;
+  const doctor = createContext(directory, stack, settings);
+  await doctor.pulumi.backendUrl().then(removeCorruptAttributes, () => undefined);
+  const problems = (await runChecks(doctor, [lock])).filter(({ outcome }) => outcome === "problem");
+  const recover = `hybrid recover --stack ${stack}`;
+  // The state of a locked stack cannot be backed up.
+  if (problems.some(({ subject }) => subject === "lock")) {
+    return [
+      `The stack is locked, so its state has no current backup. Fix: unless another run is active, ${recover}; then ${next}`,
+    ];
+  }
+  const fix = `Fix: ${problems.length > 0 ? `${recover}, then ` : ""}${next}`;
+  const state = await doctor.pulumi.state().catch(() => undefined);
+  if (state?.deployment.resources.length === 0) return [fix];
+  const { remote, task = "" } = await backUpState(context, true);
+  // They help to find the cause. A state without a control plane has none.
+  await writeCredentials(directory, stack, settings).catch(() => undefined);
+  return [
+    remote === undefined ? task : `What exists stays, and the state is backed up in ${remote}`,
+    fix,
+  ];
+}
+
+/** @returns the cause and the next step */
+function explainFailure(
+  ofEngine: string,
+  { wrongImages, hasOtherFailures }: DeploymentWatch,
+  again: string,
+): readonly [string, string] {
+  if (wrongImages.length === 0) return [ofEngine, `correct the cause, and run ${again}`];
+  const lines = wrongImages.map(
+    (image) => `stopped waiting: the image does not exist or is private, got "${image}"`,
+  );
+  return [
+    [...(hasOtherFailures ? [ofEngine] : []), ...lines].join("\n"),
+    `correct the image or the credentials of its registry, and run ${again}`,
+  ];
+}
+
+/**
+ * Deploys without another preview, and does not repeat its warnings.
+ *
+ * @throws Error after a failure or an interruption, when the state is backed up
+ */
+export async function deploy(
+  context: UpContext,
+  { report, plan }: Pick<Prepared, "report" | "plan">,
+): Promise<void> {
+  const { stack, settings, progress, interruption, logFile } = context;
+  const announce = (): void => {
+    progress.say(
+      "stopping: the steps in progress end first. Another Ctrl-C kills Pulumi, and 'hybrid recover' must follow",
+    );
+  };
+  interruption.addEventListener("abort", announce);
+  let interruptEngine = (): boolean => false;
+  const watch = new DeploymentWatch({
+    plan,
+    connect: (signal) => providerConnection(stack, settings.cluster.name, signal),
+    say: (text) => {
+      progress.say(text);
+    },
+    // A second interrupt would kill the engine.
+    stop: () => interruption.aborted || interruptEngine(),
+  });
+  const options: EngineOptions = {
+    stack,
+    logFile,
+    progress,
+    onStart: (engine) => (interruptEngine = () => engine.kill("SIGINT")),
+    onOutput: (text) => {
+      watch.steps.read(text);
+    },
+  };
+  const result = await progress.phase("deploying", () =>
+    watch.during(runEngine(["up", "--yes", "--skip-preview", ...policyPack], options)),
+  );
+  interruption.removeEventListener("abort", announce);
+  if (result.code === 0) {
+    const warnings = [...result.output.matchAll(/^ +warning: (.*)/gm)]
+      .filter(([, message = ""]) => !report.includes(message.trim()))
+      .map(([line]) => line.trim());
+    progress.say([...new Set(warnings), `${stack}: deployed`].join("\n"));
+    return;
+  }
+  const again = `hybrid up --stack ${stack}`;
+  const [cause, next] = interruption.aborted
+    ? ["interrupted: the deployment is incomplete", again]
+    : explainFailure(engineFailure("up", result, context), watch, again);
+  throw new Error(
+    [cause, ...watch.reasons, ...(await saveIncompleteRun(context, next))].join("\n"),
+  );
+}

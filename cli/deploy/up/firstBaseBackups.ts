@@ -1,0 +1,78 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../../config/messageOf";
+import { valueAt } from "../../../config/values";
+import { failedOf, forEachHolder, type Task } from "../../backups/data/each";
+import type { Holder, Log } from "../../backups/data/holder";
+import { findHolders, searchesOf } from "../../backups/data/searches";
+import type { Plan, ResourceState } from "../guard/plan";
+import type { UpContext } from "./context";
+import { inOwnCluster } from "./updateBackups";
+
+/* WAL in a new place restores nothing until a base backup is there too. */
+
+const placeOf = (store: ResourceState | undefined): string =>
+  JSON.stringify(
+    ["endpointURL", "destinationPath"].map((key) =>
+      valueAt(store?.inputs, "spec", "configuration", key),
+    ),
+  );
+
+/** Whether a plan gives a running PostgreSQL its first bucket, or another one. A new cluster backs itself up. */
+export function movesArchive({ resources }: Pick<Plan, "resources">): boolean {
+  const ofKind = (kind: string) =>
+    resources.filter(({ urn }) => urn.includes(":feature:postgres$") && urn.includes(`:${kind}::`));
+  return (
+    ofKind("Cluster").some(({ before, after }) => before !== undefined && after !== undefined) &&
+    ofKind("ObjectStore").some(({ before, after }) => after && placeOf(before) !== placeOf(after))
+  );
+}
+
+/** The instances may have to restart, and for some seconds their archiver still uses the former place. */
+const patience = { pauseMilliseconds: 15_000, limitMilliseconds: 600_000 };
+
+/** Takes base backups until one is in the bucket of the stack file. */
+export async function backUpInNewPlace(
+  { list, backUp }: Pick<Holder, "list" | "backUp">,
+  log: Log,
+  signal: AbortSignal,
+  { pauseMilliseconds, limitMilliseconds } = patience,
+): Promise<void> {
+  const deadline = Date.now() + limitMilliseconds;
+  // This machine may not reach the bucket. The operator's word must then do.
+  const earlier = await list(log).catch(() => undefined);
+  const isNew = ({ id }: { readonly id: string }): boolean =>
+    !earlier?.some((one) => one.id === id);
+  for (;;) {
+    await sleep(pauseMilliseconds, undefined, { signal });
+    try {
+      await backUp(log);
+      if (earlier === undefined || (await list(log)).some(isNew)) return;
+      throw new Error("the base backup is not in the new place. Fix: hybrid doctor");
+    } catch (error) {
+      if (signal.aborted || Date.now() > deadline) throw error;
+      log("waiting for the instances to use the new bucket");
+    }
+  }
+}
+
+/** @returns whether each cluster has a base backup in its place, as far as this plan has changed that */
+export async function takeFirstBaseBackups(context: UpContext, plan: Plan): Promise<boolean> {
+  if (!movesArchive(plan)) return true;
+  const { settings, stack, progress, interruption } = context;
+  const searches = searchesOf(settings).filter(({ what }) => what === "databases");
+  const task: Task<void> = {
+    title: "taking base backups of PostgreSQL",
+    width: 3,
+    work: (holder, log) => backUpInNewPlace(holder, log, interruption),
+  };
+  const cause = await inOwnCluster(context, async (cluster) => {
+    const { holders, failures } = await findHolders(cluster, [], searches);
+    const failed = failedOf(await forEachHolder(holders, task, progress, interruption));
+    return failures[0] ?? (failed.length > 0 ? "see above" : undefined);
+  }).catch((error: unknown) => (interruption.aborted ? "interrupted" : messageOf(error)));
+  if (cause === undefined) return true;
+  progress.say(
+    `\nPostgreSQL has no base backup in its new bucket (${cause}), so nothing can be restored from there. Fix: hybrid postgres backup --stack ${stack}`,
+  );
+  return false;
+}

@@ -1,0 +1,188 @@
+import { mkdirSync } from "node:fs";
+import path from "node:path";
+import { placeholderProblems } from "../../../config/checks/placeholders";
+import { ConfigError } from "../../../config/configError";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import { type PulumiError, withFix } from "../../../config/pulumi/error";
+import type { ExportedState } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import { recoverAccess, silentServers } from "../adminAddress/recover";
+import { refuseDuringDestruction } from "../removal/record";
+import { createContext } from "../../stack/createContext";
+import type { CheckResult } from "../../health/checks/runChecks";
+import { requireSecret } from "../../stack/secrets";
+import type { Plan } from "../guard/plan";
+import { validateMachineConfigs } from "../render/machineConfigs";
+import { refuseDuringRestore } from "../../backups/loss/unfinished";
+import { checkCharts } from "./charts";
+import { checkRequirements } from "./checks";
+import type { UpContext } from "./context";
+import { featureNotes } from "./featureNotes";
+import { guardPlan, withoutWarnings } from "./guard";
+import { refreshIncomplete } from "./incomplete";
+import { changedInputs, type Inputs, projectInputs } from "./inputs";
+import { livePreview, refreshMovedVms } from "./preview";
+import { refreshObjects } from "./refresh";
+import { isMissingBucket } from "./result";
+import { reusedNames } from "./reusedNames";
+import { settingsOf } from "../../stack/settings";
+import { ensureSnapshot, needsSnapshot } from "./snapshot";
+import { deletePendingRevisions, findUnrecorded, revisionNotes } from "./unrecorded";
+import { backUpUpdated, inOwnCluster, updateNotes } from "./updateBackups";
+import { isFirstDeployment } from "./verification";
+
+export { settingsOf };
+
+/* The steps before a deployment. They change no node, and in the cluster they only take backups and delete Helm's records of killed runs. */
+
+const explain = (error: PulumiError): Error =>
+  withFix(
+    error,
+    /no stack named|PULUMI_ACCESS_TOKEN/.test(error.summary)
+      ? "for a running cluster, 'pulumi login <URL of its state backend>'. For a new one, 'hybrid init' without --trial, or docs/production.md#deploy-with-pulumi"
+      : error.fix,
+  );
+
+const exportedState = (stack: string): Promise<ExportedState> =>
+  new PulumiCli({ stack, explain }).state();
+
+/** The program refuses them too, but only after the snapshot was created. */
+function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
+  const isDeployed = (): boolean =>
+    state.deployment.resources.some(({ type }) => type === resourceType.machineSecrets);
+  const problems = placeholderProblems(settings, isDeployed).filter(({ isWarning }) => !isWarning);
+  if (problems.length > 0) throw new ConfigError(problems, stack);
+}
+
+/** @throws Error if the deployment would not be the one that was shown */
+async function requireSameInputs(
+  { directory, stack }: UpContext,
+  inputs: Inputs,
+  state: ExportedState,
+): Promise<void> {
+  const isSameState = JSON.stringify(await exportedState(stack)) === JSON.stringify(state);
+  const changed = [
+    ...changedInputs(inputs, projectInputs(directory, stack)),
+    ...(isSameState ? [] : ["the state"]),
+  ];
+  if (changed.length === 0) return;
+  const names = changed.slice(0, 3).join(", ") + (changed.length > 3 ? ", …" : "");
+  throw new Error(
+    `${names}: changed during this run. Nothing was deployed. Fix: run the command again`,
+  );
+}
+
+/** After an incomplete run, the outputs list nodes that do not exist yet. */
+const isOfNewNode = ({ check, subject }: CheckResult, plan: Plan | undefined): boolean =>
+  check === "nodes" &&
+  (plan?.resources ?? []).some(
+    ({ type, action, name }) =>
+      type === resourceType.configurationApply &&
+      action === "create" &&
+      subject.startsWith(`${name} `),
+  );
+
+export interface Prepared {
+  readonly hasChanges: boolean;
+  /** Whether no earlier deployment was complete, as far as the state and the project show. */
+  readonly isFirst: boolean;
+  readonly report: string;
+  readonly plan: Plan;
+  /** The doctor's findings that do not stop a deployment. */
+  readonly findings: readonly CheckResult[];
+  /** For each application that was backed up before its new version, how to go back. */
+  readonly waysBack?: readonly string[];
+}
+
+/**
+ * Checks the requirements, creates the snapshot, shows the preview and asks.
+ *
+ * @param isReopened whether this run has already opened the firewall to this machine
+ * @throws Error unless the stack has no changes, or the owner has agreed to them
+ */
+export async function prepare(
+  context: UpContext,
+  skipped: readonly string[],
+  isReopened = false,
+): Promise<Prepared> {
+  const { directory, stack, settings, progress, interruption } = context;
+  mkdirSync(path.dirname(context.logFile), { recursive: true });
+  const inputs = projectInputs(directory, stack);
+  const doctor = createContext(directory, stack, settings);
+  let state: ExportedState = { deployment: { resources: [] } };
+  const [findings, silent, unrecorded] = await progress.phase("checking", async () => {
+    state = await exportedState(stack);
+    refuseDuringDestruction(state, stack);
+    refusePlaceholders(context, state);
+    await refuseDuringRestore(doctor);
+    const note = await validateMachineConfigs(settings, stack);
+    if (note !== undefined) progress.say(`note: ${note}`);
+    return Promise.all([
+      checkRequirements(doctor, skipped, interruption),
+      silentServers(state),
+      findUnrecorded(context, doctor, state),
+    ]);
+  });
+  if (!isReopened && (await recoverAccess(context, doctor, state, silent))) {
+    return prepare({ ...context, settings: settingsOf(directory, stack) }, skipped, true);
+  }
+  if (needsSnapshot(settings)) {
+    const token = await requireSecret(doctor, "hcloudToken");
+    await ensureSnapshot(context, state.deployment.resources, {
+      endpoint: doctor.endpoints.hetzner,
+      token,
+    });
+  }
+
+  if (await refreshIncomplete(context, state)) state = await exportedState(stack);
+  state = await refreshObjects(context, state, unrecorded);
+  let preview = await livePreview(context);
+  if (await refreshMovedVms(context, preview)) {
+    state = await exportedState(stack);
+    preview = await livePreview(context);
+  }
+  const { report, plan, changedOutputs, warnings } = preview;
+  const doctorLines = findings
+    .filter((finding) => !isMissingBucket(finding) && !isOfNewNode(finding, plan))
+    .map(({ check, subject, seen, fix }) => `warning: ${check}: ${subject}: ${seen}. Fix: ${fix}`);
+  if (plan === undefined) {
+    progress.say(["", ...doctorLines, report].join("\n"));
+    throw new Error("\nThe preview failed. Nothing was deployed.");
+  }
+  const changesResources = plan.resources.some(({ action }) => action !== "same");
+  if (!changesResources && changedOutputs.length === 0) {
+    progress.say([...doctorLines, ...warnings, `${stack}: no changes`].join("\n"));
+    return { hasChanges: false, isFirst: false, report, plan, findings };
+  }
+  const guard = guardPlan(directory, plan, new Date().toISOString(), context.canAsk);
+  const outputs = changesResources
+    ? []
+    : [`These stack outputs change: ${changedOutputs.join(", ")}`];
+  const shown = withoutWarnings(report, guard.quoted);
+  progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
+  if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
+  if (!skipped.includes("charts")) {
+    for (const warning of await checkCharts(context, plan)) progress.say(warning);
+  }
+  for (const note of updateNotes(context, plan)) progress.say(note);
+  for (const note of featureNotes(plan)) progress.say(note);
+  const { pendingRevisions } = unrecorded;
+  for (const note of revisionNotes(pendingRevisions, plan)) progress.say(note);
+  const reused = await reusedNames(context, doctor, plan);
+  // The report can be longer than the screen.
+  const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];
+  await context.requireConsent(
+    [...reused, `${guard.question} this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`].join(
+      "\n",
+    ),
+  );
+  const waysBack = await backUpUpdated(context, plan);
+  await requireSameInputs(context, inputs, state);
+  interruption.throwIfAborted();
+  if (pendingRevisions.length > 0)
+    await inOwnCluster(context, ({ cluster }) =>
+      deletePendingRevisions(cluster, pendingRevisions, plan),
+    );
+  const isFirst = isFirstDeployment(directory, state);
+  return { hasChanges: true, isFirst, report, plan, findings, waysBack };
+}

@@ -1,0 +1,104 @@
+import { withKeptVersions } from "../../../config/apps/keptVersions";
+import { ConfigError } from "../../../config/configError";
+import { settingFix } from "../../../config/fix";
+import type { JsonObject } from "../../../config/json";
+import { PulumiCli } from "../../../config/pulumi/cli";
+import {
+  type ExportedState,
+  pendingOperations,
+  type StateResource,
+} from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import { isRepeated, withRepeatedUpdates } from "../../stack/state/stateEdits";
+import { engineFailure, runEngine } from "../../stack/state/runEngine";
+import { additionWarnings } from "./additions";
+import type { UpContext } from "./context";
+import { describeResource, resourcesIn, type Unrecorded } from "./unrecorded";
+
+/** Refreshes the resources whose URNs match. @param fix ends the message of a failure */
+export async function refresh(
+  context: UpContext,
+  title: string,
+  urns: readonly string[],
+  fix: string,
+): Promise<void> {
+  const { stack, progress, logFile } = context;
+  const targets = urns.flatMap((urn) => ["--target", urn]);
+  const result = await progress.phase(title, () =>
+    runEngine(["refresh", "--yes", "--skip-preview", ...targets], { stack, logFile, progress }),
+  );
+  if (result.code !== 0) {
+    throw new Error(
+      `${engineFailure("refresh", result, context)}. Nothing was deployed. Fix: ${fix}`,
+    );
+  }
+}
+
+/** A refresh drops a deleted workload from the state, and with it the version that its application keeps. */
+function refuseLostVersions(
+  { settings, stack }: UpContext,
+  deleted: readonly StateResource[],
+): void {
+  const { kept } = withKeptVersions(settings.apps, () => deleted as unknown as JsonObject[]);
+  const problems = kept.map(({ path, value }) => ({
+    path,
+    message: `expected the deployed version ${value}, got none; its Deployment was deleted, so the state would forget the version of its data`,
+    ...settingFix(path, value),
+  }));
+  if (problems.length > 0) throw new ConfigError(problems, stack);
+}
+
+/** An import takes the lock of the stack, but the export before it does not. */
+async function repeatUpdates(pulumi: PulumiCli, urns: readonly string[]): Promise<void> {
+  const state = await pulumi.state();
+  if (pendingOperations(state).length > 0) {
+    throw new Error(
+      "the state: another run is changing it. Nothing was deployed. Fix: wait until it ends, and run the command again",
+    );
+  }
+  await pulumi.importState(withRepeatedUpdates(state, urns));
+}
+
+/**
+ * Reads the objects that a cancelled run has changed, or with `--refresh` all, so that the plan starts from what the
+ * cluster has. Machines are left out: their refresh needs every site.
+ *
+ * @returns the state afterwards
+ */
+export async function refreshObjects(
+  context: UpContext,
+  state: ExportedState,
+  { changed, deleted }: Unrecorded,
+): Promise<ExportedState> {
+  const { stack, settings, progress, refreshes } = context;
+  const pulumi = new PulumiCli({ stack, interrupts: "nobody" });
+  const urnsOf = (resources: readonly StateResource[]) => resources.map(({ urn }) => urn);
+  const objects = state.deployment.resources.filter(
+    ({ custom, type }) => custom && type.startsWith("kubernetes:"),
+  );
+  // The refresh of a changed release would store new secrets among its values in clear.
+  const releases = urnsOf(changed.filter(({ type }) => type === resourceType.release));
+  const read = urnsOf(refreshes ? objects : [...changed, ...deleted]).filter(
+    (urn) => !releases.includes(urn),
+  );
+  if (read.length + changed.length === 0) return state;
+  refuseLostVersions(context, deleted);
+  const names = [...changed, ...deleted].map(describeResource);
+  if (names.length > 0) {
+    const shown = names.slice(0, 3).join(", ") + (names.length > 3 ? ", …" : "");
+    progress.say(`${shown}: the state lacks the last change, as after a cancelled run`);
+  }
+  try {
+    if (read.length > 0)
+      await refresh(context, "reading the objects of the cluster", read, "hybrid doctor");
+  } finally {
+    // Even half a refresh erases the trace of a cancelled update, and misses the fields that it has added.
+    if (changed.length > 0) await repeatUpdates(pulumi, urnsOf(changed));
+  }
+  const refreshed = await pulumi.state();
+  if (refreshes) {
+    const others = resourcesIn(refreshed, settings.cluster.name).filter((one) => !isRepeated(one));
+    for (const warning of additionWarnings(others)) progress.say(warning);
+  }
+  return refreshed;
+}

@@ -1,0 +1,64 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { numberAt, objectsAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { type HetznerProject, hetznerRequest as request } from "../../stack/vendors/hetznerRequest";
+
+export type { HetznerProject };
+
+/** A server that costs money may still exist. The message must reach the owner, also after Ctrl-C. */
+export class LeftoverError extends Error {}
+
+/** Hetzner locks a server during an action. The longest one is the creation of the snapshot. */
+const lockedMinutes = 20;
+const pollMilliseconds = 3_000;
+
+/** The ids of the first 25 objects that match a query. */
+export async function idsOf(
+  project: HetznerProject,
+  kind: "images" | "servers" | "ssh_keys",
+  query: Readonly<Record<string, string>>,
+): Promise<readonly number[]> {
+  const list = await request(project, "GET", `${kind}?${new URLSearchParams(query).toString()}`);
+  return objectsAt(list, kind).map((object) => numberAt(object, "id"));
+}
+
+/** The uploader gives this label to its server and its SSH key. It marks the uploads of one cluster. */
+export const uploadLabel = (cluster: string): string => `hybrid-upload=${cluster}`;
+
+/**
+ * Deletes the servers and SSH keys that uploads for a cluster have left. The uploader removes nothing after a
+ * signal, and its own `cleanup` would also delete the servers of other uploads.
+ *
+ * @throws LeftoverError
+ */
+export async function removeTemporaryServers(
+  project: HetznerProject,
+  cluster: string,
+  say: (line: string) => void,
+): Promise<void> {
+  const labels = `apricote.de/created-by=hcloud-upload-image,${uploadLabel(cluster)}`;
+  const remove = async (kind: "servers" | "ssh_keys"): Promise<number> => {
+    const ids = await idsOf(project, kind, { label_selector: labels });
+    for (const id of ids) {
+      await request(project, "DELETE", `${kind}/${id}`, {
+        accepted: ["conflict", "locked", "not_found"],
+      });
+    }
+    return ids.length;
+  };
+  const deadline = performance.now() + lockedMinutes * 60_000;
+  try {
+    for (let round = 0; (await remove("servers")) > 0; round += 1) {
+      if (round === 0) say("deleting the temporary server of the Talos snapshot …");
+      if (performance.now() > deadline)
+        throw new Error(`it is locked for ${lockedMinutes} minutes`);
+      await sleep(pollMilliseconds);
+    }
+    await remove("ssh_keys");
+  } catch (error) {
+    throw new LeftoverError(
+      `a temporary server may still exist at Hetzner, and costs money: ${messageOf(error)}. ` +
+        "Fix: run 'hybrid up' again, or delete the server hcloud-upload-image-… in the Hetzner Console",
+    );
+  }
+}

@@ -1,0 +1,199 @@
+import {
+  Connection,
+  isNotFound,
+  UnreachableError,
+} from "../../../components/kubernetes/connection";
+import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import type { ExportedState, StateResource } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import { mayConnectTo } from "../../../config/simulatedRun";
+import type { CheckContext } from "../../stack/checkContext";
+import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import type { Plan } from "../guard/plan";
+import { isRepeated } from "../../stack/state/stateEdits";
+import { once } from "../../base/once";
+import type { UpContext } from "./context";
+import { providerKubeconfig } from "./watch";
+
+/*
+ * The Kubernetes plugin records nothing of an update that is cancelled during its wait, and a killed engine records
+ * nothing at all. The cluster does: an object has the time of the last apply of each field manager, and Helm
+ * numbers its revisions. The state has both from the last update that it knows.
+ */
+
+type Cluster = Pick<Connection, "ask">;
+
+/** What the cluster has, and the state lacks. */
+export interface Unrecorded {
+  /** Objects and releases with another last update than in the state. */
+  readonly changed: readonly StateResource[];
+  /** Workloads that are gone, as after a deletion that was cancelled while their pods ended. */
+  readonly deleted: readonly StateResource[];
+  /** Helm's Secrets of revisions that have not ended. */
+  readonly pendingRevisions: readonly JsonObject[];
+}
+
+const nothing: Unrecorded = { changed: [], deleted: [], pendingRevisions: [] };
+
+/** The resources in the stack's own cluster. The owner's code can have others. */
+export const resourcesIn = (state: ExportedState, cluster: string): readonly StateResource[] =>
+  state.deployment.resources.filter(({ provider = "" }) =>
+    provider.includes(`$pulumi:providers:kubernetes::${cluster}::`),
+  );
+
+const outputsOf = ({ outputs = {} }: StateResource): Json => outputs as Json;
+
+/** Such as `Deployment wiki/wiki`. */
+export const describeResource = ({ type, id = "" }: StateResource): string =>
+  `${type.replace(/.*:/, "")} ${id}`;
+
+/** Lists the metadata of all objects of a kind, such as `apps/v1 Deployment`, with one request. */
+function metadataLists(cluster: Cluster): (kind: string) => Promise<readonly JsonObject[]> {
+  const get = (path: string, accept?: string): Promise<Json> =>
+    cluster.ask({ method: "GET", path, accept }).catch((error: unknown) => {
+      if (isNotFound(error)) return null;
+      throw error;
+    });
+  const discover = once((path: string) => get(path));
+  return once(async (key: string) => {
+    const [apiVersion = "", kind] = key.split(" ");
+    const base = `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
+    const served = objectsAt(await discover(base), "resources").find(
+      (one) => one["kind"] === kind && !textAt(one, "name").includes("/"),
+    );
+    if (served === undefined) return [];
+    const metadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+    return objectsAt(await get(`${base}/${textAt(served, "name")}`, metadataOnly), "items");
+  });
+}
+
+/** The time of the last apply of a resource's field manager. Empty if the object has none. */
+function appliedAt(object: Json, resource: StateResource): string {
+  const manager = textAt(outputsOf(resource), "__fieldManager");
+  const entry = objectsAt(object, "metadata", "managedFields").find(
+    (one) => one["manager"] === manager && one["operation"] === "Apply" && !one["subresource"],
+  );
+  return textAt(entry, "time");
+}
+
+const uidOf = (object: Json): string => textAt(object, "metadata", "uid");
+const lastApply = (object: Json, resource: StateResource): string =>
+  `${uidOf(object)} ${appliedAt(object, resource)}`;
+
+const labelOf = (object: Json, key: string): string => textAt(object, "metadata", "labels", key);
+
+/** @param release the inputs or the outputs of its resource */
+const isRevisionOf = (secret: Json, release: Json): boolean =>
+  namespaceOf(secret) === textAt(release, "namespace") &&
+  labelOf(secret, "name") === textAt(release, "name");
+
+/** Compares the resources of a state with their cluster. A change by another field manager does not count. */
+export async function compareWithCluster(
+  cluster: Cluster,
+  resources: readonly StateResource[],
+): Promise<Unrecorded> {
+  const list = metadataLists(cluster);
+  const revisions = (await list("v1 Secret")).filter((one) => labelOf(one, "owner") === "helm");
+  // Two resources can manage one object.
+  const known = new Set(resources.map((one) => lastApply(outputsOf(one), one)));
+  const judge = async (resource: StateResource): Promise<"changed" | "deleted" | "same"> => {
+    const recorded = outputsOf(resource);
+    if (resource.type === resourceType.release) {
+      const numbers = revisions
+        .filter((one) => isRevisionOf(one, recorded))
+        .map((one) => Number(labelOf(one, "version")));
+      const revision = numberAt(recorded, "status", "revision");
+      const isOther = revision > 0 && Math.max(...numbers) !== revision;
+      return numbers.length > 0 && (isOther || isRepeated(resource)) ? "changed" : "same";
+    }
+    if (appliedAt(recorded, resource) === "") return "same";
+    const live = (await list(`${textAt(recorded, "apiVersion")} ${textAt(recorded, "kind")}`)).find(
+      (one) => nameOf(one) === nameOf(recorded) && namespaceOf(one) === namespaceOf(recorded),
+    );
+    // Any other object could return without its data, or run a second time.
+    if (live === undefined && /:(Deployment|StatefulSet|DaemonSet)$/.test(resource.type))
+      return "deleted";
+    if (isRepeated(resource)) return "changed";
+    if (live === undefined) return "same";
+    const time = appliedAt(live, resource);
+    // A restore creates claims and databases again.
+    const isNew =
+      uidOf(live) !== uidOf(recorded) && time <= textAt(live, "metadata", "creationTimestamp");
+    return time === "" || isNew || known.has(lastApply(live, resource)) ? "same" : "changed";
+  };
+  const results = await Promise.all(resources.map(judge));
+  return {
+    changed: resources.filter((_, index) => results[index] === "changed"),
+    deleted: resources.filter((_, index) => results[index] === "deleted"),
+    pendingRevisions: revisions.filter((one) => labelOf(one, "status").startsWith("pending-")),
+  };
+}
+
+/** The doctor has read the outputs already. They are empty until the first deployment ends. */
+async function connect(context: UpContext, doctor: CheckContext): Promise<Connection> {
+  const { stack, settings, interruption } = context;
+  return Connection.fromKubeconfig(
+    textAt((await doctor.outputs()) as Json, "kubeconfig") ||
+      (await providerKubeconfig(stack, settings.cluster.name, interruption)),
+  );
+}
+
+/** It never stops a run, which may be the one that repairs the access to the cluster. */
+export async function findUnrecorded(
+  context: UpContext,
+  doctor: CheckContext,
+  state: ExportedState,
+): Promise<Unrecorded> {
+  const resources = resourcesIn(state, context.settings.cluster.name);
+  if (resources.length === 0) return nothing;
+  let cluster: Connection | undefined;
+  try {
+    cluster = await connect(context, doctor);
+    return mayConnectTo(cluster.server) ? await compareWithCluster(cluster, resources) : nothing;
+  } catch (error) {
+    // The checks report a cluster that does not respond.
+    if (!(error instanceof UnreachableError) && !context.interruption.aborted)
+      context.progress.say(
+        `warning: cannot look for cancelled updates: ${messageOf(error)}. Fix: if a run was cancelled, repeat this command`,
+      );
+    return nothing;
+  } finally {
+    cluster?.close();
+  }
+}
+
+/** Flux or a person can be upgrading a release that the plan does not change. */
+function blockingRevisions(
+  pendingRevisions: readonly JsonObject[],
+  { resources }: Pick<Plan, "resources">,
+): readonly JsonObject[] {
+  const releases = resources
+    .filter(({ type, action }) => type === resourceType.release && action !== "same")
+    .map(({ after }) => (after?.inputs ?? {}) as Json);
+  return pendingRevisions.filter((secret) => releases.some((one) => isRevisionOf(secret, one)));
+}
+
+/** For the question before a deployment. The record of a killed attempt looks like that of a running one. */
+export const revisionNotes = (...of: Parameters<typeof blockingRevisions>): readonly string[] =>
+  blockingRevisions(...of).map(
+    (secret) =>
+      `warning: Release ${namespaceOf(secret)}/${labelOf(secret, "name")}: revision ${labelOf(secret, "version")} is ${labelOf(secret, "status")}, ` +
+      "as after a killed run, and this deployment deletes its record. Fix: if Helm is still running, wait until it ends",
+  );
+
+/** Helm refuses to install or upgrade a release while it has the record of a killed attempt. */
+export async function deletePendingRevisions(
+  cluster: Cluster,
+  pendingRevisions: readonly JsonObject[],
+  plan: Pick<Plan, "resources">,
+): Promise<void> {
+  for (const secret of blockingRevisions(pendingRevisions, plan)) {
+    const query = {
+      fieldSelector: `metadata.name=${nameOf(secret)}`,
+      labelSelector: `status=${labelOf(secret, "status")}`,
+    };
+    const path = `/api/v1/namespaces/${namespaceOf(secret)}/secrets`;
+    await cluster.ask({ method: "DELETE", path, query });
+  }
+}

@@ -1,0 +1,170 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { Connection } from "../../../components/kubernetes/connection";
+import { appsIn } from "../../../config/apps/resolved";
+import { inventoryOf } from "../../../config/backups/inventory";
+import { backupContext } from "../../backups/data/context";
+import { failedOf, ownersOf } from "../../backups/data/each";
+import { type Gap, gapsOf, notDeployed } from "../../backups/data/gaps";
+import type { BackupContext, Holder } from "../../backups/data/holder";
+import { regularOf } from "../../backups/data/selection";
+import { type Found, findHolders } from "../../backups/data/searches";
+import { takeBackups } from "../../backups/data/take";
+import { shortId } from "../../backups/data/text";
+import type { Plan } from "../guard/plan";
+import { imagesOf, versionChanges } from "../preview/versionChanges";
+import type { UpContext } from "./context";
+import { goBackText, type Update } from "./goBack";
+import { providerKubeconfig } from "./watch";
+
+/* The backup of each application whose version a deployment changes. */
+
+export function updatesOf({ resources }: Plan): readonly Update[] {
+  const deployed = imagesOf(resources, "before");
+  return versionChanges(resources).map((change) => ({
+    ...change,
+    oldImage: deployed.get(change.app)?.get(change.container ?? change.app) ?? change.from,
+  }));
+}
+
+const appsOf = (updates: readonly Update[]): readonly string[] => [
+  ...new Set(updates.map(({ app }) => app)),
+];
+
+/** For the question before a deployment: what it backs up first, and what it cannot. */
+export function updateNotes(
+  { settings, skipsBackupOf = [] }: UpContext,
+  plan: Plan,
+): readonly string[] {
+  const apps = appsOf(updatesOf(plan)).filter((app) => !skipsBackupOf.includes(app));
+  const data = inventoryOf(settings).filter(({ namespace = "" }) => apps.includes(namespace));
+  const saved = data.filter(({ backup }) => backup.by !== "nothing").map(({ name }) => name);
+  const lacking = data
+    .filter(({ backup }) => backup.by === "nothing" && backup.isWanted)
+    .map(({ name }) => name);
+  return [
+    ...(saved.length > 0 ? [`Backed up before the new version starts: ${saved.join(", ")}`] : []),
+    ...(lacking.length > 0
+      ? [
+          `warning: a new version can migrate data, and there is no way back without a backup of the ${lacking.join(", ")}. Fix: deploy hybrid:backup first (docs/backups.md)`,
+        ]
+      : []),
+  ];
+}
+
+/** The id of the backup that was just taken. Without one, the time selects it. */
+async function backupToRestore(own: readonly Holder[], time: string): Promise<string> {
+  const first = ["volumes", "bucket"].flatMap((kind) => own.filter((one) => one.kind === kind))[0];
+  const backups = (await first?.list(() => undefined).catch(() => [])) ?? [];
+  return shortId(regularOf(backups).at(-1)?.id ?? time);
+}
+
+/** The owner of a broken application must be able to mend it, also without a backup. */
+async function requireConsentWithout(context: UpContext, apps: readonly string[]): Promise<void> {
+  const flags = [...(context.skipsBackupOf ?? []), ...apps].map((app) => ` --skip-backup ${app}`);
+  const cause = `${apps.join(", ")}: the backup before the new version has failed`;
+  if (context.canAsk) return context.requireConsent(`${cause}. Deploy without it?`);
+  throw new Error(
+    `${cause}. Nothing was deployed. Fix: correct the cause above, or deploy without it: hybrid up --stack ${context.stack}${flags.join("")}`,
+  );
+}
+
+/** The data whose backup this run deploys for the first time. The question has announced a backup of it. */
+async function reportPending(
+  context: UpContext,
+  apps: readonly string[],
+  holders: readonly Holder[],
+): Promise<readonly Gap[]> {
+  const pending = gapsOf(context.settings, holders).filter(
+    ({ owner = "", reason }) => reason === notDeployed && apps.includes(owner),
+  );
+  for (const { name, reason } of pending) {
+    context.progress.say(
+      `warning: ${name}: ${reason}. Fix: deploy the backup's setting first, and the version afterwards`,
+    );
+  }
+  if (pending.length > 0 && context.canAsk)
+    await context.requireConsent("Deploy without that backup?");
+  return pending;
+}
+
+/** @returns for each application that is backed up, how to go back */
+export async function backUpFound(
+  context: UpContext,
+  updates: readonly Update[],
+  { holders, failures }: Found,
+): Promise<readonly string[]> {
+  const { settings, stack, progress, interruption } = context;
+  const apps = appsOf(updates);
+  for (const cause of failures) progress.say(`cannot look for ${cause}`);
+  const pending = failures.length > 0 ? [] : await reportPending(context, apps, holders);
+  const outcomes = await takeBackups(holders, progress, interruption, true);
+  const time = new Date().toISOString();
+  const failed = failures.length > 0 ? apps : ownersOf(failedOf(outcomes));
+  if (failed.length > 0) await requireConsentWithout(context, failed);
+  // A downgrade is the way back.
+  const upgrades = updates.filter(({ isDowngrade }) => !isDowngrade);
+  const saved = ownersOf(holders).filter(
+    (app) => !failed.includes(app) && appsOf(upgrades).includes(app),
+  );
+  if (saved.length === 0) return [];
+  const textOf = async (app: string): Promise<string> => {
+    const own = holders.filter(({ owner }) => owner === app);
+    const parts = pending.some(({ owner }) => owner === app)
+      ? [...new Set(own.map(({ kind }) => `--only ${kind}`))].join(" ")
+      : "--all";
+    const restore = `hybrid app restore ${app} --stack ${stack} --at ${await backupToRestore(own, time)} --replace ${parts}`;
+    return goBackText(
+      settings,
+      stack,
+      updates.filter((update) => update.app === app),
+      restore,
+    );
+  };
+  return progress.phase("reading the backups", () => Promise.all(saved.map(textOf)));
+}
+
+/** Runs `work` in the cluster of the stack. $KUBECONFIG can be that of another one. */
+export async function inOwnCluster<Result>(
+  { directory, stack, settings, interruption }: UpContext,
+  work: (context: BackupContext) => Promise<Result>,
+): Promise<Result> {
+  const text = await providerKubeconfig(stack, settings.cluster.name, interruption);
+  const cluster = Connection.fromKubeconfig(text);
+  const folder = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
+  try {
+    const kubeconfig = path.join(folder, "kubeconfig");
+    writeFileSync(kubeconfig, text, { mode: 0o600 });
+    return await work(
+      backupContext({ directory, stack, cluster, kubeconfig, interruption }, settings),
+    );
+  } finally {
+    cluster.close();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/**
+ * @returns for each application that is backed up, how to go back
+ * @throws Error if a backup has failed, unless the owner deploys without it
+ */
+export async function backUpUpdated(context: UpContext, plan: Plan): Promise<readonly string[]> {
+  const { settings, skipsBackupOf = [], interruption } = context;
+  const stated = appsIn(settings).map(({ name }) => name);
+  const saved = inventoryOf(settings).filter(({ backup }) => backup.by !== "nothing");
+  // The inventory lacks the applications in TypeScript.
+  const mayHaveBackup = (app: string): boolean =>
+    stated.includes(app)
+      ? saved.some(({ namespace }) => namespace === app)
+      : settings.appBackups !== undefined;
+  const updates = updatesOf(plan).filter(
+    ({ app }) => !skipsBackupOf.includes(app) && mayHaveBackup(app),
+  );
+  if (updates.length === 0) return [];
+  const texts = await inOwnCluster(context, async (cluster) =>
+    backUpFound(context, updates, await findHolders(cluster, appsOf(updates))),
+  );
+  interruption.throwIfAborted();
+  return texts;
+}

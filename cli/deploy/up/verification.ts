@@ -1,0 +1,53 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import type { ExportedState } from "../../../config/pulumi/state";
+import { exitCodes } from "../../base/command/exitCodes";
+import type { confirm } from "../../base/terminal/confirm";
+import { isRepeated } from "../../stack/state/stateEdits";
+import { defaultTimeoutSeconds } from "../../commands/verify/definition";
+import type { UpContext } from "./context";
+
+/** A deployment creates the Gateway late. One that failed even later has left a resource that was never ready. */
+export const isFirstDeployment = (directory: string, state: ExportedState): boolean =>
+  !existsSync(path.join(directory, "kubeconfig")) ||
+  !state.deployment.resources.some(({ type }) => type.endsWith(":Gateway")) ||
+  state.deployment.resources.some(
+    (one) => one.initErrors !== undefined && !isRepeated(one) && one.created === one.modified,
+  );
+
+/**
+ * Runs `hybrid verify` if the owner agrees. Otherwise it prints the command.
+ *
+ * @param ask undefined without a terminal, and with `--yes`, which agrees to the deployment only
+ * @returns the exit code
+ */
+export async function offerVerification(
+  context: Pick<UpContext, "directory" | "stack" | "settings" | "progress" | "interruption">,
+  ask: typeof confirm | undefined,
+): Promise<number> {
+  const { directory, stack, progress, interruption } = context;
+  const subjects = "network, DNS, HTTPS, volumes and secrets";
+  progress.say("");
+  if (
+    (await ask?.(
+      `Test its ${subjects} now, with a few temporary pods and volumes?`,
+      interruption,
+    )) !== true
+  ) {
+    progress.say(`To test its ${subjects}: hybrid verify --stack ${stack}`);
+    return exitCodes.success;
+  }
+  // They load Pulumi's SDK.
+  const { verifyCluster } = await import("../../health/verify/verifyCluster");
+  const { exitCodeOfResults, reportText } = await import("../../health/verify/report");
+  const kubeconfig = path.join(directory, "kubeconfig");
+  const results = await verifyCluster({
+    ...context,
+    kubeconfig,
+    talosconfig: path.join(directory, "talosconfig"),
+    only: [],
+    timeoutSeconds: defaultTimeoutSeconds,
+  });
+  progress.say(`\n${reportText(results)}`);
+  return exitCodeOfResults(results);
+}

@@ -1,0 +1,149 @@
+import { containersOf, ImagePulls } from "../../../components/kubernetes/imagePulls";
+import { isReady } from "../../../components/kubernetes/readiness";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  templateText,
+  textAt,
+  valueAt,
+} from "../../../config/json";
+import { resourceType } from "../../../config/resourceTypes";
+import { nameOf } from "../../stack/cluster/objects";
+import type { PlannedResource } from "../guard/plan";
+import { printable } from "../../base/terminal/printable";
+import {
+  type ClusterReader,
+  podReport,
+  problemOf,
+  reasonOf,
+  secretsIn,
+} from "../../health/pods/podReport";
+import { safeMessage } from "../../health/pods/podText";
+
+/** What is normal during a start is reported only after this time. */
+const patienceSeconds = 60;
+
+/** By API group and kind, the label with which an operator marks the pods of an object. */
+const ownerLabels: Readonly<Record<string, string>> = {
+  "serving.knative.dev/Service": "serving.knative.dev/service",
+  "postgresql.cnpg.io/Cluster": "cnpg.io/cluster",
+  "k8s.mariadb.com/MariaDB": "app.kubernetes.io/instance",
+};
+
+/** @returns undefined for an object without pods */
+function podSelector(object: Json): string | undefined {
+  const group = textAt(object, "apiVersion").replace(/\/.*/, "");
+  const label = ownerLabels[`${group}/${textAt(object, "kind")}`];
+  if (label !== undefined) return `${label}=${nameOf(object)}`;
+  if (group === "operator.knative.dev") return "";
+  const labels = Object.entries(objectAt(object, "spec", "selector", "matchLabels"));
+  return labels.map(([key, value]) => `${key}=${templateText(value)}`).join(",") || undefined;
+}
+
+const imagesOf = (podSpec: Json | undefined): readonly string[] =>
+  containersOf(podSpec).map((container) => textAt(container, "image"));
+
+const unmetConditions = (object: Json): readonly string[] =>
+  objectsAt(object, "status", "conditions")
+    .filter(({ type, status }) => (status === "True") === textAt(type).includes("Fail"))
+    .map((condition) => `${textAt(condition, "type")}: ${reasonOf(condition)}`);
+
+/** Knative asks the registry for the digest of a new revision, and creates no pod without it. */
+const isUnresolved = (object: Json, image: string): boolean =>
+  valueAt(object, "status", "observedGeneration") === valueAt(object, "metadata", "generation") &&
+  unmetConditions(object).some(
+    (text) =>
+      text.includes(`Unable to fetch image "${image}"`) &&
+      /404 Not Found|MANIFEST_UNKNOWN|NAME_UNKNOWN/.test(text),
+  );
+
+/** Explains the wait for one Kubernetes resource. With `pulumi.com/waitFor`, the provider reports no pod. */
+export class WaitReport {
+  /** The latest reasons. */
+  public reasons: readonly string[] = [];
+  /** An image of the present spec that will never start. */
+  public wrongImage: string | undefined;
+  readonly #pulls = new ImagePulls();
+  readonly #shown = new Map<string, string>();
+  readonly #inputs: JsonObject;
+  readonly #namespace: string;
+  #path: string | undefined;
+
+  public constructor(private readonly resource: PlannedResource) {
+    this.#inputs = (resource.after?.inputs ?? {}) as JsonObject;
+    const metadata = this.#inputs["metadata"] ?? this.#inputs;
+    this.#namespace = textAt(metadata, "namespace") || "default";
+  }
+
+  /** @returns the reasons that are new */
+  public async observe(api: ClusterReader, waitedSeconds: number): Promise<readonly string[]> {
+    this.wrongImage = undefined;
+    const isRelease = this.resource.type === resourceType.release;
+    const object = isRelease ? null : await this.#read(api);
+    const images = [
+      ...imagesOf(valueAt(object, "spec", "template", "spec")),
+      // A PostgreSQL cluster.
+      textAt(object, "spec", "imageName"),
+    ].filter(Boolean);
+    // Charts share no label, so a release gets the pods of its namespace.
+    const pods = (await this.#unreadyPods(api, isRelease ? "" : podSelector(object))).filter(
+      // The pod of an earlier failed run stays until the new one is ready.
+      (pod) =>
+        textAt(object, "kind") !== "Deployment" ||
+        images.every((image) => imagesOf(pod["spec"]).includes(image)),
+    );
+    const refused = this.#pulls.observe(pods);
+    const isNew = (image: string): boolean =>
+      !JSON.stringify(this.resource.before?.inputs ?? {}).includes(JSON.stringify(image));
+    const wrongImage = images.find(
+      (image) => refused.includes(image) || (isNew(image) && isUnresolved(object, image)),
+    );
+
+    const isLate = waitedSeconds >= patienceSeconds || wrongImage !== undefined;
+    const reports = new Map<string, () => Promise<string>>();
+    for (const problem of pods.map(problemOf)) {
+      if (isLate || !problem.mayPass) reports.set(problem.kind, () => podReport(api, problem));
+    }
+    const own = [...unmetConditions(object), textAt(object, "status", "message")].filter(Boolean);
+    for (const text of isLate && pods.length === 0 ? own.slice(0, 3) : []) {
+      const line = `${textAt(object, "kind")} ${nameOf(object)}: ${text}`;
+      reports.set(text, async () =>
+        safeMessage(line, (await secretsIn(api, this.#namespace)) ?? []),
+      );
+    }
+    const fresh = [...reports].filter(([key]) => !this.#shown.has(key));
+    for (const [key, report] of fresh) this.#shown.set(key, await report());
+    this.reasons = [...reports.keys()].flatMap((key) => this.#shown.get(key) ?? []);
+    this.wrongImage = wrongImage && printable(wrongImage);
+    return fresh.flatMap(([key]) => this.#shown.get(key) ?? []);
+  }
+
+  async #read(api: ClusterReader): Promise<Json> {
+    if (this.#path === undefined) {
+      const apiVersion = textAt(this.#inputs, "apiVersion");
+      const base = apiVersion === "v1" ? "/api/v1" : `/apis/${apiVersion}`;
+      const served = objectsAt(await api.ask({ method: "GET", path: base }), "resources").find(
+        (one) => one["kind"] === this.#inputs["kind"] && !textAt(one, "name").includes("/"),
+      );
+      if (served === undefined) return null;
+      const scope = served["namespaced"] === true ? `/namespaces/${this.#namespace}` : "";
+      this.#path = `${base}${scope}/${textAt(served, "name")}/${nameOf(this.#inputs)}`;
+    }
+    return api.ask({ method: "GET", path: this.#path });
+  }
+
+  async #unreadyPods(api: ClusterReader, labelSelector?: string): Promise<readonly JsonObject[]> {
+    if (labelSelector === undefined) return [];
+    const path = `/api/v1/namespaces/${this.#namespace}/pods`;
+    const list = await api.ask({ method: "GET", path, query: { labelSelector } });
+    const ended = this.#inputs["kind"] === "Job" ? ["Succeeded"] : ["Succeeded", "Failed"];
+    return objectsAt(list, "items").filter(
+      (pod) =>
+        !isReady(pod) &&
+        !ended.includes(textAt(pod, "status", "phase")) &&
+        textAt(pod, "metadata", "deletionTimestamp") === "",
+    );
+  }
+}

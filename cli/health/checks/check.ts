@@ -1,0 +1,51 @@
+import type { Site } from "../../../config/schema";
+import type { CheckContext } from "../../stack/checkContext";
+
+/**
+ * Result of a check. `unknown` means that the check could not run, so it is not a success. A `warning` does not change
+ * the exit code.
+ */
+type Outcome = "ok" | "warning" | "problem" | "unknown";
+
+/** One line of the report. */
+export interface Finding {
+  /** What was checked: a tool, the key of a secret, a node, a folder of a bucket. */
+  readonly subject: string;
+  readonly outcome: Outcome;
+  /** What the check found. Never contains a secret. */
+  readonly seen: string;
+  /** The command or the step that fixes the problem; absent if the outcome is ok. */
+  readonly fix?: string;
+}
+
+/** A requirement of a deployment. A check changes nothing. */
+export interface Check {
+  /** Name for `--only`. */
+  readonly name: string;
+  /** The site whose vendor it checks. It is omitted in a stack without nodes there. */
+  readonly site?: Site;
+  readonly run: (context: CheckContext) => Promise<readonly Finding[]>;
+}
+
+export const ok = (subject: string, seen: string): Finding => ({ subject, outcome: "ok", seen });
+
+export const problem = (subject: string, seen: string, fix: string): Finding => ({
+  subject,
+  outcome: "problem",
+  seen,
+  fix,
+});
+
+export const warning = (subject: string, seen: string, fix: string): Finding => ({
+  subject,
+  outcome: "warning",
+  seen,
+  fix,
+});
+
+export const unknown = (subject: string, seen: string, fix: string): Finding => ({
+  subject,
+  outcome: "unknown",
+  seen,
+  fix,
+});

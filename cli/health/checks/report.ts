@@ -1,0 +1,41 @@
+import { table } from "../../base/terminal/table";
+import { type CheckResult, exitCode } from "./runChecks";
+
+const labels = { ok: "ok", warning: "warning", problem: "PROBLEM", unknown: "unknown" } as const;
+
+const conclusions = {
+  0: "no problems found",
+  1: "problems found: fix them before you deploy",
+  2: "no problems found, but some checks could not run: fix their causes before you deploy",
+} as const;
+
+/** Replaces secrets in a text. */
+export function maskSecrets(text: string, secrets: Iterable<string>): string {
+  let masked = text;
+  for (const secret of secrets) if (secret.length > 3) masked = masked.replaceAll(secret, "***");
+  return masked;
+}
+
+/** The report for a terminal: one line for each result, and the fix below it. */
+export function formatText(
+  results: readonly CheckResult[],
+  conclusion: string = conclusions[exitCode(results)],
+): string {
+  const rows = results.map(({ check, subject, outcome, seen }) => [
+    labels[outcome],
+    check,
+    subject,
+    seen,
+  ]);
+  const lines = table(rows).split("\n");
+  const body = results.flatMap(({ fix }, index) => {
+    // One cause can affect several results. Their common fix is printed once, below the last one.
+    const isLast = fix !== results[index + 1]?.fix;
+    return [lines[index] ?? "", ...(fix !== undefined && isLast ? [`           fix: ${fix}`] : [])];
+  });
+  return [...body, "", conclusion, ""].join("\n");
+}
+
+/** The report for `--json`. */
+export const formatJson = (stack: string, results: readonly CheckResult[]): string =>
+  `${JSON.stringify({ stack, exitCode: exitCode(results), findings: results }, undefined, 2)}\n`;

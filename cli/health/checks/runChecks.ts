@@ -1,0 +1,35 @@
+import { messageOf } from "../../../config/messageOf";
+import { type Check, type Finding, unknown } from "./check";
+import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+
+/** A finding with the name of its check. */
+export interface CheckResult extends Finding {
+  readonly check: string;
+}
+
+async function runCheck(check: Check, context: CheckContext): Promise<readonly Finding[]> {
+  try {
+    return await check.run(context);
+  } catch (error) {
+    const fix =
+      error instanceof UnavailableError ? error.fix : "report this error: it is a bug of the check";
+    return [unknown(check.name, messageOf(error), fix)];
+  }
+}
+
+/** Runs checks in parallel. The results have the order of the checks. */
+export async function runChecks(
+  context: CheckContext,
+  checks: readonly Check[],
+): Promise<readonly CheckResult[]> {
+  const findings = await Promise.all(checks.map((check) => runCheck(check, context)));
+  return checks.flatMap((check, index) =>
+    (findings[index] ?? []).map((finding) => ({ check: check.name, ...finding })),
+  );
+}
+
+/** 0: no problem. 1: at least one problem. 2: no problem, but at least one unknown result. */
+export function exitCode(results: readonly CheckResult[]): 0 | 1 | 2 {
+  if (results.some(({ outcome }) => outcome === "problem")) return 1;
+  return results.some(({ outcome }) => outcome === "unknown") ? 2 : 0;
+}

@@ -1,0 +1,72 @@
+import { appsIn } from "../../../config/apps/resolved";
+import { backupNamespace, backupSites } from "../../../config/backups/server";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { backedUpPaths } from "../../../components/apps/volumeBackup";
+import { Connection, isNotFound } from "../../../components/kubernetes/connection";
+import { endOf } from "../../backups/server/maintenance";
+import { maximumAgeHours } from "../../backups/age";
+import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
+import { checkMaintenance } from "./backupMaintenance";
+import { checkOtherBackups } from "./otherBackups";
+
+/** Reads the Jobs, not the bucket: a failed run can also have written a snapshot. */
+export async function checkAppBackup(
+  connection: Connection,
+  app: string,
+  now: Date,
+): Promise<Finding> {
+  const get = (resource: string): Promise<Json> =>
+    connection.ask({ method: "GET", path: `/apis/batch/v1/namespaces/${app}/${resource}` });
+  const cronJob = await get("cronjobs/backup");
+  const last = objectsAt(await get("jobs"), "items")
+    .flatMap((job) => endOf(job, "backup"))
+    .toSorted((a, b) => a.time.localeCompare(b.time))
+    .at(-1);
+  const fix = `hybrid app backup ${app}`;
+  if (last?.type === "Failed") return problem(app, "the last backup failed", fix);
+  const since = last?.time ?? textAt(cronJob, "metadata", "creationTimestamp");
+  const ageHours = (now.getTime() - Date.parse(since)) / 3_600_000;
+  const seen =
+    last === undefined ? "no backup yet" : `the newest backup is ${ageHours.toFixed(1)} hours old`;
+  const limit = maximumAgeHours(textAt(cronJob, "spec", "schedule"), now) ?? 0;
+  return ageHours <= limit ? ok(app, seen) : problem(app, seen, fix);
+}
+
+/** Checks that the volumes of each application, the other claims and the buckets have a recent, intact backup. */
+export const appBackups: Check = {
+  name: "app-backups",
+  run: async ({ settings, outputs, now }) => {
+    const names = appsIn(settings)
+      .filter((app) => backedUpPaths(app).length > 0)
+      .map(({ name }) => name);
+    if (settings.appBackups === undefined) {
+      if (names.length === 0) return [];
+      const seen = `is not set, so the volumes of ${names.join(", ")} have no backups`;
+      return [problem("backup", seen, "set hybrid:backup (docs/backups.md)")];
+    }
+    if (backupSites(settings).length === 0) return [];
+    const { kubeconfig } = await outputs();
+    const notDeployed = (name: string): Finding => ok(name, "its backup is not deployed yet");
+    if (typeof kubeconfig !== "string") return names.map(notDeployed);
+    const connection = Connection.fromKubeconfig(kubeconfig);
+    const findings = await Promise.all([
+      ...names.map((name) =>
+        checkAppBackup(connection, name, now).catch((error: unknown) =>
+          isNotFound(error)
+            ? notDeployed(name)
+            : unknown(name, messageOf(error), `kubectl -n ${name} get jobs`),
+        ),
+      ),
+      checkMaintenance(connection, now).catch((error: unknown) =>
+        unknown("verification", messageOf(error), `kubectl -n ${backupNamespace} get jobs`),
+      ),
+      settings.backup === undefined
+        ? []
+        : checkOtherBackups(connection, now).catch((error: unknown) =>
+            unknown("claims and buckets", messageOf(error), "hybrid status"),
+          ),
+    ]);
+    return findings.flat();
+  },
+};

@@ -1,0 +1,104 @@
+import { z } from "zod";
+import { bucketFolder } from "../../../components/platform/bucketUpload";
+import { inventoryOf } from "../../../config/backups/inventory";
+import { rcloneCodes } from "../../stack/bucket/rclone";
+import { withBucketAccess } from "../../stack/bucket/access";
+import { maximumAgeHours } from "../../backups/age";
+import { type BackupJob, backupJobs } from "../../backups/jobs";
+import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
+import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+import { requireSecret } from "../../stack/secrets";
+import { isUndeployed } from "./undeployed";
+import { sharedFolders } from "./bucket";
+
+const filesSchema = z.array(z.object({ Size: z.number(), ModTime: z.string() }));
+
+/** The backups in the bucket. Their times are those of the S3 service. @throws UnavailableError */
+async function listBackups(
+  context: CheckContext,
+  { settings, pattern }: BackupJob,
+): Promise<z.infer<typeof filesSchema>> {
+  const folder = bucketFolder(settings);
+  const keys = {
+    accessKeyId: await requireSecret(context, "backupAccessKeyId"),
+    secretKey: await requireSecret(context, "backupSecretKey"),
+  };
+  const args = ["lsjson", "--files-only", "--use-server-modtime", "--include", pattern, folder];
+  const { code, stdout, stderr } = await withBucketAccess(settings, keys, (variables) =>
+    context.run(
+      "rclone",
+      [
+        ...args,
+        ...(pattern.includes("/") ? ["--recursive"] : []),
+        "--retries=1",
+        "--low-level-retries=2",
+        "--log-level=ERROR",
+      ],
+      variables,
+    ),
+  );
+  if (code === rcloneCodes.directoryNotFound) return [];
+  if (code === 0) return filesSchema.parse(JSON.parse(stdout));
+  const reason = stderr.trim().split("\n").at(-1) ?? "";
+  throw new UnavailableError(
+    `${settings.bucket} at ${settings.endpoint} cannot be listed: ${reason}`,
+    "check the endpoint, hybrid:backupAccessKeyId and hybrid:backupSecretKey",
+  );
+}
+
+async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding> {
+  const { name, settings, command, schedule } = job;
+  const subject = `${name} in ${settings.bucket}/${settings.prefix}`;
+  const limit = maximumAgeHours(settings.cron, context.now);
+  if (limit === undefined) {
+    const fix = "set cron to five fields that match a date, in UTC, such as '23 3 * * *'";
+    return problem(subject, `the schedule never runs, got '${settings.cron}'`, fix);
+  }
+  const newest = (await listBackups(context, job))
+    .filter(({ Size }) => Size > 0)
+    .map(({ ModTime }) => Date.parse(ModTime))
+    .reduce((one, other) => Math.max(one, other), Number.NEGATIVE_INFINITY);
+  if (newest === Number.NEGATIVE_INFINITY) {
+    if ((await context.outputs())["kubeconfig"] === undefined)
+      return ok(subject, "no backup, because the cluster is not deployed yet");
+    return schedule !== undefined && (await isUndeployed(context, schedule))
+      ? ok(subject, "its backup is not deployed yet")
+      : problem(subject, "no backup", command);
+  }
+  const ageHours = (context.now.getTime() - newest) / 3_600_000;
+  const seen = `the newest backup is ${ageHours.toFixed(1)} hours old, maximum ${limit.toFixed(0)}`;
+  return ageHours <= limit ? ok(subject, seen) : problem(subject, seen, command);
+}
+
+/** Data for which the stack file configures no backups. */
+function missingJobs({ settings }: CheckContext): readonly Finding[] {
+  const names = inventoryOf(settings)
+    .filter(({ backup }) => backup.by === "nothing" && backup.isWanted)
+    .map(({ name }) => name);
+  const shown = [...names.slice(0, 4), ...(names.length > 4 ? [`${names.length - 4} more`] : [])];
+  const seen = "is not set, so there are no backups";
+  // A feature that states no data has a setting of its own.
+  const others = (settings.features ?? [])
+    .flatMap(({ plan }) => (plan.data === undefined ? (plan.backups ?? []) : []))
+    .flatMap(({ path, bucket }) => (bucket === undefined ? [path] : []));
+  return [
+    ...(names.length > 0
+      ? [problem("backup", `${seen} of ${shown.join(", ")}`, "set hybrid:backup (docs/backups.md)")]
+      : []),
+    ...[...new Set(others)].map((key) => problem(key, seen, `set a bucket in hybrid:${key}`)),
+  ];
+}
+
+/** Checks that the buckets have recent backups of etcd, the DNS database, Vault and the features. */
+export const backups: Check = {
+  name: "copies",
+  run: async (context) => {
+    const findings = backupJobs(context.settings).map((job) =>
+      checkAge(context, job).catch((error: unknown) => {
+        if (error instanceof UnavailableError) return unknown(job.name, error.message, error.fix);
+        throw error;
+      }),
+    );
+    return [...missingJobs(context), ...sharedFolders(context), ...(await Promise.all(findings))];
+  },
+};

@@ -1,0 +1,67 @@
+import { stackNames } from "../../../config/stackNames";
+import { labStack } from "../../stack/selectStack";
+import { backupFoldersOf, type WrittenFolder } from "../../stack/bucket/folders";
+import {
+  clusterFolder,
+  isMarker,
+  namesIn,
+  ownMarker,
+  RefusedError,
+} from "../../stack/bucket/owner";
+import { type Check, type Finding, ok, problem } from "../checks/check";
+import type { CheckContext } from "../../stack/checkContext";
+
+const otherPrefix = (setting: string, stack: string): string =>
+  `pulumi config set --stack ${stack} --path hybrid:${setting}.prefix <another name>`;
+
+/** A file that cannot be read has no backups that matter here. */
+function foldersOf(directory: string, stack: string): readonly WrittenFolder[] {
+  try {
+    return backupFoldersOf(directory, stack);
+  } catch {
+    return [];
+  }
+}
+
+/** The settings of one kind of backup whose folder another stack of the project uses. Their default prefixes are all the same. */
+export function sharedFolders({ directory, stack }: CheckContext): readonly Finding[] {
+  const own = foldersOf(directory, stack).filter(({ setting }) => setting !== "backup");
+  if (own.length === 0) return [];
+  const others = stackNames(directory)
+    .filter((name) => ![stack, labStack].includes(name))
+    .flatMap((name) => foldersOf(directory, name).map((one) => ({ ...one, name })));
+  return own.flatMap(({ setting, host, folder }) => {
+    const other = others.find((one) => one.host === host && one.folder === folder);
+    if (other === undefined) return [];
+    const seen = `Pulumi.${other.name}.yaml names the same folder, ${folder}, so a restore can take the data of the other cluster`;
+    return problem(setting, seen, otherPrefix(setting, stack));
+  });
+}
+
+/** @param markerOf returns the name of this cluster's file */
+export async function folderFindings(
+  context: CheckContext,
+  markerOf = ownMarker,
+): Promise<readonly Finding[]> {
+  const folder = clusterFolder(context);
+  if (folder === undefined) return [];
+  const subject = `${folder.bucket}/${folder.prefix}`;
+  let names: readonly string[];
+  try {
+    names = await namesIn(context, folder);
+  } catch (error) {
+    if (error instanceof RefusedError) return [problem(subject, error.message, error.fix)];
+    throw error;
+  }
+  // The state can be backed up before the first deployment.
+  if (names.every((name) => name === "state/")) return [ok(subject, "no other cluster uses it")];
+  const [markers, own] = [names.filter(isMarker), await markerOf(context)];
+  if (own !== undefined && markers.every((name) => name === own)) {
+    return [ok(subject, "no other cluster uses it")];
+  }
+  const seen = "has the backups of another cluster, or of a former one with this name";
+  return [problem(subject, seen, otherPrefix("backup", context.stack))];
+}
+
+/** Checks that the bucket of `hybrid:backup` accepts the key, and that no other cluster writes to the same folder. */
+export const bucket: Check = { name: "bucket", run: (context) => folderFindings(context) };

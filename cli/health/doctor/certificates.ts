@@ -1,0 +1,96 @@
+import { X509Certificate } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { parse, parseDocument } from "yaml";
+import { type Check, type Finding, ok, problem } from "../checks/check";
+import type { CheckContext } from "../../stack/checkContext";
+
+const dayMilliseconds = 24 * 3_600_000;
+/** Each deployment renews client certificates that are valid for less than 275 days. */
+const minimumClientDays = 90;
+/** Leaves one year to plan the rotation of an authority. */
+const minimumAuthorityDays = 365;
+
+const textAt = (file: unknown, ...keys: readonly (string | number)[]): string => {
+  const found = keys.reduce<unknown>(
+    (value, key) => (value as Readonly<Record<string, unknown>> | undefined)?.[key],
+    file,
+  );
+  return typeof found === "string" ? found : "";
+};
+
+/** Certificates of a kubeconfig or talosconfig, in base64. */
+interface Certificates {
+  readonly client: string;
+  readonly authority: string;
+}
+
+const readers: Readonly<Record<string, (file: unknown) => Certificates>> = {
+  kubeconfig: (file) => ({
+    client: textAt(file, "users", 0, "user", "client-certificate-data"),
+    authority: textAt(file, "clusters", 0, "cluster", "certificate-authority-data"),
+  }),
+  talosconfig: (file) => ({
+    client: textAt(file, "contexts", textAt(file, "context"), "crt"),
+    authority: textAt(file, "contexts", textAt(file, "context"), "ca"),
+  }),
+};
+
+interface Limit {
+  readonly now: Date;
+  readonly minimumDays: number;
+  readonly fix: string;
+}
+
+function checkExpiry(
+  subject: string,
+  certificate: string,
+  { now, minimumDays, fix }: Limit,
+): Finding {
+  const end = new Date(new X509Certificate(Buffer.from(certificate, "base64")).validTo);
+  const days = Math.floor((end.getTime() - now.getTime()) / dayMilliseconds);
+  const date = end.toISOString().slice(0, 10);
+  if (days < 0) return problem(subject, `expired on ${date}`, fix);
+  const seen = `valid until ${date}, ${days} days`;
+  return days >= minimumDays ? ok(subject, seen) : problem(subject, seen, fix);
+}
+
+async function run({ directory, outputs, now, stack }: CheckContext): Promise<readonly Finding[]> {
+  const stackOutputs = await outputs();
+  return Object.entries(readers).flatMap(([name, read]) => {
+    const text = stackOutputs[name];
+    if (typeof text !== "string") return [ok(name, "not deployed yet")];
+    const { client, authority } = read(parse(text));
+    const limit = { now, minimumDays: minimumClientDays };
+    const file = path.join(directory, name);
+    const saved = existsSync(file)
+      ? read(parseDocument(readFileSync(file, "utf8")).toJS())
+      : undefined;
+    return [
+      checkExpiry(`${name} of the stack`, client, {
+        ...limit,
+        fix: `hybrid up --stack ${stack}`,
+      }),
+      // The saved file can be invalid, belong to another cluster, or have a token instead.
+      ...(saved?.authority === authority && saved.client !== ""
+        ? [
+            checkExpiry(`file ${name}`, saved.client, {
+              ...limit,
+              fix: `hybrid credentials --stack ${stack}`,
+            }),
+          ]
+        : []),
+      checkExpiry(`authority of ${name}`, authority, {
+        now,
+        minimumDays: minimumAuthorityDays,
+        fix: "rotate the authority: docs/runbooks/rotate-secrets.md",
+      }),
+    ];
+  });
+}
+
+/** Checks that client certificates and their authorities do not expire soon. */
+export const certificates: Check = {
+  name: "certificates",
+  run,
+};

@@ -1,0 +1,21 @@
+import { type Check, ok, problem } from "../checks/check";
+import { requireSecret, setSecretCommand } from "../../stack/secrets";
+import { tokenPermissions } from "../../stack/vendors/hetzner";
+
+const keys = ["hcloudToken", "hcloudCsiToken"] as const;
+
+/** Checks that both Hetzner tokens have read and write permissions. */
+export const hetznerTokens: Check = {
+  name: "hetzner",
+  site: "vps",
+  run: (context) =>
+    Promise.all(
+      keys.map(async (key) => {
+        const permissions = await tokenPermissions(context, await requireSecret(context, key));
+        if (permissions === "read and write") return ok(key, permissions);
+        const seen = permissions === "read" ? "is read-only" : "is invalid";
+        const fix = `create a token with read and write permissions, then ${setSecretCommand(context, key)}`;
+        return problem(key, seen, fix);
+      }),
+    ),
+};

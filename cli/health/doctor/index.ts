@@ -1,0 +1,58 @@
+import { featureFile } from "../../../config/features/featureFile";
+import { hasSite } from "../../../config/planning/topology";
+import type { Settings } from "../../../config/schema";
+import type { Check } from "../checks/check";
+import { addresses } from "./addresses";
+import { appBackups } from "./appBackups";
+import { backups } from "./backups";
+import { bucket } from "./bucket";
+import { certificates } from "./certificates";
+import { clock } from "./clock";
+import { hetznerTokens } from "./hetznerTokens";
+import { lock } from "./lock";
+import { pins } from "./pins";
+import { placeholders } from "./placeholders";
+import { prices } from "./prices";
+import { proxmoxHosts } from "./proxmoxHosts";
+import { proxmoxToken } from "./proxmoxToken";
+import { reachability } from "./reachability";
+import { secretsSet } from "./secretsSet";
+import { stateBackup } from "./stateBackup";
+import { support } from "./support";
+import { versions } from "./versions";
+import { volumes } from "./volumes";
+
+/** The checks of the core in the order of the report. Each check follows the checks of its prerequisites. */
+export const checks: readonly Check[] = [
+  versions,
+  secretsSet,
+  placeholders,
+  hetznerTokens,
+  addresses,
+  proxmoxToken,
+  proxmoxHosts,
+  clock,
+  certificates,
+  reachability,
+  lock,
+  stateBackup,
+  bucket,
+  backups,
+  appBackups,
+  prices,
+  support,
+  pins,
+  volumes,
+];
+
+/**
+ * The checks of the core for the sites with nodes, then those in `doctor.ts` of each enabled feature.
+ *
+ * @param sources the folder that contains `features`
+ */
+export const checksFor = (settings: Settings, sources?: string): readonly Check[] => [
+  ...checks.filter(({ site }) => site === undefined || hasSite(settings, site)),
+  ...(settings.features ?? []).flatMap(
+    ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
+  ),
+];

@@ -1,0 +1,42 @@
+import { pendingOperations } from "../../../config/pulumi/state";
+import { BackupError } from "../../stack/bucket/backupError";
+import { backendFilesRemote, formatLock, listLocks } from "../../backups/state/locks";
+import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
+import type { CheckContext } from "../../stack/checkContext";
+
+async function checkLocks({ project, stack }: CheckContext, backendUrl: string): Promise<Finding> {
+  if (backendFilesRemote(backendUrl) === undefined) {
+    return unknown("lock", `locks at ${backendUrl} cannot be listed`, "pulumi stack ls");
+  }
+  try {
+    const locks = await listLocks(backendUrl, project, stack);
+    if (locks.length === 0) return ok("lock", "the stack is not locked");
+    return problem(
+      "lock",
+      `held by ${locks.map(formatLock).join(", ")}`,
+      `wait until this run ends. If its process no longer exists: hybrid recover --stack ${stack}`,
+    );
+  } catch (error) {
+    if (error instanceof BackupError) return unknown("lock", error.message, "pulumi whoami -v");
+    throw error;
+  }
+}
+
+async function checkPendingOperations({ stack, pulumi }: CheckContext): Promise<Finding> {
+  const operations = pendingOperations(await pulumi.state());
+  if (operations.length === 0) return ok("state", "no pending operations");
+  return problem(
+    "state",
+    `a run was interrupted during ${operations.join(", ")}`,
+    `hybrid recover --stack ${stack}`,
+  );
+}
+
+/** Checks that the stack is not locked, and its last run was not interrupted. */
+export const lock: Check = {
+  name: "lock",
+  run: async (context) => {
+    const url = await context.pulumi.backendUrl();
+    return [await checkLocks(context, url), await checkPendingOperations(context)];
+  },
+};

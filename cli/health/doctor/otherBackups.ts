@@ -1,0 +1,79 @@
+import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
+import { ownerLabel } from "../../../config/backups/buckets";
+import { claimsJobName } from "../../../config/backups/claims";
+import { type Report, reportsOf, reportsPath } from "../../../config/backups/reports";
+import { backupNamespace } from "../../../config/backups/server";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
+import { nameOf } from "../../stack/cluster/objects";
+import { printable } from "../../base/terminal/printable";
+import { maximumAgeHours } from "../../backups/age";
+import { type Finding, ok, problem } from "../checks/check";
+
+/* The backups that only `hybrid:backup` takes: buckets, and the claims that no application declares. */
+
+const hoursSince = (time: string, now: Date): number =>
+  (now.getTime() - Date.parse(time)) / 3_600_000;
+
+const limitOf = (cronJob: Json, now: Date): number =>
+  maximumAgeHours(textAt(cronJob, "spec", "schedule"), now) ?? 0;
+
+const ageText = (hours: number): string => `the newest backup is ${hours.toFixed(1)} hours old`;
+
+function checkCronJob(cronJob: Json, subject: string, fix: string, now: Date): Finding {
+  const time = textAt(cronJob, "status", "lastSuccessfulTime");
+  const hours = hoursSince(time || textAt(cronJob, "metadata", "creationTimestamp"), now);
+  const seen = time === "" ? "no backup yet" : ageText(hours);
+  return hours <= limitOf(cronJob, now) ? ok(subject, seen) : problem(subject, seen, fix);
+}
+
+function checkReport(report: Report, limit: number, now: Date): readonly Finding[] {
+  const { owner, name, error, lastSuccess, isGone } = report;
+  if (isGone) return [];
+  const fault = (seen: string) => [problem(`${owner}/${name}`, seen, `hybrid backup ${owner}`)];
+  if (error !== undefined) return fault(`the last backup failed: ${printable(error)}`);
+  const hours = lastSuccess === undefined ? 0 : hoursSince(lastSuccess, now);
+  return hours > limit ? fault(ageText(hours)) : [];
+}
+
+/** Reports each claim, and the buckets of each owner, without a recent backup. */
+export async function checkOtherBackups(
+  connection: Pick<Connection, "ask">,
+  now: Date,
+): Promise<readonly Finding[]> {
+  const get = (path: string): Promise<Json> =>
+    connection.ask({ method: "GET", path }).catch((error: unknown) => {
+      if (isNotFound(error)) return null;
+      throw error;
+    });
+  const cronJobsIn = async (namespace: string): Promise<readonly Json[]> =>
+    objectsAt(await get(`/apis/batch/v1/namespaces/${namespace}/cronjobs`), "items");
+  const [ofServer, ofBuckets, reports] = await Promise.all([
+    cronJobsIn(backupNamespace),
+    cronJobsIn(bucketsNamespace),
+    get(reportsPath),
+  ]);
+  const claimJobs = ofServer.filter((one) =>
+    [claimsJobName("home"), claimsJobName("vps")].includes(nameOf(one)),
+  );
+  const faults = claimJobs
+    .slice(0, 1)
+    .flatMap((job) =>
+      reportsOf(reports).flatMap((one) => checkReport(one, limitOf(job, now), now)),
+    );
+  // One claim that fails makes its whole job fail.
+  const claims =
+    faults.length > 0
+      ? faults
+      : claimJobs.map((job) => {
+          const name = nameOf(job);
+          const fix = `kubectl -n ${backupNamespace} create job --from=cronjob/${name} ${name}-${now.getTime()}`;
+          return checkCronJob(job, name, fix, now);
+        });
+  const buckets = ofBuckets.flatMap((job) => {
+    const owner = textAt(job, "metadata", "labels", ownerLabel);
+    if (owner === "") return [];
+    return checkCronJob(job, `buckets of ${owner}`, `hybrid backup ${owner}`, now);
+  });
+  return [...claims, ...buckets];
+}

@@ -1,0 +1,23 @@
+import { pinsChecked } from "../../../catalog/checked";
+import { type Check, ok, warning } from "../checks/check";
+
+const maximumAgeDays = 90;
+
+/** Reports pins whose advisories were read long ago. Only a release mends that, so it is no problem of the stack. */
+export const pins: Check = {
+  name: "pins",
+  run: ({ now }) =>
+    Promise.resolve(
+      Object.entries(pinsChecked).map(([subject, day]) => {
+        const days = Math.floor((now.getTime() - Date.parse(day)) / 86_400_000);
+        const seen = `advisories read on ${day}`;
+        return days <= maximumAgeDays
+          ? ok(subject, seen)
+          : warning(
+              subject,
+              `${seen}, more than ${maximumAgeDays} days ago`,
+              "take the newest release of hybrid (docs/releases.md)",
+            );
+      }),
+    ),
+};

@@ -1,0 +1,16 @@
+import { placeholderProblems } from "../../../config/checks/placeholders";
+import { printedFix } from "../../../config/printedFix";
+import { type Check, ok, problem } from "../checks/check";
+
+/** Checks that the stack file has no documentation address and no example domain. */
+export const placeholders: Check = {
+  name: "placeholders",
+  run: ({ settings, stack }) => {
+    const findings = placeholderProblems(settings).map((one) =>
+      problem(`hybrid:${one.path}`, one.message, printedFix(one, stack)),
+    );
+    return Promise.resolve(
+      findings.length > 0 ? findings : [ok("stack file", "has no example values")],
+    );
+  },
+};

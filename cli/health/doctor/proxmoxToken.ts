@@ -1,0 +1,72 @@
+import { type Check, type Finding, ok, problem } from "../checks/check";
+import type { CheckContext } from "../../stack/checkContext";
+import { UntrustedCertificateError } from "../../base/http/request";
+import { requireSecret, setSecretCommand } from "../../stack/secrets";
+import { tokenPrivileges } from "../../stack/vendors/proxmox";
+
+/** The privileges of the role that docs/production.md creates. */
+export const requiredPrivileges = [
+  "VM.Allocate",
+  "VM.Audit",
+  "VM.Config.CDROM",
+  "VM.Config.CPU",
+  "VM.Config.Cloudinit",
+  "VM.Config.Disk",
+  "VM.Config.HWType",
+  "VM.Config.Memory",
+  "VM.Config.Network",
+  "VM.Config.Options",
+  "VM.GuestAgent.Audit",
+  "VM.PowerMgmt",
+  "Datastore.Allocate",
+  "Datastore.AllocateSpace",
+  "Datastore.AllocateTemplate",
+  "Datastore.Audit",
+  "Mapping.Audit",
+  "Mapping.Modify",
+  "Mapping.Use",
+  "SDN.Use",
+  "Sys.Audit",
+  "Sys.Modify",
+  "Permissions.Modify",
+  "User.Modify",
+  "Realm.AllocateUser",
+] as const;
+
+/** Proxmox requires this for every change of HA. */
+export const haPrivilege = "Sys.Console";
+
+const key = "proxmoxApiToken";
+
+async function checkPrivileges(context: CheckContext): Promise<Finding> {
+  const privileges = await tokenPrivileges(context, await requireSecret(context, key));
+  if (privileges === undefined) {
+    const fix = `pveum user token add hybrid@pve pulumi --privsep 0, then ${setSecretCommand(context, key)}`;
+    return problem(key, "does not exist in Proxmox VE", fix);
+  }
+  const needed = [
+    ...requiredPrivileges,
+    ...(context.settings.sites.home.proxmox.ha ? [haPrivilege] : []),
+  ];
+  const missing = needed.filter((privilege) => !privileges.includes(privilege));
+  if (missing.length === 0) return ok(key, `has all ${needed.length} privileges`);
+  return problem(
+    key,
+    `lacks ${missing.join(", ")} at /`,
+    `pveum role modify hybrid --append 1 --privs "${missing.join(" ")}"`,
+  );
+}
+
+/** Checks that the API certificate of Proxmox VE is trusted, and the token has all privileges. */
+export const proxmoxToken: Check = {
+  name: "proxmox",
+  site: "home",
+  run: async (context) => {
+    try {
+      return [await checkPrivileges(context)];
+    } catch (error) {
+      if (!(error instanceof UntrustedCertificateError)) throw error;
+      return [problem("endpoint", error.message, error.fix)];
+    }
+  },
+};

@@ -1,0 +1,94 @@
+import { connect } from "node:net";
+import { parse } from "yaml";
+import { z } from "zod";
+import { noteFailedConnection } from "../../../components/gate/failedConnections";
+import { machineStage } from "../../../components/gate/machineState";
+import { type Json, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
+import type { CheckContext } from "../../stack/checkContext";
+
+const timeoutMilliseconds = 10_000;
+const talosPort = 50_000;
+
+const nodesSchema = z.array(
+  z.object({ name: z.string(), site: z.string(), role: z.string(), address: z.string() }),
+);
+
+interface Api {
+  readonly port: number;
+  readonly name: string;
+}
+
+/** The TCP APIs of a node. KubeSpan (51820/udp) does not respond to clients without a key. */
+const apisOf = (role: string): readonly Api[] => [
+  { port: talosPort, name: "Talos API" },
+  ...(role === "controlplane" ? [{ port: 6_443, name: "Kubernetes API" }] : []),
+];
+
+/** @returns the reason if the connection fails */
+export const connectionError = (host: string, port: number): Promise<string | undefined> =>
+  new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: timeoutMilliseconds });
+    const finish = (reason?: string): void => {
+      socket.destroy();
+      if (reason !== undefined) noteFailedConnection(host, port);
+      resolve(reason);
+    };
+    socket.on("connect", () => {
+      finish();
+    });
+    socket.on("timeout", () => {
+      finish("no response");
+    });
+    socket.on("error", (error: NodeJS.ErrnoException) => {
+      finish(error.code ?? error.message);
+    });
+  });
+
+const fixOf = (site: string): string =>
+  site === "vps"
+    ? "add your public address to hybrid:network.adminCidrs. If the VPS is down: docs/runbooks/lost-nodes.md"
+    : "run this command in the home LAN. If the VM is stopped, start it in Proxmox VE";
+
+async function checkStage(subject: string, address: string, talosconfig: string): Promise<Finding> {
+  const file = parse(talosconfig) as Json;
+  const pem = (key: string): string =>
+    Buffer.from(textAt(file, "contexts", textAt(file, "context"), key), "base64").toString();
+  const client = { authorityPem: pem("ca"), certificatePem: pem("crt"), privateKeyPem: pem("key") };
+  const fix = `talosctl -n ${address} services, then docs/talos.md#a-node-reboots-every-70-minutes`;
+  try {
+    const stage = await machineStage(address, client);
+    return stage === "running"
+      ? ok(subject, "Talos has started all services")
+      : problem(subject, `expected the Talos stage running, got ${stage}`, fix);
+  } catch (error) {
+    return unknown(subject, messageOf(error), `talosctl -n ${address} get machinestatus`);
+  }
+}
+
+async function run(context: CheckContext): Promise<readonly Finding[]> {
+  const { nodes: listed, talosconfig } = await context.outputs();
+  const nodes = nodesSchema.safeParse(listed);
+  if (!nodes.success) return [ok("nodes", "not deployed yet")];
+  return Promise.all(
+    nodes.data.flatMap(({ name, address, role, site }) =>
+      apisOf(role).map(async (api) => {
+        const subject = `${name} ${address}:${api.port}`;
+        const error = await connectionError(address, api.port);
+        if (error === undefined && api.port === talosPort && typeof talosconfig === "string") {
+          return checkStage(subject, address, talosconfig);
+        }
+        return error === undefined
+          ? ok(subject, `${api.name} accepts connections`)
+          : problem(subject, `${api.name}: ${error}`, fixOf(site));
+      }),
+    ),
+  );
+}
+
+/** Checks that the Talos and Kubernetes APIs of all nodes accept connections, and that Talos has finished its boot. */
+export const reachability: Check = {
+  name: "nodes",
+  run,
+};

@@ -1,0 +1,11 @@
+import { deployedVersions } from "../../../config/deployedVersions";
+import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+
+/** The Talos of the deployed cluster; that of the stack file if the state has none, or cannot be read. */
+export async function runningTalos({ pulumi, settings }: CheckContext): Promise<string> {
+  const state = await pulumi.state().catch((error: unknown) => {
+    if (!(error instanceof UnavailableError)) throw error;
+  });
+  const deployed = deployedVersions(state?.deployment.resources);
+  return (deployed ?? settings.cluster).talosVersion;
+}

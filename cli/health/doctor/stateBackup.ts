@@ -1,0 +1,104 @@
+import { messageOf } from "../../../config/messageOf";
+import { BackupError } from "../../stack/bucket/backupError";
+import {
+  type Destination,
+  destinationsOf,
+  isOnThisMachine,
+  stackSettings,
+} from "../../backups/state/destinations";
+import { sheetProblem } from "../../backups/sheet/record";
+import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
+import type { CheckContext } from "../../stack/checkContext";
+
+/** Time of the last deployment; undefined before the first one. @throws UnavailableError */
+async function lastUpdate(context: CheckContext): Promise<Date | undefined> {
+  const stack = (await context.pulumi.stacks()).find(({ name }) => name === context.stack);
+  return stack?.lastUpdate === undefined ? undefined : new Date(stack.lastUpdate);
+}
+
+const firstLines = (message: string): string =>
+  message
+    .split("\n", 2)
+    .map((line) => line.trim())
+    .join(" ");
+
+/** The clocks of two machines differ by less. */
+const clockSkewMilliseconds = 3_600_000;
+
+async function compareTimes(
+  { project, stack }: CheckContext,
+  { store }: Destination,
+  updated: Date,
+): Promise<Finding> {
+  const latest = Math.max(Date.now(), updated.getTime()) + clockSkewMilliseconds;
+  const newest = (await store.list())
+    .filter(({ isVerified, time }) => isVerified && time.getTime() < latest)
+    .findLast((backup) => backup.project === project && backup.stack === stack);
+  const fix = `hybrid state backup --stack ${stack}`;
+  if (newest === undefined) return problem(stack, `no backup at ${store.root}`, fix);
+  const backup = `the backup of ${newest.time.toISOString()} at ${store.root}`;
+  return newest.time >= updated
+    ? ok(stack, `${backup} contains the last update`)
+    : problem(stack, `updated at ${updated.toISOString()}, after ${backup}`, fix);
+}
+
+/** Whether each destination has the last update; `local` if all of them are on this machine. */
+export async function checkDestinations(
+  context: CheckContext,
+): Promise<{ readonly findings: readonly Finding[]; readonly local?: string }> {
+  const { directory, stack } = context;
+  const updated = await lastUpdate(context);
+  if (updated === undefined) return { findings: [] };
+  const handle = (finding: typeof problem, fix: string) => (error: unknown) => {
+    if (!(error instanceof BackupError)) throw error;
+    return finding(stack, firstLines(error.message), fix);
+  };
+  // Without valid settings there are no backups. A remote that does not respond can have some.
+  const settings = await stackSettings(directory, stack, "backup", process.env["REMOTE"]).catch(
+    handle(problem, "configure backups: docs/state-backup.md"),
+  );
+  if ("outcome" in settings) return { findings: [settings] };
+  const { all, problems } = await destinationsOf(directory, stack, settings);
+  const findings = await Promise.all(
+    all.map((one) =>
+      compareTimes(context, one, updated).catch(
+        handle(unknown, one.isBucket ? "check hybrid:backup" : "check 'remote' in backup.yaml"),
+      ),
+    ),
+  );
+  const unchecked = problems.map((text) => unknown(stack, firstLines(text), "check hybrid:backup"));
+  const [first] = all;
+  const isLocal = problems.length === 0 && all.every((one) => isOnThisMachine(one, directory));
+  return {
+    findings: [...findings, ...unchecked],
+    ...(isLocal && first && { local: first.store.root }),
+  };
+}
+
+async function checkSheet({ directory, stack }: CheckContext): Promise<readonly Finding[]> {
+  const fix = `hybrid sheet --stack ${stack}, and keep the page away from this machine`;
+  try {
+    const seen = await sheetProblem(directory, stack);
+    return seen === undefined ? [] : [problem("keys", seen, fix)];
+  } catch (error) {
+    return [unknown("keys", firstLines(messageOf(error)), fix)];
+  }
+}
+
+/** Checks that the last update of the state, and the keys of its backups, exist on another machine. */
+export const stateBackup: Check = {
+  name: "state-backup",
+  run: async (context) => {
+    const { findings, local } = await checkDestinations(context);
+    if (findings.length === 0) return [ok(context.stack, "not deployed yet")];
+    if (local === undefined) return [...findings, ...(await checkSheet(context))];
+    return [
+      ...findings.filter(({ outcome }) => outcome !== "ok"),
+      problem(
+        "keys",
+        `the backups of the state, with all keys of the cluster, exist only on this machine, in ${local}`,
+        "set hybrid:backup (docs/backups.md), or 'remote' in backup.yaml. Then run: hybrid up && hybrid sheet",
+      ),
+    ];
+  },
+};

@@ -1,0 +1,18 @@
+import type { ObjectName } from "../../../config/features/plan";
+import { type Json, textAt } from "../../../config/json";
+import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+
+/** Whether the state lacks an object, so that the next deployment creates it. An unreadable state lacks none. */
+export async function isUndeployed({ pulumi }: CheckContext, wanted: ObjectName): Promise<boolean> {
+  const isWanted = (object: Json): boolean =>
+    textAt(object, "kind") === wanted.kind &&
+    textAt(object, "metadata", "namespace") === wanted.namespace &&
+    textAt(object, "metadata", "name") === wanted.name;
+  try {
+    const { deployment } = await pulumi.state();
+    return !deployment.resources.some(({ inputs = {} }) => isWanted(inputs as Json));
+  } catch (error) {
+    if (error instanceof UnavailableError) return false;
+    throw error;
+  }
+}

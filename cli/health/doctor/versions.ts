@@ -1,0 +1,146 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { changeCommand } from "../../../config/fix";
+import { topologyOf } from "../../../config/planning/topology";
+import { packageDirectory, projectDirectory } from "../../../config/root";
+import {
+  isOlder,
+  minorDistance,
+  supportedNode,
+  talosctlFor,
+  versionIn,
+} from "../../../config/versions";
+import { pathCommand } from "../../base/tools/ensureTools";
+import { type Check, type Finding, ok, problem } from "../checks/check";
+import type { CheckContext } from "../../stack/checkContext";
+import { runningTalos } from "./runningTalos";
+
+type Comparison = (installed: string, required: string) => boolean;
+
+const atLeast: Comparison = (installed, required) => !isOlder(installed, required);
+
+/** Kubernetes supports clients that are one minor version older or newer than the server. */
+const adjacentMinor: Comparison = (installed, required) =>
+  Math.abs(minorDistance(installed, required)) <= 1;
+
+interface Tool {
+  readonly name: string;
+  /** Arguments that print the version. */
+  readonly args: readonly string[];
+  /** The supported versions, with one version number in the text. */
+  readonly required: string;
+  readonly isSupported: Comparison;
+  /** The command that installs the tool. */
+  readonly fix: string;
+}
+
+const manifest = () =>
+  JSON.parse(readFileSync(path.join(packageDirectory, "package.json"), "utf8")) as Readonly<
+    Record<"devDependencies", Readonly<Record<string, string>>>
+  >;
+
+/** Only the restore of an etcd snapshot needs the program. State backups use a library. */
+const age: Tool = {
+  name: "age",
+  args: ["--version"],
+  required: "1.0 or newer",
+  isSupported: atLeast,
+  fix: process.platform === "darwin" ? "brew install age" : "apt-get install -y age",
+};
+
+function requiredTools({ settings, stack }: CheckContext, talos: string): readonly Tool[] {
+  const { kubernetesVersion, etcd } = settings.cluster;
+  const onPath = pathCommand(projectDirectory());
+  const installTools = `hybrid tools && ${onPath}`;
+  const { devDependencies } = manifest();
+  return [
+    {
+      name: "node",
+      args: ["--version"],
+      required: supportedNode.text,
+      isSupported: supportedNode.includes,
+      fix: `install the newest Node.js 24, or: ${onPath}`,
+    },
+    {
+      name: "pulumi",
+      args: ["version"],
+      required: `${devDependencies["@pulumi/pulumi"] ?? ""} or newer`,
+      isSupported: atLeast,
+      fix: installTools,
+    },
+    {
+      name: "talosctl",
+      args: ["version", "--client"],
+      required: `${talosctlFor(talos)}, or newer by at most one minor version`,
+      isSupported: (installed, required) =>
+        adjacentMinor(installed, required) && atLeast(installed, required),
+      // Commands install a newer talosctl only for a version that a stack file names.
+      fix: isOlder(talosctlFor(settings.cluster.talosVersion), talosctlFor(talos))
+        ? `${changeCommand({ path: "cluster.talosVersion", value: talos }, stack)} && ${installTools}`
+        : installTools,
+    },
+    {
+      name: "kubectl",
+      args: ["version", "--client"],
+      required: `${kubernetesVersion} ± one minor version`,
+      isSupported: adjacentMinor,
+      fix: installTools,
+    },
+    {
+      name: "helm",
+      args: ["version", "--short"],
+      required: "3.14 or newer",
+      isSupported: atLeast,
+      fix: installTools,
+    },
+    {
+      name: "rclone",
+      args: ["version"],
+      required: "1.60 or newer",
+      isSupported: atLeast,
+      fix: installTools,
+    },
+    ...(etcd.snapshots === undefined ? [] : [age]),
+  ];
+}
+
+/** No command runs these, but the runbooks and the fixes of other checks do. */
+const runbookTools = ({ settings }: CheckContext): readonly string[] => [
+  ...(topologyOf(settings).sites.includes("vps") ? ["hcloud"] : []),
+  ...(settings.vault.flavor === "openbao" ? ["bao"] : []),
+];
+
+const installedVersion = (
+  context: CheckContext,
+  name: string,
+  args: readonly string[],
+): Promise<string | undefined> =>
+  context.run(name, args).then(
+    ({ stdout, stderr }) => versionIn(`${stdout}${stderr}`),
+    () => undefined,
+  );
+
+async function checkRunbookTool(context: CheckContext, name: string): Promise<Finding> {
+  const installed = await installedVersion(context, name, ["version"]);
+  return ok(name, installed ?? "only runbooks need it; 'hybrid tools' installs it");
+}
+
+async function checkTool(context: CheckContext, tool: Tool): Promise<Finding> {
+  const { name, args, required, isSupported, fix } = tool;
+  const installed = await installedVersion(context, name, args);
+  if (installed === undefined) return problem(name, "is not installed", fix);
+  const seen = `${installed}, required: ${required}`;
+  return isSupported(installed, required) ? ok(name, seen) : problem(name, seen, fix);
+}
+
+/** Checks that all tools are installed in supported versions. */
+export const versions: Check = {
+  name: "versions",
+  run: async (context) => {
+    const tools = requiredTools(context, await runningTalos(context));
+    return Promise.all([
+      ...tools.map((tool) => checkTool(context, tool)),
+      ...runbookTools(context).map((name) => checkRunbookTool(context, name)),
+    ]);
+  },
+};

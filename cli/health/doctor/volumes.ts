@@ -1,0 +1,73 @@
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { topologyOf } from "../../../config/planning/topology";
+import { Connection } from "../../../components/kubernetes/connection";
+import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
+import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";
+import { requireSecret } from "../../stack/secrets";
+import { hetznerVolumes } from "../../stack/vendors/hetzner";
+import { proxmoxDisks } from "../../stack/vendors/proxmox";
+
+/** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
+export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {
+  const { kubeconfig } = await context.outputs();
+  if (typeof kubeconfig !== "string") return [];
+  try {
+    const connection = Connection.fromKubeconfig(kubeconfig);
+    const list = await connection.ask({ method: "GET", path: "/api/v1/persistentvolumes" });
+    return objectsAt(list, "items");
+  } catch (error) {
+    // Without this list, every disk would be reported as orphaned.
+    throw new UnavailableError(messageOf(error), "kubectl get persistentvolumes");
+  }
+}
+
+const loadDisks: Readonly<Record<keyof Disks, (context: CheckContext) => Promise<Disks>>> = {
+  hetzner: async (context) => ({
+    hetzner: await hetznerVolumes(context, await requireSecret(context, "hcloudCsiToken")),
+    proxmox: [],
+  }),
+  proxmox: async (context) => ({
+    hetzner: [],
+    proxmox: await proxmoxDisks(context, await requireSecret(context, "proxmoxApiToken")),
+  }),
+};
+
+async function checkVendor(
+  context: CheckContext,
+  vendor: keyof Disks,
+  used: readonly VolumeSource[],
+): Promise<readonly Finding[]> {
+  try {
+    const orphaned = orphanedVolumes(await loadDisks[vendor](context), used);
+    if (orphaned.length === 0) return [ok(vendor, "no orphaned disks")];
+    return orphaned.map(({ subject, seen, removal }) =>
+      problem(
+        subject,
+        seen,
+        `check that no other cluster uses this disk and that nobody needs its data, then ${removal}`,
+      ),
+    );
+  } catch (error) {
+    if (error instanceof UnavailableError) return [unknown(vendor, error.message, error.fix)];
+    throw error;
+  }
+}
+
+/** Checks that the CSI drivers left no disks that the cluster does not use. */
+export const volumes: Check = {
+  name: "volumes",
+  run: async (context) => {
+    const used = (await persistentVolumes(context)).map((volume) => {
+      const csi = objectAt(volume, "spec", "csi");
+      return { driver: textAt(csi, "driver"), handle: textAt(csi, "volumeHandle") };
+    });
+    const findings = await Promise.all(
+      topologyOf(context.settings).sites.map((site) =>
+        checkVendor(context, site === "vps" ? "hetzner" : "proxmox", used),
+      ),
+    );
+    return findings.flat();
+  },
+};

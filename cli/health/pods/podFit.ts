@@ -1,0 +1,99 @@
+import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { parseQuantity } from "../../../config/quantity";
+import {
+  eligibleNodes,
+  meets,
+  type ProgramNode,
+  toleratedNodes,
+} from "../../../policies/read/placement";
+import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+
+const labelsOf = (object: Json): Readonly<Record<string, string>> =>
+  objectAt(object, "metadata", "labels") as Readonly<Record<string, string>>;
+
+/** Whether a label selector matches an object. */
+export const selects = (selector: Json | undefined, object: Json): boolean =>
+  selector !== undefined &&
+  Object.entries(objectAt(selector, "matchLabels")).every(
+    ([key, value]) => labelsOf(object)[key] === value,
+  ) &&
+  objectsAt(selector, "matchExpressions").every((one) => meets(labelsOf(object), one));
+
+const schedulerView = (node: Json): ProgramNode => ({
+  name: nameOf(node),
+  site: "",
+  labels: labelsOf(node),
+  taints: objectsAt(node, "spec", "taints")
+    .map((taint) => ({
+      key: textAt(taint, "key"),
+      value: textAt(taint, "value"),
+      effect: textAt(taint, "effect"),
+    }))
+    .filter(({ effect }) => effect !== "PreferNoSchedule"),
+});
+
+const required = "requiredDuringSchedulingIgnoredDuringExecution";
+
+/** The node affinities of a pod's volumes, each as the spec of a pod. */
+function volumeConstraints(pod: Json, volumes: readonly Json[]): readonly Json[] {
+  const claims = objectsAt(pod, "spec", "volumes").map((one) =>
+    textAt(one, "persistentVolumeClaim", "claimName"),
+  );
+  return volumes.flatMap((volume) => {
+    const claim = objectAt(volume, "spec", "claimRef");
+    const affinity = valueAt(volume, "spec", "nodeAffinity", "required");
+    const isUsed =
+      textAt(volume, "status", "phase") === "Bound" &&
+      claim["namespace"] === namespaceOf(pod) &&
+      claims.includes(textAt(claim, "name"));
+    return isUsed && affinity !== undefined
+      ? [{ affinity: { nodeAffinity: { [required]: affinity } } }]
+      : [];
+  });
+}
+
+/** Whether selectors, taints, volumes and the pods of a node allow a pod there. */
+export function mayRunOn(
+  pod: Json,
+  node: Json,
+  neighbors: readonly Json[],
+  volumes: readonly Json[],
+): boolean {
+  const spec = { ...objectAt(pod, "spec"), nodeName: null };
+  const tolerated = toleratedNodes(spec, [schedulerView(node)]);
+  const violatesAntiAffinity = objectsAt(spec, "affinity", "podAntiAffinity", required).some(
+    (term) =>
+      neighbors.some(
+        (other) => namespaceOf(other) === namespaceOf(pod) && selects(term["labelSelector"], other),
+      ),
+  );
+  return (
+    !violatesAntiAffinity &&
+    [spec, ...volumeConstraints(pod, volumes)].every(
+      (one) => eligibleNodes(one, tolerated).length > 0,
+    )
+  );
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
+
+/** The effective request of a pod for one resource. */
+export function requestOf(pod: Json, resource: string): number {
+  if (resource === "pods") return 1;
+  const request = (container: Json): number =>
+    parseQuantity(textAt(container, "resources", "requests", resource)) ?? 0;
+  const initContainers = objectsAt(pod, "spec", "initContainers");
+  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === "Always");
+  return Math.max(
+    sum([...objectsAt(pod, "spec", "containers"), ...sidecars].map(request)),
+    ...initContainers.map(request),
+  );
+}
+
+/** The resources for which a pod's request exceeds the free capacity of a node. */
+export const shortages = (pod: Json, node: Json, neighbors: readonly Json[]): readonly string[] =>
+  ["cpu", "memory", "pods"].filter(
+    (resource) =>
+      sum([pod, ...neighbors].map((one) => requestOf(one, resource))) >
+      (parseQuantity(textAt(node, "status", "allocatable", resource)) ?? 0),
+  );

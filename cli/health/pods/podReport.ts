@@ -1,0 +1,114 @@
+import { charts } from "../../../catalog";
+import type { Connection } from "../../../components/kubernetes/connection";
+import { containerStatuses } from "../../../components/kubernetes/imagePulls";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { safeLogLine, safeMessage, secretForms } from "./podText";
+
+export type ClusterReader = Pick<Connection, "ask" | "askText">;
+
+/** Why a pod is not ready. */
+export interface PodProblem {
+  readonly pod: Json;
+  /** Stays the same while the kubelet repeats its attempts. */
+  readonly kind: string;
+  readonly text: string;
+  /** It can be a part of a normal start. */
+  readonly mayPass?: true;
+  readonly log?: { readonly container: string; readonly previous: string };
+}
+
+export const reasonOf = (state: Json | undefined): string =>
+  [textAt(state, "reason"), textAt(state, "message")].filter(Boolean).join(": ");
+
+function containerProblem(status: Json): Omit<PodProblem, "pod"> | undefined {
+  const container = textAt(status, "name");
+  const [waiting, ended] = ["waiting", "terminated"].map((key) => valueAt(status, "state", key));
+  const reason = textAt(waiting, "reason");
+  if (valueAt(status, "ready") === true) return undefined;
+  if (!["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(reason)) {
+    const kind = reason.replace("ImagePullBackOff", "ErrImagePull");
+    return { kind, text: `container ${container}: ${reasonOf(waiting)}` };
+  }
+  const end = ended ?? valueAt(status, "lastState", "terminated");
+  if (end !== undefined) {
+    // The message of a termination can be a part of the log.
+    const how = `exit code ${numberAt(end, "exitCode")} (${textAt(end, "reason")})`;
+    const text = `container ${container}: ${reason || "ended"}, ${how}`;
+    return { kind: how, text, log: { container, previous: String(ended === undefined) } };
+  }
+  if (waiting !== undefined) return undefined;
+  const text = `container ${container}: runs, but is not ready`;
+  return { kind: "running", text, mayPass: true, log: { container, previous: "false" } };
+}
+
+/** @param pod one that is not ready */
+export function problemOf(pod: Json): PodProblem {
+  const problems = containerStatuses(pod).flatMap((status) => containerProblem(status) ?? []);
+  const problem = problems.find(({ mayPass }) => !mayPass) ?? problems[0];
+  if (problem !== undefined) return { pod, ...problem };
+  const unscheduled = objectsAt(pod, "status", "conditions").find(
+    ({ type, status }) => type === "PodScheduled" && status === "False",
+  );
+  const text = reasonOf(unscheduled) || "its containers have not started";
+  return { pod, kind: unscheduled ? "unscheduled" : "starting", text, mayPass: true };
+}
+
+/** @returns undefined if the Secrets cannot be read */
+export async function secretsIn(
+  api: ClusterReader,
+  namespace: string,
+): Promise<readonly string[] | undefined> {
+  const path = `/api/v1/namespaces/${namespace}/secrets`;
+  const query = { fieldSelector: "type!=helm.sh/release.v1" };
+  const list = await api.ask({ method: "GET", path, query }).catch(() => undefined);
+  return list === undefined ? undefined : secretForms(objectsAt(list, "items"));
+}
+
+/** Such as a volume that cannot be mounted, which no status shows. */
+async function lastWarning(api: ClusterReader, pod: Json): Promise<string> {
+  const path = `/api/v1/namespaces/${namespaceOf(pod)}/events`;
+  const fieldSelector = `type=Warning,involvedObject.uid=${textAt(pod, "metadata", "uid")}`;
+  const list = await api.ask({ method: "GET", path, query: { fieldSelector } }).catch(() => null);
+  return reasonOf(objectsAt(list, "items").at(-1));
+}
+
+const tailLines = 10;
+const limitBytes = 32_768;
+
+export async function lastLines(
+  api: ClusterReader,
+  { pod, log }: Pick<PodProblem, "pod" | "log">,
+): Promise<readonly string[]> {
+  const path = `/api/v1/namespaces/${namespaceOf(pod)}/pods/${nameOf(pod)}/log`;
+  const query = { ...log, tailLines: String(tailLines), limitBytes: String(limitBytes) };
+  const text = await api.askText({ method: "GET", path, query }).catch(() => "");
+  // The limit can cut a secret, whose start would then not be masked.
+  const lines = text.split("\n").slice(0, Buffer.byteLength(text) < limitBytes ? undefined : -1);
+  return lines.filter((line) => line.trim() !== "").slice(-tailLines);
+}
+
+/** Whether a pod has secrets that are in no Secret. */
+export const hasUnknownSecrets = (pod: Json): boolean =>
+  namespaceOf(pod) === charts.openbao.namespace ||
+  objectsAt(pod, "spec", "volumes").some((volume) => "csi" in volume);
+
+/** The reason and the end of the log. The output of a CI job is kept and shared, so it gets no log. */
+export async function podReport(api: ClusterReader, problem: PodProblem): Promise<string> {
+  const { pod, text, log, mayPass } = problem;
+  const secrets = await secretsIn(api, namespaceOf(pod));
+  const lines = [safeMessage(`pod ${qualifiedName(pod)}: ${text}`, secrets ?? [])];
+  const mayQuote = secrets !== undefined && !process.env["CI"] && !hasUnknownSecrets(pod);
+  // The event of a failed probe quotes its output.
+  const warning = mayPass && (mayQuote || !log) ? await lastWarning(api, pod) : "";
+  if (warning !== "") lines.push(safeLogLine(warning, secrets ?? []));
+  if (log !== undefined) {
+    const quoted = mayQuote ? await lastLines(api, problem) : [];
+    const options = `-c ${log.container}${log.previous === "true" ? " --previous" : ""}`;
+    lines.push(
+      ...quoted.map((line) => `| ${safeLogLine(line, secrets ?? [])}`),
+      `Its log: kubectl -n ${namespaceOf(pod)} logs ${nameOf(pod)} ${options}`,
+    );
+  }
+  return lines.join("\n  ");
+}

@@ -1,0 +1,282 @@
+import type { App, ResolvedApp } from "../../../config/apps/app";
+import { externalProxy, isExternal, podLabelsOf } from "../../../config/apps/external";
+import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
+import { keptRelease } from "../../../config/apps/updatePath";
+import { imageVersion, versionOf } from "../../../config/apps/version";
+import { entryOf } from "../../../config/planning/readyMadeSettings";
+import { type Json, textAt, valueAt } from "../../../config/json";
+import { isHomeOnly } from "../../../config/planning/homeAccess";
+import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
+import { controllerOf, nameOf } from "../../stack/cluster/objects";
+import { conditionOf, recreate, type StatusContext, up } from "./context";
+import { certificateProblems, hostnamesIn, routeProblems, urlsOf } from "./hostnames";
+import { imageCause, podCause } from "./podCause";
+import type { Problem, ServiceStatus, State } from "./report";
+import type { ListName } from "./snapshot";
+import { firstCause, healthOf, imageIn, imageOf, labelOf, type Workload } from "./workloads";
+
+/** What runs of an application, before its pods are judged. */
+interface Found {
+  readonly workloads: readonly Workload[];
+  readonly problems: readonly Problem[];
+  /** The image that the cluster is told to run. Empty if its object is missing. */
+  readonly image: string;
+  /** Its state without pods. */
+  readonly atRest: State;
+}
+
+const named = ({ cluster }: StatusContext, app: App, list: ListName, name = app.name) =>
+  cluster.in(app.name, list).find((one) => nameOf(one) === name);
+
+const templateImage = ({ name }: App, owner: Json | undefined): string =>
+  imageIn(valueAt(owner, "spec", "template", "spec"), name);
+
+function absent(context: StatusContext, kind: string): Found {
+  const cause = `it is in the stack file, but the cluster has no ${kind} for it`;
+  const problem: Problem = { kind: "missing", state: "missing", cause, next: recreate(context) };
+  return { workloads: [], problems: [problem], image: "", atRest: "missing" };
+}
+
+const stillRuns = (next: string): Problem => ({
+  kind: "undeployed",
+  state: "pending",
+  cause: "the stack file stops it, but it still runs",
+  next,
+});
+
+/** `hybrid app restore` stops an application, and suspends its backups. */
+function unfinishedRestore(context: StatusContext, app: App): Problem | undefined {
+  const isMarked = (["deployments", "cronJobs"] as const).some((list) =>
+    textAt(named(context, app, list), "metadata", "annotations", restoringAnnotation),
+  );
+  if (valueAt(named(context, app, "cronJobs", "backup"), "spec", "suspend") !== true && !isMarked)
+    return undefined;
+  return {
+    kind: "scaled",
+    state: "down",
+    cause: "its restore is running or was interrupted, so its files may be incomplete",
+    next: `unless it is running: hybrid app restore ${app.name}`,
+  };
+}
+
+function scaleProblem(
+  context: StatusContext,
+  app: App,
+  { wanted, object }: Workload,
+): Problem | undefined {
+  const stated = isStopped(app) ? 0 : app.replicas;
+  // A restart refuses an application that the last deployment has stopped.
+  const wasStopped = textAt(object, "metadata", "annotations", stoppedAnnotation) === "true";
+  const start = wasStopped ? up(context) : `hybrid app restart ${app.name}`;
+  const next = wanted === 0 ? start : recreate(context);
+  if (wanted >= stated) return stated === 0 && wanted > 0 ? stillRuns(next) : undefined;
+  const cause = `it is scaled down to ${wanted}, and the stack file states ${stated}`;
+  return (
+    unfinishedRestore(context, app) ?? {
+      kind: "scaled",
+      state: wanted === 0 ? "down" : "degraded",
+      cause,
+      next,
+    }
+  );
+}
+
+function findServer(context: StatusContext, app: App, all: readonly Workload[]): Found {
+  const own = all.find(({ kind, name }) => kind === "Deployment" && name === app.name);
+  if (own === undefined) return absent(context, "Deployment");
+  return {
+    workloads: [own, ...all.filter((one) => one !== own)],
+    problems: [scaleProblem(context, app, own) ?? []].flat(),
+    image: templateImage(app, own.object),
+    atRest: "stopped",
+  };
+}
+
+function findSleeping(context: StatusContext, app: App, all: readonly Workload[]): Found {
+  const name = knativeServiceName(app.name);
+  const service = named(context, app, "knativeServices", name);
+  if (service === undefined && context.cluster.unread.knativeServices === undefined)
+    return absent(context, "Knative Service");
+  const workloads = all.filter(({ wanted }) => wanted > 0);
+  const image = templateImage(app, service);
+  const found = { workloads, problems: [], image, atRest: "idle" } as const;
+  const ready = conditionOf(service, "Ready");
+  const isExplained = healthOf(context, workloads).problems.length > 0;
+  if (textAt(ready, "status") !== "False" || isExplained) return found;
+  const detail =
+    textAt(conditionOf(service, "ConfigurationsReady"), "message") || textAt(ready, "message");
+  // An earlier revision keeps serving.
+  const state = textAt(service, "status", "latestReadyRevisionName") === "" ? "down" : "degraded";
+  const next = `kubectl -n ${app.name} describe services.serving.knative.dev ${name}`;
+  const cause = detail.includes("Unable to fetch image")
+    ? imageCause(context, image, detail)
+    : ({ kind: "unready", cause: "its newest revision does not start", detail, next } as const);
+  return { ...found, problems: [{ ...cause, state, namespace: app.name }] };
+}
+
+/** The fault of the run in progress, or else the failure of the last one. */
+function runProblem(context: StatusContext, app: App): Problem | undefined {
+  const { cluster } = context;
+  const created = (job: Json): string => textAt(job, "metadata", "creationTimestamp");
+  const last = cluster
+    .in(app.name, "jobs")
+    .filter((job) => textAt(controllerOf(job), "name") === app.name)
+    .toSorted((one, other) => created(one).localeCompare(created(other)))
+    .at(-1);
+  if (last === undefined || conditionOf(last, "Complete") !== undefined) return undefined;
+  const common = { kind: "job", state: "down", namespace: app.name } as const;
+  const failure = conditionOf(last, "Failed");
+  if (failure !== undefined) {
+    const cause = `its last run, of ${created(last)}, has failed`;
+    const next = `during its next run: hybrid app logs ${app.name}`;
+    return { ...common, cause, detail: textAt(failure, "message"), next };
+  }
+  const cause = firstCause(
+    cluster
+      .in(app.name, "pods")
+      .filter((pod) => textAt(controllerOf(pod), "name") === nameOf(last))
+      .flatMap((pod) => podCause(context, pod) ?? []),
+  );
+  return cause === undefined || cause.kind === "starting" ? undefined : { ...cause, ...common };
+}
+
+function findJob(context: StatusContext, app: App): Found {
+  const cronJob = named(context, app, "cronJobs");
+  if (cronJob === undefined) return absent(context, "CronJob");
+  const suspend = isStopped(app);
+  const next = recreate(context);
+  const isSuspended = valueAt(cronJob, "spec", "suspend") === true;
+  const problemOf = (): Problem | undefined => {
+    if (suspend) return isSuspended ? undefined : stillRuns(next);
+    if (!isSuspended) return runProblem(context, app);
+    const cause = "its schedule is suspended, and the stack file does not stop it";
+    return unfinishedRestore(context, app) ?? { kind: "scaled", state: "down", cause, next };
+  };
+  return {
+    workloads: [],
+    problems: [problemOf() ?? []].flat(),
+    image: templateImage(app, valueAt(cronJob, "spec", "jobTemplate")),
+    atRest: suspend ? "stopped" : "scheduled",
+  };
+}
+
+function findExternal(context: StatusContext, app: App, all: readonly Workload[]): Found {
+  const { cluster } = context;
+  if (!cluster.lists.namespaces.some((one) => nameOf(one) === app.name))
+    return absent(context, "namespace");
+  const own = all.filter(({ name }) => name !== externalProxy.name);
+  const serves = ({ object }: Workload): boolean =>
+    Object.entries(podLabelsOf(app)).every(
+      ([key, value]) => labelOf(valueAt(object, "spec", "template") ?? null, key) === value,
+    );
+  const serving = own.filter(serves);
+  const workloads = [...new Set([...serving, ...all])];
+  const needed = app.port === undefined ? own : serving;
+  const found = { workloads, image: "", atRest: "scheduled" } as const;
+  const hasJobs = app.port === undefined && cluster.in(app.name, "cronJobs").length > 0;
+  if (hasJobs || needed.some(({ wanted }) => wanted > 0)) return { ...found, problems: [] };
+  // Its manifests state the replicas.
+  if (needed.length > 0) return { ...found, workloads: own, problems: [], atRest: "stopped" };
+  const problem: Problem = {
+    kind: "missing",
+    state: "missing",
+    ...(own.length === 0
+      ? {
+          cause: "Git or Helm has not created its pods",
+          next: `deploy them to the namespace ${app.name} (docs/apps.md)`,
+        }
+      : {
+          cause: "no pod has the labels of its selector",
+          next: `set its 'selector' to labels from: kubectl -n ${app.name} get pods --show-labels`,
+        }),
+  };
+  return { ...found, problems: [problem] };
+}
+
+function find(context: StatusContext, app: App, workloads: readonly Workload[]): Found {
+  if (isExternal(app)) return findExternal(context, app, workloads);
+  if (scalesToZero(app)) return findSleeping(context, app, workloads);
+  return app.schedule === undefined ? findServer(context, app, workloads) : findJob(context, app);
+}
+
+/** After a deployment, a difference comes from a transformation in `custom/` or from a change by hand. */
+function versionProblems(
+  context: StatusContext,
+  { entry, app }: Omit<ResolvedApp, "path">,
+  image: string,
+): readonly Problem[] {
+  if (image === "" || context.isDeployed || imageVersion(image) === versionOf(app)) return [];
+  const readyMade = (entry.version ?? entry.image) === undefined ? entryOf(entry) : undefined;
+  // A deployment would not change it either.
+  if (readyMade && keptRelease(readyMade, app.image, image)) return [];
+  const cause = `the stack file states version ${versionOf(app) ?? ""}, and the cluster has ${imageVersion(image)}`;
+  return [{ kind: "undeployed", state: "pending", cause, next: recreate(context) }];
+}
+
+const versionOfImage = (image: string): string => (image === "" ? "" : imageVersion(image));
+
+/** @param all the workloads of its namespace */
+export function judgeEntry(
+  general: StatusContext,
+  resolved: ResolvedApp,
+  all: readonly Workload[],
+): ServiceStatus {
+  const { path, app } = resolved;
+  const context = {
+    ...general,
+    appName: app.name,
+    ...(!isExternal(app) && { entry: { path, app } }),
+  };
+  const { workloads, problems, image, atRest } = find(context, app, all);
+  const isAbsent = atRest === "missing";
+  const hostnames = app.port === undefined || isAbsent || isStopped(app) ? [] : app.hostnames;
+  const more = [
+    ...problems,
+    ...versionProblems(context, resolved, image),
+    ...routeProblems(context, app.name, isHomeOnly(app) ? [] : hostnames),
+    ...certificateProblems(context, hostnames, isHomeOnly(app)),
+  ];
+  // Knative replaces the tag of an image by its digest.
+  const [main] = scalesToZero(app) ? [] : workloads;
+  const health = healthOf(context, workloads, more, atRest);
+  const isServer = !isExternal(app) && !scalesToZero(app) && app.schedule === undefined;
+  return {
+    name: app.name,
+    source: isExternal(app) ? "external" : "stack",
+    version: versionOfImage(main ? imageOf(context.cluster, main, app.name) : image),
+    urls: app.port === undefined ? [] : urlsOf(app.hostnames),
+    ...health,
+    wantedPods: Math.max(health.wantedPods, isServer && !isStopped(app) ? app.replicas : 0),
+  };
+}
+
+/** The workloads of a namespace without an entry. Nothing states what it should have. */
+export function judgeNamespace(
+  context: StatusContext,
+  name: string,
+  source: "cluster" | "tenant",
+  workloads: readonly Workload[],
+): ServiceStatus {
+  const { cluster } = context;
+  const main = workloads.find((one) => one.name === name) ?? workloads[0];
+  const [cronJob] = cluster.in(name, "cronJobs");
+  const ofJob = valueAt(cronJob, "spec", "jobTemplate", "spec", "template", "spec");
+  const hostnames = hostnamesIn(context, name);
+  const sleeps = cluster.in(name, "knativeServices").length > 0;
+  const atRest = sleeps ? "idle" : main === undefined ? "scheduled" : "stopped";
+  // As an application in TypeScript has them.
+  const isApp =
+    main?.kind === "Deployment" &&
+    main.name === name &&
+    workloads
+      .flatMap(({ pods }) => pods)
+      .every((pod) => labelOf(pod, "app.kubernetes.io/name") === name);
+  const own = { ...context, appName: isApp ? name : undefined };
+  return {
+    name,
+    source,
+    version: versionOfImage(main ? imageOf(cluster, main) : imageIn(ofJob)),
+    urls: urlsOf(hostnames),
+    ...healthOf(own, workloads, certificateProblems(context, hostnames), atRest),
+  };
+}

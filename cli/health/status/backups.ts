@@ -1,0 +1,196 @@
+import { ownerLabel } from "../../../config/backups/buckets";
+import { objectsJob } from "../../../config/backups/objects";
+import { reportsConfigMap, reportsOf } from "../../../config/backups/reports";
+import { backupNamespace, maintenanceName } from "../../../config/backups/server";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { tenantLabel } from "../../../config/tenantLabel";
+import { databasesOf, namespace as databaseNamespace } from "../../../features/postgres/databases";
+import { isVolumeBackup } from "../../stack/cluster/cronJob";
+import { ageText } from "../../backups/data/text";
+import { maximumAgeHours } from "../../backups/age";
+import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { conditionOf, type StatusContext } from "./context";
+import { platformParts } from "./platformParts";
+import {
+  type BackupStatus,
+  type Problem,
+  type Report,
+  type ServiceStatus,
+  worstOf,
+} from "./report";
+import { groupBy, type Snapshot } from "./snapshot";
+import { labelOf } from "./workloads";
+
+/* The last backups, as the objects of the snapshot record them. It reads no bucket. */
+
+interface Found extends Omit<BackupStatus, "ageSeconds"> {
+  /** Its name for `hybrid backup`: a namespace, or a part of the platform. */
+  readonly owner: string;
+}
+
+/** The owners of the platform's CronJobs, by `<namespace>/<name>`. */
+const platformJobs: ReadonlyMap<string, string> = new Map([
+  ["etcd-backup/etcd-snapshot", "etcd"],
+  ["vault/vault-snapshot", "vault"],
+  ["dns/galera-backup", "dns"],
+  [`${backupNamespace}/${objectsJob}`, "objects"],
+]);
+
+const latest = (times: readonly string[]): string => times.toSorted().at(-1) ?? "";
+
+const isOfTenant = (cluster: Snapshot, namespace: string): boolean =>
+  cluster.lists.namespaces.some(
+    (one) => nameOf(one) === namespace && labelOf(one, tenantLabel) !== "",
+  );
+
+const limits = new Map<string, number>();
+
+function limitSeconds(cron: string, now: number): number {
+  const limit = limits.get(cron) ?? (maximumAgeHours(cron, new Date(now)) ?? Infinity) * 3_600;
+  limits.set(cron, limit);
+  return limit;
+}
+
+/** What a CronJob backs up. */
+function subjectOf(
+  { cluster }: StatusContext,
+  cronJob: Json,
+): Pick<Found, "owner" | "kind"> | undefined {
+  const namespace = namespaceOf(cronJob);
+  const part = platformJobs.get(qualifiedName(cronJob));
+  if (part !== undefined) return { owner: part, kind: "snapshot" };
+  if (isVolumeBackup(cronJob)) return { owner: namespace, kind: "volumes" };
+  if (qualifiedName(cronJob) === `${backupNamespace}/${maintenanceName}`)
+    return { owner: namespace, kind: maintenanceName };
+  const owner = labelOf(cronJob, ownerLabel);
+  if (owner === "" || isOfTenant(cluster, namespace)) return undefined;
+  return { owner, kind: labelOf(cronJob, "hybrid.cluster/backup-kind") };
+}
+
+function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[] {
+  const { cluster } = context;
+  const [namespace, name] = [namespaceOf(cronJob), nameOf(cronJob)];
+  const subject = subjectOf(context, cronJob);
+  if (subject === undefined) return [];
+  const jobs = cluster
+    .in(namespace, "jobs")
+    .filter((job) => textAt(controllerOf(job), "name") === name);
+  const ends = (type: string): readonly string[] =>
+    jobs.map((job) => textAt(conditionOf(job, type), "lastTransitionTime"));
+  const time = latest([textAt(cronJob, "status", "lastSuccessfulTime"), ...ends("Complete")]);
+  const age = cluster.secondsSince(time || textAt(cronJob, "metadata", "creationTimestamp"));
+  const isOld = age > limitSeconds(textAt(cronJob, "spec", "schedule"), cluster.time);
+  const state = latest(ends("Failed")) > time ? "failed" : isOld ? "overdue" : "ok";
+  // A maintenance that succeeds is no backup.
+  if (subject.kind === maintenanceName && state === "ok") return [];
+  return [{ ...subject, state, ...(time && { time }) }];
+}
+
+/** One CronJob backs up the claims of many namespaces, and reports the result for each. */
+function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
+  const reports = reportsOf(
+    cluster.lists.backupReports.find((one) => nameOf(one) === reportsConfigMap),
+  );
+  const { cron } = settings.appBackups ?? {};
+  if (cron === undefined || settings.backup === undefined) return [];
+  return reports
+    .filter(({ isGone }) => !isGone)
+    .map(({ owner, kind, name, lastSuccess: time, error }) => {
+      const isOld =
+        time !== undefined && cluster.secondsSince(time) > limitSeconds(cron, cluster.time);
+      const state = error === undefined ? (isOld ? "overdue" : "ok") : "failed";
+      return { owner, kind, name, state, ...(time && { time }) };
+    });
+}
+
+/** The condition is also false while a base backup runs. */
+function ofDatabase(object: Json | undefined, owner: string): readonly Found[] {
+  if (!objectsAt(object, "spec", "plugins").some(({ isWALArchiver }) => isWALArchiver)) return [];
+  const base = conditionOf(object, "LastBackupSucceeded");
+  const hasFailed =
+    textAt(base, "reason") === "LastBackupFailed" ||
+    textAt(conditionOf(object, "ContinuousArchiving"), "status") === "False";
+  const time = textAt(base, "status") === "True" && textAt(base, "lastTransitionTime");
+  const state = hasFailed ? "failed" : base === undefined ? "ok" : "continuous";
+  return [{ owner, kind: "database", state, ...(time && { time }) }];
+}
+
+function ofDatabases({ cluster, settings }: StatusContext): readonly Found[] {
+  const clusters = cluster.in(databaseNamespace, "databases");
+  if (clusters.length === 0) return [];
+  return databasesOf(settings).flatMap(({ app, cluster: name }) =>
+    ofDatabase(
+      clusters.find((one) => nameOf(one) === name),
+      app,
+    ),
+  );
+}
+
+function problemOf({ cluster }: StatusContext, found: Found): readonly Problem[] {
+  const { owner, kind, name, state, time } = found;
+  if (state !== "failed" && state !== "overdue") return [];
+  const problem = { kind: "backup", state: "degraded" } as const;
+  if (kind === maintenanceName) {
+    const cause = `the check of the backups ${state === "failed" ? "has failed, or has found damage" : "is overdue"}`;
+    return [{ ...problem, cause, next: "hybrid doctor --only app-backups" }];
+  }
+  const what = kind === "snapshot" ? owner : `the ${[kind, name].join(" ").trim()} of ${owner}`;
+  const since =
+    time === undefined ? "" : `; the last good one ended ${ageText(cluster.secondsSince(time))}`;
+  const cause =
+    state === "failed"
+      ? `the last backup of ${what} has failed`
+      : `the backup of ${what} is overdue`;
+  return [{ ...problem, cause: cause + since, next: `hybrid backup ${owner}` }];
+}
+
+/** Data without pods has no row, so that of the backup server gets its problem. */
+function byRow(
+  { cluster, settings }: StatusContext,
+  report: Report,
+  all: readonly Found[],
+): ReadonlyMap<string, readonly Found[]> {
+  const rows = new Set([...report.platform, ...report.applications].map(({ name }) => name));
+  const parts = all.every(({ owner }) => rows.has(owner)) ? [] : platformParts(settings);
+  return groupBy(all, ({ owner, state }) => {
+    if (rows.has(owner) || isOfTenant(cluster, owner)) return owner;
+    if (owner === "etcd") return "kubernetes";
+    if (owner === "objects") return backupNamespace;
+    const part = parts.find(({ namespaces }) => namespaces.includes(owner));
+    return part?.name ?? (["failed", "overdue"].includes(state) ? backupNamespace : owner);
+  });
+}
+
+/** Adds the backups to the rows. One that has failed or is overdue is a problem. */
+export function withBackups(context: StatusContext, report: Report): Report {
+  const { cluster } = context;
+  const found = byRow(context, report, [
+    ...cluster.lists.cronJobs.flatMap((one) => ofCronJob(context, one)),
+    ...ofDatabases(context),
+    ...ofReports(context),
+  ]);
+  const add = (service: ServiceStatus): ServiceStatus => {
+    const own = found.get(service.name);
+    if (own === undefined) return service;
+    const problems = own.flatMap((one) => problemOf(context, one));
+    return {
+      ...service,
+      state: problems.length > 0 ? worstOf([service.state, "degraded"]) : service.state,
+      problems: [...service.problems, ...problems],
+      backups: own.map(({ kind, name, state, time }) => ({
+        kind,
+        ...(name !== undefined && { name }),
+        state,
+        ...(time !== undefined && {
+          time,
+          ageSeconds: Math.max(0, Math.floor(cluster.secondsSince(time))),
+        }),
+      })),
+    };
+  };
+  return {
+    ...report,
+    platform: report.platform.map(add),
+    applications: report.applications.map(add),
+  };
+}

@@ -1,0 +1,37 @@
+import type { ClusterReader } from "../pods/podReport";
+import { withBackups } from "./backups";
+import { connect } from "../../stack/cluster/connect";
+import type { Wanted } from "./context";
+import { judge } from "./judge";
+import { withQuotes } from "./quotes";
+import type { Report } from "./report";
+import { readSnapshot, type Snapshot } from "./snapshot";
+
+export interface Status {
+  readonly cluster: Snapshot;
+  /** Safe to print. */
+  readonly report: Report;
+}
+
+export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise<Status> {
+  const cluster = await readSnapshot(api);
+  const hasPostgres = cluster.lists.databases.length > 0;
+  const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
+  const context = { ...wanted, settings, cluster };
+  return { cluster, report: await withQuotes(api, withBackups(context, judge(context))) };
+}
+
+/**
+ * Reads and judges the cluster of a kubeconfig.
+ *
+ * @param files as in KUBECONFIG
+ * @throws Error if no control plane responds
+ */
+export async function clusterStatus(wanted: Wanted, files: string): Promise<Status> {
+  const connection = await connect(wanted.settings, files);
+  try {
+    return await statusThrough(connection, wanted);
+  } finally {
+    connection.close();
+  }
+}

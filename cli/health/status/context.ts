@@ -1,0 +1,53 @@
+import type { App } from "../../../config/apps/app";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
+import type { Settings } from "../../../config/schema";
+import { namespaceOf } from "../../stack/cluster/objects";
+import type { Snapshot } from "./snapshot";
+
+/** What the stack file states. */
+export interface Wanted {
+  readonly stack: string;
+  readonly settings: Settings;
+  /** Another reading of the stack file, which holds if the cluster has no PostgreSQL. */
+  readonly withoutPostgres?: Settings | undefined;
+  /** `hybrid up` has just run, so it would change nothing. */
+  readonly isDeployed?: true;
+}
+
+export interface StatusContext extends Wanted {
+  readonly cluster: Snapshot;
+  /** The name by which `hybrid app logs` finds the pods that are judged. */
+  readonly appName?: string | undefined;
+  /** The entry of `hybrid:apps` that is judged, if the program creates its pods. */
+  readonly entry?: { readonly path: string; readonly app: App };
+}
+
+export const up = ({ stack }: Wanted): string => `hybrid up --stack ${stack}`;
+
+/** `hybrid up` compares the stack file with the state, so it does not undo a change in the cluster. */
+export const deployOr = (wanted: Wanted, command: string): string =>
+  wanted.isDeployed ? command : `${up(wanted)}. If it finds no change: ${command}`;
+
+/** The next step for an object of the program that the cluster lacks, or for a field that the program sets. */
+export const recreate = (wanted: Wanted): string => `${up(wanted)} --refresh`;
+
+export const conditionOf = (object: Json | undefined, type: string): JsonObject | undefined =>
+  objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
+
+const timeOf = (event: Json): string =>
+  textAt(event, "series", "lastObservedTime") ||
+  textAt(event, "lastTimestamp") ||
+  textAt(event, "eventTime");
+
+/** The newest warning about an object. @param reasons default: all */
+export const lastWarning = (
+  cluster: Snapshot,
+  object: Json,
+  reasons?: readonly string[],
+): JsonObject | undefined =>
+  cluster
+    .in(namespaceOf(object), "warnings")
+    .filter((event) => textAt(event, "involvedObject", "uid") === textAt(object, "metadata", "uid"))
+    .filter((event) => reasons?.includes(textAt(event, "reason")) ?? true)
+    .toSorted((one, other) => timeOf(one).localeCompare(timeOf(other)))
+    .at(-1);

@@ -1,0 +1,51 @@
+import { resolvedAppsOf } from "../../../config/apps/resolved";
+import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
+import { tenantLabel } from "../../../config/tenantLabel";
+import { nameOf } from "../../stack/cluster/objects";
+import { judgeEntry, judgeNamespace } from "./applications";
+import type { StatusContext } from "./context";
+import { judgeFlux } from "./flux";
+import { judgeNodes } from "./nodes";
+import { judgePlatform } from "./platform";
+import type { Report } from "./report";
+import { groupBy } from "./snapshot";
+import { labelOf, workloadsOf } from "./workloads";
+
+/** Compares the stack file with the objects of a cluster. The texts of the result are not yet safe to print. */
+export function judge(context: StatusContext): Report {
+  const { settings, cluster } = context;
+  const { namespaces } = cluster.lists;
+  const ofTenants = new Set(namespaces.filter((one) => labelOf(one, tenantLabel)).map(nameOf));
+  const isOfTenant = (namespace: string): boolean => ofTenants.has(namespace);
+  const workloads = workloadsOf(cluster);
+  const entries = resolvedAppsOf(settings);
+  const stated = new Set(entries.map(({ app }) => app.name));
+  const rest = new Set([...workloads].flatMap(([name, own]) => (stated.has(name) ? [] : own)));
+  const platform = judgePlatform(context, rest, isOfTenant);
+
+  const others = groupBy([...rest], ({ namespace }) => namespace);
+  const reserved = new Set([...stated, ...coreNamespaces, ...namespaceOwners(settings).keys()]);
+  const hasJobs = (name: string): boolean =>
+    !reserved.has(name) && cluster.in(name, "cronJobs").length > 0;
+  const withoutEntry = [...workloads.keys()]
+    .filter((name) => others.has(name) || hasJobs(name))
+    .map((name) =>
+      judgeNamespace(
+        context,
+        name,
+        isOfTenant(name) ? "tenant" : "cluster",
+        others.get(name) ?? [],
+      ),
+    );
+  return {
+    cluster: settings.cluster.name,
+    nodes: judgeNodes(context),
+    platform,
+    applications: [
+      ...entries.map((entry) => judgeEntry(context, entry, workloads.get(entry.app.name) ?? [])),
+      ...withoutEntry,
+    ],
+    flux: judgeFlux(cluster, isOfTenant),
+    unread: Object.entries(cluster.unread).map(([list, reason]) => `${list}: ${reason}`),
+  };
+}

@@ -1,0 +1,102 @@
+import { isReady } from "../../../components/kubernetes/readiness";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import type { NodeSettings } from "../../../config/schema";
+import { siteLabelKey } from "../../../config/siteLabel";
+import { isCordoned, nameOf } from "../../stack/cluster/objects";
+import { conditionOf, type StatusContext, up } from "./context";
+import { type NodeStatus, type Problem, worstOf } from "./report";
+
+const pressures = {
+  MemoryPressure: "memory",
+  DiskPressure: "disk space",
+  PIDPressure: "processes",
+};
+
+/** A new node becomes ready when Cilium runs on it. */
+const joiningSeconds = 300;
+
+function problemsOf(
+  context: StatusContext,
+  node: Json | undefined,
+  site: string,
+): readonly Problem[] {
+  const doctor = `hybrid doctor --stack ${context.stack}`;
+  if (node === undefined) {
+    const next = context.isDeployed ? doctor : `${up(context)}. If it finds no change: ${doctor}`;
+    return [{ kind: "missing", state: "missing", cause: "it has not joined the cluster", next }];
+  }
+  const ready = conditionOf(node, "Ready");
+  if (textAt(ready, "status") === "Unknown") {
+    const where = site === "home" ? "its VM, its host and the connection of home" : "its server";
+    const next = `check ${where}: ${doctor} (docs/runbooks/lost-nodes.md)`;
+    return [{ kind: "node", state: "down", cause: "it does not respond", next }];
+  }
+  const describe = `kubectl describe node ${nameOf(node)}`;
+  if (!isReady(node)) {
+    const age = context.cluster.secondsSince(textAt(node, "metadata", "creationTimestamp"));
+    const state = age < joiningSeconds ? "starting" : "down";
+    const detail = textAt(ready, "message");
+    return [
+      { kind: "node", state, cause: "it responds, but is not ready", detail, next: describe },
+    ];
+  }
+  const short = Object.entries(pressures)
+    .filter(([type]) => textAt(conditionOf(node, type), "status") === "True")
+    .map(([, resource]): Problem => ({
+      kind: "room",
+      state: "degraded",
+      cause: `it is short of ${resource}, and evicts pods`,
+      next: describe,
+    }));
+  if (!isCordoned(node)) return short;
+  const cause = "it is cordoned, and takes no new pods";
+  const next = `after the maintenance: kubectl uncordon ${nameOf(node)}`;
+  return [...short, { kind: "node", state: "pending", cause, next }];
+}
+
+function nodeStatus(
+  context: StatusContext,
+  { name, role, site }: Readonly<Record<"name" | "role" | "site", string>>,
+  node: Json | undefined,
+): NodeStatus {
+  const addressOf = (type: string): string =>
+    textAt(
+      objectsAt(node, "status", "addresses").find((one) => one["type"] === type),
+      "address",
+    );
+  const info = (key: string): string => textAt(node, "status", "nodeInfo", key);
+  const talos = /^Talos \((v\d.*)\)/.exec(info("osImage"))?.[1];
+  const versions = [
+    talos && `Talos ${talos}`,
+    info("kubeletVersion") && `Kubernetes ${info("kubeletVersion")}`,
+  ];
+  const problems = problemsOf(context, node, site);
+  return {
+    name,
+    role,
+    site,
+    address: addressOf("ExternalIP") || addressOf("InternalIP"),
+    version: versions.filter(Boolean).join(", "),
+    state: worstOf(problems.map(({ state }) => state)),
+    problems,
+  };
+}
+
+/** The nodes of the stack file, then those that only the cluster has. */
+export function judgeNodes(context: StatusContext): readonly NodeStatus[] {
+  const { nodes } = context.cluster.lists;
+  const stated: readonly NodeSettings[] = context.settings.nodes;
+  const cause = "it is not in the stack file, and not ready";
+  const next = "remove it: docs/runbooks/replace-nodes.md#remove-a-node";
+  const others = nodes
+    .filter((node) => !stated.some(({ name }) => name === nameOf(node)))
+    .map((node): NodeStatus => {
+      const site = textAt(node, "metadata", "labels", siteLabelKey);
+      const status = nodeStatus(context, { name: nameOf(node), role: "", site }, node);
+      if (isReady(node)) return status;
+      const problem: Problem = { kind: "node", state: "pending", cause, next };
+      return { ...status, state: problem.state, problems: [problem] };
+    });
+  const objectOf = (name: string): Json | undefined => nodes.find((node) => nameOf(node) === name);
+  return [...stated.map((node) => nodeStatus(context, node, objectOf(node.name))), ...others];
+}

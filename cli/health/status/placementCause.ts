@@ -1,0 +1,145 @@
+import { isReady } from "../../../components/kubernetes/readiness";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { isActive, isCordoned, nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
+import { mayRunOn, requestOf } from "../pods/podFit";
+import { conditionOf, lastWarning, recreate, type StatusContext, up } from "./context";
+import type { Problem } from "./report";
+import type { Snapshot } from "./snapshot";
+
+/* Why a pod has no node that works. */
+
+/** A problem before its state is known. */
+export type Cause = Omit<Problem, "state">;
+
+export const describePod = (pod: Json): string =>
+  `kubectl -n ${namespaceOf(pod)} describe pod ${nameOf(pod)}`;
+
+export const isOnLostNode = ({ lists }: Snapshot, pod: Json): boolean =>
+  nodeNameOf(pod) !== "" &&
+  !lists.nodes.some(
+    (node) =>
+      nameOf(node) === nodeNameOf(pod) &&
+      textAt(conditionOf(node, "Ready"), "status") !== "Unknown",
+  );
+
+export const claimNamesOf = (pod: Json): readonly string[] =>
+  objectsAt(pod, "spec", "volumes")
+    .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
+    .filter(Boolean);
+
+const claimsOf = (cluster: Snapshot, pod: Json): readonly JsonObject[] =>
+  cluster.in(namespaceOf(pod), "claims").filter((one) => claimNamesOf(pod).includes(nameOf(one)));
+
+/** Whether a pod has a volume that only one node can use. */
+const hasDisk = (cluster: Snapshot, pod: Json): boolean =>
+  claimsOf(cluster, pod).some(
+    (claim) =>
+      textAt(claim, "status", "phase") === "Bound" &&
+      JSON.stringify(objectAt(claim, "spec")["accessModes"] ?? []).includes("Once"),
+  );
+
+export function lostNodeCause(
+  { cluster }: StatusContext,
+  pod: Json,
+  nodes: readonly string[],
+): Cause {
+  const [names, verb] = [nodes.join(", "), nodes.length > 1 ? "do" : "does"];
+  const next = `bring ${nodes.join(" or ")} back. If it is lost for good: hybrid replace-node ${nodes[0] ?? ""}`;
+  return hasDisk(cluster, pod)
+    ? { kind: "volume", cause: `its volume is on ${names}, which ${verb} not respond`, next }
+    : { kind: "node", cause: `it needs ${names}, which ${verb} not respond`, next };
+}
+
+/** A node without the taints that Kubernetes adds for its condition. */
+function withOwnTaints(node: JsonObject): Json {
+  const taints = objectsAt(node, "spec", "taints").filter(
+    (taint) => !/^node\.(kubernetes|cilium)\.io\//.test(textAt(taint, "key")),
+  );
+  return { ...node, spec: { taints } };
+}
+
+/** The nodes on which a pod could run if all of them worked and had room. */
+function candidatesOf(cluster: Snapshot, pod: Json): readonly JsonObject[] {
+  const running = cluster.in(namespaceOf(pod), "pods").filter(isActive);
+  const bound = claimsOf(cluster, pod).map((claim) => textAt(claim, "spec", "volumeName"));
+  const volumes = cluster.lists.volumes.filter((volume) => bound.includes(nameOf(volume)));
+  return cluster.lists.nodes.filter((node) => {
+    const neighbors = running.filter((one) => isReady(node) && nodeNameOf(one) === nameOf(node));
+    return mayRunOn(pod, withOwnTaints(node), neighbors, volumes);
+  });
+}
+
+function claimCause(context: StatusContext, pod: Json): Cause | undefined {
+  const claims = claimsOf(context.cluster, pod);
+  const absent = claimNamesOf(pod).find((name) => !claims.some((one) => nameOf(one) === name));
+  if (absent !== undefined) {
+    const next = context.entry ? recreate(context) : describePod(pod);
+    return { kind: "volume", cause: `its volume claim ${absent} does not exist`, next };
+  }
+  for (const claim of claims.filter((one) => textAt(one, "status", "phase") !== "Bound")) {
+    const warning = lastWarning(context.cluster, claim);
+    if (warning === undefined) continue;
+    return {
+      kind: "volume",
+      cause: `its volume ${nameOf(claim)} cannot be created or found`,
+      detail: textAt(warning, "message"),
+      next: `kubectl -n ${namespaceOf(claim)} describe pvc ${nameOf(claim)}`,
+    };
+  }
+  return undefined;
+}
+
+function roomCause(context: StatusContext, pod: Json, detail: string): Cause | undefined {
+  const { entry } = context;
+  const lower = (key: string): string =>
+    `${entry ? `lower ${key} of hybrid:${entry.path}, ` : ""}stop another application, or give a node more; then ${up(context)}`;
+  if (detail.includes("Insufficient memory")) {
+    const mebibytes = Math.round(requestOf(pod, "memory") / 2 ** 20);
+    const cause = `no room: no node has ${mebibytes} MiB of memory left for it`;
+    return { kind: "room", cause, next: lower("memoryMiB") };
+  }
+  if (detail.includes("Insufficient cpu")) {
+    const cause = `no room: no node has ${Number(requestOf(pod, "cpu").toFixed(3))} cores left for it`;
+    return { kind: "room", cause, next: lower("cpuCores") };
+  }
+  if (!/Insufficient |Too many pods|max volume count|enough free storage|pressure/.test(detail))
+    return undefined;
+  const next = `stop another application, or add a node; then ${up(context)}`;
+  return { kind: "room", cause: "no room: no node has enough left for it", detail, next };
+}
+
+/** @returns undefined while the scheduler has not refused the pod, and its claims have no fault */
+export function unscheduledCause(context: StatusContext, pod: Json): Cause | undefined {
+  const { cluster } = context;
+  const ofClaim = claimCause(context, pod);
+  const scheduled = conditionOf(pod, "PodScheduled");
+  if (ofClaim !== undefined || textAt(scheduled, "reason") !== "Unschedulable") return ofClaim;
+  const detail = textAt(scheduled, "message").replace(/\.? (no new claims|preemption:).*/s, "");
+  const candidates = candidatesOf(cluster, pod);
+  const working = candidates.filter(isReady);
+  if (candidates.length > 0 && working.length === 0)
+    return lostNodeCause(context, pod, candidates.map(nameOf));
+  if (working.length > 0 && working.every(isCordoned)) {
+    const names = working.map(nameOf).join(" ");
+    const cause = `each node that it can use is cordoned: ${names}`;
+    return { kind: "node", cause, next: `after the maintenance: kubectl uncordon ${names}` };
+  }
+  if (candidates.length === 0 && /volume node affinity|PersistentVolume's node/.test(detail)) {
+    return {
+      kind: "volume",
+      cause: "its volume is on a node that has left the cluster, or that it may not use",
+      next: "restore its data into a new volume: docs/runbooks/replace-nodes.md",
+    };
+  }
+  if (detail.includes("unbound immediate")) {
+    const cause = "its volume has not been created";
+    return { kind: "volume", cause, detail, next: `kubectl -n ${namespaceOf(pod)} describe pvc` };
+  }
+  const other: Cause = {
+    kind: "node",
+    cause: "it matches no node",
+    detail,
+    next: describePod(pod),
+  };
+  return (working.length > 0 ? roomCause(context, pod, detail) : undefined) ?? other;
+}

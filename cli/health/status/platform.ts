@@ -1,0 +1,99 @@
+import { imageNameOf } from "../../../config/apps/imageName";
+import { imageVersion } from "../../../config/apps/version";
+import { textAt } from "../../../config/json";
+import { deployOr, recreate, type StatusContext } from "./context";
+import { certificateProblems, routeProblems, urlsOf } from "./hostnames";
+import { type Expected, type Part, platformParts } from "./platformParts";
+import type { Problem, ServiceStatus } from "./report";
+import { healthOf, imageOf, labelOf, type Workload } from "./workloads";
+
+const isOfRelease = ({ object }: Workload, release: string | undefined): boolean =>
+  [
+    textAt(object, "metadata", "annotations", "meta.helm.sh/release-name"),
+    labelOf(object, "app.kubernetes.io/instance"),
+    textAt(object, "spec", "template", "metadata", "labels", "app.kubernetes.io/instance"),
+  ].includes(release ?? "?");
+
+/** Finds each expected workload by its name, or else among the others of its release. It takes them out of `rest`. */
+function match(expected: readonly Expected[], rest: Set<Workload>): Map<Expected, Workload> {
+  const found = new Map<Expected, Workload>();
+  const rules = [
+    (one: Expected, workload: Workload): boolean => workload.name === one.name,
+    (one: Expected, workload: Workload): boolean => isOfRelease(workload, one.release),
+  ];
+  for (const rule of rules) {
+    for (const one of expected.filter((other) => !found.has(other))) {
+      const workload = [...rest].find(
+        (other) => other.kind === one.kind && other.namespace === one.namespace && rule(one, other),
+      );
+      if (workload === undefined) continue;
+      found.set(one, workload);
+      rest.delete(workload);
+    }
+  }
+  return found;
+}
+
+function differences(
+  context: StatusContext,
+  { kind, namespace, name, release, replicas = 1 }: Expected,
+  workload: Workload | undefined,
+): readonly Problem[] {
+  if (workload === undefined) {
+    if (kind === "Cluster" && context.cluster.unread.databases !== undefined) return [];
+    const cause = `the cluster lacks the ${kind} ${namespace}/${name}`;
+    // A refresh reads a release, but not its objects.
+    const helm = `helm -n ${namespace}`;
+    const reapply = `${helm} rollback ${release} <the last revision of '${helm} history ${release}'>`;
+    const next = release === undefined ? recreate(context) : deployOr(context, reapply);
+    return [{ kind: "missing", state: "missing", cause, next }];
+  }
+  if (workload.wanted > 0 || replicas === 0 || kind === "DaemonSet") return [];
+  const scale = `kubectl -n ${namespace} scale ${kind.toLowerCase()} ${workload.name} --replicas=${replicas}`;
+  const cause = `${kind} ${workload.name} is scaled down to 0 pods`;
+  return [{ kind: "scaled", state: "down", cause, next: deployOr(context, scale) }];
+}
+
+/** With the name of the program, unless the part has it. */
+function versionOfPart({ name }: Part, image: string): string {
+  if (image === "") return "";
+  const program = imageNameOf(image).repository.replace(/.*\//, "");
+  return `${program.includes(name) || name.includes(program) ? "" : `${program} `}${imageVersion(image)}`;
+}
+
+/**
+ * Judges the parts that have pods or a problem.
+ *
+ * @param rest the workloads of all namespaces without an entry. It takes out those of the platform
+ * @param isOfTenant whether a namespace is a tenant's
+ */
+export function judgePlatform(
+  context: StatusContext,
+  rest: Set<Workload>,
+  isOfTenant: (namespace: string) => boolean,
+): readonly ServiceStatus[] {
+  const parts = platformParts(context.settings);
+  const matched = parts.map(({ expected }) => match(expected, rest));
+  return parts.flatMap((part, index): readonly ServiceStatus[] => {
+    const { name, namespaces, expected, hostnames } = part;
+    const found = matched[index];
+    const others = [...rest].filter(
+      ({ namespace }) => namespaces.includes(namespace) && !isOfTenant(namespace),
+    );
+    for (const one of others) rest.delete(one);
+    const workloads = [...expected.flatMap((one) => found?.get(one) ?? []), ...others];
+    const names = [...new Set(hostnames.map(({ hostname }) => hostname))];
+    const problems = [
+      ...expected.flatMap((one) => differences(context, one, found?.get(one))),
+      ...hostnames.flatMap(({ hostname, namespace }) =>
+        namespace === undefined ? [] : routeProblems(context, namespace, [hostname]),
+      ),
+      ...certificateProblems(context, names),
+    ];
+    if (workloads.length === 0 && problems.length === 0) return [];
+    const main = workloads.find((one) => one.name.startsWith("kube-apiserver")) ?? workloads[0];
+    const version = versionOfPart(part, main ? imageOf(context.cluster, main) : "");
+    const health = healthOf(context, workloads, problems);
+    return [{ name, source: "stack", version, urls: urlsOf(names), ...health }];
+  });
+}

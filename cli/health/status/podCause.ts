@@ -1,0 +1,286 @@
+import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { servicesMountOf } from "../../../components/vault/external";
+import { vaultNamespace } from "../../../components/vault/names";
+import { defaults } from "../../../config/apps/app";
+import { type Json, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { secretsOf } from "../../../config/planning/appSecrets";
+import { isActive, nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
+import { hasUnknownSecrets } from "../pods/podReport";
+import { conditionOf, lastWarning, recreate, type StatusContext, up } from "./context";
+import {
+  type Cause,
+  claimNamesOf,
+  describePod,
+  isOnLostNode,
+  lostNodeCause,
+  unscheduledCause,
+} from "./placementCause";
+
+/** Volumes are attached and nodes are chosen within this time. */
+export const settlingSeconds = 60;
+const downloadSeconds = 600;
+/** A ready container is reported for this time after it ran out of memory. */
+const recentSeconds = 600;
+
+/** A container of a pod, with its status and its spec. */
+interface Container {
+  readonly pod: Json;
+  readonly name: string;
+  readonly status: Json;
+  readonly spec: Json | undefined;
+}
+
+const containersIn = (pod: Json): readonly Container[] =>
+  containerStatuses(pod).map((status) => ({
+    pod,
+    name: textAt(status, "name"),
+    status,
+    spec: containersOf(valueAt(pod, "spec")).find(({ name }) => name === status["name"]),
+  }));
+
+const isMain = ({ appName }: StatusContext, { name }: Container): boolean => name === appName;
+
+const subjectOf = (context: StatusContext, container: Container): string =>
+  isMain(context, container) ? "it" : `container ${container.name}`;
+
+export const startingCause = (cause: string, detail?: string): Cause => ({
+  kind: "starting",
+  cause,
+  detail,
+  next: "wait, then hybrid status",
+});
+
+/** The log of a container, and the command that prints it. */
+function logOf(
+  context: StatusContext,
+  container: Container,
+  previous: boolean,
+): Pick<Cause, "log" | "next"> {
+  const { pod, name } = container;
+  const next = context.appName
+    ? `hybrid app logs ${context.appName}${isMain(context, container) ? "" : ` -c ${name}`}`
+    : `kubectl -n ${namespaceOf(pod)} logs ${nameOf(pod)} -c ${name}${previous ? " --previous" : ""}`;
+  return {
+    next,
+    ...(!hasUnknownSecrets(pod) && { log: { pod: nameOf(pod), container: name, previous } }),
+  };
+}
+
+export function imageCause(context: StatusContext, image: string, detail: string): Cause {
+  const where = context.entry
+    ? `hybrid:${context.entry.path}, then ${up(context)}`
+    : "its manifest";
+  if (/: not found$|404 Not Found|_UNKNOWN|no match for platform|invalid reference/.test(detail)) {
+    const cause = `wrong image: ${image} does not exist`;
+    return { kind: "image", cause, next: `correct the image or the version in ${where}` };
+  }
+  if (/pull access denied|401 Unauthorized|403 Forbidden|UNAUTHORIZED|DENIED/.test(detail)) {
+    const cause = `wrong image: ${image} does not exist, or is private`;
+    return { kind: "image", cause, next: `correct the image or its pull secret in ${where}` };
+  }
+  const next = `Kubernetes tries again. If the registry works, correct the image in ${where}`;
+  return { kind: "image", cause: `the image ${image} cannot be downloaded`, detail, next };
+}
+
+/** @param message of the kubelet, about a variable or a volume @returns undefined if it names no Secret */
+function secretCause(context: StatusContext, pod: Json, message: string): Cause | undefined {
+  const { entry, settings } = context;
+  const [, key, ofKey] = /couldn't find key (\S+) in Secret [^/]+\/(\S+)/.exec(message) ?? [];
+  const name = ofKey ?? /secret "([^"]+)" not found/.exec(message)?.[1];
+  const isMounted = message.includes("failed to mount secrets store objects");
+  if (name === undefined && !isMounted) return undefined;
+  const keys = (entry ? secretsOf(entry.app) : []).flatMap(({ source }) =>
+    "vault" in source ? source.vault : [],
+  );
+  if (entry !== undefined && (isMounted || (name === entry.app.name && keys.length > 0))) {
+    const [mount, service] = [servicesMountOf(settings.vault), entry.app.name];
+    const what = key === undefined ? "the entry" : `the key ${key} of`;
+    const pairs = (key === undefined ? [...new Set(keys)] : [key]).map((one) => `${one}=@<file>`);
+    const write = `bao kv ${key === undefined ? "put" : "patch"} -mount=${mount} ${service} ${pairs.join(" ")}`;
+    return {
+      kind: "secret",
+      cause: `missing secret: Vault has not delivered ${what} ${mount}/${service}`,
+      ...(isMounted && { detail: message }),
+      next: `${isMounted ? "write its keys to Vault" : write} (docs/secrets.md)`,
+    };
+  }
+  const fault = key === undefined ? "does not exist" : `has no key ${key}`;
+  const sources = `kubectl -n ${namespaceOf(pod)} describe externalsecrets`;
+  return {
+    kind: "secret",
+    cause: `missing secret: ${name === undefined ? "Vault does not deliver its files" : `the Secret ${name} ${fault}`}`,
+    ...(isMounted && { detail: message }),
+    next: entry ? `${sources}. If none of them creates it: ${recreate(context)}` : sources,
+  };
+}
+
+function waitingCause(context: StatusContext, container: Container): Cause | undefined {
+  const { pod, status, spec } = container;
+  const { reason = "", message } = objectAt(status, "state", "waiting");
+  const detail = textAt(message);
+  if (["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(textAt(reason)))
+    return undefined;
+  if (textAt(reason).includes("Image")) return imageCause(context, textAt(spec, "image"), detail);
+  const cause = `${subjectOf(context, container)} cannot be started`;
+  const next = context.entry
+    ? `correct hybrid:${context.entry.path}, then ${up(context)}`
+    : describePod(pod);
+  return secretCause(context, pod, detail) ?? { kind: "refused", cause, detail, next };
+}
+
+function memoryCause(context: StatusContext, container: Container): Cause {
+  const limit = textAt(container.spec, "resources", "limits", "memory");
+  const { entry } = context;
+  const key = isMain(context, container) ? "memoryLimitMiB" : `the memory of ${container.name}`;
+  return {
+    kind: "memory",
+    cause: `out of memory: ${subjectOf(context, container)} was killed${limit && ` at its limit of ${limit}`}`,
+    next: entry
+      ? `raise ${key} in hybrid:${entry.path}, then ${up(context)}`
+      : `raise its memory limit (docs/status.md#causes). To see the pod: ${describePod(container.pod)}`,
+  };
+}
+
+/** Of a container that has ended, or that has restarted since. */
+function endCause(context: StatusContext, container: Container): Cause | undefined {
+  const { pod, status } = container;
+  const ended = valueAt(status, "state", "terminated");
+  const end = ended ?? valueAt(status, "lastState", "terminated");
+  const [reason, code] = [textAt(end, "reason"), numberAt(end, "exitCode")];
+  // A restart of the node ends every container with the reason `Unknown`.
+  if (end === undefined || reason.includes("Unknown")) return undefined;
+  if (reason === "OOMKilled") return memoryCause(context, container);
+  const subject = subjectOf(context, container);
+  const log = logOf(context, container, ended === undefined);
+  if (reason === "StartError") {
+    const next = context.entry
+      ? `correct hybrid:${context.entry.path}, then ${up(context)}`
+      : log.next;
+    const detail = textAt(end, "message");
+    return { kind: "crash", cause: `${subject} cannot run its command`, detail, next };
+  }
+  const probe = textAt(lastWarning(context.cluster, pod, ["Unhealthy"]), "message");
+  if ([0, 137, 143].includes(code) && /^(Startup|Liveness) probe/.test(probe)) {
+    const cause = `${subject} fails its health check, and is restarted`;
+    return { kind: "unready", cause, ...(log.log && { detail: probe }), ...log };
+  }
+  const how = code === 0 ? "ends instead of running on" : `crashes with exit code ${code}`;
+  return { kind: "crash", cause: `${subject} ${how}`, ...log };
+}
+
+function runningCause(context: StatusContext, container: Container): Cause | undefined {
+  const { cluster, entry, settings } = context;
+  const { pod, status, spec } = container;
+  const startedAt = textAt(status, "state", "running", "startedAt");
+  if (startedAt === "") return undefined;
+  if (namespaceOf(pod) === vaultNamespace && settings.vault.unseal.by === "shamir") {
+    const next = "unseal it: docs/runbooks/vault.md#vault-is-sealed";
+    return { kind: "secret", cause: "Vault is not ready, and is probably sealed", next };
+  }
+  const subject = subjectOf(context, container);
+  const log = logOf(context, container, false);
+  // The event of a failed probe quotes its output.
+  const detail = log.log && textAt(lastWarning(cluster, pod, ["Unhealthy"]), "message");
+  const isStep =
+    textAt(spec, "restartPolicy") === "" &&
+    objectsAt(pod, "spec", "initContainers").some(({ name }) => name === container.name);
+  const probe = valueAt(status, "started") === true ? {} : objectAt(spec, "startupProbe");
+  const allowedSeconds = Math.max(
+    entry?.app.startSeconds ?? defaults.startSeconds,
+    numberAt(probe, "failureThreshold") * numberAt(probe, "periodSeconds"),
+  );
+  // Kubernetes sets no limit for a step, such as a download.
+  if (isStep || cluster.secondsSince(startedAt) < allowedSeconds) {
+    const cause = `${subject} runs, and ${isStep ? "has not finished" : "is not ready"} yet`;
+    return { ...startingCause(cause, detail), next: `wait, or: ${log.next}` };
+  }
+  return { kind: "unready", cause: `${subject} runs, but fails its health check`, detail, ...log };
+}
+
+function containerCause(context: StatusContext, container: Container): Cause | undefined {
+  const { status } = container;
+  if (valueAt(status, "ready") === true) return undefined;
+  const startedAt = textAt(status, "state", "running", "startedAt");
+  const isLongAgo = startedAt !== "" && context.cluster.secondsSince(startedAt) > recentSeconds;
+  return (
+    waitingCause(context, container) ??
+    (isLongAgo ? undefined : endCause(context, container)) ??
+    runningCause(context, container)
+  );
+}
+
+/** Of a pod on a working node whose containers have not started. Only events show the reason. */
+function preparationCause(context: StatusContext, pod: Json): Cause {
+  const { cluster } = context;
+  const reasons = ["FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox"];
+  const warning = lastWarning(cluster, pod, reasons);
+  const age = cluster.secondsSince(textAt(conditionOf(pod, "PodScheduled"), "lastTransitionTime"));
+  const isPrepared = textAt(conditionOf(pod, "PodReadyToStartContainers"), "status") === "True";
+  const [detail, next] = [isPrepared ? "" : textAt(warning, "message"), describePod(pod)];
+  const holder = cluster
+    .in(namespaceOf(pod), "pods")
+    .filter((other) => claimNamesOf(other).some((name) => claimNamesOf(pod).includes(name)))
+    .find((other) => isOnLostNode(cluster, other));
+  if (holder !== undefined && detail.includes("Multi-Attach"))
+    return lostNodeCause(context, holder, [nodeNameOf(holder)]);
+  const ofSecret = secretCause(context, pod, detail);
+  if (age < (detail === "" ? downloadSeconds : settlingSeconds))
+    return startingCause("its pod starts", detail);
+  if (ofSecret !== undefined) return ofSecret;
+  return detail === "" || textAt(warning, "reason") === "FailedCreatePodSandBox"
+    ? { kind: "unready", cause: "its pod does not start", detail, next }
+    : { kind: "volume", cause: "a volume cannot be mounted", detail, next };
+}
+
+/** Without a health check, a container that keeps failing is ready between its failures. */
+export function recentRestart(context: StatusContext, pod: Json): Cause | undefined {
+  return containersIn(pod).flatMap((container) => {
+    const { status } = container;
+    const age = context.cluster.secondsSince(textAt(status, "state", "running", "startedAt"));
+    const isOutOfMemory = textAt(status, "lastState", "terminated", "reason") === "OOMKilled";
+    const isRecent = isOutOfMemory
+      ? age < recentSeconds
+      : age < settlingSeconds && numberAt(status, "restartCount") >= 3;
+    return (isRecent ? endCause(context, container) : undefined) ?? [];
+  })[0];
+}
+
+/** How long the scheduler's refusal of a new pod can be a part of a normal start. */
+function patienceSeconds(
+  { cluster }: StatusContext,
+  pod: Json,
+  { kind, detail = "" }: Cause,
+): number {
+  // A node offers its GPU once the driver is loaded.
+  if (/Insufficient \S+\//.test(detail)) return downloadSeconds;
+  // The pod that it replaces may still hold its place.
+  const mayMakeRoom = cluster
+    .in(namespaceOf(pod), "pods")
+    .some(
+      (one) => textAt(one, "metadata", "deletionTimestamp") !== "" && !isOnLostNode(cluster, one),
+    );
+  const isNewVolume = kind === "volume" && detail !== "";
+  return mayMakeRoom || isNewVolume ? settlingSeconds : 0;
+}
+
+function pendingCause(context: StatusContext, pod: Json): Cause {
+  const cause = unscheduledCause(context, pod);
+  const age = context.cluster.secondsSince(textAt(pod, "metadata", "creationTimestamp"));
+  const patience = cause === undefined ? downloadSeconds : patienceSeconds(context, pod, cause);
+  if (patience > 0 && age < patience)
+    return startingCause("its pod waits for a node", cause?.detail);
+  return cause ?? { kind: "node", cause: "its pod gets no node", next: describePod(pod) };
+}
+
+/** Why a pod does not serve; undefined if it does, or ends as it should. */
+export function podCause(context: StatusContext, pod: Json): Cause | undefined {
+  const { cluster } = context;
+  if (isOnLostNode(cluster, pod)) return lostNodeCause(context, pod, [nodeNameOf(pod)]);
+  if (isReady(pod) || !isActive(pod)) return undefined;
+  if (nodeNameOf(pod) === "") return pendingCause(context, pod);
+  const causes = containersIn(pod).flatMap((one) => containerCause(context, one) ?? []);
+  return (
+    causes.find(({ kind }) => kind !== "starting") ?? causes[0] ?? preparationCause(context, pod)
+  );
+}

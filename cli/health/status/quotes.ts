@@ -1,0 +1,93 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { printable } from "../../base/terminal/printable";
+import { type ClusterReader, lastLines, secretsIn } from "../pods/podReport";
+import { safeLogLine, safeMessage } from "../pods/podText";
+import {
+  isOfOwner,
+  outcomeOf,
+  type Problem,
+  type Report,
+  type Subject,
+  subjectsOf,
+} from "./report";
+
+/** Each quoted problem takes up to two requests: the Secrets of its namespace, and its log. */
+export const maximumQuotes = 10;
+const quotedLines = 5;
+/** A log comes from the node, which may just have failed. */
+const logMilliseconds = 5_000;
+
+const isQuoting = ({ namespace, detail, log }: Problem): boolean =>
+  namespace !== undefined && (Boolean(detail) || log !== undefined);
+
+/** The problems that get their quotes: failures before the others. */
+function chosenProblems(report: Report): readonly Problem[] {
+  const all = subjectsOf(report)
+    .filter(isOfOwner)
+    .flatMap(({ problems }) => problems)
+    .filter(isQuoting);
+  const rank = ({ state }: Problem): number => Number(outcomeOf(state) !== "failure");
+  return all.toSorted((one, other) => rank(one) - rank(other)).slice(0, maximumQuotes);
+}
+
+type Quote = Pick<Problem, "detail" | "lastLines">;
+
+async function quoteOf(
+  api: ClusterReader,
+  { kind, namespace = "", detail = "", log }: Problem,
+  secrets: readonly string[] | undefined,
+): Promise<Quote> {
+  // The output of a CI job is kept and shared, so it gets neither a log nor the output of a probe.
+  const mayQuote = secrets !== undefined && !process.env["CI"];
+  const isOutput = log !== undefined || kind === "starting";
+  const safe = isOutput ? safeLogLine : safeMessage;
+  const quote = { detail: isOutput && !mayQuote ? "" : safe(detail, secrets ?? []) };
+  if (log === undefined || !mayQuote) return quote;
+  const pod = { metadata: { name: log.pod, namespace } };
+  const query = { container: log.container, previous: String(log.previous) };
+  const lines = await Promise.race([
+    lastLines(api, { pod, log: query }),
+    sleep(logMilliseconds, [], { ref: false }),
+  ]);
+  return { ...quote, lastLines: lines.slice(-quotedLines).map((one) => safeLogLine(one, secrets)) };
+}
+
+/** Adds the last lines of logs. Afterwards no text of the report has a known secret, or can control a terminal. */
+export async function withQuotes(api: ClusterReader, report: Report): Promise<Report> {
+  const chosen = chosenProblems(report);
+  const namespaces = [...new Set(chosen.map(({ namespace = "" }) => namespace))];
+  const secrets = new Map(namespaces.map((name) => [name, secretsIn(api, name)]));
+  const quoted = chosen.map(async (problem) => {
+    const forms = await secrets.get(problem.namespace ?? "");
+    return [problem, await quoteOf(api, problem, forms)] as const;
+  });
+  const quotes = new Map(await Promise.all(quoted));
+  const safeProblem = (problem: Problem): Problem => {
+    const { kind, state, cause, next } = problem;
+    const unquoted: Quote = {
+      detail: isQuoting(problem) ? "" : safeMessage(problem.detail ?? "", []),
+    };
+    const { detail, lastLines: lines = [] } = quotes.get(problem) ?? unquoted;
+    return {
+      kind,
+      state,
+      cause,
+      ...(detail && { detail }),
+      ...(lines.length > 0 && { lastLines: lines }),
+      next,
+    };
+  };
+  const safe = <Own extends Subject>(subjects: readonly Own[]): readonly Own[] =>
+    subjects.map((one) => ({ ...one, problems: one.problems.map(safeProblem) }));
+  const masked: Report = {
+    ...report,
+    nodes: safe(report.nodes),
+    platform: safe(report.platform),
+    applications: safe(report.applications),
+    flux: safe(report.flux),
+  };
+  // Names, images and versions come from the cluster too.
+  return JSON.parse(JSON.stringify(masked), (_key, value: unknown) =>
+    typeof value === "string" ? printable(value) : value,
+  ) as Report;
+}

@@ -1,0 +1,182 @@
+import { containersOf } from "../../../components/kubernetes/imagePulls";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
+import { controllerOf, isActive, isOfJob, nameOf } from "../../stack/cluster/objects";
+import { selects } from "../pods/podFit";
+import { conditionOf, lastWarning, type StatusContext } from "./context";
+import { type Cause, isOnLostNode } from "./placementCause";
+import { podCause, recentRestart, settlingSeconds, startingCause } from "./podCause";
+import { type Problem, type ServiceStatus, type State, worstOf } from "./report";
+import type { Snapshot } from "./snapshot";
+
+/** Something that keeps pods running. */
+export interface Workload {
+  /** `Cluster` is one of PostgreSQL, and `Pod` a static pod. */
+  readonly kind: "Deployment" | "StatefulSet" | "DaemonSet" | "Cluster" | "Pod";
+  readonly name: string;
+  readonly namespace: string;
+  readonly object: Json;
+  readonly wanted: number;
+  /** Without those that have ended. */
+  readonly pods: readonly Json[];
+}
+
+function workloadsIn(cluster: Snapshot, namespace: string): readonly Workload[] {
+  const pods = cluster
+    .in(namespace, "pods")
+    .filter(
+      (pod) => !isOfJob(pod) && !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")),
+    );
+  const isLost = (pod: Json): boolean => isOnLostNode(cluster, pod);
+  const selected = (object: Json): readonly Json[] =>
+    pods.filter((pod) => selects(valueAt(object, "spec", "selector"), pod));
+  const workload = (
+    kind: Workload["kind"],
+    object: Json,
+    wanted: number,
+    own: readonly Json[],
+  ) => ({
+    kind,
+    name: nameOf(object),
+    namespace,
+    object,
+    wanted,
+    pods: own,
+  });
+  const replicated = (kind: Workload["kind"], object: Json): Workload =>
+    workload(kind, object, numberAt(object, "spec", "replicas"), selected(object));
+  return [
+    ...cluster.in(namespace, "deployments").map((one) => replicated("Deployment", one)),
+    ...cluster
+      .in(namespace, "statefulSets")
+      .filter((one) => textAt(controllerOf(one), "kind") !== "Cluster")
+      .map((one) => replicated("StatefulSet", one)),
+    // The pod of a node fails with it, and the node is reported.
+    ...cluster.in(namespace, "daemonSets").map((one) => {
+      const own = selected(one).filter((pod) => !isLost(pod));
+      const lacking =
+        numberAt(one, "status", "desiredNumberScheduled") -
+        numberAt(one, "status", "currentNumberScheduled");
+      return workload("DaemonSet", one, own.length + Math.max(0, lacking), own);
+    }),
+    ...pods
+      .filter((pod) => textAt(controllerOf(pod), "kind") === "Node" && !isLost(pod))
+      .map((pod) => workload("Pod", pod, 1, [pod])),
+    ...cluster.in(namespace, "databases").map((one) => {
+      const selector = { matchLabels: { "cnpg.io/cluster": nameOf(one) } };
+      const own = pods.filter((pod) => selects(selector, pod));
+      return workload("Cluster", one, numberAt(one, "spec", "instances"), own);
+    }),
+  ];
+}
+
+/** By namespace. */
+export const workloadsOf = (cluster: Snapshot): ReadonlyMap<string, readonly Workload[]> =>
+  new Map(cluster.lists.namespaces.map(nameOf).map((name) => [name, workloadsIn(cluster, name)]));
+
+const servingPods = (cluster: Snapshot, { pods }: Workload): readonly Json[] =>
+  pods.filter((pod) => isReady(pod) && isActive(pod) && !isOnLostNode(cluster, pod));
+
+/** The image of the container with this name, or else of the first one. */
+export function imageIn(podSpec: Json | undefined, container = ""): string {
+  const all = containersOf({ containers: valueAt(podSpec, "containers") ?? [] });
+  return textAt(all.find(({ name }) => name === container) ?? all[0], "image");
+}
+
+/** The image that serves. During a failed update, that is the former one. */
+export function imageOf(cluster: Snapshot, workload: Workload, container = workload.name): string {
+  const [pod = valueAt(workload.object, "spec", "template") ?? workload.pods[0]] = servingPods(
+    cluster,
+    workload,
+  );
+  return imageIn(valueAt(pod, "spec"), container);
+}
+
+/** Why a workload has fewer pods than it wants. */
+function shortageCause({ cluster }: StatusContext, workload: Workload): Cause {
+  const { kind, name, namespace, object, pods } = workload;
+  const type = kind === "Cluster" ? "clusters.postgresql.cnpg.io" : kind.toLowerCase();
+  const next = `kubectl -n ${namespace} describe ${type} ${name}`;
+  const refusal =
+    conditionOf(object, "ReplicaFailure") ?? lastWarning(cluster, object, ["FailedCreate"]);
+  if (refusal !== undefined) {
+    const detail = textAt(refusal, "message");
+    return { kind: "refused", cause: "Kubernetes refuses its pods", detail, next };
+  }
+  const age = cluster.secondsSince(textAt(object, "metadata", "creationTimestamp"));
+  // The operator of a database runs a Job before it creates a pod.
+  const ofJob = cluster
+    .in(namespace, "pods")
+    .filter((pod) => kind === "Cluster" && isOfJob(pod) && isActive(pod))
+    .some((pod) => textAt(pod, "metadata", "labels", "cnpg.io/cluster") === name);
+  const isSeen =
+    kind === "Cluster" ||
+    numberAt(object, "status", "observedGeneration") === numberAt(object, "metadata", "generation");
+  if (ofJob || !isSeen || age < settlingSeconds || !pods.every(isActive))
+    return startingCause("its pod is being created or replaced");
+  const detail = textAt(object, "status", "phase");
+  return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };
+}
+
+/** The most telling of several causes. */
+export const firstCause = (causes: readonly Cause[]): Cause | undefined =>
+  causes.find(({ kind }) => kind !== "starting") ?? causes[0];
+
+function workloadProblem(context: StatusContext, workload: Workload): Problem | undefined {
+  const { cluster } = context;
+  const { pods, wanted, namespace } = workload;
+  const serving = servingPods(cluster, workload);
+  const isShort = serving.length < wanted;
+  // A pod on a lost node stays until the node returns. The pod that replaces it knows more.
+  const [lost, others] = [true, false].map((isLost) =>
+    pods
+      .filter((pod) => isOnLostNode(cluster, pod) === isLost)
+      .flatMap((pod) => podCause(context, pod) ?? []),
+  );
+  const cause =
+    firstCause(others ?? []) ??
+    (isShort ? (lost?.[0] ?? shortageCause(context, workload)) : undefined);
+  if (cause !== undefined) {
+    const failed = serving.length === 0 ? "down" : "degraded";
+    return { ...cause, namespace, state: cause.kind === "starting" ? "starting" : failed };
+  }
+  const [restart] = serving.flatMap((pod) => recentRestart(context, pod) ?? []);
+  return (
+    restart && {
+      ...restart,
+      cause: `${restart.cause}. It runs again`,
+      namespace,
+      state: "starting",
+    }
+  );
+}
+
+export type Health = Pick<ServiceStatus, "readyPods" | "wantedPods" | "state" | "problems">;
+
+/**
+ * The state of workloads that form one service.
+ *
+ * @param more its other problems
+ * @param atRest its state if it wants no pod
+ */
+export function healthOf(
+  context: StatusContext,
+  workloads: readonly Workload[],
+  more: readonly Problem[] = [],
+  atRest: State = "ready",
+): Health {
+  const all = [...workloads.flatMap((one) => workloadProblem(context, one) ?? []), ...more];
+  const problems = [...new Map(all.map((one) => [`${one.state} ${one.cause}`, one])).values()];
+  const sum = (count: (workload: Workload) => number): number =>
+    workloads.reduce((total, one) => total + count(one), 0);
+  const wantedPods = sum(({ wanted }) => wanted);
+  return {
+    readyPods: sum((one) => Math.min(one.wanted, servingPods(context.cluster, one).length)),
+    wantedPods,
+    state: worstOf([...problems.map(({ state }) => state), wantedPods > 0 ? "ready" : atRest]),
+    problems,
+  };
+}
+
+export const labelOf = (object: Json, key: string): string =>
+  textAt(object, "metadata", "labels", key);

@@ -1,0 +1,41 @@
+import { ok } from "../../checks/check";
+import type { Check } from "../check";
+import type { CheckName } from "../../../commands/verify/definition";
+import { delegation } from "./delegation";
+import { dns } from "./dns";
+import { gateway } from "./gateway";
+import { https } from "./https";
+import { kubeSpan } from "./kubeSpan";
+import { login } from "./login";
+import { nameServers } from "./nameServers";
+import { network } from "./network";
+import { policy } from "./policy";
+import { registry } from "./registry";
+import { services } from "./services";
+import { vault } from "./vault";
+import { volumes } from "./volumes";
+
+const pods: Check = {
+  title: "starting a pod on each node",
+  run: async ({ probes }) => {
+    const { running, failures } = await probes();
+    return [...running.map(({ node }) => ok(node.name, "pods start")), ...failures];
+  },
+};
+
+export const checks: Readonly<Record<CheckName, Check>> = {
+  kubespan: kubeSpan,
+  pods,
+  network,
+  services,
+  dns,
+  nameservers: nameServers,
+  delegation,
+  gateway,
+  https,
+  login,
+  registry,
+  policy,
+  volumes,
+  vault,
+};

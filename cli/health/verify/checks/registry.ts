@@ -1,0 +1,64 @@
+import { registryCaches } from "../../../../catalog/registry";
+import { isStopped } from "../../../../config/apps/stopped";
+import { registryOf } from "../../../../config/planning/readyMade";
+import { ok } from "../../checks/check";
+import type { Check } from "../check";
+import { failed, noSocketPrograms, notChecked } from "../diagnosis";
+import { image } from "../pods";
+import { download, onEachNode, withoutPods } from "../probes";
+
+const manifestPath = image.replace("docker.io/", "").replace(":", "/manifests/");
+const accept =
+  "Accept: application/vnd.oci.image.index.v1+json, application/vnd.docker.distribution.manifest.list.v2+json";
+
+/** The nodes fall back to the upstream without a message, so a pull proves nothing about a cache. */
+export const registry: Check = {
+  title: "calling the registry's caches",
+  lacking: ({ apps }) => {
+    const entry = registryOf(apps);
+    if (entry !== undefined && !isStopped(entry)) return undefined;
+    const reason = entry ? "the registry is stopped" : "the stack has no registry";
+    return notChecked("caches", reason, "omit --only registry");
+  },
+  run: async ({ sandbox, settings, probes }) => {
+    const { name = "registry" } = registryOf(settings.apps) ?? {};
+    const logs = `hybrid app logs ${name}`;
+    const findings = await onEachNode(await probes(), async ({ node, nodeAddress, hostPod }) => {
+      const callsAt = (host: string, caches = registryCaches) =>
+        caches.map(({ port }) => download(`http://${host}:${port}/v2/`));
+      const outcomes = await sandbox.exec(hostPod, callsAt("127.0.0.1"));
+      const silent = registryCaches.filter((_, index) => outcomes[index]?.isOk !== true);
+      if (silent.length > 0) {
+        const seen = `no cache of ${silent.map(({ upstream }) => upstream).join(", ")} on the loopback address`;
+        const atNodeAddress = await sandbox.exec(hostPod, callsAt(nodeAddress, silent));
+        return [
+          failed(
+            node.name,
+            seen,
+            atNodeAddress.some(({ isOk }) => isOk)
+              ? noSocketPrograms
+              : {
+                  cause:
+                    "if the check 'services' passes, the cache does not run, or does not reach its upstream",
+                  fix: logs,
+                },
+          ),
+        ];
+      }
+      const { port } = registryCaches.find(({ upstream }) => upstream === "docker.io") ?? {};
+      const url = `http://127.0.0.1:${String(port)}/v2/${manifestPath}`;
+      const [manifest] = await sandbox.exec(hostPod, [[...download(url), "--header", accept]]);
+      if (manifest?.isOk === true)
+        return [ok(node.name, "the caches respond on the loopback address, and serve a manifest")];
+      const cause = "the cache does not reach Docker Hub, or its volume is full";
+      return [
+        failed(
+          node.name,
+          `the cache of docker.io serves no manifest: ${(manifest?.output ?? "") || "timeout"}`,
+          { cause, fix: logs },
+        ),
+      ];
+    });
+    return [...findings, ...withoutPods(await probes())];
+  },
+};

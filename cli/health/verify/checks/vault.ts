@@ -1,0 +1,99 @@
+import { isReady, readyConditionOf } from "../../../../components/kubernetes/readiness";
+import {
+  externalSecretsApi,
+  externalSecretSpec,
+  generatorsApi,
+  passwordSpec,
+  pushSecretsApi,
+  pushSecretSpec,
+  secretStoreNames,
+} from "../../../../components/secrets/serviceSecret";
+import { servicesMountOf } from "../../../../components/vault/external";
+import { type Json, textAt } from "../../../../config/json";
+import { ok } from "../../checks/check";
+import type { Check } from "../check";
+import { failed, notChecked } from "../diagnosis";
+
+/** External Secrets may not delete entries, so all runs use one. The name of an application has no dot. */
+const entry = "hybrid.verify";
+const key = "value";
+
+const noVault = {
+  cause: "Vault is sealed, has no leader, or is not configured yet",
+  fix: "docs/runbooks/vault.md",
+};
+const noExternalVault = {
+  cause: "the external OpenBao is unreachable, sealed, or not configured for this cluster",
+  fix: "docs/secrets.md#an-external-openbao",
+};
+const noOperator = {
+  cause: "External Secrets does not run",
+  fix: "kubectl --namespace external-secrets get pods",
+};
+
+const conditionOf = (object: Json | undefined): string =>
+  textAt(readyConditionOf(object), "message");
+
+/** The objects are those of a generated secret of an application. */
+export const vault: Check = {
+  title: "reading a secret from Vault",
+  run: async ({ sandbox, settings }) => {
+    for (const name of Object.values(secretStoreNames)) {
+      const store = await sandbox.get(`/apis/${externalSecretsApi}/clustersecretstores/${name}`);
+      if (store === undefined)
+        return [notChecked(name, "the cluster has no such ClusterSecretStore", "hybrid up")];
+    }
+    const metadata = { name: entry };
+    await sandbox.add("passwords", {
+      apiVersion: generatorsApi,
+      kind: "Password",
+      metadata,
+      spec: passwordSpec(key),
+    });
+    const { refresh, external } = settings.vault;
+    const steps = [
+      {
+        verb: "written",
+        apiVersion: pushSecretsApi,
+        kind: "PushSecret",
+        spec: pushSecretSpec(entry, key),
+      },
+      {
+        verb: "read",
+        apiVersion: externalSecretsApi,
+        kind: "ExternalSecret",
+        spec: externalSecretSpec({
+          service: entry,
+          namespace: sandbox.name,
+          secretClass: "apiKey",
+          refresh,
+        }),
+      },
+    ];
+    for (const { verb, ...object } of steps) {
+      const resource = `${object.kind.toLowerCase()}s`;
+      await sandbox.add(resource, { ...object, metadata });
+      const last = await sandbox.until(
+        () => sandbox.get(sandbox.path(object.apiVersion, `${resource}/${entry}`)),
+        isReady,
+      );
+      if (isReady(last)) continue;
+      // The condition has a general text, and the event the response of Vault.
+      const reason = (await sandbox.warningOf(object.kind, entry)) || conditionOf(last);
+      const seen = `cannot be ${verb}: ${reason || `no status after ${sandbox.timeoutSeconds} s`}`;
+      return [
+        failed(entry, seen, reason === "" ? noOperator : external ? noExternalVault : noVault),
+      ];
+    }
+    if (textAt(await sandbox.get(sandbox.path("v1", `secrets/${entry}`)), "data", key) !== "") {
+      return [ok(entry, "a generated entry of Vault arrives as a Secret")];
+    }
+    const fix = `delete the entry ${servicesMountOf(settings.vault)}/${entry} in Vault, with its metadata`;
+    return [
+      failed(entry, `the Secret has no key '${key}'`, {
+        cause: "the entry was changed by hand",
+        fix,
+      }),
+    ];
+  },
+};

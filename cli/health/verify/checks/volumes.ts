@@ -1,0 +1,158 @@
+import { charts } from "../../../../catalog";
+import { hcloudStorageClass } from "../../../../components/platform/hcloudCsiValues";
+import { controlPlaneToleration } from "../../../../components/platform/placement";
+import { datastoresByClass } from "../../../../components/platform/proxmoxCsiValues";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/json";
+import { hasSite } from "../../../../config/planning/topology";
+import type { Settings } from "../../../../config/schema";
+import { onSite } from "../../../../config/siteLabel";
+import { type Finding, ok } from "../../checks/check";
+import { nameOf } from "../../../stack/cluster/objects";
+import type { Check } from "../check";
+import { type Diagnosis, failed } from "../diagnosis";
+import { lacksImage, noImage, obstacleOf, phaseOf, podOf, startPod } from "../pods";
+import type { NewObject, Sandbox } from "../sandbox";
+
+const storageClasses = "/apis/storage.k8s.io/v1/storageclasses";
+
+const podsOf = ({ namespace }: { readonly namespace: string }): string =>
+  `kubectl --namespace ${namespace} get pods --output wide`;
+
+/** The classes of a stack, each with the likely cause if its driver refuses a volume. */
+function classesOf(settings: Settings): ReadonlyMap<string, Diagnosis> {
+  const hetzner = {
+    cause:
+      "hcloudCsiToken is invalid or read-only, or the project has reached its limit of volumes",
+    fix: "hybrid doctor --only hetzner",
+  };
+  const atHome = hasSite(settings, "home") ? datastoresByClass(settings.sites.home.proxmox) : {};
+  const proxmox = (datastore: string): Diagnosis => ({
+    cause: `the datastore ${datastore} is full or offline, or the home nodes do not reach the Proxmox API`,
+    fix: `hybrid doctor --only hosts; ${podsOf(charts.proxmoxCsi)}`,
+  });
+  const local = {
+    cause: "the node's volume local-path is full or not mounted",
+    fix: podsOf(charts.localPath),
+  };
+  return new Map([
+    ...(hasSite(settings, "vps") ? [[hcloudStorageClass, hetzner] as const] : []),
+    ...Object.entries(atHome).map(([name, datastore]) => [name, proxmox(datastore)] as const),
+    ["local-path", local],
+  ]);
+}
+
+/**
+ * The classes retain their volumes. With a copy that deletes them, no disk stays at a vendor, however the run ends.
+ * Of the annotations, the copy must not have that of the default class.
+ */
+export function disposableCopy(original: JsonObject, name: string, owner: JsonObject): NewObject {
+  const annotations = Object.entries(objectAt(original, "metadata", "annotations")).filter(
+    ([key]) => !/(kubernetes\.io|helm\.sh|pulumi\.com)\//.test(key),
+  );
+  return {
+    ...original,
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name, annotations: Object.fromEntries(annotations), ownerReferences: [owner] },
+    reclaimPolicy: "Delete",
+  };
+}
+
+const noDriver = (storageClass: JsonObject): Diagnosis => ({
+  cause: `the provisioner ${textAt(storageClass, "provisioner")} does not run`,
+  fix: "kubectl get pods --all-namespaces",
+});
+
+const hasSucceeded = (pod: Json | undefined): boolean => phaseOf(pod) === "Succeeded";
+
+async function checkClass(
+  sandbox: Sandbox,
+  original: JsonObject,
+  index: number,
+  refusal: Diagnosis | undefined,
+): Promise<Finding> {
+  const [subject, claimName] = [nameOf(original), `volume-${index}`];
+  const storageClassName = `${sandbox.name}-${index}`;
+  await sandbox.create(storageClasses, disposableCopy(original, storageClassName, sandbox.owner));
+  await sandbox.add("persistentvolumeclaims", {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: claimName },
+    spec: {
+      storageClassName,
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: "1Gi" } },
+    },
+  });
+  const spec = {
+    // The other classes name their nodes themselves.
+    ...(subject === hcloudStorageClass && { nodeSelector: onSite("vps") }),
+    tolerations: [controlPlaneToleration],
+    volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
+  };
+  const scripts = {
+    write: `echo ${sandbox.name} >/data/file && sync /data/file`,
+    read: `grep -q ${sandbox.name} /data/file`,
+  };
+  for (const [step, script] of Object.entries(scripts)) {
+    const container = { volumeMounts: [{ name: "data", mountPath: "/data" }] };
+    const pod = await startPod(
+      sandbox,
+      podOf(`${claimName}-${step}`, script, spec, container),
+      hasSucceeded,
+    );
+    if (hasSucceeded(pod)) continue;
+    const obstacle = await obstacleOf(sandbox, pod);
+    if (lacksImage(pod)) return failed(subject, obstacle, noImage);
+    const claim = await sandbox.get(sandbox.path("v1", `persistentvolumeclaims/${claimName}`));
+    if (phaseOf(claim) !== "Bound") {
+      const warning = await sandbox.warningOf("PersistentVolumeClaim", claimName);
+      const seen = `a claim gets no volume: ${warning || obstacle}`;
+      // A driver that runs reports its failure as a warning.
+      if (warning !== "") return failed(subject, seen, refusal ?? noDriver(original));
+      const noNode = {
+        cause: "no ready node can have a volume of this class",
+        fix: "kubectl get nodes",
+      };
+      return failed(
+        subject,
+        seen,
+        obstacle.includes("nodes are available") ? noNode : noDriver(original),
+      );
+    }
+    const node = textAt(pod, "spec", "nodeName");
+    const fix = `kubectl get pods --all-namespaces --field-selector spec.nodeName=${node}`;
+    return phaseOf(pod) === "Failed"
+      ? failed(subject, `a pod on ${node} cannot ${step} a file: ${obstacle}`, {
+          cause: "the disk is full or read-only, or the driver ignores fsGroup",
+          fix,
+        })
+      : failed(subject, `a volume is not mounted on ${node}: ${obstacle}`, {
+          cause:
+            "the driver's pod on this node does not run, or the node has its maximum of volumes",
+          fix,
+        });
+  }
+  return ok(subject, "a pod writes to a new volume, and another reads it");
+}
+
+export const volumes: Check = {
+  title: "creating a volume of each class",
+  run: async ({ sandbox, settings }) => {
+    const expected = classesOf(settings);
+    const present = (await sandbox.list(storageClasses)).filter(
+      (one) =>
+        !nameOf(one).startsWith("hybrid-verify-") &&
+        one["provisioner"] !== "kubernetes.io/no-provisioner",
+    );
+    const findings = await Promise.all(
+      present.map((one, index) => checkClass(sandbox, one, index, expected.get(nameOf(one)))),
+    );
+    const missing = [...expected.keys()].filter((name) => !present.map(nameOf).includes(name));
+    const notDeployed = { cause: "the last deployment is incomplete", fix: "hybrid up" };
+    return [
+      ...findings,
+      ...missing.map((name) => failed(name, "the class does not exist", notDeployed)),
+    ];
+  },
+};

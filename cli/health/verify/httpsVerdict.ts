@@ -1,0 +1,173 @@
+import { authorityOf } from "../../../config/clusterIssuer";
+import { managedZones } from "../../../config/planning/zones/managedZones";
+import { isWithin } from "../../../config/planning/zones/names";
+import { hasSite } from "../../../config/planning/topology";
+import type { Settings } from "../../../config/schema";
+import { type Finding, ok } from "../checks/check";
+import { repeatOrders } from "./repeatOrders";
+import { type Diagnosis, failed, notChecked, useProduction } from "./diagnosis";
+import type { Hostname } from "./hostnames";
+import type { ServedCertificate, Visit } from "./visit";
+
+/** What this machine saw of a host name at one of its addresses. */
+export interface Observation extends Hostname {
+  /** Undefined if the name does not resolve. */
+  readonly address: string | undefined;
+  readonly visit: Visit;
+  /** The addresses of the Gateway, or of the home proxy. */
+  readonly entries: readonly string[];
+  /** What the first entry serves, if `address` is none of them. */
+  readonly atEntry?: ServedCertificate | undefined;
+  /** Why cert-manager has not issued its certificate. */
+  readonly pending?: string | undefined;
+  /** Whether this machine has an address in the networks of the clients at home. */
+  readonly isInLan: boolean;
+}
+
+const certificates = "kubectl get certificates,challenges --all-namespaces";
+
+function wrongRecord(
+  { name, entries, isHomeOnly }: Observation,
+  { dns, gateway }: Settings,
+): Diagnosis {
+  const cause = "its record is missing or old";
+  if (isHomeOnly)
+    return { cause, fix: `point it to ${entries.join(", ")} in the resolver of your LAN` };
+  const target = dns.target ?? (gateway.proxy ? "your proxy" : entries.join(", "));
+  if (!managedZones(dns).some((zone) => isWithin(name, zone)))
+    return { cause, fix: `point it to ${target} at your DNS provider` };
+  return {
+    cause:
+      "the zone is not delegated, ExternalDNS has not written the record, or the router drops answers with a private address",
+    fix: `compare 'dig ${name}' with 'dig +trace ${name}', which must end at ${target}; delete an older record (docs/dns.md)`,
+  };
+}
+
+const isProxied = ({ isHomeOnly, test }: Observation, { gateway }: Settings): boolean =>
+  gateway.proxy !== undefined && !isHomeOnly && test !== "listener";
+
+/** For an address without TLS, or with the certificate of another server. */
+function wrongServer(seen: Observation, settings: Settings): Diagnosis {
+  const { address = "", entries, isHomeOnly } = seen;
+  if (isProxied(seen, settings)) {
+    return {
+      cause:
+        "the name does not lead to your reverse proxy, or the proxy has no valid certificate for it",
+      fix: "check its record, and its entry in the proxy; for a private root, set NODE_EXTRA_CA_CERTS",
+    };
+  }
+  if (entries.includes(address)) {
+    return {
+      cause: `${seen.visit.certificate ? "" : "a firewall closes port 443, or "}${isHomeOnly ? "the home proxy" : "the Gateway"} does not serve the name`,
+      fix: `hybrid up; then kubectl --namespace ${isHomeOnly ? "home-access get pods" : "gateway describe gateway shared"}`,
+    };
+  }
+  if (isHomeOnly || hasSite(settings, "vps")) return wrongRecord(seen, settings);
+  return {
+    cause: `its record is old, the router does not forward port 443 to ${entries.join(", ")}, or it has no NAT loopback`,
+    fix: "docs/internet.md",
+  };
+}
+
+function certificateProblem(
+  seen: Observation,
+  certificate: ServedCertificate,
+  settings: Settings,
+): Finding | undefined {
+  const { name, address = "", atEntry } = seen;
+  const { fault, fingerprint, description } = certificate;
+  const serves = `${address} serves ${description}`;
+  const isForeign = atEntry !== undefined && atEntry.fingerprint !== fingerprint;
+  if (fault === undefined) {
+    const mayBeProxy =
+      isProxied(seen, settings) || (settings.dns.target !== undefined && !seen.isHomeOnly);
+    if (mayBeProxy || seen.entries.includes(address) || atEntry?.fingerprint === fingerprint)
+      return undefined;
+    const { fix } = wrongRecord(seen, settings);
+    return notChecked(
+      name,
+      `${serves}, but may not lead to this cluster`,
+      `unless that is your proxy or router, ${fix}`,
+    );
+  }
+  if (fault === "name" || isForeign || (isProxied(seen, settings) && atEntry === undefined))
+    return failed(name, serves, wrongServer(seen, settings));
+  if (fault === "staging" && authorityOf(settings.certificates) === "staging") return undefined;
+  const cause =
+    fault === "dates"
+      ? "cert-manager has not renewed it, or the clock of this machine is wrong"
+      : "it is of an earlier authority, or hybrid:certificates.acme lacks its root";
+  return failed(name, serves, { cause, fix: `hybrid up; then ${certificates}` });
+}
+
+function responseProblem(seen: Observation, settings: Settings): Finding | undefined {
+  const {
+    name,
+    address = "",
+    visit: { response, error },
+  } = seen;
+  const { status = 0, location = "", body = "" } = response ?? {};
+  if (error !== undefined || status >= 500) {
+    const app = settings.apps.find(({ hostname }) => [hostname].flat().includes(name));
+    return failed(name, `${address} does not serve it, got ${error ?? `status ${status}`}`, {
+      cause: `its service has no ready pod${isProxied(seen, settings) ? ", or your proxy does not reach the Gateway" : ""}`,
+      fix: `kubectl get pods ${app ? `--namespace ${app.name}` : "--all-namespaces"}`,
+    });
+  }
+  if ([301, 308].includes(status) && URL.parse(location)?.href === `https://${name}/`) {
+    return failed(name, `${address} redirects it to itself`, {
+      cause: "a proxy forwards HTTPS to port 80 of the Gateway, or does not set X-Forwarded-Proto",
+      fix: "docs/network.md#behind-your-reverse-proxy",
+    });
+  }
+  return seen.isHomeOnly && status === 403 && body.includes("home network")
+    ? failed(name, "the home proxy refuses this machine", {
+        cause: "its requests arrive from another network",
+        fix: "add that network to hybrid:sites.home.clientCidrs, and run 'hybrid up'",
+      })
+    : undefined;
+}
+
+function connectionVerdict(seen: Observation, settings: Settings): Finding {
+  const {
+    name,
+    address,
+    visit: { certificate, response, error = "" },
+  } = seen;
+  if (address === undefined)
+    return failed(
+      name,
+      `does not resolve on this machine, got ${error}`,
+      wrongRecord(seen, settings),
+    );
+  if (certificate === undefined)
+    return failed(
+      name,
+      `no TLS connection to ${address}:443, got ${error}`,
+      wrongServer(seen, settings),
+    );
+  const problem =
+    certificateProblem(seen, certificate, settings) ?? responseProblem(seen, settings);
+  if (problem !== undefined) return problem;
+  const served = `has ${certificate.description}${response ? `, and responds with status ${response.status}` : "; no request was sent"}`;
+  return certificate.fault === "staging"
+    ? notChecked(name, served, `no client trusts it: ${useProduction}`)
+    : ok(name, served);
+}
+
+/** The first thing that a visitor of a host name fails at. */
+export function httpsVerdict(seen: Observation, settings: Settings): Finding {
+  const { name, address, pending, isHomeOnly, isInLan } = seen;
+  // A missing record also stops the challenge.
+  if (pending !== undefined && (address !== undefined || isHomeOnly)) {
+    return failed(name, `its certificate is not issued: ${pending}`, {
+      cause:
+        "the order is new, or the authority does not reach port 80 of the name, or the name servers of its zone",
+      fix: `wait five minutes; or correct its record, delegation or port forward, then '${repeatOrders}'; ${certificates}`,
+    });
+  }
+  const finding = connectionVerdict(seen, settings);
+  return finding.outcome === "problem" && isHomeOnly && !isInLan
+    ? notChecked(name, `is for the LAN only: ${finding.seen}`, "run it in the LAN")
+    : finding;
+}

@@ -1,0 +1,167 @@
+import { isReady } from "../../../components/kubernetes/readiness";
+import { type Json, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import type { NodeSettings } from "../../../config/schema";
+import type { Finding } from "../checks/check";
+import { nameOf } from "../../stack/cluster/objects";
+import { failed, notChecked } from "./diagnosis";
+import { inBatches } from "./inBatches";
+import { addressOf } from "./nodeAddresses";
+import { idle, lacksImage, noImage, obstacleOf, onNode, podOf, startPod } from "./pods";
+import type { NewObject, Sandbox } from "./sandbox";
+
+/** The pods on one node. */
+export interface Probe {
+  readonly node: NodeSettings;
+  readonly nodeAddress: string;
+  /** Serves the name of its node at `/`, and `largeBytes` at `/large`. Also the name of its Service. */
+  readonly pod: string;
+  readonly podAddress: string;
+  readonly serviceAddress: string;
+  /** Of the pod's default route. */
+  readonly mtuBytes: number;
+  /** In the host network. */
+  readonly hostPod: string;
+}
+
+export interface Probes {
+  readonly running: readonly Probe[];
+  /** One for each other node of the stack. */
+  readonly failures: readonly Finding[];
+}
+
+/** The check `policy` closes `second`. */
+export const ports = { main: 8_080, second: 8_081 } as const;
+export const largeKiB = 256;
+
+const serverScript = `set -e; cd /www; echo "$NODE" >index.html
+dd if=/dev/urandom of=large bs=1024 count=${largeKiB} 2>/dev/null
+httpd -p ${ports.second}; httpd -p ${ports.main}; ${idle} & wait`;
+
+const serverPod = (name: string, node: string): NewObject =>
+  podOf(
+    name,
+    serverScript,
+    { ...onNode(node), volumes: [{ name: "www", emptyDir: {} }] },
+    {
+      env: [{ name: "NODE", value: node }],
+      volumeMounts: [{ name: "www", mountPath: "/www" }],
+      // The ping of BusyBox needs a raw socket, and only root keeps a capability.
+      securityContext: { runAsUser: 0, capabilities: { add: ["NET_RAW"] } },
+      // A network policy or a lost route must not change the readiness.
+      startupProbe: {
+        exec: { command: ["wget", "-qO", "/dev/null", `http://127.0.0.1:${ports.main}`] },
+        periodSeconds: 1,
+        timeoutSeconds: 5,
+        failureThreshold: 600,
+      },
+    },
+  );
+
+/** Cilium sets the MTU on the route. The interface has that of the tunnel. */
+export const mtuOf = (routes: string, interfaceMtu: string): number =>
+  Number(/\bmtu (\d+)/.exec(routes)?.[1] ?? interfaceMtu);
+
+export const download = (url: string): readonly string[] => ["wget", "-qO", "/dev/null", url];
+
+async function startProbe(
+  sandbox: Sandbox,
+  node: NodeSettings,
+  object: Json | undefined,
+  index: number,
+): Promise<Probe | Finding> {
+  if (object === undefined) {
+    return failed(node.name, "is not a node of the cluster", {
+      cause: "it is not deployed yet, or it has not joined",
+      fix: "hybrid up",
+    });
+  }
+  const nodeAddress = addressOf(object);
+  if (!isReady(object)) {
+    return failed(node.name, "is not ready", {
+      cause: "it is off, or does not reach a control plane",
+      fix: "docs/runbooks/lost-nodes.md",
+    });
+  }
+  const [pod, hostPod] = [`node-${index}`, `host-${index}`];
+  const service = await sandbox.add("services", {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: pod },
+    spec: { selector: { pod }, ports: [{ port: 80, targetPort: ports.main }] },
+  });
+  const pods = await Promise.all(
+    [
+      serverPod(pod, node.name),
+      podOf(hostPod, idle, { ...onNode(node.name), hostNetwork: true }),
+    ].map((one) => startPod(sandbox, one, isReady)),
+  );
+  for (const one of pods.filter((candidate) => !isReady(candidate))) {
+    const noNetwork = {
+      cause: "Cilium does not run on the node, or the node is overloaded",
+      fix: `kubectl get pods --all-namespaces --field-selector spec.nodeName=${node.name}`,
+    };
+    return failed(
+      node.name,
+      `starts no pod: ${await obstacleOf(sandbox, one)}`,
+      lacksImage(one) ? noImage : noNetwork,
+    );
+  }
+  try {
+    const [routes, link] = await sandbox.exec(pod, [
+      ["ip", "route"],
+      ["cat", "/sys/class/net/eth0/mtu"],
+    ]);
+    return {
+      node,
+      nodeAddress,
+      pod,
+      podAddress: textAt(pods[0], "status", "podIP"),
+      serviceAddress: textAt(service, "spec", "clusterIP"),
+      mtuBytes: mtuOf(routes?.output ?? "", link?.output ?? ""),
+      hostPod,
+    };
+  } catch (error) {
+    return failed(node.name, messageOf(error), {
+      cause: "the API server does not reach the node's kubelet through KubeSpan",
+      fix: `talosctl --nodes ${nodeAddress} get kubespanpeerstatuses`,
+    });
+  }
+}
+
+/** Starts a web server with its Service, and a pod in the host network, on each node. */
+export async function startProbes(
+  sandbox: Sandbox,
+  nodes: readonly NodeSettings[],
+): Promise<Probes> {
+  const objects = await sandbox.list("/api/v1/nodes");
+  const all = await Promise.all(
+    nodes.map((node, index) =>
+      startProbe(
+        sandbox,
+        node,
+        objects.find((one) => nameOf(one) === node.name),
+        index,
+      ),
+    ),
+  );
+  return {
+    running: all.filter((one) => "pod" in one),
+    failures: all.filter((one) => "outcome" in one),
+  };
+}
+
+/** Runs a check on each node with pods. */
+export const onEachNode = (
+  { running }: Probes,
+  check: (probe: Probe) => Promise<readonly Finding[]>,
+): Promise<readonly Finding[]> => inBatches(running, check);
+
+export const namesOf = (probes: readonly Probe[]): string =>
+  probes.map(({ node }) => node.name).join(", ");
+
+/** For each node without pods, that a check did not run there. */
+export const withoutPods = ({ failures }: Probes): readonly Finding[] =>
+  failures.map(({ subject }) =>
+    notChecked(subject, "no pod runs on this node", "'hybrid verify --only pods' names the cause"),
+  );

@@ -1,0 +1,54 @@
+import { exitCodes } from "../../base/command/exitCodes";
+import { type CheckResult, exitCode } from "../checks/runChecks";
+import { table } from "../../base/terminal/table";
+
+const labels = {
+  ok: "ok",
+  warning: "warning",
+  problem: "PROBLEM",
+  unknown: "not checked",
+} as const;
+const conclusions = [
+  "all checks passed",
+  "problems found",
+  "no problems found, but not all checks ran",
+];
+/** Longer lists would push the other columns off the screen. */
+const maximumSubjectLength = 40;
+
+export const exitCodeOfResults = (results: readonly CheckResult[]): number =>
+  ([exitCodes.success, exitCodes.failure, exitCodes.incomplete] as const)[exitCode(results)];
+
+/** Joins the results that differ only in their subject, and passed. */
+function merged(results: readonly CheckResult[]): readonly CheckResult[] {
+  const groups = new Map<string | number, readonly CheckResult[]>();
+  for (const [index, result] of results.entries()) {
+    const key = result.outcome === "ok" ? `${result.check} ${result.seen}` : index;
+    groups.set(key, [...(groups.get(key) ?? []), result]);
+  }
+  return [...groups.values()].flatMap((group) => {
+    const names = group.map(({ subject }) => subject).join(", ");
+    const isLong = group.length > 1 && names.length > maximumSubjectLength;
+    return group.slice(0, 1).map((first) => ({
+      ...first,
+      subject: isLong ? `${first.subject} and ${group.length - 1} more` : names,
+    }));
+  });
+}
+
+/** A line for each result. A fix stands below the last one of the results that share it. */
+export function reportText(results: readonly CheckResult[]): string {
+  const shown = merged(results);
+  const rows = shown.map(({ outcome, check, subject, seen }) => [
+    labels[outcome],
+    check,
+    subject,
+    seen,
+  ]);
+  const lines = table(rows).split("\n");
+  const body = shown.flatMap(({ fix }, index) => [
+    lines[index] ?? "",
+    ...(fix === undefined || fix === shown[index + 1]?.fix ? [] : [`      ${fix}`]),
+  ]);
+  return [...body, "", conclusions[exitCode(results)]].join("\n");
+}

@@ -1,0 +1,225 @@
+import { randomBytes } from "node:crypto";
+import { Duplex, PassThrough } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
+import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
+import { fieldManager } from "../../../config/fieldManager";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { run } from "../../../config/processes";
+import { nameOf } from "../../stack/cluster/objects";
+
+/** Marks the namespaces of this command. */
+export const sandboxLabel = "hybrid.cluster/verify";
+/** Longer than any run. The pods of a killed run end then, and the next run removes its namespace. */
+export const lifetimeSeconds = 7_200;
+
+const namespaces = "/api/v1/namespaces";
+const pollMilliseconds = 1_000;
+
+export interface SandboxOptions {
+  readonly connection: Connection;
+  /** The files of `connection`, as in KUBECONFIG. */
+  readonly kubeconfig: string;
+  readonly timeoutSeconds: number;
+  readonly interruption: AbortSignal;
+}
+
+export interface NewObject extends JsonObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: JsonObject;
+}
+
+/** The end of a command in a pod. */
+export interface Outcome {
+  readonly isOk: boolean;
+  /** Both outputs, on one line. */
+  readonly output: string;
+}
+
+const quoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
+
+/** Prints one line for a command: its index, exit code and output. A new pod or Service may miss the first attempt. */
+const attemptFunction = `set -f
+attempt() {
+  index=$1 left=$2; shift 2
+  while output=$(timeout 5 "$@" 2>&1); code=$?; [ $code != 0 ] && [ $((left -= 1)) != 0 ]; do sleep 1; done
+  echo $index $code $output | cut -c 1-500
+}`;
+
+/** A namespace for the objects of one run. */
+export class Sandbox {
+  public readonly name = `hybrid-verify-${randomBytes(3).toString("hex")}`;
+  public readonly timeoutSeconds: number;
+  /** Makes Kubernetes delete an object outside of the namespace with it. */
+  public owner: JsonObject = {};
+
+  public constructor(private readonly options: SandboxOptions) {
+    this.timeoutSeconds = options.timeoutSeconds;
+  }
+
+  /** Creates the namespace, and removes those of killed runs. */
+  public async open(): Promise<void> {
+    const labels = {
+      [sandboxLabel]: "true",
+      // Some pods use the host network, as containerd does.
+      "pod-security.kubernetes.io/enforce": "privileged",
+      ...readsSecretsLabel,
+    };
+    const metadata = { name: this.name, labels };
+    const created = await this.create(namespaces, {
+      apiVersion: "v1",
+      kind: "Namespace",
+      metadata,
+    });
+    const uid = textAt(created, "metadata", "uid");
+    this.owner = { apiVersion: "v1", kind: "Namespace", name: this.name, uid };
+    const createdAt = (one: Json): number =>
+      Date.parse(textAt(one, "metadata", "creationTimestamp"));
+    for (const other of await this.list(namespaces, { labelSelector: sandboxLabel })) {
+      if (createdAt(created) - createdAt(other) > lifetimeSeconds * 1_000)
+        await this.remove(nameOf(other));
+    }
+    // The API server refuses pods until it exists.
+    await this.until(() => this.get(this.path("v1", "serviceaccounts/default")), Boolean);
+  }
+
+  /** Starts the deletion, which Kubernetes completes by itself. It also works after Ctrl-C. */
+  public async remove(name = this.name): Promise<void> {
+    const call = { method: "DELETE", path: `${namespaces}/${name}` } as const;
+    await this.options.connection.ask(call).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
+  }
+
+  /** @param resource such as `pods` or `pods/client` */
+  public path(apiVersion: string, resource: string): string {
+    return `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/namespaces/${this.name}/${resource}`;
+  }
+
+  public async create(path: string, body: NewObject): Promise<Json> {
+    this.options.interruption.throwIfAborted();
+    return this.options.connection.ask({ method: "POST", path, query: { fieldManager }, body });
+  }
+
+  /** Creates an object in the namespace. @param resource the plural of its kind */
+  public add(resource: string, object: NewObject): Promise<Json> {
+    return this.create(this.path(object.apiVersion, resource), object);
+  }
+
+  /** @returns undefined if the object or its kind does not exist */
+  public get(
+    path: string,
+    query: Readonly<Record<string, string>> = {},
+  ): Promise<Json | undefined> {
+    return this.options.connection.ask({ method: "GET", path, query }).catch((error: unknown) => {
+      if (isNotFound(error)) return undefined;
+      throw error;
+    });
+  }
+
+  public async list(
+    path: string,
+    query?: Readonly<Record<string, string>>,
+  ): Promise<readonly JsonObject[]> {
+    return objectsAt(await this.get(path, query), "items");
+  }
+
+  /** The message of the newest warning about an object; empty without one. */
+  public async warningOf(kind: string, name: string): Promise<string> {
+    const fieldSelector = `type=Warning,involvedObject.kind=${kind},involvedObject.name=${name}`;
+    const timeOf = (event: Json): string =>
+      textAt(event, "lastTimestamp") || textAt(event, "eventTime");
+    const events = await this.list(this.path("v1", "events"), { fieldSelector });
+    const newest = events.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1);
+    return textAt(objectAt(newest), "message").replaceAll(/\s+/g, " ");
+  }
+
+  /** Repeats `look` until its result is done, or the time is over. @returns the last result */
+  public async until<T>(
+    look: () => Promise<T>,
+    isDone: (result: T) => boolean,
+    seconds = this.timeoutSeconds,
+  ): Promise<T> {
+    const end = performance.now() + Math.min(seconds, this.timeoutSeconds) * 1_000;
+    for (;;) {
+      const result = await look();
+      if (isDone(result) || performance.now() > end) return result;
+      await sleep(pollMilliseconds, undefined, { signal: this.options.interruption });
+    }
+  }
+
+  /** A TCP connection that a pod opens. Its error has the message of `nc` or kubectl. */
+  public connect(pod: string, host: string, port: string): Duplex {
+    const [readable, writable] = [new PassThrough(), new PassThrough()];
+    const closed = new AbortController();
+    const connection = Duplex.from({ readable, writable }).on("close", () => {
+      closed.abort();
+    });
+    const args = [
+      "exec",
+      "--stdin",
+      "--namespace",
+      this.name,
+      pod,
+      "--",
+      "nc",
+      "-w",
+      "10",
+      host,
+      port,
+    ];
+    run("kubectl", args, {
+      env: { ...process.env, KUBECONFIG: this.options.kubeconfig },
+      stdio: "pipe",
+      signal: closed.signal,
+      interrupts: "nobody",
+      onStart: ({ stdin, stdout }) => {
+        if (stdin) writable.pipe(stdin);
+        stdout?.pipe(readable, { end: false });
+      },
+    })
+      .then(({ code, stderr, bytes }) => {
+        if (code === 0 || bytes.length > 0) return readable.end();
+        // Some builds of `nc` fail without a message.
+        const message = /^(?!command terminated|[EW]\d{4} ).+/m.exec(stderr)?.[0];
+        throw new Error(message ?? "a refusal or a timeout");
+      })
+      .catch((error: unknown) => connection.destroy(error as Error));
+    return connection;
+  }
+
+  /**
+   * Runs commands in a pod at the same time, each for at most five seconds an attempt.
+   *
+   * @returns their outcomes, in the same order
+   * @throws Error if the pod cannot be entered
+   */
+  public async exec(
+    pod: string,
+    commands: readonly (readonly string[])[],
+    attempts = 3,
+  ): Promise<readonly Outcome[]> {
+    const { kubeconfig, interruption } = this.options;
+    const calls = commands.map(
+      (words, index) => `attempt ${index} ${attempts} ${words.map(quoted).join(" ")} &`,
+    );
+    const script = [attemptFunction, ...calls, "wait"].join("\n");
+    const args = ["exec", "--namespace", this.name, pod, "--", "sh", "-c", script];
+    const { stdout, stderr } = await run("kubectl", args, {
+      env: { ...process.env, KUBECONFIG: kubeconfig },
+      signal: interruption,
+      // Ctrl-C reaches it as `signal`, so that its end is not taken for a fault of the cluster.
+      interrupts: "nobody",
+      timeoutSeconds: 90,
+    });
+    interruption.throwIfAborted();
+    return commands.map((_, index) => {
+      const [, code, output = ""] = new RegExp(`^${index} (\\d+) ?(.*)$`, "m").exec(stdout) ?? [];
+      if (code !== undefined) return { isOk: code === "0", output };
+      throw new Error(
+        `kubectl exec failed: ${stderr.trim().replace(/^.*\n/s, "") || "no response"}`,
+      );
+    });
+  }
+}

@@ -1,3 +1,0 @@
-import { startLabProgram } from "./labProgram";
-
-export const run = (): Promise<number> => startLabProgram("lab/makeLabDown.ts");

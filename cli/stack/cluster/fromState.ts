@@ -1,0 +1,83 @@
+import { z } from "zod";
+import {
+  type AdministratorFiles,
+  administratorFiles,
+} from "../../../components/administratorFiles";
+import type { ClientAuthorities } from "../../../components/certificates/credentials";
+import { type ExportedState, unwrapSecrets } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import type { NodeSettings, Settings } from "../../../config/schema";
+
+const authoritySchema = z.object({ cert: z.string(), key: z.string() });
+const machineSecretsSchema = z.object({
+  machineSecrets: z.object({ certs: z.object({ k8s: authoritySchema, os: authoritySchema }) }),
+});
+const configurationSchema = z.object({ node: z.string() });
+const nodeSchema = z.object({ hostname: z.string(), address: z.string() });
+
+const notDeployed = (stack: string, missing: string): Error =>
+  new Error(
+    `${stack}: the state has ${missing}. Fix: hybrid up --stack ${stack}. ` +
+      "If the stack was deployed before: docs/runbooks/lost-state.md",
+  );
+
+/**
+ * The certificate authorities in an exported state, and the nodes that have an address there.
+ *
+ * @throws Error if the state has no machine secrets or no control plane
+ */
+export function clusterFromState(
+  stack: string,
+  nodes: readonly NodeSettings[],
+  state: ExportedState,
+): {
+  readonly nodes: readonly (NodeSettings & { readonly address: string })[];
+  readonly authorities: ClientAuthorities;
+} {
+  const { resources } = state.deployment;
+  const outputsOf = (type: string): readonly unknown[] =>
+    resources
+      .filter((resource) => resource.type === type)
+      .map(({ outputs }) => unwrapSecrets(outputs));
+  const [secrets] = outputsOf("talos:machine/secrets:Secrets").flatMap(
+    (outputs) => machineSecretsSchema.safeParse(outputs).data ?? [],
+  );
+  if (secrets === undefined) {
+    throw notDeployed(stack, "no machine secrets");
+  }
+  const addresses = new Map(
+    outputsOf("hybrid:cluster:TalosNode")
+      .flatMap((outputs) => nodeSchema.safeParse(outputs).data ?? [])
+      .map(({ hostname, address }) => [hostname, address]),
+  );
+  // A run with `--target` gives every component the address of the stack file, also before its node has it.
+  for (const { type, urn, outputs } of resources) {
+    if (type !== resourceType.configurationApply) continue;
+    const configured = configurationSchema.safeParse(outputs).data?.node;
+    if (configured !== undefined) addresses.set(urn.slice(urn.lastIndexOf("::") + 2), configured);
+  }
+  const deployed = nodes.flatMap((node) => {
+    const address = addresses.get(node.name);
+    return address === undefined ? [] : [{ ...node, address }];
+  });
+  if (!deployed.some(({ role }) => role === "controlplane")) {
+    throw notDeployed(stack, "no control plane with an address");
+  }
+  return { nodes: deployed, authorities: secrets.machineSecrets.certs };
+}
+
+/**
+ * Creates kubeconfig and talosconfig from an exported state. They contain the nodes that have an address in
+ * the state, so they also work after an incomplete first deployment.
+ *
+ * @throws Error if the state has no machine secrets or no control plane
+ */
+export function filesFromState(
+  stack: string,
+  { cluster, nodes }: Pick<Settings, "cluster" | "nodes">,
+  state: ExportedState,
+  now: Date,
+): Promise<AdministratorFiles> {
+  const deployed = clusterFromState(stack, nodes, state);
+  return administratorFiles(cluster, deployed.nodes, deployed.authorities, now);
+}

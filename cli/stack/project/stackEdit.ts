@@ -1,0 +1,158 @@
+import { isMap, isNode, isScalar, isSeq, type Pair, type YAMLSeq } from "yaml";
+import { fullKey } from "../../../config/stackKeys";
+import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
+import { valueAt } from "../../../config/values";
+import { parseYaml } from "../../../config/yamlText";
+import { features } from "../../../features";
+import { indented } from "../../commands/import/print";
+
+/* Adds lines to the text of a stack file. A YAML library would format the owner's lines anew. */
+
+const columnOf = (text: string, offset: number): number =>
+  offset - text.lastIndexOf("\n", offset - 1) - 1;
+
+/** The end of the line with the last character of a value. */
+function lineEnd(text: string, end: number): number {
+  const last = text.slice(0, end).trimEnd().length;
+  return last + text.slice(last).search(/\n|$/);
+}
+
+const rangeOf = (node: unknown): readonly [number, number, number] =>
+  (isNode(node) ? node.range : undefined) ?? [0, 0, 0];
+
+/** A list in brackets as the lines of a block, with the comments between its entries. */
+function asBlock(text: string, list: YAMLSeq): readonly string[] {
+  const comments = (from: number, to: number): string[] => text.slice(from, to).match(/#.*/g) ?? [];
+  let [position] = rangeOf(list);
+  const lines = list.items.flatMap((item) => {
+    const [start, end] = rangeOf(item);
+    const [first, ...others] = text.slice(start, end).split("\n");
+    const before = comments(position, start);
+    position = end;
+    return [...before, `- ${first ?? ""}`, ...indented(others, 2)];
+  });
+  return [...lines, ...comments(position, rangeOf(list)[1])];
+}
+
+/** @param gap the lines between the last entry and the new ones */
+function withEntries(
+  text: string,
+  { key, value }: Pair,
+  lines: readonly string[],
+  column: number,
+  gap: readonly string[] = [""],
+): string {
+  const [start, end] = rangeOf(value);
+  const block = (added: readonly string[], spaces: number): string =>
+    ["", ...indented(added, spaces)].join("\n");
+  if (isSeq(value) && value.flow !== true) {
+    // A text in block style may end with empty lines, which belong to it.
+    const at = text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
+    return text.slice(0, at) + block([...gap, ...lines], columnOf(text, start)) + text.slice(at);
+  }
+  const kept = isSeq(value) ? asBlock(text, value) : [];
+  const at = lineEnd(text, start === end ? rangeOf(key)[1] : end);
+  const head =
+    start === end ? text.slice(0, at) : text.slice(0, start).trimEnd() + text.slice(end, at);
+  return head + block([...kept, ...lines], column + 2) + text.slice(at);
+}
+
+/** @throws Error if the text is too large for Pulumi */
+function configOf(text: string): object {
+  return parseYaml(text).errors.length > 0 ? {} : parseStackFile(text, features).config;
+}
+
+const canonical = (config: object): string =>
+  JSON.stringify(Object.entries(config).toSorted(([one], [other]) => one.localeCompare(other)));
+
+export interface Additions {
+  /** The entries as the engine must read them. */
+  readonly entries: readonly unknown[];
+  /** The same as a list without indentation, with comments. */
+  readonly lines: readonly string[];
+  /** Encrypted values by their full key. */
+  readonly secrets: ReadonlyMap<string, string>;
+}
+
+/** @returns undefined if the file has a form in which the additions would change something else */
+export function withAdditions(
+  file: ParsedStackFile,
+  { entries, lines, secrets }: Additions,
+): string | undefined {
+  const { text, yaml } = parseStackFile(file.text.replaceAll("\r\n", "\n"), features);
+  const config = yaml.nodeAt(["config"]);
+  if (!isMap(config) || config.flow === true) return undefined;
+  const [start, end] = rangeOf(config);
+  const column = columnOf(text, start);
+  const apps = config.items.find(
+    ({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey("apps"),
+  );
+  const appended = [
+    ...(apps === undefined ? [`${fullKey("apps")}:`, ...indented(lines, 2)] : []),
+    ...[...secrets].flatMap(([key, secure]) => [`${key}:`, `  secure: ${secure}`]),
+  ];
+  const at = text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
+  const longer =
+    text.slice(0, at) + ["", ...indented(appended, column)].join("\n") + text.slice(at);
+  const edited = apps === undefined ? longer : withEntries(longer, apps, lines, column);
+
+  const old = file.config[fullKey("apps")] ?? [];
+  const expected = {
+    ...file.config,
+    [fullKey("apps")]: [old, entries].flat(),
+    ...Object.fromEntries([...secrets].map(([key, secure]) => [key, { secure }])),
+  };
+  const result = file.text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+  return canonical(configOf(result)) === canonical(expected) ? result : undefined;
+}
+
+/** @param line a value in YAML */
+function withListLine(file: ParsedStackFile, section: string, list: string, line: string): string {
+  const { text, yaml } = file;
+  const pairOf = (map: unknown, name: string): Pair | undefined =>
+    isMap(map)
+      ? map.items.find(({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey(name))
+      : undefined;
+  const outer = pairOf(yaml.nodeAt(["config"]), section);
+  if (outer === undefined) return text;
+  const map = outer.value;
+  const pair = pairOf(map, list);
+  const inserted = (at: number, part: string): string => text.slice(0, at) + part + text.slice(at);
+  const keyColumn = ({ key }: Pair): number => columnOf(text, rangeOf(key)[0]);
+  const block = [`${list}:`, `  - ${line}`];
+  if (!isMap(map) || map.items.length === 0)
+    return withEntries(text, outer, block, keyColumn(outer));
+  const [start, end] = rangeOf(map);
+  if (map.flow !== true) {
+    return pair === undefined
+      ? inserted(lineEnd(text, end), ["", ...indented(block, columnOf(text, start))].join("\n"))
+      : withEntries(text, pair, [`- ${line}`], keyColumn(pair), []);
+  }
+  if (pair === undefined)
+    return inserted(rangeOf(map.items.at(-1)?.value)[1], `, ${list}: [${line}]`);
+  const last = isSeq(pair.value) ? pair.value.items.at(-1) : undefined;
+  return last === undefined
+    ? inserted(rangeOf(pair.value)[0] + 1, line)
+    : inserted(rangeOf(last)[1], `, ${line}`);
+}
+
+/**
+ * Adds an entry to a list of a section.
+ *
+ * @returns undefined if the file has a form in which that would change something else
+ */
+export function withListEntry(
+  text: string,
+  section: string,
+  list: string,
+  entry: Readonly<Record<string, string>>,
+): string | undefined {
+  const file = parseStackFile(text.replaceAll("\r\n", "\n"), features);
+  const fields = Object.entries(entry).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+  const edited = withListLine(file, section, list, `{ ${fields.join(", ")} }`);
+  const old = file.config[fullKey(section)] ?? {};
+  const entries = [valueAt(old, list) ?? [], entry].flat();
+  const expected = { ...file.config, [fullKey(section)]: { ...old, [list]: entries } };
+  if (canonical(configOf(edited)) !== canonical(expected)) return undefined;
+  return text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+}

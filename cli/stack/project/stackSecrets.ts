@@ -1,0 +1,65 @@
+import path from "node:path";
+import { ConfigError } from "../../../config/configError";
+import { runPulumi } from "../../../config/pulumi/process";
+import { isEncrypted } from "../../../config/secrets";
+import { readStackFile } from "../../../config/stackFile";
+import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
+import { features } from "../../../features";
+import type { Invocation } from "../../base/command/definition";
+
+export type SecretState = "set" | "missing" | "not encrypted";
+
+/** The secrets in the file of a stack. Its other settings may be invalid. Keys include their namespace. */
+export class StackSecrets {
+  public readonly file: ParsedStackFile;
+  readonly #directory: string;
+  readonly #stack: string;
+
+  public constructor({ directory, stack }: Pick<Invocation, "directory" | "stack">) {
+    this.#directory = directory;
+    this.#stack = stack;
+    this.file = parseStackFile(readStackFile(directory, path.basename(stack)), features);
+  }
+
+  public stateOf(key: string): SecretState {
+    const value = this.file.config[key] ?? "";
+    if (isEncrypted(value)) return "set";
+    return value === "" ? "missing" : "not encrypted";
+  }
+
+  /** Pulumi writes all values again as it has read them: 1.10 becomes 1.1. @throws ConfigError with such values */
+  public refuseMisreadValues(): void {
+    const misread = this.file.problems.filter((one) => one.isMisread && !one.isWarning);
+    if (misread.length > 0) throw new ConfigError(misread, this.#stack, this.file);
+  }
+
+  public async set(key: string, value: string): Promise<void> {
+    const { code, stderr } = await runPulumi(["config", "set", "--secret", key], {
+      stack: this.#stack,
+      cwd: this.#directory,
+      // Pulumi removes one line end.
+      input: `${value}\n`,
+      interrupts: "nobody",
+    });
+    if (code === 0) return;
+    throw new Error(`${key}: was not set: ${this.#explain(stderr)}`);
+  }
+
+  #explain(stderr: string): string {
+    const isLoggedOut = stderr.includes("PULUMI_ACCESS_TOKEN");
+    if (!isLoggedOut && !stderr.includes("no stack named"))
+      return stderr.trim().replace(/^error: /, "");
+    const cause = isLoggedOut
+      ? "Pulumi is not logged in to a state backend"
+      : `the state backend has no stack ${this.#stack}`;
+    const isCreated =
+      this.file.yaml.nodeAt(["encryptionsalt"]) ?? this.file.yaml.nodeAt(["secretsprovider"]);
+    const creation = isLoggedOut
+      ? "skip this step in a trial: the preview and the lab need no secrets. For a real cluster, run 'hybrid init'"
+      : `pulumi stack init ${this.#stack}`;
+    const fix = isCreated
+      ? "log in to its backend with 'pulumi login'. If the state is lost: docs/runbooks/lost-state.md"
+      : creation;
+    return `${cause}. Fix: ${fix}`;
+  }
+}

@@ -1,0 +1,138 @@
+import { readFileSync, rmSync } from "node:fs";
+import { hostname } from "node:os";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import type { ExportedState } from "../../../config/pulumi/state";
+import { backendFiles } from "./backendFiles";
+import { RecoveryError } from "./engine";
+import { withRepeatedUpdates } from "./stateEdits";
+
+const isJson = (file: string): boolean => {
+  try {
+    JSON.parse(readFileSync(file, "utf8"));
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+/**
+ * Removes attribute files that a killed engine wrote incompletely. With such a file the engine cannot read the
+ * state ("failed to load checkpoint: EOF"). It does not need the attributes.
+ *
+ * @param backendUrl only `file://` backends have attribute files
+ * @returns the removed files
+ */
+export function removeCorruptAttributes(backendUrl: string): readonly string[] {
+  const corrupt = backendFiles(backendUrl, "stacks").filter(
+    (file) => file.endsWith(".attrs") && !isJson(file),
+  );
+  for (const file of corrupt) rmSync(file);
+  return corrupt;
+}
+
+const isRunning = (pid: number): boolean => {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return error instanceof Error && "code" in error && error.code === "EPERM";
+  }
+};
+
+/** The process that created a lock. */
+interface LockHolder {
+  readonly host: string;
+  readonly pid: number;
+}
+
+/** Whether a process ran on this machine and no longer exists. */
+export const isDeadLocalProcess = ({ host, pid }: LockHolder): boolean =>
+  host === hostname() && !isRunning(pid);
+
+const holdersIn = (output: string): readonly LockHolder[] =>
+  [...output.matchAll(/created by [^@\s]+@(\S+) \(pid (\d+)\)/g)].map(([, host = "", pid]) => ({
+    host,
+    pid: Number(pid),
+  }));
+
+/**
+ * Removes the lock of a killed run.
+ *
+ * @param message the engine's error message, which names the holder
+ * @throws RecoveryError if the holder may still be running
+ */
+async function removeLock(
+  pulumi: PulumiCli,
+  message: string,
+  isDead: (holder: LockHolder) => boolean,
+): Promise<void> {
+  const holders = holdersIn(message);
+  if (holders.length === 0 || !holders.every((holder) => isDead(holder))) {
+    throw new RecoveryError(
+      "the stack is locked by a run that may still be active. Fix: make sure that no deployment is running, " +
+        `run 'pulumi cancel', then this command again. The engine's message:\n${message.trim()}`,
+    );
+  }
+  const { code, output } = await pulumi.run(["cancel", "--yes"]);
+  if (code !== 0) throw new RecoveryError(output.trim());
+}
+
+/**
+ * The machines and machine configs that a killed run was updating. The state has them as before, whether or not they
+ * have changed. For Kubernetes objects, `hybrid up` asks the cluster.
+ */
+function killedUpdates({ deployment }: ExportedState): readonly string[] {
+  const updates = (deployment.pending_operations ?? []).filter(({ type }) => type === "updating");
+  return deployment.resources
+    .filter(({ urn }) => updates.some(({ resource }) => resource.urn === urn))
+    .filter(({ type }) => /^(hcloud|proxmoxve):|:ConfigurationApply$/.test(type))
+    .filter(({ initErrors = [] }) => initErrors.length === 0)
+    .map(({ urn }) => urn);
+}
+
+export interface Unlocked {
+  /** Log lines. */
+  readonly done: readonly string[];
+  /** URNs of the resources that the killed run was creating. */
+  readonly unfinished: readonly string[];
+}
+
+/**
+ * Removes what a killed run left: corrupt attribute files, its lock, and the pending creations in the state.
+ * The caller must check whether the pending resources exist. The next deployment repeats the pending updates.
+ *
+ * @param backendUrl the URL in the output of `pulumi whoami --json`
+ * @param isDead whether the holder of a lock no longer exists
+ */
+export async function unlock(
+  pulumi: PulumiCli,
+  backendUrl: string,
+  isDead: (holder: LockHolder) => boolean = isDeadLocalProcess,
+): Promise<Unlocked> {
+  const done = removeCorruptAttributes(backendUrl).map(
+    (file) => `removed the corrupt file ${file}`,
+  );
+  const { deployment } = await pulumi.state();
+  const creations = (deployment.pending_operations ?? []).filter(({ type }) => type === "creating");
+  const root = deployment.resources.find(({ type }) => type === "pulumi:pulumi:Stack");
+  // The refresh is limited to the stack resource, because other resources may not respond. An empty state has
+  // no stack resource. The refresh then only detects a lock.
+  const refresh = [
+    "refresh",
+    "--yes",
+    "--skip-preview",
+    "--clear-pending-creates",
+    ...(root === undefined ? [] : ["--target", root.urn]),
+  ];
+  let refreshed = await pulumi.run(refresh);
+  if (refreshed.code !== 0 && /currently locked|in progress/.test(refreshed.output)) {
+    await removeLock(pulumi, refreshed.output, isDead);
+    done.push("removed the lock of a killed run");
+    refreshed = await pulumi.run(refresh);
+  }
+  if (refreshed.code !== 0) throw new RecoveryError(refreshed.output.trim());
+  const updates = killedUpdates({ deployment });
+  if (updates.length > 0)
+    await pulumi.importState(withRepeatedUpdates(await pulumi.state(), updates));
+  return { done, unfinished: creations.map(({ resource }) => resource.urn) };
+}

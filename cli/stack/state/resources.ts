@@ -1,0 +1,112 @@
+import { type Json, textAt } from "../../../config/json";
+import { type StateResource, unwrapSecrets } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Site } from "../../../config/schema";
+
+/** With the options and links that a deletion must respect. */
+export interface Resource extends StateResource {
+  readonly external?: boolean;
+  readonly retainOnDelete?: boolean;
+  readonly dependencies?: readonly string[];
+  readonly propertyDependencies?: Readonly<Record<string, readonly string[] | null>>;
+  readonly deletedWith?: string;
+  readonly replaceWith?: readonly string[];
+}
+
+export const packages: Readonly<Record<Site, string>> = { vps: "hcloud", home: "proxmoxve" };
+
+export const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
+
+/** A replaced resource can have the URN of its successor. */
+export const keyOf = ({ urn, id = "" }: Resource): string => `${urn}::${id}`;
+
+export const isProvider = ({ type }: Resource): boolean => type.startsWith("pulumi:providers:");
+
+/**
+ * Whether the program has created it, of the resources outside of Kubernetes. The others are those of the owner's
+ * code, which can have a parent of the program, or one whose type also begins with `hybrid:`.
+ */
+export const isOfProgram = ({ urn, type }: Resource): boolean =>
+  /(^|\$)hybrid:(cluster|secrets):/.test(urn.split("::")[2] ?? "") &&
+  /^(hcloud|proxmoxve|talos|pulumi:providers):/.test(type) &&
+  type !== resourceType.volume;
+
+/** Whether its deletion from the state deletes something at a vendor. */
+export const isReal = (resource: Resource): boolean =>
+  resource.custom === true &&
+  !isProvider(resource) &&
+  !resource.external &&
+  !resource.retainOnDelete;
+
+export const inputsOf = ({ inputs }: Resource): Json => (unwrapSecrets(inputs) ?? {}) as Json;
+export const outputsOf = ({ outputs }: Resource): Json => (unwrapSecrets(outputs) ?? {}) as Json;
+
+/** The providers that lead to this cluster. The owner's code can have others, also for other clusters. */
+function clusterProviders(resources: readonly Resource[]): readonly string[] {
+  const secrets = resources.find(
+    (one) => one.type === resourceType.machineSecrets && isOfProgram(one),
+  );
+  const authority = secrets && textAt(outputsOf(secrets), "machineSecrets", "certs", "k8s", "cert");
+  const hasAuthority = (provider: Resource): boolean =>
+    Boolean(authority) && textAt(inputsOf(provider), "kubeconfig").includes(authority ?? "");
+  return resources
+    .filter(({ type }) => type === resourceType.kubernetesProvider)
+    .filter((provider) => isOfProgram(provider) || hasAuthority(provider))
+    .map(keyOf);
+}
+
+/** What becomes of each resource of a state. */
+export interface Fates {
+  /** They stay in the state. */
+  readonly kept: readonly Resource[];
+  /** They end with the nodes, so they are only removed from the state. */
+  readonly inCluster: readonly Resource[];
+  /** The engine deletes them. */
+  readonly deleted: readonly Resource[];
+}
+
+/** Keys and generated passwords. The backups are of no use without them. */
+const isIdentity = (resource: Resource): boolean =>
+  /^(random|tls):/.test(resource.type) || resource.urn.includes(`${resourceType.persistentAuth}$`);
+
+/** The owner has protected it, and the program knows nothing about it. It may be the bucket of the backups. */
+export const isProtectedByOwner = (resource: Resource): boolean =>
+  resource.protect === true && isReal(resource) && !isOfProgram(resource) && !isIdentity(resource);
+
+export const isAt = (site: Site | undefined, { type }: Resource): boolean =>
+  site !== undefined && type.startsWith(`${packages[site]}:`);
+
+/** @param resources of a decrypted state */
+export function fatesOf(resources: readonly Resource[], skippedSite?: Site): Fates {
+  const providers = clusterProviders(resources);
+  const isInCluster = (one: Resource): boolean =>
+    providers.includes(keyOf(one)) ||
+    providers.includes(one.provider ?? "") ||
+    (one.type.startsWith("talos:") && isOfProgram(one) && !isIdentity(one));
+  const others = resources.filter((one) => !isInCluster(one));
+  const kept = new Set<Resource>();
+  const keep = (resource: Resource): void => {
+    if (kept.has(resource)) return;
+    kept.add(resource);
+    const needs = isProtectedByOwner(resource) ? (resource.dependencies ?? []) : [];
+    for (const one of others) {
+      const isNeeded = one.urn === resource.parent || needs.includes(one.urn);
+      // Nothing keeps a part of the cluster.
+      const isPart = isOfProgram(one) && isReal(one);
+      if (keyOf(one) === resource.provider || (isNeeded && !isPart)) keep(one);
+    }
+  };
+  // The providers have the tokens for a later run.
+  const isRoot = (one: Resource): boolean =>
+    one.type === resourceType.stack ||
+    (isProvider(one) && one.type !== resourceType.kubernetesProvider);
+  for (const one of others) {
+    if (isRoot(one) || isIdentity(one) || isProtectedByOwner(one) || isAt(skippedSite, one))
+      keep(one);
+  }
+  return {
+    kept: others.filter((one) => kept.has(one)),
+    inCluster: resources.filter(isInCluster),
+    deleted: others.filter((one) => !kept.has(one)),
+  };
+}

@@ -1,0 +1,53 @@
+import { appendFileSync, mkdirSync } from "node:fs";
+import path from "node:path";
+import type { RunOptions, RunResult } from "../../../config/processes";
+import { runPulumi } from "../../../config/pulumi/process";
+import { causeOf, EngineSteps } from "./engineOutput";
+import type { Progress } from "../../base/terminal/progress";
+
+/** Options of a Pulumi run with the policy pack. */
+export const policyPack = ["--policy-pack", "policies"] as const;
+
+export interface EngineOptions extends RunOptions {
+  readonly stack?: string | undefined;
+  /** The output is appended to it. Only its owner can read it. */
+  readonly logFile: string;
+  /** Its current phase shows the resources that the engine waits for. */
+  readonly progress?: Progress | undefined;
+}
+
+/**
+ * Runs `pulumi up`, `preview`, `refresh` or `destroy`, whatever its exit code. Ctrl-C reaches the engine once,
+ * and the result waits for its end. Not for commands that print secrets.
+ */
+export function runEngine(
+  args: readonly string[],
+  { logFile, progress, onOutput, ...options }: EngineOptions,
+): Promise<RunResult> {
+  mkdirSync(path.dirname(logFile), { recursive: true });
+  appendFileSync(logFile, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
+  const steps = new EngineSteps();
+  return runPulumi(args, {
+    interrupts: "program",
+    ...options,
+    onOutput: (text) => {
+      appendFileSync(logFile, text);
+      steps.read(text);
+      progress?.status(steps.status);
+      progress?.log(text);
+      onOutput?.(text);
+    },
+  });
+}
+
+/** The start of the message for a failed run: its cause, unless `--verbose` has shown it, and the log's path. */
+export function engineFailure(
+  command: string,
+  { code, output }: Pick<RunResult, "code" | "output">,
+  { logFile, progress }: Pick<EngineOptions, "logFile" | "progress">,
+): string {
+  const cause = progress?.isVerbose === true ? "" : `${causeOf(output)}\n\n`;
+  const relative = path.relative(".", logFile);
+  const log = relative.startsWith("..") ? logFile : relative;
+  return `${cause}'pulumi ${command}' failed with exit code ${code}. Its log is ${log}`;
+}

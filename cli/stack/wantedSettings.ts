@@ -1,0 +1,32 @@
+import { notesWithoutState, type ReadState } from "../../config/deployedDatabases";
+import { decryptSettings } from "../../config/encryptedSettings";
+import type { Settings } from "../../config/schema";
+import { readStackFile } from "../../config/stackFile";
+import { parseSettings } from "../../config/stackSettings";
+import { parseStackFile } from "../../config/stackText";
+import { features } from "../../features";
+import type { Wanted } from "../health/status/context";
+
+/**
+ * Reads a stack file without its warnings, and without the state, whose backend can be at home. Only the state knows
+ * whether an old Gitea has kept its SQLite, so such a file has two readings.
+ *
+ * @throws ConfigError if neither is valid
+ */
+export function wantedOf(directory: string, stack: string): Wanted {
+  const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
+  const parse = (readState: ReadState): Settings =>
+    parseSettings(text, stack, undefined, directory, features, readState);
+  const dependsOnState = notesWithoutState(parseStackFile(text, features).sections).length > 0;
+  if (!dependsOnState) return { stack, settings: parse(() => []) };
+  const valid = (readState: ReadState): Settings | undefined => {
+    try {
+      return parse(readState);
+    } catch {
+      return undefined;
+    }
+  };
+  const withoutPostgres = valid(() => undefined);
+  const settings = valid(() => []) ?? withoutPostgres ?? parse(() => []);
+  return { stack, settings, withoutPostgres };
+}

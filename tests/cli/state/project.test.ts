@@ -1,0 +1,149 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { type Archive, readArchive, writeArchive } from "../../../cli/backups/state/archive";
+import {
+  authenticated,
+  authenticationKeyOf,
+  isAuthentic,
+} from "../../../cli/backups/state/authentication";
+import { writeProject } from "../../../cli/backups/state/fetchProject";
+import { projectContent } from "../../../cli/backups/state/projectContent";
+import { expiredBackups } from "../../../cli/backups/state/retention";
+import { formatSheet, parseSheet, type Sheet } from "../../../cli/backups/sheet/sheet";
+import { fakeBackend, stateText } from "../../support/fakePulumi";
+import { privateRoot } from "../../support/privateRoot";
+
+/* `make drill NAME=state` runs the commands, with a passphrase. */
+
+let directory: string;
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), "hybrid-project-"));
+});
+afterEach(() => {
+  rmSync(directory, { recursive: true });
+});
+
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+    writeFileSync(path.join(directory, name), text);
+  }
+}
+
+const sheet: Sheet = {
+  project: "hybrid",
+  stack: "main",
+  endpoint: "https://nas.example.org:9000",
+  bucket: "backups",
+  prefix: "home",
+  accessKeyId: "id",
+  secretKey: "a+/b: #c",
+  identity: "AGE-SECRET-KEY-1",
+  passphrase: ' "ends"\nwith a space ',
+};
+
+const archive: Archive = {
+  project: "hybrid",
+  stack: "main",
+  time: new Date(0),
+  pulumiVersion: "3.259.0",
+  state: "{}",
+  files: { "Pulumi.yaml": "name: hybrid" },
+  content: {
+    hybrid: { version: "1.0.0", source: "", isClone: false },
+    files: { "index.ts": { base64: btoa("restored"), isExecutable: false } },
+    omitted: [],
+  },
+};
+
+describe("the project in a backup", () => {
+  it("has the commit of hybrid at the URL that the owner has installed", () => {
+    const packages = { "node_modules/hybrid": { resolved: "git+ssh://git@example.org/h.git#abc" } };
+    write({
+      "package.json": JSON.stringify({
+        dependencies: { hybrid: "git+https://example.org/h#main" },
+      }),
+      "package-lock.json": JSON.stringify({ packages }),
+    });
+    expect(projectContent(directory).hybrid.source).toBe("git+https://example.org/h#abc");
+  });
+
+  it("omits links, and above the limit the largest files of folders", () => {
+    write({ "index.ts": "123456", "custom/a": "1", "custom/b": "12345", "keys/secret": "" });
+    symlinkSync("../keys/secret", path.join(directory, "custom/link"));
+    const { files, omitted } = projectContent(directory, 10);
+    expect([Object.keys(files), omitted]).toEqual([
+      ["index.ts", "custom/a"],
+      ["custom/b", "custom/link"],
+    ]);
+  });
+
+  it("replaces a file that differs only with --replace", () => {
+    write({ "index.ts": "newer" });
+    const fetch = (replaces: boolean) => () => {
+      writeProject(archive, { sheet, replaces }, { directory, log: jest.fn() });
+    };
+    const text = (): string => readFileSync(path.join(directory, "index.ts"), "utf8");
+    expect(fetch(false)).toThrow("index.ts: exist, and differ");
+    expect(text()).toBe("newer");
+    fetch(true)();
+    expect(text()).toBe("restored");
+  });
+
+  it("keeps the keys of another project, and says that they are not those of the sheet", () => {
+    const log = jest.fn();
+    const fetch = (): string => {
+      writeProject(archive, { sheet, replaces: true }, { directory, log: log.mockClear() });
+      return log.mock.calls.join("\n");
+    };
+    expect(fetch() + fetch()).not.toContain("warning");
+    write({ "keys/age-identity.txt": "AGE-SECRET-KEY-2\n" });
+    expect(fetch()).toContain("warning: keys/age-identity.txt: has another key than the sheet");
+    expect(readFileSync(path.join(directory, "keys/age-identity.txt"), "utf8")).toContain("KEY-2");
+  });
+});
+
+it("a stack without a passphrase authenticates its backups with a key from the seed", async () => {
+  const type = "random:index/randomBytes:RandomBytes";
+  const urn = `urn:pulumi:main::hybrid::hybrid:secrets:PersistentAuth$${type}::c-auth-seed`;
+  const stdout = stateText([{ urn, type, outputs: { base64: "seed" } }]);
+  const pulumi = fakeBackend([], () => ({ stdout }));
+  const signed = readArchive(writeArchive((await authenticated(archive, [], pulumi)) ?? archive));
+  const keys = { passphrases: [], authenticationKey: await authenticationKeyOf(pulumi) };
+  expect([isAuthentic(signed, keys), isAuthentic(signed, { passphrases: [] })]).toEqual([
+    true,
+    false,
+  ]);
+  expect(() => isAuthentic({ ...signed, state: "{ }" }, keys)).toThrow("is forged");
+});
+
+it("a backup in the future does not take the place of the newest", () => {
+  const backups = [{ time: new Date(0) }, { time: new Date("2999-01-01") }];
+  expect(expiredBackups(backups, { count: 1, days: 1 }, new Date())).toEqual([]);
+});
+
+describe("the sheet", () => {
+  it("is read back, also with other line ends and indentation", async () => {
+    const whole = { ...sheet, ca: await privateRoot() };
+    expect(parseSheet(formatSheet(whole).replaceAll("\n", " \r\n  "))).toEqual(whole);
+  });
+
+  it("is read back with the no-break spaces of a mail or a note", () => {
+    expect(parseSheet(formatSheet(sheet).replaceAll(/(?<=^\w+:) +/gm, "\u00a0 \u00a0"))).toEqual(
+      sheet,
+    );
+  });
+
+  it("fits on one page, and says what it gives", async () => {
+    const text = formatSheet({ ...sheet, ca: await privateRoot() });
+    expect(text.split("\n").length).toBeLessThan(60);
+    expect(text).toContain("FULL CONTROL");
+  });
+
+  it("names its missing fields, and no value", () => {
+    expect(() => parseSheet("Stack: main\nbucket: b\nidentity:\nsecretkey: hidden")).toThrow(
+      /^sheet: lacks endpoint, prefix, accessKeyId, identity, passphrase\. Fix/,
+    );
+  });
+});
