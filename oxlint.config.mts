@@ -98,12 +98,41 @@ const layerRules = Object.entries(layers).flatMap(([layer, allowed]) =>
   ),
 );
 
+/** The layers of `cli/`. Each may import those before it. The other folders start the commands. */
+const cliLayers = ["base", "stack", "backups", "health", "deploy", "commands"];
+
+const laterFolders = (index: number): string[] => [
+  ...cliLayers.slice(index + 1),
+  "commandLine",
+  "schema",
+  "[^./]+/main",
+];
+
+const cliRules = cliLayers.flatMap((layer, index) =>
+  [2, 3, 4, 5].map((depth) => {
+    const below = cliLayers.slice(0, index);
+    const up = (steps: number): string => `^(\\.\\./){${steps}}`;
+    const patterns = [
+      otherFolders("cli", depth, belowCli),
+      {
+        regex: `${up(depth - 1)}(?:${laterFolders(index).join("|")})(/|$)`,
+        message: `Of cli/, '${layer}' may import ${below.join(", ") || "nothing"} only.`,
+      },
+      ...(layer === "commands" && depth > 2
+        ? [{ regex: `${up(depth - 2)}[^.]`, message: "A command may not import another command." }]
+        : []),
+    ];
+    return forbidImports(`cli/${layer}/${"*/".repeat(depth - 2)}*`, patterns);
+  }),
+);
+
 const featureRules = [
   forbidImports("policies/index.ts", [otherFolders("policies", 1, [...core, "features"])]),
   ...Object.entries(featureFiles).map(([name, allowed]) =>
     forbidImports(`features/*/${name}.ts`, [
       otherFolders(`features/*/${name}.ts`, 2, [...core, ...allowed]),
       ...withinFeature(2),
+      { regex: "/cli/(commands|commandLine)/", message: "A feature may not import a command." },
     ]),
   ),
   forbidImports("features/*/{lab.ts,drill.ts,drill/*,drill/*/*}", [], [fastCheck, ...onlySpawn]),
@@ -175,6 +204,7 @@ export default defineConfig({
     },
     { files: ["**/*.js"], rules: { "typescript/unbound-method": "off" } },
     ...layerRules,
+    ...cliRules,
     ...featureRules,
     forbidImports("./{index,api}.ts", [
       {

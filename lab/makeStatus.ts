@@ -3,7 +3,7 @@ import path from "node:path";
 import { exitCodeOf } from "../cli/base/command/exitCodes";
 import { labStack } from "../cli/stack/selectStack";
 import { runMain } from "../cli/base/command/runMain";
-import { printStatus } from "../cli/commands/status/run";
+import { printStatus } from "../cli/health/status/printStatus";
 import { projectDirectory } from "../config/root";
 import { defaultNetworks, LabError, labDirectory } from "./lab";
 import { readSource, readSourceRecord } from "./stackFile/source";

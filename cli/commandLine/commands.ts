@@ -50,10 +50,11 @@ import { toolsCommand } from "../commands/tools/definition";
 import { upCommand } from "../commands/up/definition";
 import { upgradeCommand } from "../commands/upgrade/definition";
 import { verifyCommand } from "../commands/verify/definition";
-import type { CommandDefinition, GroupDefinition } from "../base/command/definition";
+import type { GroupDefinition } from "../base/command/definition";
+import type { Command } from "../stack/command";
 
 /** Every command, in the order of the help. A group precedes its commands. */
-export const commands: readonly (CommandDefinition | GroupDefinition)[] = [
+export const commands: readonly (Command | GroupDefinition)[] = [
   // The first cluster: init, then up.
   initCommand,
   upCommand,

@@ -1,12 +1,25 @@
+// @lazyImports
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { projectDirectory } from "../../config/root";
 import { startLabProgram } from "../base/lab/labProgram";
 import { requireLinux } from "../base/lab/linux";
-import type { Invocation } from "../base/command/definition";
+import type { Command, Invocation } from "../stack/command";
 import { UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
 import { labStack, selectStack } from "../stack/selectStack";
+import type { Machine } from "../base/machine";
+import { withAddressNote } from "../deploy/adminAddress/note";
+import { extended } from "../stack/context";
+import { openContext } from "../stack/openContext";
+
+/** The process in which a command runs. */
+export interface Process {
+  readonly machine: Machine;
+  readonly interruption: AbortSignal;
+  /** Lets the next signal end the process. */
+  readonly stopAtOnce: () => void;
+}
 
 function enterProject(): string {
   const directory = projectDirectory();
@@ -28,7 +41,10 @@ function stackOf({ definition, options }: ParsedCommand, directory: string): str
 }
 
 /** Changes into the project, and selects the stack. Paths still lead to the files that the user meant. */
-function invocationOf(parsed: ParsedCommand, interruption: AbortSignal): Invocation<never> {
+function invocationOf(
+  parsed: ParsedCommand<Command>,
+  { interruption, machine }: Process,
+): Invocation<never> {
   const { definition, args, options } = parsed;
   const typedIn = process.cwd();
   const directory = definition.project === false ? typedIn : enterProject();
@@ -39,43 +55,34 @@ function invocationOf(parsed: ParsedCommand, interruption: AbortSignal): Invocat
     if (!isPath || value === undefined || typeof value === "boolean") return [name, value];
     return [name, typeof value === "string" ? located(value) : value.map(located)];
   });
-  return {
+  const request = {
     directory,
     stack: stackOf(parsed, directory),
+    interruption,
+    rewritesStackFile: definition.rewritesStackFile,
+    isVerbose: options["verbose"] === true,
+    printsJson: options["json"] === true,
+  };
+  return extended(openContext(request, machine), {
     args: args.map((word, index) => (definition.arguments?.[index]?.isPath ? located(word) : word)),
     options: Object.fromEntries(values) as never,
-    interruption,
-  };
+  });
 }
 
-/**
- * Prepares a command and runs it.
- *
- * @param stopAtOnce lets the next signal end the process
- * @returns its exit code
- */
-export async function invoke(
-  parsed: ParsedCommand,
-  interruption: AbortSignal,
-  stopAtOnce: () => void,
-): Promise<number> {
+/** Hands a command its stack, and runs it. @returns its exit code */
+export async function invoke(parsed: ParsedCommand<Command>, own: Process): Promise<number> {
   const { needs, onLab, stopsAtOnce, load } = parsed.definition;
-  const invocation = invocationOf(parsed, interruption);
+  const invocation = invocationOf(parsed, own);
   const labProgram = invocation.stack === labStack ? onLab?.(invocation) : undefined;
   // Before any tool is installed.
   if (labProgram !== undefined) requireLinux();
   const needed = needs?.(invocation.options);
-  if (needed !== undefined) {
-    const { prepare } = await import("./prepare");
-    // The lab has its own passphrase, and its simulated nodes run etcdctl.
-    await prepare(labProgram ? { tools: [...needed.tools, "etcdctl"] } : needed, invocation);
-  }
-  interruption.throwIfAborted();
+  // The lab has its own passphrase, and its simulated nodes run etcdctl.
+  if (needed)
+    await invocation.prepare(labProgram ? { tools: [...needed.tools, "etcdctl"] } : needed);
+  own.interruption.throwIfAborted();
   if (labProgram !== undefined) return startLabProgram(...labProgram);
-  if (stopsAtOnce) stopAtOnce();
-  const [{ run }, { withAddressNote }] = await Promise.all([
-    load(),
-    import("../deploy/adminAddress/note"),
-  ]);
+  if (stopsAtOnce) own.stopAtOnce();
+  const { run } = await load();
   return withAddressNote(invocation, () => run(invocation));
 }

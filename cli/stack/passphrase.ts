@@ -5,6 +5,8 @@ import { projectDirectory } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { stackNames } from "../../config/stackNames";
 import { decodeText, parseYaml } from "../../config/yamlText";
+import type { Needs } from "../base/command/definition";
+import type { StackContext } from "./context";
 
 /** The folder of a project with the keys that `hybrid init` generates. Git ignores it. */
 export const keysFolder = "keys";
@@ -92,4 +94,16 @@ export async function ensurePassphrase(
     );
   }
   process.env[variable] = await ask(stack, salt, interruption);
+}
+
+/** Gives a command the passphrase of its stack, as far as its definition asks for it. */
+export async function preparePassphrase(
+  { directory, stack, interruption, terminal }: StackContext,
+  need: Needs["passphrase"],
+): Promise<void> {
+  const canAsk =
+    need === "optional" && terminal.isInteractive && stackNames(directory).includes(stack);
+  if (need === "required" || canAsk || existsSync(passphraseFile(directory, stack))) {
+    await ensurePassphrase(directory, stack, interruption);
+  }
 }

@@ -4,7 +4,8 @@ import {
   secretCommands,
   type SecretKey,
 } from "../../config/secrets";
-import { type CheckContext, UnavailableError } from "./checkContext";
+import type { CheckContext } from "./checkContext";
+import { UnavailableError } from "../base/unavailableError";
 
 /** The command that sets a secret of the stack. */
 export const setSecretCommand = (

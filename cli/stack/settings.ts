@@ -7,11 +7,22 @@ import { readStackFile } from "../../config/stackFile";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 
-/** The settings of a stack. The preview reports their warnings. @throws ConfigError */
+const ignore = (): void => undefined;
+
+/** @throws ConfigError */
+export function readSettings(
+  directory: string,
+  stack: string,
+  warn: (message: string) => void = ignore,
+): Settings {
+  const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
+  return parseSettings(text, stack, warn, directory, features, stateReader(stack, directory));
+}
+
+/** The settings for a run of the engine, which reports their warnings, and can rewrite the file. @throws ConfigError */
 export function settingsOf(directory: string, stack: string): Settings {
-  const written = readStackFile(directory, stack);
-  const ignore = (): void => undefined;
+  // Names a missing or unreadable file.
+  readStackFile(directory, stack);
   refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
-  const text = decryptSettings(directory, stack, written, features);
-  return parseSettings(text, stack, ignore, directory, features, stateReader(stack, directory));
+  return readSettings(directory, stack);
 }

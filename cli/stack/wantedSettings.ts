@@ -5,7 +5,16 @@ import { readStackFile } from "../../config/stackFile";
 import { parseSettings } from "../../config/stackSettings";
 import { parseStackFile } from "../../config/stackText";
 import { features } from "../../features";
-import type { Wanted } from "../health/status/context";
+
+/** What the stack file states. */
+export interface Wanted {
+  readonly stack: string;
+  readonly settings: Settings;
+  /** Another reading of the stack file, which holds if the cluster has no PostgreSQL. */
+  readonly withoutPostgres?: Settings | undefined;
+  /** `hybrid up` has just run, so it would change nothing. */
+  readonly isDeployed?: true;
+}
 
 /**
  * Reads a stack file without its warnings, and without the state, whose backend can be at home. Only the state knows

@@ -18,6 +18,8 @@ interface OnStack {
 export interface PulumiOptions extends OnStack, RunOptions {
   /** The command only reads. It starts no plugin, so it gets no temporary directory. It may print secrets. */
   readonly isQuery?: boolean;
+  /** Starts the process. */
+  readonly run?: typeof run;
 }
 
 /** The arguments of a Pulumi command that never prompts. The command stays first, and its own options last. */
@@ -58,10 +60,10 @@ export async function withPrivateTmpdir<T>(
 /** Runs a Pulumi command, such as `["cancel", "--yes"]`, whatever its exit code. */
 export const runPulumi = (
   args: readonly string[],
-  { stack, env, isQuery, ...options }: PulumiOptions = {},
+  { stack, env, isQuery, run: runner = run, ...options }: PulumiOptions = {},
 ): Promise<RunResult> => {
   const start = (own: NodeJS.ProcessEnv): Promise<RunResult> =>
-    run("pulumi", pulumiArguments(args, stack), { ...options, env: own });
+    runner("pulumi", pulumiArguments(args, stack), { ...options, env: own });
   return isQuery ? start(pulumiEnvironment(env)) : withPrivateTmpdir(pulumiEnvironment(env), start);
 };
 

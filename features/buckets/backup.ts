@@ -11,7 +11,7 @@ import { shellScript } from "./server";
 async function listedBuckets({ run, kubeconfig }: BackupContext): Promise<readonly string[]> {
   const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
   const command = [...exec, "sh", "-c", shellScript("s3.bucket.list")];
-  const { stdout } = await run("kubectl", command, { KUBECONFIG: kubeconfig });
+  const { stdout } = await run("kubectl", command, { variables: { KUBECONFIG: kubeconfig } });
   return stdout.match(/\S+(?=\s+size:)/g) ?? [];
 }
 

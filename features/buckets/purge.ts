@@ -16,7 +16,7 @@ const inServer: Shell = async ({ run, kubeconfig }, command) => {
     "kubectl",
     [...exec, "sh", "-c", shellScript(command)],
     {
-      KUBECONFIG: kubeconfig,
+      variables: { KUBECONFIG: kubeconfig },
     },
   );
   if (code !== 0 || stderr.includes("error:")) throw new Error(`SeaweedFS: ${stderr.trim()}`);

@@ -54,14 +54,15 @@ const primaries: Check = {
   run: async (context) => {
     const { settings } = context;
     const own = settings.features?.find(({ key }) => key === "postgres")?.own as Postgres;
-    const { kubeconfig } = await context.outputs();
+    const { kubeconfig } = await context.state.outputs();
     if (typeof kubeconfig !== "string")
       return [ok("PostgreSQL", "the cluster is not deployed yet")];
     const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
     const file = path.join(directory, "kubeconfig");
     try {
       writeFileSync(file, kubeconfig, { mode: 0o600 });
-      const kubectl: Exec = (...args) => context.run("kubectl", args, { KUBECONFIG: file });
+      const kubectl: Exec = (...args) =>
+        context.run("kubectl", args, { variables: { KUBECONFIG: file } });
       const findings = clustersOf(own, settings).map(async ({ name }) => {
         const exec: Exec = (...command) =>
           kubectl(...inPrimary(name, ...command).filter((one) => one !== "-i"));

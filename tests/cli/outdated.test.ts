@@ -14,6 +14,8 @@ import { resolveApps } from "../../config/apps/resolve";
 import { releaseOf } from "../../config/apps/tags";
 import type { AppSettings } from "../../config/appSchema";
 import { exampleText } from "../support/examples";
+import { fakeContext } from "../support/runHybrid";
+import { extended } from "../../cli/stack/context";
 
 /* `lab/tests/outdated.test.ts` has a real registry. */
 
@@ -128,7 +130,9 @@ describe("with a registry", () => {
     }
     jest.spyOn(process.stderr, "write").mockReturnValue(true);
     const options = { json: false };
-    const code = await run({ directory, stack: "main", args, options, interruption: signal });
+    const code = await run(
+      extended(fakeContext({ directory, stack: "main", interruption: signal }), { args, options }),
+    );
     return { code, text: printed.join("\n") };
   }
 

@@ -16,6 +16,7 @@ import { parseState } from "../../config/pulumi/state";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { recordedText } from "../support/recordedState";
+import { ran } from "../support/runHybrid";
 
 /* `make drill NAME=remove-app` runs the whole command. */
 
@@ -46,7 +47,7 @@ function contextWith(
     interruption: new AbortController().signal,
     cluster: { ask, askText: () => Promise.resolve("") },
     secrets: () => Promise.resolve({}),
-    run: (_, args) => Promise.resolve({ code: 0, stdout: output(args.join(" ")), stderr: "" }),
+    run: (_, args) => ran({ code: 0, stdout: output(args.join(" ")), stderr: "" }),
   };
 }
 

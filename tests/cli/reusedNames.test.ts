@@ -3,6 +3,7 @@ import { backups } from "../../cli/backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { inheritance } from "../../cli/deploy/up/reusedNames";
 import { privateRoot } from "../support/privateRoot";
+import { ran } from "../support/runHybrid";
 
 /* `make drill NAME=lasting-keys` runs the whole command. */
 
@@ -26,8 +27,8 @@ it("lists the backups of a name, also if another search fails", async () => {
 
 it("finds the backups on a NAS with a private root", async () => {
   const ca = await privateRoot();
-  const run: PurgeContext["run"] = (_, __, { RCLONE_CA_CERT: file } = {}) =>
-    Promise.resolve(
+  const run: PurgeContext["run"] = (_, __, { variables: { RCLONE_CA_CERT: file } = {} } = {}) =>
+    ran(
       file !== undefined && readFileSync(file, "utf8") === ca
         ? { code: 0, stdout: "config\n", stderr: "" }
         : { code: 1, stdout: "", stderr: "certificate signed by unknown authority" },

@@ -2,12 +2,13 @@ import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { inspect } from "node:util";
-import { pulumiOfChecks } from "../../cli/stack/runProgram";
+import { thisMachine } from "../../cli/base/machine";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { withFix } from "../../config/pulumi/error";
 import { isEmpty, parseState } from "../../config/pulumi/state";
 import { packageDirectory } from "../../config/root";
 import { fakePulumi } from "../support/fakePulumi";
+import { fakeContext } from "../support/runHybrid";
 
 const read = (file: string): string => readFileSync(path.join(packageDirectory, file), "utf8");
 
@@ -102,7 +103,9 @@ describe("the process", () => {
 
   it("gets the private authority of the backend, which rclone must not get", async () => {
     install('printf %s "$AWS_CA_BUNDLE"');
-    expect(await pulumiOfChecks("prod").stateText()).toBe("/ca.pem");
+    expect(
+      await fakeContext({ directory: ".", stack: "prod" }, thisMachine).pulumi.stateText(),
+    ).toBe("/ca.pem");
   });
 
   it("has no directory that Ctrl-C could leave during a query", async () => {
@@ -120,9 +123,8 @@ describe("the process", () => {
   });
 
   it("has a fix in the doctor if it is not installed", async () => {
-    await expect(pulumiOfChecks("prod").state()).rejects.toHaveProperty(
-      "fix",
-      expect.stringContaining("hybrid tools"),
-    );
+    await expect(
+      fakeContext({ directory: ".", stack: "prod" }, thisMachine).pulumi.state(),
+    ).rejects.toHaveProperty("fix", expect.stringContaining("hybrid tools"));
   });
 });

@@ -2,7 +2,7 @@ import { bucketFolder } from "../../../components/platform/bucketUpload";
 import type { BucketSettings } from "../../../config/bucketSchema";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
 import { missingBucket, rcloneCodes } from "../../stack/bucket/rclone";
-import { maskSecrets } from "../../health/checks/report";
+import { maskSecrets } from "../../base/terminal/printable";
 import { withBucketAccess } from "../../stack/bucket/access";
 import type { Backup, BackupContext } from "./holder";
 
@@ -34,7 +34,7 @@ export async function bucketFiles(
     `${bucketFolder(bucket)}/${folder}`,
   ];
   const { code, stdout, stderr } = await withBucketAccess(bucket, keys, (variables) =>
-    context.run("rclone", args, variables),
+    context.run("rclone", args, { variables }),
   );
   context.interruption.throwIfAborted();
   if (code === rcloneCodes.directoryNotFound) throw new Error(missingBucket(bucket));

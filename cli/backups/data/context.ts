@@ -3,8 +3,7 @@ import type { Settings } from "../../../config/schema";
 import { createContext } from "../../stack/createContext";
 import { readObject } from "../../stack/cluster/apiObjects";
 import { ensurePassphrase } from "../../stack/passphrase";
-import type { Wanted } from "../../health/status/context";
-import { listPaths } from "../../health/status/snapshot";
+import type { Wanted } from "../../stack/wantedSettings";
 import { ensureTools } from "../../base/tools/ensureTools";
 import type { BackupContext } from "./holder";
 
@@ -14,7 +13,7 @@ export async function deployedSettings(
   cluster: BackupContext["cluster"],
 ): Promise<Settings> {
   if (withoutPostgres === undefined) return settings;
-  const clusters = await readObject(cluster, listPaths.databases);
+  const clusters = await readObject(cluster, "/apis/postgresql.cnpg.io/v1/clusters");
   return objectsAt(clusters, "items").length > 0 ? settings : withoutPostgres;
 }
 

@@ -2,7 +2,7 @@ import { bucketFolder } from "../../../components/platform/bucketUpload";
 import { repositoriesFolder } from "../../../config/backups/server";
 import type { BucketSettings } from "../../../config/bucketSchema";
 import { missingBucket, rcloneCodes } from "../../stack/bucket/rclone";
-import { maskSecrets } from "../../health/checks/report";
+import { maskSecrets } from "../../base/terminal/printable";
 import { withBucketAccess } from "../../stack/bucket/access";
 import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
 
@@ -42,7 +42,7 @@ export class BackupFolders {
     const quiet = ["--retries=1", "--low-level-retries=2", "--log-level=ERROR"];
     const args = [verb, `${bucketFolder(this.bucket)}/${folder}`, ...options, ...quiet];
     const result = await withBucketAccess(this.bucket, keys, (variables) =>
-      this.context.run("rclone", args, variables),
+      this.context.run("rclone", args, { variables }),
     );
     this.context.interruption.throwIfAborted();
     if (result.code === 0) return result.stdout;

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { replaceFile } from "../../base/files/newFile";
 import type { Recovery } from "./record";
 

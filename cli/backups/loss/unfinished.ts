@@ -26,7 +26,7 @@ export async function refuseWithRecord(
 /** A deployment would publish applications whose data is not back. */
 export async function refuseDuringRestore(doctor: CheckContext): Promise<void> {
   refuseWithJournal(doctor);
-  const cluster = await doctor
+  const cluster = await doctor.state
     .outputs()
     .then(({ kubeconfig }) =>
       typeof kubeconfig === "string" ? Connection.fromKubeconfig(kubeconfig) : undefined,

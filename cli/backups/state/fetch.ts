@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { readSheet } from "../sheet/readSheet";
 import { recordSheet } from "../sheet/record";

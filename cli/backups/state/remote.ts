@@ -1,6 +1,6 @@
 import { bucketFolder } from "../../../components/platform/bucketUpload";
 import { type RunResult } from "../../../config/processes";
-import { maskSecrets } from "../../health/checks/report";
+import { maskSecrets } from "../../base/terminal/printable";
 import { withBucketAccess } from "../../stack/bucket/access";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";

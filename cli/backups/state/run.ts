@@ -4,7 +4,7 @@ import { PulumiCli } from "../../../config/pulumi/cli";
 import { runPulumi } from "../../../config/pulumi/process";
 import { stackNames } from "../../../config/stackNames";
 import { decodeText } from "../../../config/stackText";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { confirm } from "../../base/terminal/confirm";
 import { identityFile } from "../../stack/passphrase";

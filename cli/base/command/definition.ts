@@ -1,10 +1,5 @@
 import type { ToolName } from "../tools/ensureTools";
 
-/*
- * A command is a definition and a module. `hybrid --help` loads every definition, so a definition imports
- * nothing but this file and constants. `load` imports the module.
- */
-
 export interface OptionDefinition {
   readonly description: string;
   /** The name of its value: `time` gives `--at <time>`. An option without a value is a switch. */
@@ -25,7 +20,7 @@ export interface ArgumentDefinition {
   readonly isPath?: true;
 }
 
-type Options = Readonly<Record<string, OptionDefinition>>;
+export type OptionDefinitions = Readonly<Record<string, OptionDefinition>>;
 
 type ValueOf<Option> = Option extends { readonly repeats: true }
   ? readonly string[]
@@ -35,20 +30,13 @@ type ValueOf<Option> = Option extends { readonly repeats: true }
       ? string | undefined
       : boolean;
 
-/** The argument of a command's `run`. */
-export interface Invocation<Values = object> {
-  /** Directory of Pulumi.yaml, and the working directory. Without `project`, where the user typed the command. */
-  readonly directory: string;
-  /** From `--stack`, or else the selected or the only stack. Empty without `stack` in the definition. */
-  readonly stack: string;
+export type OptionValues<Own> = { readonly [Name in keyof Own]: ValueOf<Own[Name]> };
+
+/** The words that follow the name of a command. */
+export interface Input<Values = object> {
   readonly args: readonly string[];
   readonly options: Values;
-  /** Aborted by Ctrl-C. The process ends when `run` has ended. */
-  readonly interruption: AbortSignal;
 }
-
-/** @returns one of `exitCodes`. The message of an error is printed, and `exitCodeOf` gives its code */
-export type Run<Values> = (invocation: Invocation<Values>) => Promise<number> | number;
 
 /** What is prepared before a command runs. */
 export interface Needs {
@@ -57,7 +45,10 @@ export interface Needs {
   readonly passphrase?: "stored" | "optional" | "required";
 }
 
-export interface CommandDefinition<Own extends Options = Options, Values = never> {
+export interface CommandDefinition<
+  Own extends OptionDefinitions = OptionDefinitions,
+  Values = never,
+> {
   /** The words after `hybrid`: `up`, or `secret set`. */
   readonly name: string;
   /** One line in lower case, without a full stop. */
@@ -73,18 +64,16 @@ export interface CommandDefinition<Own extends Options = Options, Values = never
   readonly project?: false;
   readonly needs?: (options: Values) => Needs;
   /** For `--stack lab`: the lab's file that runs in place of the module, and its arguments. */
-  readonly onLab?: (invocation: Invocation<Values>) => readonly [string, ...string[]];
+  readonly onLab?: (
+    input: Input<Values> & { readonly stack: string },
+  ) => readonly [string, ...string[]];
+  /** It runs the engine, which reports the warnings of the stack file, and can rewrite that file. */
+  readonly rewritesStackFile?: true;
   /** Ctrl-C ends the module at once, because it has nothing to clean up. */
   readonly stopsAtOnce?: true;
   /** Whole command lines. A test parses them. */
   readonly examples: readonly [string, ...string[]];
-  readonly load: () => Promise<{ readonly run: Run<Values> }>;
 }
-
-/** Checks that the module's `run` takes the options of the definition. */
-export const defineCommand = <const Own extends Options>(
-  definition: CommandDefinition<Own, { readonly [Name in keyof Own]: ValueOf<Own[Name]> }>,
-): CommandDefinition => definition;
 
 /** A word that only groups commands, such as `secret`. */
 export interface GroupDefinition {

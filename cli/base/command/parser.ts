@@ -6,8 +6,8 @@ import { stackOption } from "./options";
 import { otherNames } from "./otherNames";
 
 /** A command line that the parser has accepted. */
-export interface ParsedCommand {
-  readonly definition: CommandDefinition;
+export interface ParsedCommand<Definition extends CommandDefinition = CommandDefinition> {
+  readonly definition: Definition;
   readonly args: readonly string[];
   readonly options: Readonly<Record<string, boolean | string | readonly string[] | undefined>>;
 }
@@ -48,8 +48,9 @@ function toOption(name: string, definition: OptionDefinition): Option {
 const absentValue = ({ value, repeats }: OptionDefinition): false | readonly [] | undefined =>
   repeats ? [] : value === undefined ? false : undefined;
 
-export const isCommand = (entry: CommandDefinition | GroupDefinition): entry is CommandDefinition =>
-  "load" in entry;
+export const isCommand = <Definition extends CommandDefinition>(
+  entry: Definition | GroupDefinition,
+): entry is Definition => "load" in entry;
 
 const examplesText = (examples: readonly string[]): string =>
   `\nExamples:\n${examples.map((line) => `  ${line}`).join("\n")}`;
@@ -73,12 +74,12 @@ export interface ParserOptions {
  *
  * @returns "help" if it has printed the help or the version, and "invalid" if it has printed an error
  */
-export function parseCommandLine(
-  table: readonly (CommandDefinition | GroupDefinition)[],
+export function parseCommandLine<Definition extends CommandDefinition>(
+  table: readonly (Definition | GroupDefinition)[],
   words: readonly string[],
   { version, print, printError }: ParserOptions,
-): ParsedCommand | "help" | "invalid" {
-  let parsed: ParsedCommand | undefined;
+): ParsedCommand<Definition> | "help" | "invalid" {
+  let parsed: ParsedCommand<Definition> | undefined;
   const firstExamples = (prefix: string): readonly string[] =>
     table
       .filter(isCommand)

@@ -1,12 +1,14 @@
 import { request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { messageOf } from "../../../config/messageOf";
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../unavailableError";
 
 const timeoutMilliseconds = 20_000;
 
 /** This machine does not trust the authority that signed the server's certificate. */
 export class UntrustedCertificateError extends UnavailableError {}
+
+export class NoResponseError extends UnavailableError {}
 
 /** Error codes of Node.js for certificates that fail verification, such as `DEPTH_ZERO_SELF_SIGNED_CERT`. */
 const certificateErrors = /CERT|SIGNATURE/;
@@ -42,7 +44,7 @@ export const curlCommand = (address: string | URL): string =>
  * Sends a request and returns the response, whatever its status.
  *
  * @throws UntrustedCertificateError if the certificate fails verification
- * @throws UnavailableError if the server does not respond
+ * @throws NoResponseError if the server does not respond
  */
 export function sendRequest(
   address: string | URL,
@@ -82,7 +84,7 @@ export function sendRequest(
       reject(
         certificateErrors.test(code)
           ? new UntrustedCertificateError(`${url.host}: certificate is not trusted (${code})`, fix)
-          : new UnavailableError(`${url.host} does not respond: ${messageOf(error)}`, fix),
+          : new NoResponseError(`${url.host} does not respond: ${messageOf(error)}`, fix),
       );
     };
     const send = url.protocol === "http:" ? requestHttp : requestHttps;

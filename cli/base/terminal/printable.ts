@@ -14,3 +14,10 @@ export function printable(text: string, length = 400): string {
   const line = withoutControls(text).trimEnd();
   return line.length > length ? `${line.slice(0, length - 1)}…` : line;
 }
+
+/** Replaces secrets in a text. */
+export function maskSecrets(text: string, secrets: Iterable<string>): string {
+  let masked = text;
+  for (const secret of secrets) if (secret.length > 3) masked = masked.replaceAll(secret, "***");
+  return masked;
+}

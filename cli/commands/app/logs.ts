@@ -1,5 +1,5 @@
 import { type AppInvocation, withApplication } from "../../stack/cluster/application";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { nameOf } from "../../stack/cluster/objects";
 import { printable } from "../../base/terminal/printable";

@@ -11,7 +11,7 @@ import type { Settings } from "../../../config/schema";
 import { loadSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { type AppInvocation, withApplication } from "../../stack/cluster/application";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { table } from "../../base/terminal/table";
 
 /** How the owner gets into an application. */

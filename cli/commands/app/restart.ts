@@ -14,7 +14,7 @@ import {
   pollMilliseconds,
   withApplication,
 } from "../../stack/cluster/application";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { entryName, stackEntries } from "../../stack/stackEntries";
 import { isActive, nameOf } from "../../stack/cluster/objects";
 import { readObject } from "../../stack/cluster/apiObjects";

@@ -3,7 +3,7 @@ import { externalProxy } from "../../../config/apps/external";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { run as runProgram } from "../../../config/processes";
 import { type AppInvocation, withApplication } from "../../stack/cluster/application";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { isActive, nameOf } from "../../stack/cluster/objects";
 import { kubeconfigFiles } from "../../stack/cluster/kubeconfigFiles";
 import { printable } from "../../base/terminal/printable";

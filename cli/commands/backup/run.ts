@@ -1,5 +1,5 @@
 import { messageOf } from "../../../config/messageOf";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import { kubeconfigFiles } from "../../stack/cluster/kubeconfigFiles";
 import { Progress } from "../../base/terminal/progress";

@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 
 /** The first word with which a shell asks for the candidates of the other words. */
 export const completeWord = "__complete";

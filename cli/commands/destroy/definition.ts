@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { verboseOption, yesOption } from "../../base/command/options";
 
 export const destroyCommand = defineCommand({
@@ -22,6 +22,7 @@ export const destroyCommand = defineCommand({
   },
   needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "required" }),
   onLab: () => ["lab/makeLabDown.ts"],
+  rewritesStackFile: true,
   examples: ["hybrid destroy", "hybrid destroy --stack test --confirm test"],
   load: () => import("./run"),
 });

@@ -7,7 +7,7 @@ import { resourceType } from "../../../config/resourceTypes";
 import type { Settings, Site } from "../../../config/schema";
 import { addressNote } from "../../deploy/adminAddress/note";
 import { backUpStateNow } from "../../backups/state/stackBackups";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { createContext } from "../../stack/createContext";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";

@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { jsonOption } from "../../base/command/options";
 
 export const doctorCommand = defineCommand({

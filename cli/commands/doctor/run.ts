@@ -1,12 +1,13 @@
 import { nearest } from "../../../config/nearest";
 import { loadSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Check } from "../../health/checks/check";
 import { checksFor, checks as coreChecks } from "../../health/doctor";
 import { createContext } from "../../stack/createContext";
-import { formatJson, formatText, maskSecrets } from "../../health/checks/report";
+import { formatJson, formatText } from "../../health/checks/report";
+import { maskSecrets } from "../../base/terminal/printable";
 import { exitCode, runChecks } from "../../health/checks/runChecks";
 
 interface Options {

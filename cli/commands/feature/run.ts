@@ -1,6 +1,6 @@
 import { loadSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { runFeatureCommand } from "../../stack/featureCommand";
 
 export function run({
@@ -8,7 +8,7 @@ export function run({
   stack,
   args: [key = "", ...args],
   interruption,
-}: Omit<Invocation, "options">): Promise<number> {
+}: Pick<Invocation, "directory" | "stack" | "args" | "interruption">): Promise<number> {
   const settings = loadSettings(directory, stack, features);
   if (Object.hasOwn(features, key) && !settings.features?.some((one) => one.key === key)) {
     throw new Error(

@@ -1,10 +1,11 @@
-import type { CommandDefinition, GroupDefinition, Invocation } from "../../base/command/definition";
+import type { GroupDefinition } from "../../base/command/definition";
+import type { Command, Invocation } from "../../stack/command";
 import { featureCommand } from "./definition";
 
 /* `hybrid login link` is `hybrid feature login link`. The help loads no feature, so these definitions are here. */
 
 type ShortName = Pick<
-  CommandDefinition,
+  Command,
   "name" | "summary" | "details" | "arguments" | "options" | "examples"
 >;
 
@@ -21,7 +22,7 @@ export const featureWords = (
 ];
 
 /** @param words the key of the feature and the verb, if the name differs */
-const shortName = (definition: ShortName, words = definition.name): CommandDefinition => ({
+const shortName = (definition: ShortName, words = definition.name): Command => ({
   ...featureCommand,
   arguments: [],
   details: `It needs the section hybrid:${definition.name.replace(/ .*/, "")}.`,
@@ -35,14 +36,14 @@ const shortName = (definition: ShortName, words = definition.name): CommandDefin
   },
 });
 
-const dashboards = (key: string): CommandDefinition =>
+const dashboards = (key: string): Command =>
   shortName({
     name: `${key} dashboards`,
     summary: "write the dashboards to files, for another Grafana",
     examples: [`hybrid ${key} dashboards`],
   });
 
-export const featureCommands: readonly (CommandDefinition | GroupDefinition)[] = [
+export const featureCommands: readonly (Command | GroupDefinition)[] = [
   { name: "login", summary: "the passwords and second factors of people" },
   shortName({
     name: "login link",

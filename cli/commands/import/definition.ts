@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { stackOption, yesOption } from "../../base/command/options";
 
 export const importCommand = defineCommand({

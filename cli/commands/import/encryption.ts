@@ -5,7 +5,7 @@ import { PassphraseCipher } from "../../../config/passphraseCipher";
 import { runPulumi } from "../../../config/pulumi/process";
 import type { ParsedStackFile } from "../../../config/stackText";
 import { parseYaml } from "../../../config/yamlText";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import { ensurePassphrase } from "../../stack/passphrase";
 import { ensureTools } from "../../base/tools/ensureTools";

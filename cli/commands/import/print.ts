@@ -7,6 +7,7 @@ import { defaultLimitMiB } from "./container";
 import { membersOf } from "./pods";
 import type { ImportedApp, Translation } from "./translate";
 import { withUnsetNames } from "./variables";
+import { indentedLines } from "../../stack/project/stackEdit";
 
 /** A name from the compose file cannot end the comment, or control the terminal. */
 const comment = (text: string): string =>
@@ -129,14 +130,11 @@ export function remarkLines({ apps, notes, managedKeys }: Translation): readonly
   return [...section("Before you deploy:", remarks), ...section("Not carried over:", notes)];
 }
 
-export const indented = (lines: readonly string[], spaces: number): readonly string[] =>
-  lines.map((line) => line && " ".repeat(spaces) + line);
-
 /** The section `hybrid:apps`, indented as in a stack file, with all remarks as comments. */
 export function printed(translation: Translation): string {
   const key = translation.apps.length === 0 ? [] : ["hybrid:apps:"];
-  return indented(
-    [...remarkLines(translation), ...key, ...indented(entryLines(translation), 2)],
+  return indentedLines(
+    [...remarkLines(translation), ...key, ...indentedLines(entryLines(translation), 2)],
     2,
   ).join("\n");
 }

@@ -6,7 +6,7 @@ import { dnsName } from "../../../config/formats";
 import { messageOf } from "../../../config/messageOf";
 import { formatValue } from "../../../config/problem";
 import { textOrEmpty, valueAt } from "../../../config/values";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { confirm } from "../../base/terminal/confirm";
 import { printableLines } from "../../base/terminal/printable";

@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { questions } from "../../deploy/interview/questions";
 
 export const initCommand = defineCommand({

@@ -5,7 +5,7 @@ import { contains, networkOf, overlap } from "../../../config/cidr";
 import { ipv4, ipv4Cidr } from "../../../config/formats";
 import { formatValue } from "../../../config/problem";
 import { settingsSchema } from "../../../config/schema";
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import {
   type ClusterResource,
   guestAddresses,

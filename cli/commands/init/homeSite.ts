@@ -1,4 +1,4 @@
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import { haPrivilege } from "../../health/doctor/proxmoxToken";
 import {
   clusterHosts,

@@ -1,4 +1,4 @@
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { ensureTools } from "../../base/tools/ensureTools";
 import { openDialog } from "../../base/terminal/dialog";

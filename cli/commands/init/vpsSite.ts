@@ -8,7 +8,7 @@ import { serverPrice } from "../../../config/prices/lookup";
 import { type ServerType, serverTypes } from "../../../config/serverTypes";
 import { costThresholds } from "../../../policies/engine/costSettings";
 import { publicAddress } from "../../deploy/adminAddress/publicAddress";
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import {
   type HetznerAccess,
   hetznerEndpoint,

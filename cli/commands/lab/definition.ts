@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { stackOption, verboseOption } from "../../base/command/options";
 
 export const labCommand = defineCommand({

@@ -1,5 +1,5 @@
 import { readStackFile } from "../../../config/stackFile";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import { labStack, selectStack } from "../../stack/selectStack";
 import { startLabProgram } from "../../base/lab/labProgram";

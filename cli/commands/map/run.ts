@@ -6,9 +6,8 @@ import type { Settings } from "../../../config/schema";
 import { readStackFile } from "../../../config/stackFile";
 import { loadSettings, printWarning } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
-import { UnavailableError } from "../../stack/checkContext";
 import { nameOf } from "../../stack/cluster/objects";
 import type { ClusterMap } from "./model";
 import { clusterMap, mapPage } from "./page";
@@ -50,8 +49,7 @@ async function mapOf(invocation: Invocation<Options>): Promise<ClusterMap> {
     return clusterMap(settings, await stackCluster(invocation, settings));
   } catch (error) {
     interruption.throwIfAborted();
-    const fix = error instanceof UnavailableError ? `. Fix: ${error.fix}` : "";
-    printWarning(`the map shows only the stack file: ${messageOf(error)}${fix}`);
+    printWarning(`the map shows only the stack file: ${messageOf(error)}`);
     return clusterMap(settings, undefined, [
       "The cluster could not be read. This page shows the plan of the stack file, not what runs now.",
     ]);

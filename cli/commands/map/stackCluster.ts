@@ -2,8 +2,7 @@ import type { Settings } from "../../../config/schema";
 import { Connection } from "../../../components/kubernetes/connection";
 import { textAt, type Json } from "../../../config/json";
 import { parse } from "yaml";
-import { prepare } from "../../commandLine/prepare";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { createContext } from "../../stack/createContext";
 import type { ClusterObjects } from "./livePlacement";
 import { readCluster } from "./readCluster";
@@ -19,8 +18,8 @@ export async function stackCluster(
   settings: Settings,
 ): Promise<ClusterObjects | undefined> {
   const { directory, stack, interruption } = invocation;
-  await prepare({ tools: ["pulumi"], passphrase: "optional" }, invocation);
-  const { kubeconfig } = await createContext(directory, stack, settings).outputs();
+  await invocation.prepare({ tools: ["pulumi"], passphrase: "optional" });
+  const { kubeconfig } = await createContext(directory, stack, settings).state.outputs();
   if (typeof kubeconfig !== "string") return undefined;
   const done = new AbortController();
   const signal = AbortSignal.any([interruption, done.signal]);

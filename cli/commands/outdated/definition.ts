@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 
 export const outdatedCommand = defineCommand({
   name: "outdated",

@@ -1,7 +1,7 @@
 import { registryLogin } from "../../../catalog/registry";
 import { imageNameOf } from "../../../config/apps/imageName";
 import type { Settings } from "../../../config/schema";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import type { CheckContext } from "../../stack/checkContext";
 import type { RegistryLogin } from "../../base/http/registryClient";
 import type { Pin } from "./pins";
@@ -31,7 +31,7 @@ export function loginsOf(
     const context = await (loaded ??= load());
     const isGenerated = config === registryLogin.passwordKey;
     const values: Readonly<Record<string, unknown>> = await (isGenerated
-      ? context.outputs()
+      ? context.state.outputs()
       : context.secrets());
     const password = values[isGenerated ? "registryPassword" : `apps:${config}`];
     if (typeof password === "string") return { username, password };

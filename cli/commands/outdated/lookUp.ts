@@ -3,7 +3,7 @@ import { releaseOf } from "../../../config/apps/tags";
 import { imageVersion } from "../../../config/apps/version";
 import { messageOf } from "../../../config/messageOf";
 import { tagOf } from "../../../config/versions";
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import { printable } from "../../base/terminal/printable";
 import { RegistryError } from "../../base/http/registryClient";
 import { hasLogin, type Logins } from "./logins";
@@ -48,7 +48,7 @@ export const realRegistries = (logins: Logins, interruption: AbortSignal): Regis
 function reasonOf(error: unknown): string {
   const { name, cause } = error as Error;
   if (name === "TimeoutError") return "no answer in time";
-  if (error instanceof UnavailableError) return printable(`${error.message}. Fix: ${error.fix}`);
+  if (error instanceof UnavailableError) return printable(error.message);
   if (name !== "TypeError" || cause === undefined) return printable(messageOf(error));
   const { code, message } = cause as NodeJS.ErrnoException;
   return `no connection (${printable(code ?? message)})`;

@@ -4,7 +4,7 @@ import { stateReader } from "../../../config/deployedDatabases";
 import { formatValue } from "../../../config/problem";
 import { loadSettings, printWarning } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { Progress } from "../../base/terminal/progress";
 import { loginsOf } from "./logins";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { decodeText } from "../../../config/stackText";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { applyOverrides, isRefused, readOverrides } from "../../deploy/guard/overrides";
 import { PlanError } from "../../deploy/guard/planError";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { run as runProgram } from "../../../config/processes";
 import { packageDirectory } from "../../../config/root";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
 import { livePreview, preview, type PreviewRequest } from "./previewStack";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { refuseMisreadValues } from "../../../config/rewriteGuard";
 import { printWarning } from "../../../config/stackSettings";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { recoverStack } from "./recoverStack";
 
 export function run({ stack }: Pick<Invocation, "stack">): Promise<number> {

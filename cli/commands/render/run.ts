@@ -5,7 +5,7 @@ import { readStackFile } from "../../../config/stackFile";
 import { loadSettings } from "../../../config/stackSettings";
 import { hasSite } from "../../../config/planning/topology";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
 import {
   type RenderedFile,

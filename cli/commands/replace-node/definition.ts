@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { verboseOption, yesOption } from "../../base/command/options";
 import { switchesOf } from "./switches";
 

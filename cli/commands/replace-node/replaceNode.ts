@@ -7,7 +7,7 @@ import { deploy, type ProgramOptions, pulumiOf, unlockStack } from "../../deploy
 import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
 import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
-import { targetOf } from "../upgrade/plan";
+import { targetOf } from "../../deploy/nodes/upgradeTarget";
 import { hetznerRefusals } from "./hetzner";
 import { identityOf, pulumiOptions } from "../../deploy/nodes/machine";
 import {

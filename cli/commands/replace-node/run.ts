@@ -1,4 +1,4 @@
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { withStack } from "../../stack/cluster/administrator";
 import { refuseWithJournal, refuseWithRecord } from "../../backups/loss/unfinished";
 import { shellWord } from "../../base/terminal/shell";
@@ -10,7 +10,7 @@ export async function run({
   args: [nodeName = ""],
   options,
   interruption: signal,
-}: Omit<Invocation<Options>, "directory">): Promise<number> {
+}: Pick<Invocation<Options>, "stack" | "args" | "options" | "interruption">): Promise<number> {
   const request = {
     nodeName,
     isConfirmed: options.yes,

@@ -7,7 +7,7 @@ import { seedIn } from "../../../config/keys/seed";
 import { PulumiCli } from "../../../config/pulumi/cli";
 import { withFix } from "../../../config/pulumi/error";
 import { parseTime } from "../../base/time";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Resource } from "../../stack/state/resources";
 import type { CheckContext } from "../../stack/checkContext";

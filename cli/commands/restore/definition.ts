@@ -1,4 +1,4 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { stackOption, verboseOption, yesOption } from "../../base/command/options";
 import { questions } from "../../deploy/interview/questions";
 
@@ -49,6 +49,7 @@ export const restoreCommand = defineCommand({
     yes: yesOption,
     verbose: verboseOption,
   },
+  rewritesStackFile: true,
   examples: [
     "hybrid restore",
     "hybrid restore ~/sheet.txt --lost home",

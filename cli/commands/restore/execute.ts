@@ -1,12 +1,12 @@
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
 import { messageOf } from "../../../config/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
-import { writeCredentials } from "../credentials/run";
+import { writeCredentials } from "../../stack/cluster/credentials";
 import { requireSecret } from "../../stack/secrets";
 import type { Stack } from "../../stack/cluster/administrator";
 import { unlock } from "../../stack/state/lock";
 import { indented } from "../../deploy/up/context";
-import { finish } from "../up/run";
+import { finish } from "../../deploy/up/finish";
 import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
 import { bucketContextOf, inCluster, type RestoreRun, sayer } from "./context";
 import { engineDeployer } from "./data/deployer";

@@ -11,7 +11,7 @@ import { hetznerTokens } from "../../health/doctor/hetznerTokens";
 import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
 import { proxmoxToken } from "../../health/doctor/proxmoxToken";
 import { secretsSet } from "../../health/doctor/secretsSet";
-import { maskSecrets } from "../../health/checks/report";
+import { maskSecrets } from "../../base/terminal/printable";
 import { runChecks } from "../../health/checks/runChecks";
 import { requireSecret } from "../../stack/secrets";
 import { serverOffers } from "../../stack/vendors/hetzner";

@@ -1,5 +1,5 @@
 import { fullKey } from "../../../config/stackKeys";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";
 import { StackSecrets } from "../../stack/project/stackSecrets";

@@ -7,7 +7,7 @@ import { coreSecrets, type SecretSpec } from "../../../config/secrets";
 import { fullKey, shortKey } from "../../../config/stackKeys";
 import { decodeText } from "../../../config/yamlText";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 

@@ -1,4 +1,5 @@
-import { defineCommand, type GroupDefinition } from "../../base/command/definition";
+import type { GroupDefinition } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { jsonOption } from "../../base/command/options";
 
 const remote = {

@@ -1,7 +1,7 @@
 import { hasSite } from "../../../config/planning/topology";
 import { PulumiCli } from "../../../config/pulumi/cli";
 import { withFix } from "../../../config/pulumi/error";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { isAt, isOfProgram } from "../../stack/state/resources";
 import { withChanges } from "../../stack/state/stateEdits";

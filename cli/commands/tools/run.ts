@@ -1,5 +1,5 @@
 import { messageOf } from "../../../config/messageOf";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { printableLines } from "../../base/terminal/printable";
 import {

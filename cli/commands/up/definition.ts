@@ -1,8 +1,6 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { verboseOption, yesOption } from "../../base/command/options";
-
-/** A deployment can succeed without these checks, such as while a Proxmox host is down. */
-export const skippable = ["hetzner", "proxmox", "hosts", "clock", "bucket", "charts"];
+import { skippable } from "../../deploy/up/skippableChecks";
 
 export const upCommand = defineCommand({
   name: "up",
@@ -35,6 +33,7 @@ export const upCommand = defineCommand({
     passphrase: "required",
   }),
   onLab: () => ["lab/makeLab.ts"],
+  rewritesStackFile: true,
   examples: ["hybrid up", "hybrid up --stack main --yes"],
   load: () => import("./run"),
 });

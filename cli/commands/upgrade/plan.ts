@@ -1,10 +1,5 @@
-import { versionKeys } from "../../../config/deployedVersions";
-import { decryptSettings } from "../../../config/encryptedSettings";
 import { messageOf } from "../../../config/messageOf";
 import { hasSite } from "../../../config/planning/topology";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
-import { valueAt } from "../../../config/values";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import { pulumiOf } from "../../deploy/nodes/programs";
@@ -14,13 +9,7 @@ import { policyPack } from "../../stack/state/runEngine";
 import { deprecatedApis } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readPlacement } from "./drainForecast";
 import { wholeStack } from "./execute";
-import type { Step, Target } from "../../deploy/nodes/upgradeSteps";
-
-export function targetOf({ name, settings }: Stack): Target {
-  const { sections } = parseStackFile(decryptSettings(".", name, readStackFile(".", name)));
-  const named = versionKeys.filter((key) => typeof valueAt(sections, "cluster", key) === "string");
-  return Object.fromEntries(named.map((key) => [key, settings.cluster[key]]));
-}
+import type { Step } from "../../deploy/nodes/upgradeSteps";
 
 export async function healthRefusals(stack: Stack): Promise<readonly string[]> {
   const problems = await healthProblems(stack);

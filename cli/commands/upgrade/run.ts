@@ -1,4 +1,4 @@
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { withStack } from "../../stack/cluster/administrator";
 import { refuseWithJournal, refuseWithRecord } from "../../backups/loss/unfinished";
 import { shellWord } from "../../base/terminal/shell";

@@ -17,8 +17,8 @@ import {
   otherChangeRefusals,
   showDeprecatedApis,
   showPreview,
-  targetOf,
 } from "./plan";
+import { targetOf } from "../../deploy/nodes/upgradeTarget";
 import { planText } from "./planText";
 import {
   gpuRefusals,

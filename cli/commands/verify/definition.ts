@@ -1,26 +1,6 @@
-import { defineCommand } from "../../base/command/definition";
+import { defineCommand } from "../../stack/command";
 import { jsonOption } from "../../base/command/options";
-
-/** In the order in which they run. `policy` restricts the pods of the checks before it. */
-export const checkNames = [
-  "kubespan",
-  "pods",
-  "network",
-  "services",
-  "dns",
-  "nameservers",
-  "delegation",
-  "gateway",
-  "https",
-  "login",
-  "registry",
-  "policy",
-  "volumes",
-  "vault",
-] as const;
-export type CheckName = (typeof checkNames)[number];
-
-export const defaultTimeoutSeconds = 180;
+import { checkNames, defaultTimeoutSeconds } from "../../health/verify/checkNames";
 
 export const verifyCommand = defineCommand({
   name: "verify",

@@ -1,11 +1,11 @@
 import { loadSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import { labStack } from "../../stack/selectStack";
 import { kubeconfigFiles } from "../../stack/cluster/kubeconfigFiles";
 import { Progress } from "../../base/terminal/progress";
-import { defaultTimeoutSeconds } from "./definition";
+import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import { exitCodeOfResults, reportText } from "../../health/verify/report";
 import { verifyCluster } from "../../health/verify/verifyCluster";
 

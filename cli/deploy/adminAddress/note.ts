@@ -1,5 +1,5 @@
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../../stack/command";
 import { selectStack } from "../../stack/selectStack";
 
 type Command = Pick<Invocation, "directory" | "stack" | "interruption">;

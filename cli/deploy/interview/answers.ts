@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { cleanForm } from "../../../config/cleanForm";
 import { formatValue, type Problem } from "../../../config/problem";
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 
 /** An answer that cannot be used. Its question is asked again. */
 export class InvalidAnswer extends UnavailableError {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { formatValue } from "../../../config/problem";
 import { decodeText } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import { InvalidAnswer, listIn, withoutPadding } from "./answers";
 import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
 import { flagOf, type Options, type QuestionKey, questions } from "./questions";
@@ -37,8 +37,6 @@ interface Candidate {
   /** Printed if the answer is taken. */
   readonly note?: string;
 }
-
-const sentence = ({ message, fix }: UnavailableError): string => `${message}. Fix: ${fix}`;
 
 function secretIn(key: QuestionKey, file: string): string {
   try {
@@ -173,8 +171,8 @@ export class Interview {
       } catch (error) {
         interruption.throwIfAborted();
         if (!(error instanceof UnavailableError)) throw error;
-        if (dialog.prompts === undefined) throw new Error(sentence(error), { cause: error });
-        dialog.warn(sentence(error));
+        if (dialog.prompts === undefined) throw new Error(error.message, { cause: error });
+        dialog.warn(error.message);
         await dialog.prompts.one("After the fix:", [{ value: "again", label: "Check again" }]);
       }
     }
@@ -239,12 +237,12 @@ export class Interview {
       } catch (error) {
         interruption.throwIfAborted();
         if (!(error instanceof UnavailableError)) throw error;
-        const message = `${givenBy ?? flagOf(key)}: ${sentence(error)}`;
+        const message = `${givenBy ?? flagOf(key)}: ${error.message}`;
         const isInvalid = error instanceof InvalidAnswer;
         if (!prompts && (givenBy !== undefined || !isInvalid || candidates.length === 0)) {
           throw isInvalid ? new UsageError(message) : new Error(message, { cause: error });
         }
-        dialog.warn((givenBy ?? note) === undefined ? sentence(error) : message);
+        dialog.warn((givenBy ?? note) === undefined ? error.message : message);
         // The default must not replace a value that the user has given.
         if (givenBy !== undefined && candidates.at(-1) === fallback) candidates.pop();
         rejected = { answer, error };

@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
 import { formatValue } from "../../../config/problem";
-import { UnavailableError } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import { requiredPrivileges } from "../../health/doctor/proxmoxToken";
 import { sendRequest, UntrustedCertificateError } from "../../base/http/request";
 import { type ProxmoxAccess, tokenPrivileges } from "../../stack/vendors/proxmox";

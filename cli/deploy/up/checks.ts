@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import type { CheckContext } from "../../stack/checkContext";
 import { checksFor } from "../../health/doctor";
-import { formatText, maskSecrets } from "../../health/checks/report";
+import { formatText } from "../../health/checks/report";
+import { maskSecrets } from "../../base/terminal/printable";
 import { type CheckResult, runChecks } from "../../health/checks/runChecks";
-import { skippable } from "../../commands/up/definition";
+import { skippable } from "./skippableChecks";
 
 /** The checks that can pass before a first deployment. */
 const required = ["secrets", "lock", ...skippable];

@@ -1,7 +1,7 @@
 import { lock } from "../../health/doctor/lock";
 import { createContext } from "../../stack/createContext";
 import { runChecks } from "../../health/checks/runChecks";
-import { writeCredentials } from "../../commands/credentials/run";
+import { writeCredentials } from "../../stack/cluster/credentials";
 import { removeCorruptAttributes } from "../../stack/state/lock";
 import {
   engineFailure,

@@ -51,7 +51,7 @@ export async function reusedNames(
   plan: Plan,
 ): Promise<readonly string[]> {
   const names = addedApps(plan);
-  const { kubeconfig } = names.length === 0 ? {} : await doctor.outputs();
+  const { kubeconfig } = names.length === 0 ? {} : await doctor.state.outputs();
   if (typeof kubeconfig !== "string") return [];
   const cluster = Connection.fromKubeconfig(kubeconfig);
   const log = (text: string): void => {

@@ -134,7 +134,7 @@ export async function compareWithCluster(
 async function connect(context: UpContext, doctor: CheckContext): Promise<Connection> {
   const { stack, settings, interruption } = context;
   return Connection.fromKubeconfig(
-    textAt((await doctor.outputs()) as Json, "kubeconfig") ||
+    textAt((await doctor.state.outputs()) as Json, "kubeconfig") ||
       (await providerKubeconfig(stack, settings.cluster.name, interruption)),
   );
 }

@@ -4,7 +4,7 @@ import type { ExportedState } from "../../../config/pulumi/state";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { confirm } from "../../base/terminal/confirm";
 import { isRepeated } from "../../stack/state/stateEdits";
-import { defaultTimeoutSeconds } from "../../commands/verify/definition";
+import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import type { UpContext } from "./context";
 
 /** A deployment creates the Gateway late. One that failed even later has left a resource that was never ready. */

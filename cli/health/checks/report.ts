@@ -9,13 +9,6 @@ const conclusions = {
   2: "no problems found, but some checks could not run: fix their causes before you deploy",
 } as const;
 
-/** Replaces secrets in a text. */
-export function maskSecrets(text: string, secrets: Iterable<string>): string {
-  let masked = text;
-  for (const secret of secrets) if (secret.length > 3) masked = masked.replaceAll(secret, "***");
-  return masked;
-}
-
 /** The report for a terminal: one line for each result, and the fix below it. */
 export function formatText(
   results: readonly CheckResult[],

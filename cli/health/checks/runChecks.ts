@@ -1,6 +1,7 @@
 import { messageOf } from "../../../config/messageOf";
 import { type Check, type Finding, unknown } from "./check";
-import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+import type { CheckContext } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 
 /** A finding with the name of its check. */
 export interface CheckResult extends Finding {
@@ -11,9 +12,8 @@ async function runCheck(check: Check, context: CheckContext): Promise<readonly F
   try {
     return await check.run(context);
   } catch (error) {
-    const fix =
-      error instanceof UnavailableError ? error.fix : "report this error: it is a bug of the check";
-    return [unknown(check.name, messageOf(error), fix)];
+    if (error instanceof UnavailableError) return [unknown(check.name, error.problem, error.fix)];
+    return [unknown(check.name, messageOf(error), "report this error: it is a bug of the check")];
   }
 }
 

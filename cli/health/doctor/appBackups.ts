@@ -36,7 +36,7 @@ export async function checkAppBackup(
 /** Checks that the volumes of each application, the other claims and the buckets have a recent, intact backup. */
 export const appBackups: Check = {
   name: "app-backups",
-  run: async ({ settings, outputs, now }) => {
+  run: async ({ settings, state, now }) => {
     const names = appsIn(settings)
       .filter((app) => backedUpPaths(app).length > 0)
       .map(({ name }) => name);
@@ -46,7 +46,7 @@ export const appBackups: Check = {
       return [problem("backup", seen, "set hybrid:backup (docs/backups.md)")];
     }
     if (backupSites(settings).length === 0) return [];
-    const { kubeconfig } = await outputs();
+    const { kubeconfig } = await state.outputs();
     const notDeployed = (name: string): Finding => ok(name, "its backup is not deployed yet");
     if (typeof kubeconfig !== "string") return names.map(notDeployed);
     const connection = Connection.fromKubeconfig(kubeconfig);

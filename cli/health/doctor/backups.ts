@@ -6,7 +6,8 @@ import { withBucketAccess } from "../../stack/bucket/access";
 import { maximumAgeHours } from "../../backups/age";
 import { type BackupJob, backupJobs } from "../../backups/jobs";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
-import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+import type { CheckContext } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret } from "../../stack/secrets";
 import { isUndeployed } from "./undeployed";
 import { sharedFolders } from "./bucket";
@@ -34,7 +35,7 @@ async function listBackups(
         "--low-level-retries=2",
         "--log-level=ERROR",
       ],
-      variables,
+      { variables },
     ),
   );
   if (code === rcloneCodes.directoryNotFound) return [];
@@ -59,7 +60,7 @@ async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding>
     .map(({ ModTime }) => Date.parse(ModTime))
     .reduce((one, other) => Math.max(one, other), Number.NEGATIVE_INFINITY);
   if (newest === Number.NEGATIVE_INFINITY) {
-    if ((await context.outputs())["kubeconfig"] === undefined)
+    if ((await context.state.outputs())["kubeconfig"] === undefined)
       return ok(subject, "no backup, because the cluster is not deployed yet");
     return schedule !== undefined && (await isUndeployed(context, schedule))
       ? ok(subject, "its backup is not deployed yet")
@@ -95,7 +96,7 @@ export const backups: Check = {
   run: async (context) => {
     const findings = backupJobs(context.settings).map((job) =>
       checkAge(context, job).catch((error: unknown) => {
-        if (error instanceof UnavailableError) return unknown(job.name, error.message, error.fix);
+        if (error instanceof UnavailableError) return unknown(job.name, error.problem, error.fix);
         throw error;
       }),
     );

@@ -55,8 +55,8 @@ function checkExpiry(
   return days >= minimumDays ? ok(subject, seen) : problem(subject, seen, fix);
 }
 
-async function run({ directory, outputs, now, stack }: CheckContext): Promise<readonly Finding[]> {
-  const stackOutputs = await outputs();
+async function run({ directory, state, now, stack }: CheckContext): Promise<readonly Finding[]> {
+  const stackOutputs = await state.outputs();
   return Object.entries(readers).flatMap(([name, read]) => {
     const text = stackOutputs[name];
     if (typeof text !== "string") return [ok(name, "not deployed yet")];

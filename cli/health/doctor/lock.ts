@@ -3,13 +3,17 @@ import { BackupError } from "../../stack/bucket/backupError";
 import { backendFilesRemote, formatLock, listLocks } from "../../backups/state/locks";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import type { CheckContext } from "../../stack/checkContext";
+import { projectName } from "../../stack/project/pulumiFiles";
 
-async function checkLocks({ project, stack }: CheckContext, backendUrl: string): Promise<Finding> {
+async function checkLocks(
+  { directory, stack }: CheckContext,
+  backendUrl: string,
+): Promise<Finding> {
   if (backendFilesRemote(backendUrl) === undefined) {
     return unknown("lock", `locks at ${backendUrl} cannot be listed`, "pulumi stack ls");
   }
   try {
-    const locks = await listLocks(backendUrl, project, stack);
+    const locks = await listLocks(backendUrl, projectName(directory), stack);
     if (locks.length === 0) return ok("lock", "the stack is not locked");
     return problem(
       "lock",

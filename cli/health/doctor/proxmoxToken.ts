@@ -66,7 +66,7 @@ export const proxmoxToken: Check = {
       return [await checkPrivileges(context)];
     } catch (error) {
       if (!(error instanceof UntrustedCertificateError)) throw error;
-      return [problem("endpoint", error.message, error.fix)];
+      return [problem("endpoint", error.problem, error.fix)];
     }
   },
 };

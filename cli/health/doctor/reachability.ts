@@ -68,7 +68,7 @@ async function checkStage(subject: string, address: string, talosconfig: string)
 }
 
 async function run(context: CheckContext): Promise<readonly Finding[]> {
-  const { nodes: listed, talosconfig } = await context.outputs();
+  const { nodes: listed, talosconfig } = await context.state.outputs();
   const nodes = nodesSchema.safeParse(listed);
   if (!nodes.success) return [ok("nodes", "not deployed yet")];
   return Promise.all(

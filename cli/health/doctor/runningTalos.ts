@@ -1,5 +1,6 @@
 import { deployedVersions } from "../../../config/deployedVersions";
-import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+import type { CheckContext } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 
 /** The Talos of the deployed cluster; that of the stack file if the state has none, or cannot be read. */
 export async function runningTalos({ pulumi, settings }: CheckContext): Promise<string> {

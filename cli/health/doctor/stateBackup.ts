@@ -9,6 +9,7 @@ import {
 import { sheetProblem } from "../../backups/sheet/record";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import type { CheckContext } from "../../stack/checkContext";
+import { projectName } from "../../stack/project/pulumiFiles";
 
 /** Time of the last deployment; undefined before the first one. @throws UnavailableError */
 async function lastUpdate(context: CheckContext): Promise<Date | undefined> {
@@ -26,14 +27,14 @@ const firstLines = (message: string): string =>
 const clockSkewMilliseconds = 3_600_000;
 
 async function compareTimes(
-  { project, stack }: CheckContext,
+  { directory, stack }: CheckContext,
   { store }: Destination,
   updated: Date,
 ): Promise<Finding> {
   const latest = Math.max(Date.now(), updated.getTime()) + clockSkewMilliseconds;
   const newest = (await store.list())
     .filter(({ isVerified, time }) => isVerified && time.getTime() < latest)
-    .findLast((backup) => backup.project === project && backup.stack === stack);
+    .findLast((backup) => backup.project === projectName(directory) && backup.stack === stack);
   const fix = `hybrid state backup --stack ${stack}`;
   if (newest === undefined) return problem(stack, `no backup at ${store.root}`, fix);
   const backup = `the backup of ${newest.time.toISOString()} at ${store.root}`;

@@ -3,7 +3,8 @@ import { messageOf } from "../../../config/messageOf";
 import { topologyOf } from "../../../config/planning/topology";
 import { Connection } from "../../../components/kubernetes/connection";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
-import { type CheckContext, UnavailableError } from "../../stack/checkContext";
+import type { CheckContext } from "../../stack/checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";
 import { requireSecret } from "../../stack/secrets";
 import { hetznerVolumes } from "../../stack/vendors/hetzner";
@@ -11,7 +12,7 @@ import { proxmoxDisks } from "../../stack/vendors/proxmox";
 
 /** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
 export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {
-  const { kubeconfig } = await context.outputs();
+  const { kubeconfig } = await context.state.outputs();
   if (typeof kubeconfig !== "string") return [];
   try {
     const connection = Connection.fromKubeconfig(kubeconfig);
@@ -50,7 +51,7 @@ async function checkVendor(
       ),
     );
   } catch (error) {
-    if (error instanceof UnavailableError) return [unknown(vendor, error.message, error.fix)];
+    if (error instanceof UnavailableError) return [unknown(vendor, error.problem, error.fix)];
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import type { ClusterReader } from "../pods/podReport";
 import { withBackups } from "./backups";
 import { connect } from "../../stack/cluster/connect";
-import type { Wanted } from "./context";
+import type { Wanted } from "../../stack/wantedSettings";
 import { judge } from "./judge";
 import { withQuotes } from "./quotes";
 import type { Report } from "./report";

@@ -1,18 +1,8 @@
 import type { App } from "../../../config/apps/app";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import type { Wanted } from "../../stack/wantedSettings";
 import { namespaceOf } from "../../stack/cluster/objects";
 import type { Snapshot } from "./snapshot";
-
-/** What the stack file states. */
-export interface Wanted {
-  readonly stack: string;
-  readonly settings: Settings;
-  /** Another reading of the stack file, which holds if the cluster has no PostgreSQL. */
-  readonly withoutPostgres?: Settings | undefined;
-  /** `hybrid up` has just run, so it would change nothing. */
-  readonly isDeployed?: true;
-}
 
 export interface StatusContext extends Wanted {
   readonly cluster: Snapshot;

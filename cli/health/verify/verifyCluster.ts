@@ -10,7 +10,7 @@ import type { Progress } from "../../base/terminal/progress";
 import type { VerifyContext } from "./check";
 import { failed, notChecked } from "./diagnosis";
 import { checks } from "./checks";
-import { checkNames } from "../../commands/verify/definition";
+import { checkNames } from "./checkNames";
 import { type Probes, startProbes } from "./probes";
 import { Sandbox, type SandboxOptions } from "./sandbox";
 

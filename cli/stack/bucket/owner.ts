@@ -4,8 +4,9 @@ import type { BucketSettings } from "../../../config/bucketSchema";
 import { deriveKey } from "../../../config/keys/derive";
 import { readSeed } from "../../../config/keys/seed";
 import { rcloneCodes } from "./rclone";
-import { type CheckContext, UnavailableError } from "../checkContext";
-import { maskSecrets } from "../../health/checks/report";
+import type { CheckContext } from "../checkContext";
+import { UnavailableError } from "../../base/unavailableError";
+import { maskSecrets } from "../../base/terminal/printable";
 import { requireSecret } from "../secrets";
 import { withBucketAccess } from "./access";
 
@@ -64,7 +65,7 @@ async function rcloneIn(
     "--log-level=ERROR",
   ];
   const { code, stdout, stderr } = await withBucketAccess(folder, keys, (variables) =>
-    context.run("rclone", args, variables),
+    context.run("rclone", args, { variables }),
   );
   if (code === 0) return stdout;
   const place = `${folder.bucket} at ${folder.endpoint}`;

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { Connection, isNotFound } from "../../../components/kubernetes/connection";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../command";
 import { kubeconfigFiles } from "./kubeconfigFiles";
 
 export const pollMilliseconds = 500;

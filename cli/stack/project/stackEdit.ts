@@ -4,7 +4,6 @@ import { type ParsedStackFile, parseStackFile } from "../../../config/stackText"
 import { valueAt } from "../../../config/values";
 import { parseYaml } from "../../../config/yamlText";
 import { features } from "../../../features";
-import { indented } from "../../commands/import/print";
 
 /* Adds lines to the text of a stack file. A YAML library would format the owner's lines anew. */
 
@@ -29,7 +28,7 @@ function asBlock(text: string, list: YAMLSeq): readonly string[] {
     const [first, ...others] = text.slice(start, end).split("\n");
     const before = comments(position, start);
     position = end;
-    return [...before, `- ${first ?? ""}`, ...indented(others, 2)];
+    return [...before, `- ${first ?? ""}`, ...indentedLines(others, 2)];
   });
   return [...lines, ...comments(position, rangeOf(list)[1])];
 }
@@ -44,7 +43,7 @@ function withEntries(
 ): string {
   const [start, end] = rangeOf(value);
   const block = (added: readonly string[], spaces: number): string =>
-    ["", ...indented(added, spaces)].join("\n");
+    ["", ...indentedLines(added, spaces)].join("\n");
   if (isSeq(value) && value.flow !== true) {
     // A text in block style may end with empty lines, which belong to it.
     const at = text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
@@ -88,12 +87,12 @@ export function withAdditions(
     ({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey("apps"),
   );
   const appended = [
-    ...(apps === undefined ? [`${fullKey("apps")}:`, ...indented(lines, 2)] : []),
+    ...(apps === undefined ? [`${fullKey("apps")}:`, ...indentedLines(lines, 2)] : []),
     ...[...secrets].flatMap(([key, secure]) => [`${key}:`, `  secure: ${secure}`]),
   ];
   const at = text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
   const longer =
-    text.slice(0, at) + ["", ...indented(appended, column)].join("\n") + text.slice(at);
+    text.slice(0, at) + ["", ...indentedLines(appended, column)].join("\n") + text.slice(at);
   const edited = apps === undefined ? longer : withEntries(longer, apps, lines, column);
 
   const old = file.config[fullKey("apps")] ?? [];
@@ -125,7 +124,10 @@ function withListLine(file: ParsedStackFile, section: string, list: string, line
   const [start, end] = rangeOf(map);
   if (map.flow !== true) {
     return pair === undefined
-      ? inserted(lineEnd(text, end), ["", ...indented(block, columnOf(text, start))].join("\n"))
+      ? inserted(
+          lineEnd(text, end),
+          ["", ...indentedLines(block, columnOf(text, start))].join("\n"),
+        )
       : withEntries(text, pair, [`- ${line}`], keyColumn(pair), []);
   }
   if (pair === undefined)
@@ -155,4 +157,8 @@ export function withListEntry(
   const expected = { ...file.config, [fullKey(section)]: { ...old, [list]: entries } };
   if (canonical(configOf(edited)) !== canonical(expected)) return undefined;
   return text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+}
+
+export function indentedLines(lines: readonly string[], spaces: number): readonly string[] {
+  return lines.map((line) => line && " ".repeat(spaces) + line);
 }

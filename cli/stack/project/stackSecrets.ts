@@ -5,7 +5,7 @@ import { isEncrypted } from "../../../config/secrets";
 import { readStackFile } from "../../../config/stackFile";
 import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
 import { features } from "../../../features";
-import type { Invocation } from "../../base/command/definition";
+import type { Invocation } from "../command";
 
 export type SecretState = "set" | "missing" | "not encrypted";
 

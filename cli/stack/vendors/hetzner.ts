@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { isRecord } from "../../../config/values";
-import { type CheckContext, UnavailableError } from "../checkContext";
+import type { CheckContext } from "../checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import { type HttpResponse, jsonBody, sendRequest } from "../../base/http/request";
 
 /** The official tools of Hetzner use the same variable. */

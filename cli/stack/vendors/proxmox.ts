@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
-import { type CheckContext, UnavailableError } from "../checkContext";
+import type { CheckContext } from "../checkContext";
+import { UnavailableError } from "../../base/unavailableError";
 import {
   curlCommand,
   type HttpResponse,
@@ -42,7 +43,7 @@ async function get(
     ];
   } catch (error) {
     if (!(error instanceof UntrustedCertificateError)) throw error;
-    throw new UntrustedCertificateError(error.message, certificateFix(stack));
+    throw new UntrustedCertificateError(error.problem, certificateFix(stack));
   }
 }
 

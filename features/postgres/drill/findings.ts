@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import type { CheckContext } from "../../../cli/stack/checkContext";
 import { backups } from "../../../cli/health/doctor/backups";
-import { pulumiOfChecks } from "../../../cli/stack/runProgram";
 import { run } from "../../../config/processes";
 import type { Context } from "../../../lab/pods/podDrill";
 import { plainEndpoint } from "../../../lab/volumes/bucket";
 import { fakePulumi } from "../../../tests/support/fakePulumi";
 import doctor from "../doctor";
 import { settingsWith } from "./deployment";
+import { fakeContext } from "../../../tests/support/runHybrid";
 
 /** What the doctor reports about a subject, with `N` for each number. */
 export async function findingsOf(context: Context, subject: string): Promise<readonly string[]> {
@@ -16,10 +16,10 @@ export async function findingsOf(context: Context, subject: string): Promise<rea
     settings: settingsWith(),
     now: new Date(),
     // The drill has no state.
-    pulumi: fakePulumi(() => ({ code: 255 }), pulumiOfChecks("drill")),
-    outputs: () => Promise.resolve({ kubeconfig }),
+    pulumi: fakePulumi(() => ({ code: 255 }), fakeContext().pulumi),
+    state: Object.assign(fakeContext().state, { outputs: () => Promise.resolve({ kubeconfig }) }),
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
-    run: (name, args, variables = {}) => {
+    run: (name, args, { variables = {} } = {}) => {
       // Only pods resolve the name of the bucket.
       const own = Object.entries(variables).map(
         ([key, value]) => [key, key.endsWith("_ENDPOINT") ? plainEndpoint : value] as const,

@@ -4,6 +4,7 @@ import { exampleInput } from "../../../tests/support/examples";
 import { type Answer, stateText } from "../../../tests/support/fakePulumi";
 import { postgres } from "..";
 import doctor from "../doctor";
+import { ran } from "../../../tests/support/runHybrid";
 
 const stateWith =
   (name: string): Answer =>
@@ -22,7 +23,7 @@ it.each<[string, Answer, string]>([
   const context = checkContext({
     origin: "http://127.0.0.1:1",
     outputs: { kubeconfig: "of a cluster" },
-    run: () => Promise.resolve({ code: 1, stdout: "", stderr: 'namespaces "databases" not found' }),
+    run: () => ran({ code: 1, stdout: "", stderr: 'namespaces "databases" not found' }),
     pulumi,
   });
   const apps = [

@@ -11,6 +11,7 @@ import { findDamageScript, findLossScript } from "../../../components/backup/scr
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
+import { ran } from "../../support/runHybrid";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
 
@@ -21,10 +22,10 @@ it("a purge trusts the private root of a NAS", async () => {
   await backups.find({
     ...context,
     name: "wiki",
-    run: (_program, _args, variables) => {
+    run: (_program, _args, { variables } = {}) => {
       const file = variables?.["RCLONE_CA_CERT"];
       trusted.add(file === undefined ? "public roots" : readFileSync(file, "utf8").trim());
-      return Promise.resolve({ code: 0, stdout: "", stderr: "" });
+      return ran({ code: 0, stdout: "", stderr: "" });
     },
   });
   expect([...trusted]).toEqual([ca.trim()]);
@@ -32,7 +33,7 @@ it("a purge trusts the private root of a NAS", async () => {
 
 it("a missing bucket is not an empty one, for a purge and for a list of backups", async () => {
   const { context } = new BackupCluster(stackWith({ backup: bucket }));
-  const run = () => Promise.resolve({ code: 3, stdout: "", stderr: "directory not found" });
+  const run = () => ran({ code: 3, stdout: "", stderr: "directory not found" });
   const { appBackups } = context.settings;
   if (appBackups === undefined) throw new Error("no bucket");
   const message = "backups at https://s3.example.net was not found";
@@ -50,7 +51,7 @@ it.each([
     const { context } = new BackupCluster(stackWith({ backup: bucket }));
     const run = (_program: string, args: readonly string[]) => {
       expect(args.at(-1)).toMatch(/\/_repositories\/wiki\.bucket$/);
-      return Promise.resolve({ code, stdout, stderr: "" });
+      return ran({ code, stdout, stderr: "" });
     };
     const ofBucket = holder("wiki", "bucket", {
       list: (log) => {

@@ -107,7 +107,10 @@ it("a job trusts the private root", async () => {
   const script = `${trustScript({ ca })} rclone lsf "$REMOTE"`;
   const env = { ...Object.fromEntries(variables), HOME: directory, REMOTE: remote };
   world = { ...empty, objects: { file: new Date() } };
-  expect((await cluster().run("sh", ["-c", script], env)).stdout).toBe("file\n");
+  expect(
+    (await cluster().run("sh", ["-c", script], { variables: { ...env, AWS_CA_BUNDLE: undefined } }))
+      .stdout,
+  ).toBe("file\n");
 });
 
 it("reports a default prefix only if another stack of the project uses the same folder", () => {

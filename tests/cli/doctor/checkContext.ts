@@ -1,10 +1,14 @@
 import type { Finding } from "../../../cli/health/checks/check";
-import type { CheckContext, RunProgram } from "../../../cli/stack/checkContext";
+import type { CheckContext } from "../../../cli/stack/checkContext";
+import type { RunProgram, StackContext } from "../../../cli/stack/context";
+import { StackState } from "../../../cli/stack/state/stackState";
 import { checks } from "../../../cli/health/doctor";
 import { type CheckResult, runChecks } from "../../../cli/health/checks/runChecks";
-import { pulumiOfChecks, runProgram } from "../../../cli/stack/runProgram";
+import { thisMachine } from "../../../cli/base/machine";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 import { type Answer, fakePulumi } from "../../support/fakePulumi";
 import { type Overrides, settings, type SettingsInput } from "../../support/settings";
+import { root } from "../../../config/root";
 
 export const secrets = {
   hcloudToken: "w".repeat(64),
@@ -26,25 +30,27 @@ export interface ContextInput {
 }
 
 /** A context whose APIs use plain HTTP, which a stack file does not allow. */
-export function checkContext(input: ContextInput): CheckContext {
+export function checkContext(input: ContextInput): StackContext {
   const stackSettings = structuredClone(settings(input.settings ?? {}));
   const { cluster, dns, vault, sites } = stackSettings;
   sites.home.proxmox.endpoint = `${input.origin}/`;
   for (const bucket of [cluster.etcd.snapshots, dns.backup, vault.snapshots]) {
     if (bucket !== undefined) bucket.endpoint = input.origin;
   }
-  return {
-    directory: "/nowhere",
-    project: "hybrid",
-    stack: "test",
+  const real = fakeContext({}, { ...fakeMachine(), run: thisMachine.run });
+  const pulumi = fakePulumi(input.pulumi ?? (() => ({ code: 255 })), real.pulumi);
+  const state = new StackState(() => pulumi);
+  state.outputs = () => Promise.resolve(input.outputs ?? {});
+  return fakeContext({
+    directory: root,
     settings: stackSettings,
     now: input.now ?? new Date(),
     secrets: () => Promise.resolve(input.secrets ?? secrets),
-    outputs: () => Promise.resolve(input.outputs ?? {}),
-    run: input.run ?? runProgram,
-    pulumi: fakePulumi(input.pulumi ?? (() => ({ code: 255 })), pulumiOfChecks("test")),
+    state,
+    run: input.run ?? real.run,
+    pulumi,
     endpoints: { hetzner: `${input.origin}/v1` },
-  };
+  });
 }
 
 /** Runs one check. */

@@ -6,7 +6,7 @@ import { defaultVersions } from "../../../catalog/images";
 import { pinsChecked } from "../../../catalog/checked";
 import { checks } from "../../../cli/health/doctor";
 import { requiredPrivileges } from "../../../cli/health/doctor/proxmoxToken";
-import { UnavailableError } from "../../../cli/stack/checkContext";
+import { UnavailableError } from "../../../cli/base/unavailableError";
 import { formatText } from "../../../cli/health/checks/report";
 import { exitCode, runChecks } from "../../../cli/health/checks/runChecks";
 import { upCommand } from "../../../cli/commands/up/definition";
@@ -15,6 +15,7 @@ import { certificateAuthority } from "../../support/controlPlanes";
 import { stateText } from "../../support/fakePulumi";
 import { checkContext, type ContextInput, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub, type World } from "./vendorStub";
+import { ran } from "../../support/runHybrid";
 
 const hour = 3_600_000;
 const recipient = `age1${"q".repeat(58)}`;
@@ -305,7 +306,7 @@ describe("an error of the engine", () => {
 
 describe("the check of the tools", () => {
   const printing = (output: string) => ({
-    run: () => Promise.resolve({ code: 0, stdout: output, stderr: "" }),
+    run: () => ran({ code: 0, stdout: output, stderr: "" }),
   });
 
   it.each([

@@ -14,6 +14,7 @@ describe("the check of the state backups", () => {
 
   beforeEach(() => {
     directory = mkdtempSync(path.join(tmpdir(), "hybrid-doctor-state-"));
+    writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
     mkdirSync(remote());
     writeFileSync(
       path.join(directory, "backup.yaml"),

@@ -4,6 +4,7 @@ import { resourceType } from "../../../config/resourceTypes";
 import { newestTalos, talosctlFor } from "../../../config/versions";
 import { stateText } from "../../support/fakePulumi";
 import { checkContext, type ContextInput, runCheck } from "./checkContext";
+import { ran } from "../../support/runHybrid";
 
 /** A stack file without a version of Talos, and a state with this one. */
 function deployed(talosVersion: string): ContextInput {
@@ -36,7 +37,7 @@ it.each([
   [newestTalos, "v1.13.14", "problem"],
   [newestTalos, talosctlFor(newestTalos), "ok"],
 ])("judges for a cluster with Talos %s the talosctl %s: %s", async (version, stdout, outcome) => {
-  const run = () => Promise.resolve({ code: 0, stdout, stderr: "" });
+  const run = () => ran({ code: 0, stdout, stderr: "" });
   const found = await runCheck(checkContext({ ...deployed(version), run }), "versions");
   const talosctl = found.find(({ subject }) => subject === "talosctl");
   expect(talosctl?.outcome).toBe(outcome);

@@ -4,6 +4,7 @@ import path from "node:path";
 import { run } from "../../../cli/commands/map/run";
 import { stackCluster } from "../../../cli/commands/map/stackCluster";
 import { exampleText } from "../../support/examples";
+import { fakeContext } from "../../support/runHybrid";
 
 jest.mock("../../../cli/commands/map/stackCluster", () => ({ stackCluster: jest.fn() }));
 
@@ -11,10 +12,8 @@ let directory: string;
 const inProject = (file: string): string => path.join(directory, file);
 const map = (options: object = {}): Promise<number> =>
   run({
-    directory,
-    stack: "mine",
+    ...fakeContext({ directory, stack: "mine" }),
     args: [],
-    interruption: new AbortController().signal,
     options: { output: undefined, offline: false, kubeconfig: undefined, ...options },
   });
 const page = (): string => readFileSync(inProject("dist/map/mine.html"), "utf8");

@@ -14,6 +14,7 @@ import type { Settings } from "../../../config/schema";
 import { features } from "../../../features";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../support/examples";
+import { ran } from "../../support/runHybrid";
 
 const [night, morning] = ["2026-11-21T03:13:00.000Z", "2026-11-21T09:00:00.000Z"];
 
@@ -64,7 +65,7 @@ const bucketWithout = (missing = /^$/, code = 0): BucketContext => ({
     const listed = Object.entries(files)
       .filter(([name]) => name.startsWith(folder) && !missing.test(name))
       .map(([name, time]) => ({ Path: name.slice(folder.length), ModTime: time, Size: 1 }));
-    return Promise.resolve({ code, stdout: JSON.stringify(listed), stderr: "timeout" });
+    return ran({ code, stdout: JSON.stringify(listed), stderr: "timeout" });
   },
 });
 

@@ -1,4 +1,5 @@
-import { defineCommand, type GroupDefinition } from "../../../base/command/definition";
+import type { GroupDefinition } from "../../../base/command/definition";
+import { defineCommand } from "../../../stack/command";
 import { jsonOption, stackOption, yesOption } from "../../../base/command/options";
 
 const app = [{ name: "<app>", description: "its name in hybrid:apps" }];

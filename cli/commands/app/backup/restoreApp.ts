@@ -7,7 +7,7 @@ import { restoreParts } from "./restoreParts";
 import { type Found, findHolders, searchesOf } from "../../../backups/data/searches";
 import { partOf, shortId } from "../../../backups/data/text";
 import { type Users, Workloads } from "../../../backups/data/workloads";
-import type { Invocation } from "../../../base/command/definition";
+import type { Invocation } from "../../../stack/command";
 import { UsageError } from "../../../base/command/exitCodes";
 import { selectStack } from "../../../stack/selectStack";
 import { confirm } from "../../../base/terminal/confirm";
@@ -16,8 +16,7 @@ import { useStoredPassphrase } from "../../../stack/passphrase";
 import { printableLines } from "../../../base/terminal/printable";
 import { shellWord } from "../../../base/terminal/shell";
 import { requireOwnNodes } from "../../../stack/cluster/connect";
-import type { Wanted } from "../../../health/status/context";
-import { wantedOf } from "../../../stack/wantedSettings";
+import { type Wanted, wantedOf } from "../../../stack/wantedSettings";
 import {
   type AppInvocation,
   type Application,

@@ -1,4 +1,4 @@
-import { defineCommand } from "../../../base/command/definition";
+import { defineCommand } from "../../../stack/command";
 
 export const appCopyCommand = defineCommand({
   name: "app copy",

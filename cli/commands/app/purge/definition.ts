@@ -1,4 +1,4 @@
-import { defineCommand } from "../../../base/command/definition";
+import { defineCommand } from "../../../stack/command";
 
 export const appPurgeCommand = defineCommand({
   name: "app purge",
@@ -9,6 +9,7 @@ export const appPurgeCommand = defineCommand({
   options: { keepBackups: { description: "leave its backups in the bucket" } },
   stack: true,
   needs: () => ({ tools: ["pulumi", "kubectl", "rclone"], passphrase: "required" }),
+  rewritesStackFile: true,
   examples: ["hybrid app purge wiki", "hybrid app purge wiki --keep-backups"],
   load: () => import("./run"),
 });

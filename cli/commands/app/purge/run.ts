@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { Connection } from "../../../../components/kubernetes/connection";
 import { PulumiCli } from "../../../../config/pulumi/cli";
-import type { Invocation } from "../../../base/command/definition";
+import type { Invocation } from "../../../stack/command";
 import { createContext } from "../../../stack/createContext";
 import { confirm } from "../../../base/terminal/confirm";
 import { Progress } from "../../../base/terminal/progress";

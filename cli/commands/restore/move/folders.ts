@@ -7,7 +7,7 @@ import { writtenBuckets } from "../../../../config/backups/writtenBuckets";
 import type { BucketSettings } from "../../../../config/bucketSchema";
 import type { Settings } from "../../../../config/schema";
 import { rclone } from "../../../stack/bucket/rclone";
-import { maskSecrets } from "../../../health/checks/report";
+import { maskSecrets } from "../../../base/terminal/printable";
 import { withBucketAccess } from "../../../stack/bucket/access";
 import type { RestoreRun } from "../context";
 import type { StackKeys } from "./keys";

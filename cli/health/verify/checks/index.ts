@@ -1,6 +1,6 @@
 import { ok } from "../../checks/check";
 import type { Check } from "../check";
-import type { CheckName } from "../../../commands/verify/definition";
+import type { CheckName } from "../checkNames";
 import { delegation } from "./delegation";
 import { dns } from "./dns";
 import { gateway } from "./gateway";

@@ -44,7 +44,8 @@ function backupContextOf({ stage }: Context, settings: Settings): BackupContext 
     kubeconfig: stage.kubeconfigFile,
     interruption: stage.signal,
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
-    run: (name, args, variables) => run(name, args, { env: { PATH, KUBECACHEDIR, ...variables } }),
+    run: (name, args, { variables } = {}) =>
+      run(name, args, { env: { PATH, KUBECACHEDIR, ...variables } }),
   };
 }
 

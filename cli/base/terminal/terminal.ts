@@ -1,0 +1,86 @@
+import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
+import { printableLines } from "./printable";
+import type { Screen } from "./progress";
+
+export interface Streams {
+  readonly stdin: Readable & { readonly isTTY?: boolean };
+  readonly stdout: Writable & Screen;
+  readonly stderr: Writable & Screen;
+}
+
+export interface Consent {
+  /** `--yes` answers the question. */
+  readonly yes: boolean;
+  /** What a refusal leaves: `nothing was deployed`. */
+  readonly otherwise: string;
+}
+
+/** Prints and asks. Texts lose their control sequences, because they can quote the cluster. */
+export class Terminal {
+  public constructor(
+    /** For bytes that are no message, such as a log or a dump. */
+    public readonly streams: Streams,
+    private readonly interruption: AbortSignal,
+  ) {}
+
+  /** Whether a person types the input. */
+  public get isInteractive(): boolean {
+    return this.streams.stdin.isTTY === true;
+  }
+
+  /** Prints a result on standard output. */
+  public readonly print = (text: string): void => {
+    this.streams.stdout.write(`${printableLines(text)}\n`);
+  };
+
+  public readonly json = (value: unknown): void => {
+    this.streams.stdout.write(`${JSON.stringify(value, undefined, 2)}\n`);
+  };
+
+  /** Prints on standard error, so that a script does not read the text as a result. */
+  public readonly note = (text: string): void => {
+    this.streams.stderr.write(`${printableLines(text)}\n`);
+  };
+
+  public readonly warn = (text: string): void => {
+    this.note(`warning: ${text}`);
+  };
+
+  /**
+   * Asks a question, and reads one line. At the end of the input, the answer is empty.
+   *
+   * @param again is printed after an empty line on a terminal: Enter during a long phase is no answer. With `null`, it is one
+   */
+  public async ask(question: string, again: string | null = question): Promise<string> {
+    const { stdin, stdout } = this.streams;
+    stdout.write(`${question} `);
+    if (!stdin.readableEnded) {
+      const lines = createInterface({ input: stdin, signal: this.interruption });
+      for await (const line of lines) {
+        if (again !== null && this.isInteractive && line.trim() === "") {
+          stdout.write(`${again} `);
+          continue;
+        }
+        lines.close();
+        return line.trim();
+      }
+    }
+    stdout.write("\n");
+    this.interruption.throwIfAborted();
+    return "";
+  }
+
+  /** Only "yes" and "y" confirm; the end of the input does not. */
+  public readonly confirm = async (question: string): Promise<boolean> =>
+    /^y(es)?$/i.test(await this.ask(`${question} [yes/no]`, "[yes/no]"));
+
+  /** @throws Error unless the owner agrees */
+  public async requireConsent(question: string, { yes, otherwise }: Consent): Promise<void> {
+    if (yes) this.print(`${question} yes`);
+    else if (!(await this.confirm(question))) {
+      const fix = this.isInteractive ? "" : ". Fix: answer yes, or add --yes";
+      throw new Error(`not confirmed: ${otherwise}${fix}`);
+    }
+  }
+}

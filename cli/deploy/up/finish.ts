@@ -1,0 +1,67 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { type Json, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { exitCodes } from "../../base/command/exitCodes";
+import { writeCredentials } from "../../stack/cluster/credentials";
+import { createContext } from "../../stack/createContext";
+import { claimFolder } from "../../stack/bucket/owner";
+import { clusterStatus } from "../../health/status/clusterStatus";
+import { hasFailedDeployment } from "../../health/status/report";
+import { backUpState } from "./backup";
+import type { UpContext } from "./context";
+import { takeFirstBaseBackups } from "./firstBaseBackups";
+import type { Prepared } from "./prepare";
+import { isMissingBucket, resultScreen, vaultSetupFile } from "./result";
+
+function writeVaultSetup({ directory, stack }: UpContext, script: string): void {
+  if (script === "") return;
+  const file = path.join(directory, vaultSetupFile(stack));
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, script);
+}
+
+/** The next run tries again, and the doctor reports a bucket that does not answer. */
+async function markFolder({ directory, stack, settings, progress }: UpContext): Promise<void> {
+  await claimFolder(createContext(directory, stack, settings)).catch((error: unknown) => {
+    progress.say(
+      `warning: the folder of hybrid:backup is not marked as this cluster's: ${messageOf(error)}`,
+    );
+  });
+}
+
+/** The backup comes first: it alone cannot be repeated after the state is lost. */
+export async function finish(
+  context: UpContext,
+  { hasChanges, findings, plan }: Pick<Prepared, "hasChanges" | "findings" | "plan">,
+): Promise<number> {
+  const { directory, stack, settings, progress, interruption } = context;
+  const backup = await backUpState(context, hasChanges);
+  try {
+    interruption.throwIfAborted();
+    const outputs = await progress.phase("writing the credentials", async () => {
+      await writeCredentials(directory, stack, settings);
+      return (await createContext(directory, stack, settings).state.outputs()) as Json;
+    });
+    await markFolder(context);
+    writeVaultSetup(context, textAt(outputs, "vaultSetup"));
+    const hasBaseBackups = await takeFirstBaseBackups(context, plan);
+    const kubeconfig = path.join(directory, "kubeconfig");
+    const status = await progress
+      .phase("reading the cluster", () =>
+        clusterStatus({ stack, settings, isDeployed: true }, kubeconfig),
+      )
+      .catch(messageOf);
+    const buckets = findings.filter(isMissingBucket);
+    progress.say(`\n${resultScreen({ ...context, outputs, status, backup, findings: buckets })}`);
+    const isDown = typeof status === "string" || hasFailedDeployment(status.report);
+    return backup.hasFailed || !hasBaseBackups || isDown ? exitCodes.failure : exitCodes.success;
+  } catch (error) {
+    if (backup.remote === undefined) progress.say(backup.task ?? "");
+    if (!interruption.aborted) throw error;
+    throw new Error(
+      `interrupted: the stack is deployed. Fix: 'hybrid up --stack ${stack}' does the rest`,
+      { cause: error },
+    );
+  }
+}

@@ -1,0 +1,20 @@
+/** In the order in which they run. `policy` restricts the pods of the checks before it. */
+export const checkNames = [
+  "kubespan",
+  "pods",
+  "network",
+  "services",
+  "dns",
+  "nameservers",
+  "delegation",
+  "gateway",
+  "https",
+  "login",
+  "registry",
+  "policy",
+  "volumes",
+  "vault",
+] as const;
+export type CheckName = (typeof checkNames)[number];
+
+export const defaultTimeoutSeconds = 180;

@@ -1,0 +1,58 @@
+import type { RunOptions, RunResult } from "../../config/processes";
+import type { PulumiCli } from "../../config/pulumi/cli";
+import type { Settings } from "../../config/schema";
+import type { Needs } from "../base/command/definition";
+import type { Progress } from "../base/terminal/progress";
+import type { Terminal } from "../base/terminal/terminal";
+import type { Wait } from "../base/wait";
+import type { StackState } from "./state/stackState";
+
+/** Runs a program to its end, whatever its exit code. @throws UnavailableError if it is not installed */
+export type RunProgram = (
+  program: string,
+  args: readonly string[],
+  options?: RunOptions & { readonly variables?: NodeJS.ProcessEnv },
+) => Promise<RunResult>;
+
+/**
+ * The stack that a command is handed. Each part is read when it is first used, and then remembered.
+ * A function narrows it with `Pick`, and builds no client of its own.
+ */
+export interface StackContext {
+  /** Directory of Pulumi.yaml, and the working directory. For a command without a project, where the user typed it. */
+  readonly directory: string;
+  /** From `--stack`, or else the selected or the only stack. Empty without `stack` in the definition. */
+  readonly stack: string;
+  /** Aborted by Ctrl-C. The process ends when the command has ended. */
+  readonly interruption: AbortSignal;
+  /** The start of the command. */
+  readonly now: Date;
+  /** The validated stack file. A copy by `...` reads it, and `extended` does not. @throws ConfigError */
+  readonly settings: Settings;
+  /** Decrypted secrets of the stack by key, without namespace. @throws UnavailableError */
+  readonly secrets: () => Promise<Readonly<Record<string, string>>>;
+  readonly state: StackState;
+  /** Pulumi for this stack. Its methods throw UnavailableError. */
+  readonly pulumi: PulumiCli;
+  /** Base URLs of the vendor APIs. */
+  readonly endpoints: { readonly hetzner: string };
+  readonly terminal: Terminal;
+  /** On standard output, or with `--json` on standard error. */
+  readonly progress: Progress;
+  readonly wait: Wait;
+  readonly run: RunProgram;
+  /** Gets tools and the passphrase that only some runs of the command need. */
+  readonly prepare: (needs: Needs) => Promise<void>;
+  /** A context that remembers nothing: for another stack or project, or after an edit of the stack file. */
+  readonly open: (place?: Partial<Pick<StackContext, "directory" | "stack">>) => StackContext;
+}
+
+/** A context with further or other members. It reads no part. */
+export const extended = <Context extends object, More extends object>(
+  context: Context,
+  more: More,
+): Omit<Context, keyof More> & More =>
+  Object.defineProperties(
+    {},
+    { ...Object.getOwnPropertyDescriptors(context), ...Object.getOwnPropertyDescriptors(more) },
+  ) as Omit<Context, keyof More> & More;

@@ -1,0 +1,100 @@
+// @lazyImports
+import { MissingProgramError } from "../../config/processes";
+import { PulumiCli } from "../../config/pulumi/cli";
+import { pulumiEnvironment } from "../../config/pulumi/process";
+import { readStackFile } from "../../config/stackFile";
+import type { Machine } from "../base/machine";
+import { once } from "../base/once";
+import { Progress } from "../base/terminal/progress";
+import { Terminal } from "../base/terminal/terminal";
+import { UnavailableError } from "../base/unavailableError";
+import { Wait } from "../base/wait";
+import { rcloneEnvironment } from "./bucket/rclone";
+import type { RunProgram, StackContext } from "./context";
+import { preparePassphrase } from "./passphrase";
+import { readSettings, settingsOf } from "./settings";
+import { StackState } from "./state/stackState";
+import { hetznerEndpoint } from "./vendors/hetzner";
+
+export interface ContextRequest extends Pick<StackContext, "directory" | "stack" | "interruption"> {
+  readonly rewritesStackFile?: boolean | undefined;
+  readonly isVerbose?: boolean;
+  readonly printsJson?: boolean;
+}
+
+/** The commands of Pulumi that leave the state as it is. */
+const readsOnly = /^(version|whoami|config|preview|stack (export|output|ls))\b/;
+
+async function secretsOf({ pulumi, directory, stack }: StackContext) {
+  const config = await pulumi.decryptedConfig(readStackFile(directory, stack));
+  const secrets = Object.entries(config).filter(([, { secret }]) => secret);
+  return Object.fromEntries(
+    secrets.map(([key, { value }]) => [key.replace("hybrid:", ""), value ?? ""]),
+  );
+}
+
+/** The context of a stack on a machine. It reads nothing yet. */
+export function openContext(request: ContextRequest, machine: Machine): StackContext {
+  const { directory, stack, interruption } = request;
+  const { streams } = machine;
+  const terminal = new Terminal(streams, interruption);
+  const progress = new Progress({
+    screen: request.printsJson ? streams.stderr : streams.stdout,
+    isVerbose: request.isVerbose,
+  });
+  const run: RunProgram = async (program, args, { variables, ...options } = {}) => {
+    const env = options.env ?? (program === "rclone" ? rcloneEnvironment() : pulumiEnvironment());
+    try {
+      return await machine.run(program, args, { ...options, env: { ...env, ...variables } });
+    } catch (error) {
+      if (!(error instanceof MissingProgramError)) throw error;
+      throw new UnavailableError(`${program} is not installed`, error.fix);
+    } finally {
+      if (program === "pulumi" && !readsOnly.test(args.join(" "))) state.forget();
+    }
+  };
+  const pulumi = once(
+    () =>
+      new PulumiCli({
+        stack,
+        cwd: directory,
+        run,
+        explain: ({ summary, fix }) => new UnavailableError(summary, fix),
+      }),
+  );
+  const state = new StackState(pulumi);
+  const settings = once(() =>
+    request.rewritesStackFile
+      ? settingsOf(directory, stack)
+      : readSettings(directory, stack, terminal.warn),
+  );
+  const context: StackContext = {
+    directory,
+    stack,
+    interruption,
+    now: new Date(),
+    get settings() {
+      return settings();
+    },
+    secrets: once(() => secretsOf(context)),
+    state,
+    get pulumi() {
+      return pulumi();
+    },
+    get endpoints() {
+      return { hetzner: hetznerEndpoint() };
+    },
+    terminal,
+    progress,
+    wait: new Wait(machine.clock, interruption, (line) => {
+      progress.say(line);
+    }),
+    run,
+    prepare: async ({ tools, passphrase }) => {
+      await machine.ensureTools(tools, interruption);
+      if (passphrase !== undefined && stack !== "") await preparePassphrase(context, passphrase);
+    },
+    open: (place) => openContext({ ...request, ...place }, machine),
+  };
+  return context;
+}

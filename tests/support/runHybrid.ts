@@ -1,0 +1,139 @@
+import { Readable, Writable } from "node:stream";
+import { exitCodeOf } from "../../cli/base/command/exitCodes";
+import type { Machine } from "../../cli/base/machine";
+import { printableLines } from "../../cli/base/terminal/printable";
+import { runCommandLine } from "../../cli/commandLine/runCommandLine";
+import { extended, type StackContext } from "../../cli/stack/context";
+import { openContext } from "../../cli/stack/openContext";
+import { messageOf } from "../../config/messageOf";
+import { MissingProgramError, run, type RunOptions, type RunResult } from "../../config/processes";
+
+type Answer = Partial<Pick<RunResult, "code" | "stdout" | "stderr">>;
+
+/** The result of a program that has ended with this answer. */
+export function ran({ code = 0, stdout = "", stderr = "" }: Answer): Promise<RunResult> {
+  const [output, bytes] = [stdout + stderr, Buffer.from(stdout)];
+  return Promise.resolve({ code, stdout, stderr, output, bytes, isTimedOut: false });
+}
+
+/** Stands for a program. `"real"` runs the installed one. */
+export type FakeProgram =
+  "real" | ((args: readonly string[], options: RunOptions) => Answer | Promise<Answer>);
+
+export interface MachineInput {
+  /** By name. Any other program is not installed. */
+  readonly programs?: Readonly<Record<string, FakeProgram>>;
+  /** What the owner types. */
+  readonly input?: string | Buffer;
+  readonly isTerminal?: boolean;
+  /** Called after each pause, with the seconds since the start. No pause takes real time. */
+  readonly onPause?: (seconds: number) => void;
+}
+
+export interface FakeMachine extends Machine {
+  readonly printed: {
+    stdout: string;
+    stderr: string;
+    /** Both streams, in the order of writing. */
+    output: string;
+  };
+  /** Each started program with its arguments. */
+  readonly calls: string[];
+}
+
+export function fakeMachine(given: MachineInput = {}): FakeMachine {
+  const { programs = {}, input = "", isTerminal: isTTY = false, onPause } = given;
+  const printed = { stdout: "", stderr: "", output: "" };
+  const calls: string[] = [];
+  const screen = (name: "stdout" | "stderr"): Writable =>
+    new Writable({
+      write: (chunk: Buffer, _encoding, done) => {
+        printed[name] += chunk.toString();
+        printed.output += chunk.toString();
+        done();
+      },
+    });
+  const stdin = Object.assign(Readable.from([Buffer.from(input)], { objectMode: false }), {
+    isTTY,
+  });
+  let elapsed = 0;
+  return {
+    printed,
+    calls,
+    streams: { stdin, stdout: screen("stdout"), stderr: screen("stderr") },
+    clock: {
+      milliseconds: () => elapsed,
+      sleep: async (milliseconds, signal) => {
+        await new Promise((resolve) => setImmediate(resolve));
+        elapsed += milliseconds;
+        onPause?.(elapsed / 1_000);
+        signal?.throwIfAborted();
+      },
+    },
+    ensureTools: () => Promise.resolve(),
+    run: async (program, args, options = {}) => {
+      calls.push([program, ...args].join(" "));
+      const fake = programs[program];
+      if (fake === undefined) throw new MissingProgramError(program);
+      if (fake === "real") return run(program, args, options);
+      const result = await ran(await fake(args, options));
+      if (result.output !== "") options.onOutput?.(result.output);
+      return result;
+    },
+  };
+}
+
+/** The real context on a fake machine, for a test of one function. */
+export const fakeContext = (
+  parts: Partial<StackContext> = {},
+  machine: Machine = fakeMachine(),
+): StackContext => {
+  const { directory = "/nowhere", stack = "test" } = parts;
+  const { interruption = new AbortController().signal } = parts;
+  return extended(openContext({ directory, stack, interruption }, machine), parts) as StackContext;
+};
+
+export interface CommandInput extends MachineInput {
+  /** Where the owner types the command. */
+  readonly directory: string;
+  /** Added to the variables of the process. */
+  readonly env?: NodeJS.ProcessEnv;
+  /** Ctrl-C. */
+  readonly interruption?: AbortSignal;
+}
+
+export type CommandResult = FakeMachine["printed"] & {
+  readonly code: number;
+  readonly calls: readonly string[];
+};
+
+/**
+ * Runs the words after `hybrid` in this process, on a fake machine. Files and connections are real.
+ * It changes the working directory and the variables meanwhile, so only one runs at a time.
+ */
+export async function runHybrid(
+  line: string | readonly string[],
+  given: CommandInput,
+): Promise<CommandResult> {
+  const { directory, env, interruption = new AbortController().signal } = given;
+  const machine = fakeMachine(given);
+  const before = { directory: process.cwd(), env: { ...process.env } };
+  Object.assign(
+    process.env,
+    { KUBECONFIG: "", HYBRID_PUBLIC_ADDRESS_URL: "http://127.0.0.1:1/" },
+    env,
+  );
+  process.chdir(directory);
+  const words = typeof line === "string" ? line.split(" ") : line;
+  const code = await runCommandLine(words, { machine, interruption, stopAtOnce: () => undefined })
+    .catch((error: unknown) => {
+      machine.streams.stderr.write(`${printableLines(messageOf(error))}\n`);
+      return exitCodeOf(error);
+    })
+    .finally(() => {
+      process.chdir(before.directory);
+      for (const name of Object.keys(process.env)) Reflect.deleteProperty(process.env, name);
+      Object.assign(process.env, before.env);
+    });
+  return { ...machine.printed, code, calls: machine.calls };
+}
