@@ -35,6 +35,7 @@ import { type LabNetworks, onLoopback } from "./stackFile/loopback";
 import { readSourceRecord, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
 import { startSupervisor, stopSupervisor } from "./supervisor/control";
+import { run } from "../config/processes";
 
 export { LabError, type LabNetworks };
 
@@ -314,7 +315,7 @@ export class Lab {
     const place = { ...options, cwd, env: { ...this.#env, ...variables } };
     if (isDeployment(args[0])) {
       const withConfig = args.toSpliced(1, 0, "--config-file", this.#configFile);
-      return runEngine(withConfig, { ...place, logFile, progress: this.#options.progress });
+      return runEngine({ run, logFile, progress: this.#options.progress }, withConfig, place);
     }
     // Other commands print the state and its secrets.
     appendFileSync(logFile, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });

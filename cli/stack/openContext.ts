@@ -62,11 +62,11 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
         explain: ({ summary, fix }) => new UnavailableError(summary, fix),
       }),
   );
-  const state = new StackState(pulumi);
+  const state = new StackState(pulumi, request);
   const settings = once(() =>
     request.rewritesStackFile
-      ? settingsOf(directory, stack)
-      : readSettings(directory, stack, terminal.warn),
+      ? settingsOf(directory, stack, state.resourcesNow)
+      : readSettings(directory, stack, terminal.warn, state.resourcesNow),
   );
   const context: StackContext = {
     directory,

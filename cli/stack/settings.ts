@@ -1,5 +1,5 @@
 import path from "node:path";
-import { stateReader } from "../../config/deployedDatabases";
+import { type ReadState, stateReader } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import type { Settings } from "../../config/schema";
@@ -14,15 +14,16 @@ export function readSettings(
   directory: string,
   stack: string,
   warn: (message: string) => void = ignore,
+  readState: ReadState = stateReader(stack, directory),
 ): Settings {
   const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
-  return parseSettings(text, stack, warn, directory, features, stateReader(stack, directory));
+  return parseSettings(text, stack, warn, directory, features, readState);
 }
 
 /** The settings for a run of the engine, which reports their warnings, and can rewrite the file. @throws ConfigError */
-export function settingsOf(directory: string, stack: string): Settings {
+export function settingsOf(directory: string, stack: string, readState?: ReadState): Settings {
   // Names a missing or unreadable file.
   readStackFile(directory, stack);
   refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
-  return readSettings(directory, stack);
+  return readSettings(directory, stack, ignore, readState);
 }

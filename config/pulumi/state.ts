@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { resourceType } from "../resourceTypes";
 import { PulumiError } from "./error";
 
 /** A resource in the state. */
@@ -70,3 +71,18 @@ export function unwrapSecrets(value: unknown): unknown {
   }
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, unwrapSecrets(part)]));
 }
+
+/** The outputs in a decrypted state, as `pulumi stack output --show-secrets` prints them. */
+export const outputsIn = ({ deployment }: ExportedState): Readonly<Record<string, unknown>> =>
+  unwrapSecrets(
+    deployment.resources.find(({ type, parent }) => type === resourceType.stack && !parent)
+      ?.outputs ?? {},
+  ) as Readonly<Record<string, unknown>>;
+
+/** Each secret keeps only its signature. The result has no `version`, so Pulumi refuses to import it. */
+export const withoutSecrets = ({ deployment }: ExportedState): ExportedState =>
+  JSON.parse(
+    JSON.stringify({ deployment }, function (this: object, key, value: unknown) {
+      return signatureKey in this && ["plaintext", "ciphertext"].includes(key) ? undefined : value;
+    }),
+  ) as ExportedState;

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../cli/shared/shell";
-import { programsOf, toolOf } from "../../cli/tools/recipes";
+import { shellWord } from "../../cli/base/terminal/shell";
+import { programsOf, toolOf } from "../../cli/base/tools/recipes";
 import { packageDirectory } from "../../config/root";
 
 /**

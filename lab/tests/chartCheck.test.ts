@@ -15,6 +15,7 @@ import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
 import { simulatedVariable } from "../../config/simulatedRun";
 import { toolDirectory } from "../../simulation/installation";
+import { fakeContext, fakeMachine } from "../../tests/support/runHybrid";
 
 /* The real Helm, with a repository on this machine. */
 
@@ -65,6 +66,7 @@ function check(changes: readonly object[], action = "create"): Promise<readonly 
     directory,
     settings: { cluster: { kubernetesVersion: "v1.99.0" } } as Settings,
     progress: new Progress({ screen: { write: () => true } }),
+    run: fakeContext({}, fakeMachine({ programs: { helm: "real" } })).run,
     interruption: new AbortController().signal,
   };
   return checkCharts(context, { resources } as unknown as Plan);

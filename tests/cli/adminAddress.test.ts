@@ -31,6 +31,7 @@ import { certificateAuthority } from "../support/controlPlanes";
 import { exampleText } from "../support/examples";
 import { homeNode, vpsNode } from "../support/settings";
 import { publicAddress, tokens, useWorld } from "./init/vendors";
+import { fakeContext, fakeMachine } from "../support/runHybrid";
 
 /* `make drill NAME=admin-address` runs the commands. */
 
@@ -170,9 +171,10 @@ it.each<[readonly string[], string, string, object | undefined]>([
 ])(
   "with %j, the question has '%s', and the answer '%s' gives %j",
   async (cidrs, part, answer, choice) => {
-    const ask = jest.fn<Promise<string>, [string]>().mockResolvedValue(answer);
-    expect(await askForChoice(cidrs, "5.6.7.8/32", signal, ask)).toEqual(choice);
-    expect(ask.mock.calls[0]?.[0]).toContain(part);
+    const machine = fakeMachine({ input: `${answer}\n` });
+    const { terminal } = fakeContext({}, machine);
+    expect(await askForChoice(terminal, cidrs, "5.6.7.8/32")).toEqual(choice);
+    expect(machine.printed.stdout).toContain(part);
   },
 );
 

@@ -5,11 +5,12 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { defaultVersions } from "../../catalog/images";
-import { Progress } from "../../cli/base/terminal/progress";
-import type { UpContext } from "../../cli/deploy/up/context";
 import { ensureSnapshot } from "../../cli/deploy/up/snapshot";
 import { resourceType } from "../../config/resourceTypes";
 import { settings } from "../support/settings";
+import { stateText } from "../support/fakePulumi";
+import { fakeMachine } from "../support/runHybrid";
+import { upContext } from "../support/upContext";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-snapshot-"));
 let asked: string;
@@ -35,14 +36,10 @@ it.each([
 ])("looks for the snapshot that the program plans for %s", async (_, key, resources, version) => {
   const text = `config:\n  hybrid:cluster: { name: main${key} }\n`;
   writeFileSync(path.join(directory, "Pulumi.main.yaml"), text);
-  const context: Partial<UpContext> = {
-    directory,
-    stack: "main",
-    settings: settings(),
-    progress: new Progress({ screen: { write: () => undefined } }),
-    interruption: new AbortController().signal,
-  };
-  const endpoint = `http://127.0.0.1:${(hetzner.address() as AddressInfo).port}`;
-  await ensureSnapshot(context as UpContext, resources, { endpoint, token: "token" });
+  const hetznerUrl = `http://127.0.0.1:${(hetzner.address() as AddressInfo).port}`;
+  const secrets = () => Promise.resolve({ hcloudToken: "token" });
+  const machine = fakeMachine({ programs: { pulumi: () => ({ stdout: stateText(resources) }) } });
+  const parts = { directory, settings: settings(), secrets, endpoints: { hetzner: hetznerUrl } };
+  await ensureSnapshot(upContext(parts, machine));
   expect(asked).toBe(version);
 });

@@ -1,20 +1,13 @@
 import { isRepeated } from "../../cli/stack/state/stateEdits";
-import { Progress } from "../../cli/base/terminal/progress";
-import { runEngine } from "../../cli/stack/state/runEngine";
-import type { UpContext } from "../../cli/deploy/up/context";
 import { refreshObjects } from "../../cli/deploy/up/refresh";
 import type { Unrecorded } from "../../cli/deploy/up/unrecorded";
-import type { RunResult } from "../../config/processes";
-import { PulumiCli } from "../../config/pulumi/cli";
 import type { ExportedState, StateResource } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
+import type { Settings } from "../../config/schema";
+import { type FakeProgram, fakeMachine } from "../support/runHybrid";
+import { upContext } from "../support/upContext";
 
 /* What `hybrid up` does to the state before its question. */
-
-jest.mock("../../cli/stack/state/runEngine", () => ({
-  ...jest.requireActual<object>("../../cli/stack/state/runEngine"),
-  runEngine: jest.fn(),
-}));
 
 const containers = [{ name: "gitea", image: "docker.gitea.com/gitea:1.27.3-rootless" }];
 const deployment: StateResource = {
@@ -31,30 +24,26 @@ const state: ExportedState = { deployment: { resources: [deployment, release] } 
 
 let stored: ExportedState;
 const marked = (): readonly StateResource[] => stored.deployment.resources.filter(isRepeated);
-const endRefreshWith = (code: number): unknown =>
-  jest.mocked(runEngine).mockResolvedValue({ code, output: "" } as RunResult);
+let refreshCode: number;
+let refreshes: (readonly string[])[];
+
+const pulumi: FakeProgram = (args, { input }) => {
+  if (args[0] === "refresh") {
+    refreshes.push(args);
+    return { code: refreshCode };
+  }
+  if (args[1] === "import") stored = JSON.parse(String(input)) as ExportedState;
+  return { stdout: JSON.stringify({ version: 3, ...stored }) };
+};
 
 beforeEach(() => {
-  stored = state;
-  jest.mocked(runEngine).mockReset();
-  endRefreshWith(0);
-  jest.spyOn(PulumiCli.prototype, "state").mockImplementation(() => Promise.resolve(stored));
-  jest.spyOn(PulumiCli.prototype, "importState").mockImplementation((imported) => {
-    stored = imported as ExportedState;
-    return Promise.resolve();
-  });
+  [stored, refreshCode, refreshes] = [state, 0, []];
 });
 
 function run(found: Partial<Unrecorded>, more: { refreshes?: true; version?: string } = {}) {
-  const { refreshes, version } = more;
-  const context = {
-    stack: "main",
-    logFile: "up.log",
-    settings: { cluster: { name: "main" }, apps: [{ name: "gitea", use: "gitea", version }] },
-    progress: new Progress({ screen: { write: () => undefined } }),
-    refreshes,
-  } as unknown as UpContext;
-  return refreshObjects(context, state, {
+  const apps = [{ name: "gitea", use: "gitea", version: more.version }];
+  const settings = { cluster: { name: "main" }, apps } as unknown as Settings;
+  return refreshObjects(upContext({ ...more, settings }, fakeMachine({ programs: { pulumi } })), {
     changed: [],
     deleted: [],
     pendingRevisions: [],
@@ -63,7 +52,7 @@ function run(found: Partial<Unrecorded>, more: { refreshes?: true; version?: str
 }
 
 it("keeps the trace of a cancelled update if the refresh fails or is interrupted", async () => {
-  endRefreshWith(255);
+  refreshCode = 255;
   await expect(run({ changed: [deployment] })).rejects.toThrow("'pulumi refresh' failed");
   expect(marked()).toMatchObject([deployment]);
 });
@@ -77,7 +66,7 @@ it("does not write back the state of another run in progress", async () => {
 
 it("does not read the values of a cancelled upgrade with --refresh", async () => {
   await run({ changed: [release] }, { refreshes: true });
-  const [args] = jest.mocked(runEngine).mock.calls[0] ?? [];
+  const [args] = refreshes;
   expect(args).toContain(deployment.urn);
   expect(args).not.toContain(release.urn);
   expect(marked()).toMatchObject([release]);
@@ -85,7 +74,7 @@ it("does not read the values of a cancelled upgrade with --refresh", async () =>
 
 it("keeps a deleted Deployment in the state while only it has the application's version", async () => {
   await expect(run({ deleted: [deployment] })).rejects.toThrow(/apps\[0]\.version.* 1\.27\.3/);
-  expect(runEngine).not.toHaveBeenCalled();
+  expect(refreshes).toEqual([]);
   await run({ deleted: [deployment] }, { version: "1.27.3" });
-  expect(runEngine).toHaveBeenCalledTimes(1);
+  expect(refreshes).toHaveLength(1);
 });

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { ok } from "../../cli/health/checks/check";
-import { Progress } from "../../cli/base/terminal/progress";
 import { isFirstDeployment, offerVerification } from "../../cli/deploy/up/verification";
 import { announcingNode } from "../../cli/health/verify/announcingNode";
 import { failed, notChecked } from "../../cli/health/verify/diagnosis";
@@ -17,6 +16,8 @@ import { type Call, Connection } from "../../components/kubernetes/connection";
 import type { Json } from "../../config/json";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
+import { fakeMachine } from "../support/runHybrid";
+import { upContext } from "../support/upContext";
 
 /* `make drill NAME=verify` runs the command on real nodes. These are the cases that they cannot show. */
 
@@ -144,14 +145,12 @@ describe("hybrid up", () => {
   });
 
   const offer = async (answer: boolean | undefined): Promise<string> => {
-    let output = "";
-    const progress = new Progress({ screen: { write: (text) => (output += text) } });
-    const context = { directory, stack: "mine", settings, progress, interruption };
-    await offerVerification(
-      context,
-      answer === undefined ? undefined : () => Promise.resolve(answer),
-    );
-    return output;
+    const machine = fakeMachine({
+      input: answer ? "yes\n" : "no\n",
+      isTerminal: answer !== undefined,
+    });
+    await offerVerification(upContext({ directory, stack: "mine", settings }, machine));
+    return machine.printed.output;
   };
 
   it("prints the command without a terminal and after 'no', and starts it after 'yes'", async () => {

@@ -3,7 +3,7 @@ import { messageOf } from "../../../config/messageOf";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Progress } from "../../base/terminal/progress";
-import { engineFailure, runEngine } from "../../stack/state/runEngine";
+import { type EngineContext, engineFailure, runEngine } from "../../stack/state/runEngine";
 import type { Accounts } from "../../deploy/removal/accounts";
 import {
   deleteVolume,
@@ -21,7 +21,7 @@ import { without } from "../../deploy/removal/stateEdits";
 
 /* The steps after the confirmation. Each of them can be repeated. */
 
-export interface DestroyContext {
+export interface DestroyContext extends EngineContext {
   readonly stack: string;
   readonly pulumi: PulumiCli;
   readonly accounts: Accounts;
@@ -94,7 +94,7 @@ export async function deleteResources(
   context: DestroyContext,
   { deleted }: DestroyPlan,
 ): Promise<void> {
-  const { stack, pulumi, progress, interruption, logFile } = context;
+  const { pulumi, interruption } = context;
   const keys = new Set(deleted.map(keyOf));
   const left = async (): Promise<readonly Resource[]> =>
     (await pulumi.state()).deployment.resources.filter((one) => keys.has(keyOf(one)));
@@ -103,7 +103,7 @@ export async function deleteResources(
     // Without a target, the engine would take every resource.
     if (resources.length === 0) return { code: 0, output: "" };
     const all = [...args, "--yes", "--skip-preview", ...targets(resources)];
-    return runEngine(all, { stack, logFile, progress });
+    return runEngine(context, all);
   };
   const destroy = ["destroy", "--ignore-protect", "--continue-on-error"];
   let result = await engine(destroy, deleted);

@@ -256,7 +256,7 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     return exitCodes.success;
   }
   const logFile = path.join(directory, ".tools", "log", `destroy-${path.basename(stack)}.log`);
-  const context = { stack, pulumi, accounts, progress, interruption, logFile };
+  const context = { stack, pulumi, accounts, progress, interruption, logFile, run: invocation.run };
   if (isContinued) progress.say("An earlier run has not ended. This one continues it.");
   progress.say(planText(destruction.cluster, plan, settings, warnings));
   await requireName(invocation, destruction.cluster)

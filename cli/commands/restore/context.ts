@@ -4,20 +4,17 @@ import { ageKey, ageKeyPair } from "../../../config/backups/ageIdentity";
 import { deriveKey } from "../../../config/keys/derive";
 import { keyNumberOf } from "../../../config/keys/keyNumbers";
 import { seedIn } from "../../../config/keys/seed";
-import { PulumiCli } from "../../../config/pulumi/cli";
+import type { PulumiCli } from "../../../config/pulumi/cli";
 import { withFix } from "../../../config/pulumi/error";
 import { parseTime } from "../../base/time";
 import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Resource } from "../../stack/state/resources";
+import { logFileOf } from "../../stack/state/runEngine";
 import type { CheckContext } from "../../stack/checkContext";
-import { createContext } from "../../stack/createContext";
-import { confirm } from "../../base/terminal/confirm";
 import { type Stack, withStack } from "../../stack/cluster/administrator";
 import { ensurePassphrase } from "../../stack/passphrase";
-import { Progress } from "../../base/terminal/progress";
 import { indented, type UpContext } from "../../deploy/up/context";
-import { settingsOf } from "../../stack/settings";
 import type { BucketContext } from "../../backups/loss/loss";
 
 export type RestoreInvocation = Invocation<{
@@ -72,27 +69,19 @@ export async function usePassphrase({
 
 /** Reads the stack file. Call it again after an edit, and after the use of another stack. */
 export async function openStack(invocation: RestoreInvocation): Promise<RestoreRun> {
-  const { directory, stack, options, interruption } = invocation;
+  const { directory, stack, args, options } = invocation;
   await usePassphrase(invocation);
-  const settings = settingsOf(directory, stack);
-  const progress = new Progress({ isVerbose: options.verbose });
-  const logFile = path.join(directory, ".tools", "log", `restore-${stack}.log`);
+  const opened = invocation.open({ directory, stack });
+  const logFile = logFileOf(opened, "restore");
   mkdirSync(path.dirname(logFile), { recursive: true });
   return {
-    ...invocation,
-    settings,
-    progress,
+    ...opened,
+    args,
+    options,
     logFile,
-    pulumi: new PulumiCli({ stack, cwd: directory, interrupts: "nobody", explain: withFix }),
-    doctor: createContext(directory, stack, settings),
-    canAsk: process.stdin.isTTY && !options.yes,
-    requireConsent: async (question) => {
-      if (options.yes) progress.say(`${question} yes`);
-      else if (!(await confirm(question, interruption))) {
-        const fix = process.stdin.isTTY ? "" : ". Fix: answer yes, or add --yes";
-        throw new Error(`not confirmed: the cluster was not changed${fix}`);
-      }
-    },
+    pulumi: opened.pulumi.with({ interrupts: "nobody", explain: withFix }),
+    doctor: opened,
+    consent: { yes: options.yes, otherwise: "the cluster was not changed" },
   };
 }
 

@@ -2,7 +2,6 @@ import { takeFailedConnections } from "../../../components/gate/failedConnection
 import { messageOf } from "../../../config/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
 import { writeCredentials } from "../../stack/cluster/credentials";
-import { requireSecret } from "../../stack/secrets";
 import type { Stack } from "../../stack/cluster/administrator";
 import { unlock } from "../../stack/state/lock";
 import { indented } from "../../deploy/up/context";
@@ -43,23 +42,14 @@ async function prepareState(
   journal: RestoreJournal,
   isContinued: boolean,
 ): Promise<void> {
-  const { pulumi, progress, settings, doctor } = run;
+  const { pulumi, progress, settings } = run;
   const { done, unfinished } = await progress.phase("checking the lock", async () =>
     unlock(pulumi, await pulumi.backendUrl()),
   );
   done.forEach(sayer(run));
   await forgetLost(pulumi, journal.lostResources);
   await saveProgress(run);
-  if (needsSnapshot(settings)) {
-    const project = {
-      endpoint: doctor.endpoints.hetzner,
-      token: await requireSecret(doctor, "hcloudToken"),
-    };
-    // The plan has named it.
-    const requireConsent = (): Promise<void> => Promise.resolve();
-    const { deployment } = await pulumi.state();
-    await ensureSnapshot({ ...run, requireConsent }, deployment.resources, project);
-  }
+  if (needsSnapshot(settings)) await ensureSnapshot(run, true);
   if (isContinued) await importOrphans(run, unfinished);
 }
 

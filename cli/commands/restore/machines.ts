@@ -37,7 +37,7 @@ export async function checkedPlan(run: RestoreRun, isGuarded: boolean): Promise<
 
 /** Creates the missing machines, and lets them join. @returns whether there was anything to do */
 export async function createMachines(run: RestoreRun, plan: Plan): Promise<boolean> {
-  const { stack, progress, logFile, interruption } = run;
+  const { progress, interruption } = run;
   const resources = plan.resources.filter(
     (resource) => isOfMachines(resource) && resource.action !== "delete",
   );
@@ -49,9 +49,7 @@ export async function createMachines(run: RestoreRun, plan: Plan): Promise<boole
     "--skip-preview",
     ...resources.flatMap(({ urn }) => ["--target", urn]),
   ];
-  const result = await progress.phase("creating the machines", () =>
-    runEngine(args, { stack, logFile, progress }),
-  );
+  const result = await progress.phase("creating the machines", () => runEngine(run, args));
   if (result.code !== 0) throw new Error(engineFailure("up", result, run));
   return true;
 }

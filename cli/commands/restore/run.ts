@@ -117,7 +117,10 @@ export async function run(typed: RestoreInvocation): Promise<number> {
       `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
     );
     const continued = await openStack(target);
-    await continued.requireConsent(`Continue the restore of the stack ${target.stack}?`);
+    await continued.terminal.requireConsent(
+      `Continue the restore of the stack ${target.stack}?`,
+      continued.consent,
+    );
     return carryOut(continued, journal, true);
   }
   const opened = await openStack(source);
@@ -126,8 +129,9 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const planned = await openStack(target);
   const notes = [...found.notes, ...checkSkipped(found.journal.recovery, options.skip)];
   planned.progress.say(proposalText(planned, { ...found, notes }));
-  await planned.requireConsent(
+  await planned.terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,
+    planned.consent,
   );
   await applyEdits(planned, found.edits);
   const next = { ...journal, ...found.journal };

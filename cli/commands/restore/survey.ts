@@ -44,6 +44,7 @@ import {
   type Verdict,
   verdictOf,
 } from "./verdict";
+import { canAsk } from "../../deploy/up/context";
 
 /** The cluster needs no restore, as far as anybody can tell. */
 export interface NoLoss {
@@ -52,9 +53,7 @@ export interface NoLoss {
 
 /** Opens the firewall of the surviving servers to this machine, after a question. */
 export async function withAccess(run: RestoreRun, state: ExportedState): Promise<RestoreRun> {
-  return (await recoverAccess(run, run.doctor, state, await silentServers(state)))
-    ? openStack(run)
-    : run;
+  return (await recoverAccess(run, await silentServers(state))) ? openStack(run) : run;
 }
 
 const respondingNodes = (run: RestoreRun): Promise<readonly string[]> =>
@@ -74,7 +73,7 @@ async function adminAddressChange(
     .map((server) => textAt(outputsOf(server), "ipv4Address"));
   const address = await addressTowards(servers, run.interruption);
   if (address === undefined || isAdmitted(adminCidrs, address)) return [];
-  if (!run.canAsk) {
+  if (!canAsk(run)) {
     refuse([
       `${refusalText(address, adminCidrs)}. Fix: add ${address}/32 to that list, or run the command on a terminal without --yes`,
     ]);

@@ -1,12 +1,11 @@
-import path from "node:path";
 import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
-import { confirm } from "../../base/terminal/confirm";
-import { Progress } from "../../base/terminal/progress";
+import { extended } from "../../stack/context";
+import { logFileOf } from "../../stack/state/runEngine";
 import type { UpContext } from "../../deploy/up/context";
 import { deploy } from "../../deploy/up/deploy";
 import { waysBackText } from "../../deploy/up/goBack";
-import { prepare, settingsOf } from "../../deploy/up/prepare";
+import { prepare } from "../../deploy/up/prepare";
 import { LeftoverError } from "../../deploy/up/temporaryServers";
 import { offerVerification } from "../../deploy/up/verification";
 import { finish } from "../../deploy/up/finish";
@@ -19,35 +18,18 @@ type UpInvocation = Invocation<{
   readonly verbose: boolean;
 }>;
 
-function contextOf({ directory, stack, options, interruption }: UpInvocation): UpContext {
-  const progress = new Progress({ isVerbose: options.verbose });
-  return {
-    directory,
-    stack,
-    settings: settingsOf(directory, stack),
-    progress,
-    interruption,
-    logFile: path.join(directory, ".tools", "log", `up-${stack}.log`),
-    canAsk: process.stdin.isTTY && !options.yes,
-    refreshes: options.refresh,
-    skipsBackupOf: options.skipBackup,
-    requireConsent: async (question) => {
-      if (options.yes) progress.say(`${question} yes`);
-      else if (!(await confirm(question, interruption))) {
-        const fix = process.stdin.isTTY ? "" : ". Fix: answer yes, or add --yes";
-        throw new Error(`not confirmed: nothing was deployed${fix}`);
-      }
-    },
-  };
-}
-
 export async function run(invocation: UpInvocation): Promise<number> {
   const { options, interruption } = invocation;
   const beforeDeployment = (error: unknown): never => {
     if (!interruption.aborted || error instanceof LeftoverError) throw error;
     throw new Error("interrupted: nothing was deployed", { cause: error });
   };
-  const context = contextOf(invocation);
+  const context: UpContext = extended(invocation, {
+    logFile: logFileOf(invocation, "up"),
+    consent: { yes: options.yes, otherwise: "nothing was deployed" },
+    refreshes: options.refresh,
+    skipsBackupOf: options.skipBackup,
+  });
   const prepared = await prepare(context, options.skipCheck).catch(beforeDeployment);
   let code: number;
   let isDeployed = false;
@@ -60,6 +42,6 @@ export async function run(invocation: UpInvocation): Promise<number> {
       context.progress.say(`\n${text}`);
   }
   if (!prepared.isFirst) return code;
-  const verified = await offerVerification(context, context.canAsk ? confirm : undefined);
+  const verified = await offerVerification(context);
   return code === exitCodes.success ? verified : code;
 }

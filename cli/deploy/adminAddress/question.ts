@@ -1,4 +1,4 @@
-import { askLine } from "../../base/terminal/askLine";
+import type { Terminal } from "../../base/terminal/terminal";
 
 /** Without `replaced`, the new address is added. */
 export interface Choice {
@@ -11,10 +11,9 @@ export interface Choice {
  * @returns undefined if the owner declines
  */
 export async function askForChoice(
+  terminal: Terminal,
   adminCidrs: readonly string[],
   cidr: string,
-  interruption: AbortSignal,
-  ask: typeof askLine = askLine,
 ): Promise<Choice | undefined> {
   const single = adminCidrs.filter((one) => one.endsWith("/32") && !one.includes(":"));
   const where = "in the stack file and in the firewall";
@@ -24,7 +23,7 @@ export async function askForChoice(
       ...single.map((one, index) => `  ${index + 1}  ${one}`),
       `Which address does ${cidr} replace ${where}? [${numbers.join("/")}/add/no]`,
     ].join("\n");
-    const answer = (await ask(question, interruption)).toLowerCase();
+    const answer = (await terminal.ask(question)).toLowerCase();
     const replaced = single[numbers.indexOf(answer)];
     if (replaced !== undefined) return { replaced };
     return answer === "add" ? {} : undefined;
@@ -34,7 +33,7 @@ export async function askForChoice(
     replaced === undefined
       ? `Add ${cidr} ${where}? [yes/no]`
       : `Replace ${replaced} by ${cidr} ${where}? 'add' keeps both. [yes/add/no]`;
-  const answer = await ask(question, interruption);
+  const answer = await terminal.ask(question);
   if (/^add$/i.test(answer)) return {};
   return /^y(es)?$/i.test(answer) ? { ...(replaced && { replaced }) } : undefined;
 }

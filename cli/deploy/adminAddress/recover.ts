@@ -1,18 +1,15 @@
 import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
 import { contains } from "../../../config/cidr";
 import { type Json, textAt } from "../../../config/json";
-import { PulumiCli } from "../../../config/pulumi/cli";
-import { withFix } from "../../../config/pulumi/error";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
-import type { CheckContext } from "../../stack/checkContext";
 import { connectionError } from "../../health/doctor/reachability";
 import { requireSecret } from "../../stack/secrets";
 import { writeAtomically } from "../../base/files/atomicFile";
+import { NotYet } from "../../base/wait";
 import type { UpContext } from "../up/context";
 import { addressTowards, isAdmitted, refusalFix, refusalText, talosPort } from "./diagnosis";
 import { admits, changeAdminRules, readFirewall, withAdminChange } from "./firewall";
@@ -54,12 +51,12 @@ function editStackFile({ directory, stack }: UpContext, cidr: string, { replaced
 
 /** @returns undefined if the owner does not agree, and the cluster can be deployed without its servers */
 async function choiceFor(context: UpContext, address: string): Promise<Choice | undefined> {
-  const { stack, settings, progress, interruption } = context;
+  const { stack, settings, progress, terminal } = context;
   const { adminCidrs } = settings.network;
   const refusal = refusalText(address, adminCidrs);
-  const canAsk = process.stdin.isTTY;
+  const canAsk = terminal.isInteractive;
   if (canAsk) progress.say(`${refusal}.`);
-  const choice = canAsk ? await askForChoice(adminCidrs, `${address}/32`, interruption) : undefined;
+  const choice = canAsk ? await askForChoice(terminal, adminCidrs, `${address}/32`) : undefined;
   if (choice !== undefined) return choice;
   // The note at the end of the command would repeat this.
   takeFailedConnections();
@@ -79,11 +76,10 @@ async function choiceFor(context: UpContext, address: string): Promise<Choice | 
  */
 export async function recoverAccess(
   context: UpContext,
-  doctor: CheckContext,
-  { deployment }: ExportedState,
   servers: readonly string[],
 ): Promise<boolean> {
-  const { directory, stack, settings, progress, interruption } = context;
+  const { stack, settings, progress, interruption } = context;
+  const { deployment } = await context.state.overview();
   const resource = deployment.resources.find(({ urn }) =>
     urn.includes(`${resourceType.hybridCluster}$${resourceType.firewall}::`),
   );
@@ -91,8 +87,8 @@ export async function recoverAccess(
   if (resource?.id === undefined || address === undefined) return false;
   const { id } = resource;
   const project = {
-    endpoint: doctor.endpoints.hetzner,
-    token: await requireSecret(doctor, "hcloudToken"),
+    endpoint: context.endpoints.hetzner,
+    token: await requireSecret(context, "hcloudToken"),
   };
   // A firewall that cannot be read explains nothing.
   const firewall = await readFirewall(project, id).catch(() => undefined);
@@ -102,8 +98,9 @@ export async function recoverAccess(
   const cidr = adminCidrs.find((one) => contains(one, address)) ?? `${address}/32`;
   let choice: Choice | undefined = {};
   if (isAdmitted(adminCidrs, address)) {
-    await context.requireConsent(
+    await context.terminal.requireConsent(
       `The firewall at Hetzner refuses this machine. Open it to ${cidr}, which the stack file lists?`,
+      context.consent,
     );
   } else {
     choice = await choiceFor(context, address);
@@ -114,14 +111,20 @@ export async function recoverAccess(
   await progress.phase("opening the firewall", async () => {
     const removed = kubernetesCidrs.includes(replaced ?? "") ? undefined : replaced;
     await changeAdminRules(project, id, { added: cidr, removed });
-    const pulumi = new PulumiCli({ stack, cwd: directory, interrupts: "nobody", explain: withFix });
+    const pulumi = context.pulumi.with({ interrupts: "nobody" });
     await pulumi.importState(
       withAdminChange(await pulumi.state(), resource.urn, { added: cidr, removed }),
     );
-    const deadline = performance.now() + openingSeconds * 1_000;
-    while (!(await isAnyReachable(servers)) && performance.now() < deadline) {
-      await sleep(1_000, undefined, { signal: interruption });
-    }
+    // The checks that follow report servers that stay silent.
+    await context.wait
+      .until(async () => (await isAnyReachable(servers)) || new NotYet(), {
+        what: "the firewall",
+        seconds: openingSeconds,
+        pollSeconds: 1,
+      })
+      .catch(() => {
+        interruption.throwIfAborted();
+      });
   });
   takeFailedConnections();
   progress.say(`Pulumi.${stack}.yaml and the firewall admit ${cidr}`);

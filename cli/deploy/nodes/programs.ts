@@ -110,7 +110,7 @@ export async function deploy(
   const logFile = path.join(projectDirectory(), ".tools", "log", `up-${path.basename(name)}.log`);
   const env = { ...process.env, ...variables };
   const result = await progress.phase("deploying", () =>
-    runEngine(["up", "--yes", ...options], { stack: name, env, logFile, progress }),
+    runEngine({ stack: name, run, logFile, progress }, ["up", "--yes", ...options], { env }),
   );
   signal.throwIfAborted();
   if (result.code !== 0) throw new Error(engineFailure("up", result, { logFile, progress }));

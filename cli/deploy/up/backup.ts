@@ -2,7 +2,6 @@ import { messageOf } from "../../../config/messageOf";
 import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";
 import { backUpStateNow } from "../../backups/state/stackBackups";
 import { checkDestinations } from "../../health/doctor/stateBackup";
-import { createContext } from "../../stack/createContext";
 import { sheetProblem } from "../../backups/sheet/record";
 import { indented, type UpContext } from "./context";
 
@@ -17,8 +16,8 @@ export interface BackupResult {
 
 const risk = "The keys of the cluster exist only in the state, which has no current backup.";
 
-async function isCurrent({ directory, stack, settings }: UpContext): Promise<boolean> {
-  const checked = checkDestinations(createContext(directory, stack, settings));
+async function isCurrent(context: UpContext): Promise<boolean> {
+  const checked = checkDestinations(context);
   const { findings } = await checked.catch(() => ({ findings: undefined }));
   return findings?.every(({ outcome }) => outcome === "ok") ?? false;
 }

@@ -2,7 +2,6 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../config/json";
-import { run } from "../../../config/processes";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import type { Plan } from "../guard/plan";
@@ -12,7 +11,7 @@ import { indented, type UpContext } from "./context";
 
 /* The provider downloads no chart before the cluster exists. */
 
-type ChartContext = Pick<UpContext, "directory" | "settings" | "progress" | "interruption">;
+type ChartContext = Pick<UpContext, "directory" | "settings" | "progress" | "run" | "interruption">;
 
 interface Finding {
   readonly text: string;
@@ -27,8 +26,8 @@ const isHidden = (value: unknown): boolean => value === unknownValue || value ==
 
 /** @returns Helm's error; empty after a success */
 async function helm(context: ChartContext, args: readonly string[], input = ""): Promise<string> {
-  const { directory: cwd, interruption: signal } = context;
-  const result = await run("helm", args, { cwd, env: process.env, signal, input, timeoutSeconds });
+  const { directory: cwd, interruption: signal, run } = context;
+  const result = await run("helm", args, { cwd, signal, input, timeoutSeconds });
   if (result.code === 0) return "";
   if (result.isTimedOut) return `no response within ${timeoutSeconds} s`;
   const lines = (result.stderr.split(/^Error: /m).at(-1) ?? "").split("\n");

@@ -1,24 +1,19 @@
-import type { Settings } from "../../../config/schema";
-import type { Progress } from "../../base/terminal/progress";
+import type { Consent } from "../../base/terminal/terminal";
+import type { StackContext } from "../../stack/context";
 
-/** What the steps of one `hybrid up` share. */
-export interface UpContext {
-  /** Directory of Pulumi.yaml, and the working directory. */
-  readonly directory: string;
-  readonly stack: string;
-  readonly settings: Settings;
-  readonly progress: Progress;
-  readonly interruption: AbortSignal;
+/** The stack, and what the steps of one deployment share. */
+export interface UpContext extends StackContext {
   /** Receives the output of Pulumi and of the uploader. */
   readonly logFile: string;
-  /** Whether a person answers: on a terminal, and without `--yes`. */
-  readonly canAsk?: boolean;
+  readonly consent: Consent;
   /** Whether the plan compares the Kubernetes objects with the cluster, and not only with the state. */
   readonly refreshes?: boolean;
   /** The applications that get a new version without a backup. */
   readonly skipsBackupOf?: readonly string[];
-  /** @throws Error unless the owner agrees */
-  readonly requireConsent: (question: string) => Promise<void>;
 }
+
+/** Whether a person answers the questions: on a terminal, and without `--yes`. */
+export const canAsk = ({ terminal, consent }: Pick<UpContext, "terminal" | "consent">): boolean =>
+  terminal.isInteractive && !consent.yes;
 
 export const indented = (text: string): string => text.replaceAll(/^(?=.)/gm, "  ");

@@ -1,14 +1,9 @@
+import type { RunOptions } from "../../../config/processes";
 import { lock } from "../../health/doctor/lock";
-import { createContext } from "../../stack/createContext";
 import { runChecks } from "../../health/checks/runChecks";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { removeCorruptAttributes } from "../../stack/state/lock";
-import {
-  engineFailure,
-  type EngineOptions,
-  policyPack,
-  runEngine,
-} from "../../stack/state/runEngine";
+import { engineFailure, policyPack, runEngine } from "../../stack/state/runEngine";
 import { backUpState } from "./backup";
 import type { UpContext } from "./context";
 import type { Prepared } from "./prepare";
@@ -17,9 +12,10 @@ import { DeploymentWatch, providerConnection } from "./watch";
 /** Saves what a run that did not end has created. @returns the lines that say how to continue */
 async function saveIncompleteRun(context: UpContext, next: string): Promise<readonly string[]> {
   const { directory, stack, settings } = context;
-  const doctor = createContext(directory, stack, settings);
-  await doctor.pulumi.backendUrl().then(removeCorruptAttributes, () => undefined);
-  const problems = (await runChecks(doctor, [lock])).filter(({ outcome }) => outcome === "problem");
+  await context.state.backendUrl().then(removeCorruptAttributes, () => undefined);
+  const problems = (await runChecks(context, [lock])).filter(
+    ({ outcome }) => outcome === "problem",
+  );
   const recover = `hybrid recover --stack ${stack}`;
   // The state of a locked stack cannot be backed up.
   if (problems.some(({ subject }) => subject === "lock")) {
@@ -28,7 +24,7 @@ async function saveIncompleteRun(context: UpContext, next: string): Promise<read
     ];
   }
   const fix = `Fix: ${problems.length > 0 ? `${recover}, then ` : ""}${next}`;
-  const state = await doctor.pulumi.state().catch(() => undefined);
+  const state = await context.state.overview().catch(() => undefined);
   if (state?.deployment.resources.length === 0) return [fix];
   const { remote, task = "" } = await backUpState(context, true);
   // They help to find the cause. A state without a control plane has none.
@@ -64,7 +60,7 @@ export async function deploy(
   context: UpContext,
   { report, plan }: Pick<Prepared, "report" | "plan">,
 ): Promise<void> {
-  const { stack, settings, progress, interruption, logFile } = context;
+  const { stack, progress, interruption } = context;
   const announce = (): void => {
     progress.say(
       "stopping: the steps in progress end first. Another Ctrl-C kills Pulumi, and 'hybrid recover' must follow",
@@ -74,24 +70,21 @@ export async function deploy(
   let interruptEngine = (): boolean => false;
   const watch = new DeploymentWatch({
     plan,
-    connect: (signal) => providerConnection(stack, settings.cluster.name, signal),
+    connect: (signal) => providerConnection(context, signal),
     say: (text) => {
       progress.say(text);
     },
     // A second interrupt would kill the engine.
     stop: () => interruption.aborted || interruptEngine(),
   });
-  const options: EngineOptions = {
-    stack,
-    logFile,
-    progress,
+  const options: RunOptions = {
     onStart: (engine) => (interruptEngine = () => engine.kill("SIGINT")),
     onOutput: (text) => {
       watch.steps.read(text);
     },
   };
   const result = await progress.phase("deploying", () =>
-    watch.during(runEngine(["up", "--yes", "--skip-preview", ...policyPack], options)),
+    watch.during(runEngine(context, ["up", "--yes", "--skip-preview", ...policyPack], options)),
   );
   interruption.removeEventListener("abort", announce);
   if (result.code === 0) {

@@ -4,7 +4,6 @@ import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
 import { writeCredentials } from "../../stack/cluster/credentials";
-import { createContext } from "../../stack/createContext";
 import { claimFolder } from "../../stack/bucket/owner";
 import { clusterStatus } from "../../health/status/clusterStatus";
 import { hasFailedDeployment } from "../../health/status/report";
@@ -22,9 +21,9 @@ function writeVaultSetup({ directory, stack }: UpContext, script: string): void 
 }
 
 /** The next run tries again, and the doctor reports a bucket that does not answer. */
-async function markFolder({ directory, stack, settings, progress }: UpContext): Promise<void> {
-  await claimFolder(createContext(directory, stack, settings)).catch((error: unknown) => {
-    progress.say(
+async function markFolder(context: UpContext): Promise<void> {
+  await claimFolder(context).catch((error: unknown) => {
+    context.progress.say(
       `warning: the folder of hybrid:backup is not marked as this cluster's: ${messageOf(error)}`,
     );
   });
@@ -41,7 +40,7 @@ export async function finish(
     interruption.throwIfAborted();
     const outputs = await progress.phase("writing the credentials", async () => {
       await writeCredentials(directory, stack, settings);
-      return (await createContext(directory, stack, settings).state.outputs()) as Json;
+      return (await context.state.outputs()) as Json;
     });
     await markFolder(context);
     writeVaultSetup(context, textAt(outputs, "vaultSetup"));

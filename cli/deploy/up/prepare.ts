@@ -2,21 +2,20 @@ import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { placeholderProblems } from "../../../config/checks/placeholders";
 import { ConfigError } from "../../../config/configError";
-import { PulumiCli } from "../../../config/pulumi/cli";
-import { type PulumiError, withFix } from "../../../config/pulumi/error";
 import type { ExportedState } from "../../../config/pulumi/state";
+import { messageOf } from "../../../config/messageOf";
+import { UnavailableError } from "../../base/unavailableError";
+import { extended } from "../../stack/context";
 import { resourceType } from "../../../config/resourceTypes";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import { refuseDuringDestruction } from "../removal/record";
-import { createContext } from "../../stack/createContext";
 import type { CheckResult } from "../../health/checks/runChecks";
-import { requireSecret } from "../../stack/secrets";
 import type { Plan } from "../guard/plan";
 import { validateMachineConfigs } from "../render/machineConfigs";
 import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { checkCharts } from "./charts";
 import { checkRequirements } from "./checks";
-import type { UpContext } from "./context";
+import { canAsk, type UpContext } from "./context";
 import { featureNotes } from "./featureNotes";
 import { guardPlan, withoutWarnings } from "./guard";
 import { refreshIncomplete } from "./incomplete";
@@ -25,26 +24,25 @@ import { livePreview, refreshMovedVms } from "./preview";
 import { refreshObjects } from "./refresh";
 import { isMissingBucket } from "./result";
 import { reusedNames } from "./reusedNames";
-import { settingsOf } from "../../stack/settings";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
 import { deletePendingRevisions, findUnrecorded, revisionNotes } from "./unrecorded";
 import { backUpUpdated, inOwnCluster, updateNotes } from "./updateBackups";
 import { isFirstDeployment } from "./verification";
 
-export { settingsOf };
-
 /* The steps before a deployment. They change no node, and in the cluster they only take backups and delete Helm's records of killed runs. */
 
-const explain = (error: PulumiError): Error =>
-  withFix(
-    error,
-    /no stack named|PULUMI_ACCESS_TOKEN/.test(error.summary)
-      ? "for a running cluster, 'pulumi login <URL of its state backend>'. For a new one, 'hybrid init' without --trial, or docs/production.md#deploy-with-pulumi"
-      : error.fix,
-  );
-
-const exportedState = (stack: string): Promise<ExportedState> =>
-  new PulumiCli({ stack, explain }).state();
+/** The first look at the state. It tries a decrypted export, which then serves the outputs and the credentials too. */
+function firstOverview({ state }: UpContext): Promise<ExportedState> {
+  // The check of the secrets reports a wrong passphrase.
+  state.decrypted().catch(() => undefined);
+  return state.overview().catch((error: unknown) => {
+    if (!/no stack named|PULUMI_ACCESS_TOKEN/.test(messageOf(error))) throw error;
+    throw new UnavailableError(
+      (error as UnavailableError).problem,
+      "for a running cluster, 'pulumi login <URL of its state backend>'. For a new one, 'hybrid init' without --trial, or docs/production.md#deploy-with-pulumi",
+    );
+  });
+}
 
 /** The program refuses them too, but only after the snapshot was created. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
@@ -56,11 +54,11 @@ function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState
 
 /** @throws Error if the deployment would not be the one that was shown */
 async function requireSameInputs(
-  { directory, stack }: UpContext,
+  { directory, stack, pulumi }: UpContext,
   inputs: Inputs,
   state: ExportedState,
 ): Promise<void> {
-  const isSameState = JSON.stringify(await exportedState(stack)) === JSON.stringify(state);
+  const isSameState = JSON.stringify(await pulumi.decryptedState()) === JSON.stringify(state);
   const changed = [
     ...changedInputs(inputs, projectInputs(directory, stack)),
     ...(isSameState ? [] : ["the state"]),
@@ -105,40 +103,33 @@ export async function prepare(
   skipped: readonly string[],
   isReopened = false,
 ): Promise<Prepared> {
-  const { directory, stack, settings, progress, interruption } = context;
+  const { directory, stack, progress, terminal, interruption } = context;
   mkdirSync(path.dirname(context.logFile), { recursive: true });
   const inputs = projectInputs(directory, stack);
-  const doctor = createContext(directory, stack, settings);
-  let state: ExportedState = { deployment: { resources: [] } };
   const [findings, silent, unrecorded] = await progress.phase("checking", async () => {
-    state = await exportedState(stack);
+    const state = await firstOverview(context);
     refuseDuringDestruction(state, stack);
     refusePlaceholders(context, state);
-    await refuseDuringRestore(doctor);
-    const note = await validateMachineConfigs(settings, stack);
+    await refuseDuringRestore(context);
+    const note = await validateMachineConfigs(context.settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
     return Promise.all([
-      checkRequirements(doctor, skipped, interruption),
+      checkRequirements(context, skipped, interruption),
       silentServers(state),
-      findUnrecorded(context, doctor, state),
+      findUnrecorded(context, state),
     ]);
   });
-  if (!isReopened && (await recoverAccess(context, doctor, state, silent))) {
-    return prepare({ ...context, settings: settingsOf(directory, stack) }, skipped, true);
+  if (!isReopened && (await recoverAccess(context, silent))) {
+    return prepare(extended(context, context.open()), skipped, true);
   }
-  if (needsSnapshot(settings)) {
-    const token = await requireSecret(doctor, "hcloudToken");
-    await ensureSnapshot(context, state.deployment.resources, {
-      endpoint: doctor.endpoints.hetzner,
-      token,
-    });
-  }
+  if (needsSnapshot(context.settings)) await ensureSnapshot(context);
 
-  if (await refreshIncomplete(context, state)) state = await exportedState(stack);
-  state = await refreshObjects(context, state, unrecorded);
+  await refreshIncomplete(context);
+  await refreshObjects(context, unrecorded);
+  let previewed = await context.state.decrypted();
   let preview = await livePreview(context);
   if (await refreshMovedVms(context, preview)) {
-    state = await exportedState(stack);
+    previewed = await context.state.decrypted();
     preview = await livePreview(context);
   }
   const { report, plan, changedOutputs, warnings } = preview;
@@ -154,7 +145,7 @@ export async function prepare(
     progress.say([...doctorLines, ...warnings, `${stack}: no changes`].join("\n"));
     return { hasChanges: false, isFirst: false, report, plan, findings };
   }
-  const guard = guardPlan(directory, plan, new Date().toISOString(), context.canAsk);
+  const guard = guardPlan(directory, plan, new Date().toISOString(), canAsk(context));
   const outputs = changesResources
     ? []
     : [`These stack outputs change: ${changedOutputs.join(", ")}`];
@@ -168,21 +159,22 @@ export async function prepare(
   for (const note of featureNotes(plan)) progress.say(note);
   const { pendingRevisions } = unrecorded;
   for (const note of revisionNotes(pendingRevisions, plan)) progress.say(note);
-  const reused = await reusedNames(context, doctor, plan);
+  const reused = await reusedNames(context, plan);
   // The report can be longer than the screen.
   const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];
-  await context.requireConsent(
+  await terminal.requireConsent(
     [...reused, `${guard.question} this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`].join(
       "\n",
     ),
+    context.consent,
   );
   const waysBack = await backUpUpdated(context, plan);
-  await requireSameInputs(context, inputs, state);
+  await requireSameInputs(context, inputs, previewed);
   interruption.throwIfAborted();
   if (pendingRevisions.length > 0)
     await inOwnCluster(context, ({ cluster }) =>
       deletePendingRevisions(cluster, pendingRevisions, plan),
     );
-  const isFirst = isFirstDeployment(directory, state);
+  const isFirst = isFirstDeployment(directory, previewed);
   return { hasChanges: true, isFirst, report, plan, findings, waysBack };
 }

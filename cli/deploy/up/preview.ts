@@ -46,7 +46,7 @@ const warningsOf = (digest: Json): readonly string[] =>
 
 /** One run of the engine gives the events for the report, the JSON for the plan guard, and the saved plan. */
 async function runPreview(context: UpContext, folder: string): Promise<Preview> {
-  const { directory, stack, settings, interruption } = context;
+  const { directory, stack, settings, run, logFile, interruption } = context;
   const file = (name: string): string => path.join(folder, `${name}.json`);
   const read = (name: string): string =>
     existsSync(file(name)) ? readFileSync(file(name), "utf8") : "";
@@ -54,10 +54,9 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
   const { config } = parseStackFile(readStackFile(directory, stack));
   const digest = openSync(file("digest"), "w");
   const result = await runEngine(
+    { stack, run, logFile },
     [...args, "--event-log", file("events"), "--save-plan", file("plan")],
     {
-      stack,
-      logFile: context.logFile,
       stdio: ["ignore", digest, "pipe"],
       env: {
         ...process.env,

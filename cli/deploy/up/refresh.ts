@@ -2,12 +2,8 @@ import { withKeptVersions } from "../../../config/apps/keptVersions";
 import { ConfigError } from "../../../config/configError";
 import { settingFix } from "../../../config/fix";
 import type { JsonObject } from "../../../config/json";
-import { PulumiCli } from "../../../config/pulumi/cli";
-import {
-  type ExportedState,
-  pendingOperations,
-  type StateResource,
-} from "../../../config/pulumi/state";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import { pendingOperations, type StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { isRepeated, withRepeatedUpdates } from "../../stack/state/stateEdits";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
@@ -22,10 +18,9 @@ export async function refresh(
   urns: readonly string[],
   fix: string,
 ): Promise<void> {
-  const { stack, progress, logFile } = context;
   const targets = urns.flatMap((urn) => ["--target", urn]);
-  const result = await progress.phase(title, () =>
-    runEngine(["refresh", "--yes", "--skip-preview", ...targets], { stack, logFile, progress }),
+  const result = await context.progress.phase(title, () =>
+    runEngine(context, ["refresh", "--yes", "--skip-preview", ...targets]),
   );
   if (result.code !== 0) {
     throw new Error(
@@ -62,18 +57,15 @@ async function repeatUpdates(pulumi: PulumiCli, urns: readonly string[]): Promis
 /**
  * Reads the objects that a cancelled run has changed, or with `--refresh` all, so that the plan starts from what the
  * cluster has. Machines are left out: their refresh needs every site.
- *
- * @returns the state afterwards
  */
 export async function refreshObjects(
   context: UpContext,
-  state: ExportedState,
   { changed, deleted }: Unrecorded,
-): Promise<ExportedState> {
-  const { stack, settings, progress, refreshes } = context;
-  const pulumi = new PulumiCli({ stack, interrupts: "nobody" });
+): Promise<void> {
+  const { state, settings, progress, refreshes } = context;
+  const pulumi = context.pulumi.with({ interrupts: "nobody" });
   const urnsOf = (resources: readonly StateResource[]) => resources.map(({ urn }) => urn);
-  const objects = state.deployment.resources.filter(
+  const objects = (await state.overview()).deployment.resources.filter(
     ({ custom, type }) => custom && type.startsWith("kubernetes:"),
   );
   // The refresh of a changed release would store new secrets among its values in clear.
@@ -81,7 +73,7 @@ export async function refreshObjects(
   const read = urnsOf(refreshes ? objects : [...changed, ...deleted]).filter(
     (urn) => !releases.includes(urn),
   );
-  if (read.length + changed.length === 0) return state;
+  if (read.length + changed.length === 0) return;
   refuseLostVersions(context, deleted);
   const names = [...changed, ...deleted].map(describeResource);
   if (names.length > 0) {
@@ -95,10 +87,10 @@ export async function refreshObjects(
     // Even half a refresh erases the trace of a cancelled update, and misses the fields that it has added.
     if (changed.length > 0) await repeatUpdates(pulumi, urnsOf(changed));
   }
-  const refreshed = await pulumi.state();
   if (refreshes) {
-    const others = resourcesIn(refreshed, settings.cluster.name).filter((one) => !isRepeated(one));
+    const others = resourcesIn(await state.overview(), settings.cluster.name).filter(
+      (one) => !isRepeated(one),
+    );
     for (const warning of additionWarnings(others)) progress.say(warning);
   }
-  return refreshed;
 }

@@ -3,7 +3,6 @@ import { messageOf } from "../../../config/messageOf";
 import { aboutApp } from "../../../config/planning/appChanges";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
-import type { CheckContext } from "../../stack/checkContext";
 import type { Plan } from "../guard/plan";
 import { backups } from "../../backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../backups/leftovers/leftover";
@@ -45,20 +44,16 @@ export async function inheritance(
 }
 
 /** The lines before the question of a plan that adds applications whose names have data or backups. */
-export async function reusedNames(
-  { progress, interruption }: UpContext,
-  doctor: CheckContext,
-  plan: Plan,
-): Promise<readonly string[]> {
+export async function reusedNames(context: UpContext, plan: Plan): Promise<readonly string[]> {
+  const { progress, state } = context;
   const names = addedApps(plan);
-  const { kubeconfig } = names.length === 0 ? {} : await doctor.state.outputs();
+  const { kubeconfig } = names.length === 0 ? {} : await state.outputs();
   if (typeof kubeconfig !== "string") return [];
   const cluster = Connection.fromKubeconfig(kubeconfig);
   const log = (text: string): void => {
     progress.say(`warning: ${text}`);
   };
-  const ofName = (name: string) =>
-    inheritance({ ...doctor, name, cluster, kubeconfig: "", interruption }, log);
+  const ofName = (name: string) => inheritance({ ...context, name, cluster, kubeconfig: "" }, log);
   const lines = await progress
     .phase("looking for data of the new applications", () => Promise.all(names.map(ofName)))
     .finally(() => {

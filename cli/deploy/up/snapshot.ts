@@ -1,6 +1,5 @@
 import { appendFileSync } from "node:fs";
 import path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 import {
   diskImageUrl,
@@ -11,12 +10,12 @@ import {
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { hasSite } from "../../../config/planning/topology";
-import { run, type RunResult } from "../../../config/processes";
-import type { StateResource } from "../../../config/pulumi/state";
+import type { RunResult } from "../../../config/processes";
 import type { Settings } from "../../../config/schema";
 import { curlCommand, jsonBody, sendRequest } from "../../base/http/request";
 import { withPlannedTalos } from "../../base/tools/talosVersion";
-import { ensureTools } from "../../base/tools/ensureTools";
+import { extended } from "../../stack/context";
+import { requireSecret } from "../../stack/secrets";
 import type { UpContext } from "./context";
 import {
   type HetznerProject,
@@ -68,10 +67,11 @@ const lastStep = (output: string): string | undefined =>
 
 /** Runs the uploader once. It leaves no server, whatever its end. */
 async function upload(
-  { settings, progress, interruption, logFile }: UpContext,
+  context: UpContext,
   project: HetznerProject,
   location: string,
 ): Promise<RunResult> {
+  const { settings, progress, run, wait, interruption, logFile } = context;
   const { name, talosVersion } = settings.cluster;
   const { id } = nodeSchematic(settings, "vps");
   const args = [
@@ -82,7 +82,7 @@ async function upload(
   ].flat();
   appendFileSync(logFile, `$ ${uploader} ${args.join(" ")}\n`, { mode: 0o600 });
   const result = await run(uploader, args, {
-    env: { ...process.env, HCLOUD_TOKEN: project.token },
+    variables: { HCLOUD_TOKEN: project.token },
     interrupts: "nobody",
     signal: interruption,
     onOutput: (text) => {
@@ -95,10 +95,8 @@ async function upload(
   });
   progress.status("cleaning up");
   const isOrdering = interruption.aborted && lastStep(result.output) === "creating server";
-  if (isOrdering) await sleep(creationMilliseconds);
-  await removeTemporaryServers(project, name, (line) => {
-    progress.say(line);
-  });
+  if (isOrdering) await wait.clock.sleep(creationMilliseconds);
+  await removeTemporaryServers(context, project);
   interruption.throwIfAborted();
   return result;
 }
@@ -132,20 +130,23 @@ async function create(context: UpContext, project: HetznerProject): Promise<void
   );
 }
 
-/** Creates the snapshot from which new VPS boot, unless the Hetzner project has it. */
-export async function ensureSnapshot(
-  given: UpContext,
-  resources: readonly StateResource[],
-  project: HetznerProject,
-): Promise<void> {
-  const context = { ...given, settings: withPlannedTalos(given, resources) };
+/**
+ * Creates the snapshot from which new VPS boot, unless the Hetzner project has it.
+ *
+ * @param isAgreed whether the owner has accepted a plan that names it
+ */
+export async function ensureSnapshot(given: UpContext, isAgreed = false): Promise<void> {
+  const project = {
+    endpoint: given.endpoints.hetzner,
+    token: await requireSecret(given, "hcloudToken"),
+  };
+  const { resources } = (await given.state.overview()).deployment;
+  const context = extended(given, { settings: withPlannedTalos(given, resources) });
   const { settings, progress, interruption } = context;
-  const { name, talosVersion } = settings.cluster;
+  const { talosVersion } = settings.cluster;
   const exists = await progress.phase("looking for the Talos snapshot", async () => {
     // After a killed run. The deletion also waits for a snapshot that is being created.
-    await removeTemporaryServers(project, name, (line) => {
-      progress.say(line);
-    });
+    await removeTemporaryServers(context, project);
     const ids = await idsOf(project, "images", {
       label_selector: snapshotSelector(talosVersion, nodeSchematic(settings, "vps").id),
       architecture: "x86",
@@ -155,11 +156,13 @@ export async function ensureSnapshot(
   });
   interruption.throwIfAborted();
   if (exists) return;
-  await ensureTools([uploader], interruption, progress);
-  await context.requireConsent(
-    `The Hetzner project has no snapshot of Talos ${talosVersion}, which the preview needs. A temporary server\n` +
-      "creates it in some minutes, and costs about 0.01 EUR. Create it?",
-  );
+  await context.prepare({ tools: [uploader] });
+  if (!isAgreed)
+    await context.terminal.requireConsent(
+      `The Hetzner project has no snapshot of Talos ${talosVersion}, which the preview needs. A temporary server\n` +
+        "creates it in some minutes, and costs about 0.01 EUR. Create it?",
+      context.consent,
+    );
   await progress.phase("creating the Talos snapshot", () => create(context, project));
   progress.say(`created the snapshot of Talos ${talosVersion}`);
 }

@@ -1,7 +1,8 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { numberAt, objectsAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { type HetznerProject, hetznerRequest as request } from "../../stack/vendors/hetznerRequest";
+import { NotYet } from "../../base/wait";
+import type { StackContext } from "../../stack/context";
 
 export type { HetznerProject };
 
@@ -10,7 +11,6 @@ export class LeftoverError extends Error {}
 
 /** Hetzner locks a server during an action. The longest one is the creation of the snapshot. */
 const lockedMinutes = 20;
-const pollMilliseconds = 3_000;
 
 /** The ids of the first 25 objects that match a query. */
 export async function idsOf(
@@ -32,11 +32,10 @@ export const uploadLabel = (cluster: string): string => `hybrid-upload=${cluster
  * @throws LeftoverError
  */
 export async function removeTemporaryServers(
+  { settings, progress, wait }: Pick<StackContext, "settings" | "progress" | "wait">,
   project: HetznerProject,
-  cluster: string,
-  say: (line: string) => void,
 ): Promise<void> {
-  const labels = `apricote.de/created-by=hcloud-upload-image,${uploadLabel(cluster)}`;
+  const labels = `apricote.de/created-by=hcloud-upload-image,${uploadLabel(settings.cluster.name)}`;
   const remove = async (kind: "servers" | "ssh_keys"): Promise<number> => {
     const ids = await idsOf(project, kind, { label_selector: labels });
     for (const id of ids) {
@@ -46,13 +45,15 @@ export async function removeTemporaryServers(
     }
     return ids.length;
   };
-  const deadline = performance.now() + lockedMinutes * 60_000;
   try {
-    for (let round = 0; (await remove("servers")) > 0; round += 1) {
-      if (round === 0) say("deleting the temporary server of the Talos snapshot …");
-      if (performance.now() > deadline)
-        throw new Error(`it is locked for ${lockedMinutes} minutes`);
-      await sleep(pollMilliseconds);
+    if ((await remove("servers")) > 0) {
+      progress.say("deleting the temporary server of the Talos snapshot …");
+      await wait.until(async () => (await remove("servers")) === 0 || new NotYet("it is locked"), {
+        what: "its deletion",
+        seconds: lockedMinutes * 60,
+        pollSeconds: 3,
+        signal: null,
+      });
     }
     await remove("ssh_keys");
   } catch (error) {

@@ -8,7 +8,6 @@ import { messageOf } from "../../../config/messageOf";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
-import type { CheckContext } from "../../stack/checkContext";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { Plan } from "../guard/plan";
 import { isRepeated } from "../../stack/state/stateEdits";
@@ -130,26 +129,18 @@ export async function compareWithCluster(
   };
 }
 
-/** The doctor has read the outputs already. They are empty until the first deployment ends. */
-async function connect(context: UpContext, doctor: CheckContext): Promise<Connection> {
-  const { stack, settings, interruption } = context;
-  return Connection.fromKubeconfig(
-    textAt((await doctor.state.outputs()) as Json, "kubeconfig") ||
-      (await providerKubeconfig(stack, settings.cluster.name, interruption)),
-  );
-}
-
 /** It never stops a run, which may be the one that repairs the access to the cluster. */
 export async function findUnrecorded(
   context: UpContext,
-  doctor: CheckContext,
   state: ExportedState,
 ): Promise<Unrecorded> {
   const resources = resourcesIn(state, context.settings.cluster.name);
   if (resources.length === 0) return nothing;
   let cluster: Connection | undefined;
   try {
-    cluster = await connect(context, doctor);
+    cluster = Connection.fromKubeconfig(
+      providerKubeconfig(await context.state.decrypted(), context.settings.cluster.name),
+    );
     return mayConnectTo(cluster.server) ? await compareWithCluster(cluster, resources) : nothing;
   } catch (error) {
     // The checks report a cluster that does not respond.

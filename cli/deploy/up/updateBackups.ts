@@ -14,7 +14,7 @@ import { takeBackups } from "../../backups/data/take";
 import { shortId } from "../../backups/data/text";
 import type { Plan } from "../guard/plan";
 import { imagesOf, versionChanges } from "../preview/versionChanges";
-import type { UpContext } from "./context";
+import { canAsk, type UpContext } from "./context";
 import { goBackText, type Update } from "./goBack";
 import { providerKubeconfig } from "./watch";
 
@@ -64,7 +64,8 @@ async function backupToRestore(own: readonly Holder[], time: string): Promise<st
 async function requireConsentWithout(context: UpContext, apps: readonly string[]): Promise<void> {
   const flags = [...(context.skipsBackupOf ?? []), ...apps].map((app) => ` --skip-backup ${app}`);
   const cause = `${apps.join(", ")}: the backup before the new version has failed`;
-  if (context.canAsk) return context.requireConsent(`${cause}. Deploy without it?`);
+  if (canAsk(context))
+    return context.terminal.requireConsent(`${cause}. Deploy without it?`, context.consent);
   throw new Error(
     `${cause}. Nothing was deployed. Fix: correct the cause above, or deploy without it: hybrid up --stack ${context.stack}${flags.join("")}`,
   );
@@ -84,8 +85,8 @@ async function reportPending(
       `warning: ${name}: ${reason}. Fix: deploy the backup's setting first, and the version afterwards`,
     );
   }
-  if (pending.length > 0 && context.canAsk)
-    await context.requireConsent("Deploy without that backup?");
+  if (pending.length > 0 && canAsk(context))
+    await context.terminal.requireConsent("Deploy without that backup?", context.consent);
   return pending;
 }
 
@@ -127,10 +128,10 @@ export async function backUpFound(
 
 /** Runs `work` in the cluster of the stack. $KUBECONFIG can be that of another one. */
 export async function inOwnCluster<Result>(
-  { directory, stack, settings, interruption }: UpContext,
+  { directory, stack, settings, state, interruption }: UpContext,
   work: (context: BackupContext) => Promise<Result>,
 ): Promise<Result> {
-  const text = await providerKubeconfig(stack, settings.cluster.name, interruption);
+  const text = providerKubeconfig(await state.decrypted(), settings.cluster.name);
   const cluster = Connection.fromKubeconfig(text);
   const folder = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
   try {

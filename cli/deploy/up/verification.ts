@@ -2,10 +2,9 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { exitCodes } from "../../base/command/exitCodes";
-import type { confirm } from "../../base/terminal/confirm";
 import { isRepeated } from "../../stack/state/stateEdits";
 import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
-import type { UpContext } from "./context";
+import { canAsk, type UpContext } from "./context";
 
 /** A deployment creates the Gateway late. One that failed even later has left a resource that was never ready. */
 export const isFirstDeployment = (directory: string, state: ExportedState): boolean =>
@@ -16,24 +15,16 @@ export const isFirstDeployment = (directory: string, state: ExportedState): bool
   );
 
 /**
- * Runs `hybrid verify` if the owner agrees. Otherwise it prints the command.
+ * Runs `hybrid verify` if the owner agrees. Otherwise it prints the command. `--yes` agrees to the deployment only.
  *
- * @param ask undefined without a terminal, and with `--yes`, which agrees to the deployment only
  * @returns the exit code
  */
-export async function offerVerification(
-  context: Pick<UpContext, "directory" | "stack" | "settings" | "progress" | "interruption">,
-  ask: typeof confirm | undefined,
-): Promise<number> {
-  const { directory, stack, progress, interruption } = context;
+export async function offerVerification(context: UpContext): Promise<number> {
+  const { directory, stack, progress, terminal } = context;
   const subjects = "network, DNS, HTTPS, volumes and secrets";
   progress.say("");
-  if (
-    (await ask?.(
-      `Test its ${subjects} now, with a few temporary pods and volumes?`,
-      interruption,
-    )) !== true
-  ) {
+  const question = `Test its ${subjects} now, with a few temporary pods and volumes?`;
+  if (!canAsk(context) || !(await terminal.confirm(question))) {
     progress.say(`To test its ${subjects}: hybrid verify --stack ${stack}`);
     return exitCodes.success;
   }

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Connection } from "../../../components/kubernetes/connection";
 import { type Json, textAt } from "../../../config/json";
-import { PulumiCli } from "../../../config/pulumi/cli";
-import { unwrapSecrets } from "../../../config/pulumi/state";
+import { type ExportedState, unwrapSecrets } from "../../../config/pulumi/state";
+import type { StackContext } from "../../stack/context";
 import type { Plan, PlannedResource } from "../guard/plan";
 import { EngineSteps } from "../../stack/state/engineOutput";
 import type { ClusterReader } from "../../health/pods/podReport";
@@ -17,22 +17,22 @@ const idleSeconds = 4;
 
 type Reader = ClusterReader & Pick<Connection, "close">;
 
-/** Connects as the provider does. The stack has no outputs before its first deployment ends. */
-export async function providerKubeconfig(
-  stack: string,
-  cluster: string,
-  signal: AbortSignal,
-): Promise<string> {
-  const { deployment } = await new PulumiCli({ stack, signal }).decryptedState();
+/** The kubeconfig of the provider in a decrypted state. The stack has no outputs before its first deployment ends. */
+export function providerKubeconfig({ deployment }: ExportedState, cluster: string): string {
   const provider = deployment.resources.find(({ urn }) =>
     urn.endsWith(`$pulumi:providers:kubernetes::${cluster}`),
   );
   return textAt(unwrapSecrets(provider?.inputs) as Json, "kubeconfig");
 }
 
+/** Reads the state afresh, because the engine is writing it. */
 export const providerConnection = async (
-  ...of: Parameters<typeof providerKubeconfig>
-): Promise<Reader> => Connection.fromKubeconfig(await providerKubeconfig(...of));
+  { pulumi, settings }: Pick<StackContext, "pulumi" | "settings">,
+  signal: AbortSignal,
+): Promise<Reader> =>
+  Connection.fromKubeconfig(
+    providerKubeconfig(await pulumi.with({ signal }).decryptedState(), settings.cluster.name),
+  );
 
 export interface WatchOptions {
   readonly plan: Plan;

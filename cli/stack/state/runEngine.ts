@@ -3,31 +3,41 @@ import path from "node:path";
 import type { RunOptions, RunResult } from "../../../config/processes";
 import { runPulumi } from "../../../config/pulumi/process";
 import { causeOf, EngineSteps } from "./engineOutput";
-import type { Progress } from "../../base/terminal/progress";
+import type { StackContext } from "../context";
 
 /** Options of a Pulumi run with the policy pack. */
 export const policyPack = ["--policy-pack", "policies"] as const;
 
-export interface EngineOptions extends RunOptions {
-  readonly stack?: string | undefined;
-  /** The output is appended to it. Only its owner can read it. */
+export interface EngineContext extends Pick<StackContext, "run"> {
+  /** Without it, Pulumi takes the selected stack. */
+  readonly stack?: string;
+  /** Receives the output of the engine. Only its owner can read it. */
   readonly logFile: string;
   /** Its current phase shows the resources that the engine waits for. */
-  readonly progress?: Progress | undefined;
+  readonly progress?: StackContext["progress"] | undefined;
 }
+
+/** The log of a command, such as `up`, for a stack. */
+export const logFileOf = (
+  { directory, stack }: Pick<StackContext, "directory" | "stack">,
+  command: string,
+): string => path.join(directory, ".tools", "log", `${command}-${path.basename(stack)}.log`);
 
 /**
  * Runs `pulumi up`, `preview`, `refresh` or `destroy`, whatever its exit code. Ctrl-C reaches the engine once,
  * and the result waits for its end. Not for commands that print secrets.
  */
 export function runEngine(
+  { stack, run, logFile, progress }: EngineContext,
   args: readonly string[],
-  { logFile, progress, onOutput, ...options }: EngineOptions,
+  { onOutput, ...options }: RunOptions = {},
 ): Promise<RunResult> {
   mkdirSync(path.dirname(logFile), { recursive: true });
   appendFileSync(logFile, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
   const steps = new EngineSteps();
   return runPulumi(args, {
+    stack,
+    run,
     interrupts: "program",
     ...options,
     onOutput: (text) => {
@@ -44,7 +54,7 @@ export function runEngine(
 export function engineFailure(
   command: string,
   { code, output }: Pick<RunResult, "code" | "output">,
-  { logFile, progress }: Pick<EngineOptions, "logFile" | "progress">,
+  { logFile, progress }: Pick<EngineContext, "logFile" | "progress">,
 ): string {
   const cause = progress?.isVerbose === true ? "" : `${causeOf(output)}\n\n`;
   const relative = path.relative(".", logFile);

@@ -1,31 +1,73 @@
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import type { ExportedState } from "../../../config/pulumi/state";
+import { type ReadState, stateReader } from "../../../config/deployedDatabases";
+import type { PulumiCli, StackInfo } from "../../../config/pulumi/cli";
+import { type ExportedState, outputsIn, withoutSecrets } from "../../../config/pulumi/state";
+import type { StackContext } from "../context";
 
 interface Remembered {
   encrypted?: Promise<ExportedState>;
   decrypted?: Promise<ExportedState>;
+  overview?: Promise<ExportedState>;
+  /** The result of `overview`, once it has arrived. */
+  arrived?: ExportedState;
   outputs?: Promise<Readonly<Record<string, unknown>>>;
+  backendUrl?: Promise<string>;
+  stacks?: Promise<readonly StackInfo[]>;
 }
 
-/** The state of a stack, remembered until a run of Pulumi may have changed it. The methods throw UnavailableError. */
+/**
+ * The state of a stack, remembered until a run of Pulumi may have changed it. The methods throw UnavailableError.
+ * Code that imports a state, or watches for another run, reads afresh with `context.pulumi`.
+ */
 export class StackState {
   #remembered: Remembered = {};
+  #pulumiVersion: Promise<string> | undefined;
 
-  public constructor(private readonly pulumi: () => PulumiCli) {}
+  public constructor(
+    private readonly pulumi: () => PulumiCli,
+    private readonly place: Pick<StackContext, "directory" | "stack">,
+  ) {}
 
   /** With encrypted secrets, so it needs no passphrase. */
   public encrypted(): Promise<ExportedState> {
     return (this.#remembered.encrypted ??= this.pulumi().state());
   }
 
-  /** `unwrapSecrets` returns the values of its secrets. */
+  /** `unwrapSecrets` returns the values of its secrets. This export then also serves `overview` and `outputs`. */
   public decrypted(): Promise<ExportedState> {
     return (this.#remembered.decrypted ??= this.pulumi().decryptedState());
   }
 
+  /** The resources and the pending operations, without secrets. It needs no passphrase, and cannot be imported. */
+  public overview(): Promise<ExportedState> {
+    const remembered = this.#remembered;
+    return (remembered.overview ??= (
+      remembered.decrypted?.catch(() => this.encrypted()) ?? this.encrypted()
+    ).then((state) => (remembered.arrived = withoutSecrets(state))));
+  }
+
+  /** The resources for code that cannot wait: those of `overview` if it has arrived, or else from another export. */
+  public readonly resourcesNow: ReadState = () =>
+    (this.#remembered.arrived?.deployment.resources as ReturnType<ReadState>) ??
+    stateReader(this.place.stack, this.place.directory)();
+
   /** With secrets in clear; empty before the first deployment. */
   public outputs(): Promise<Readonly<Record<string, unknown>>> {
-    return (this.#remembered.outputs ??= this.pulumi().outputs());
+    const remembered = this.#remembered;
+    return (remembered.outputs ??=
+      remembered.decrypted?.then(outputsIn) ?? this.pulumi().outputs());
+  }
+
+  public backendUrl(): Promise<string> {
+    return (this.#remembered.backendUrl ??= this.pulumi().backendUrl());
+  }
+
+  /** The stacks of the project in the backend. */
+  public stacks(): Promise<readonly StackInfo[]> {
+    return (this.#remembered.stacks ??= this.pulumi().stacks());
+  }
+
+  public pulumiVersion(): Promise<string> {
+    return (this.#pulumiVersion ??= this.pulumi().version());
   }
 
   public forget(): void {

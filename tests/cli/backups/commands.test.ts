@@ -31,6 +31,8 @@ import {
   stackWith,
   wiki,
 } from "./cluster";
+import { fakeMachine } from "../../support/runHybrid";
+import { upContext } from "../../support/upContext";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
 
@@ -349,21 +351,12 @@ describe("hybrid up", () => {
     const plan = {
       resources: [{ urn, before: stateOf(old), after: stateOf(next) }],
     } as unknown as Plan;
-    const { progress, printed } = recordedProgress();
-    const requireConsent = jest.fn<Promise<void>, [string]>().mockResolvedValue();
-    const context = {
-      directory: "",
-      logFile: "",
-      stack: "main",
-      settings: next,
-      progress,
-      interruption,
-      requireConsent,
-      ...own,
-    };
+    const machine = fakeMachine({ input: "yes\n", isTerminal: own.consent !== undefined });
+    const printed = (): string => machine.printed.output;
+    const context = upContext({ settings: next, ...own }, machine);
     const backUp = (...holders: readonly Holder[]) =>
       backUpFound(context, updatesOf(plan), { holders, failures: [] });
-    return { context, plan, printed, requireConsent, backUp };
+    return { context, plan, printed, backUp };
   }
 
   const old = { ...wiki, image: "ghcr.io/me/wiki:1" };
@@ -403,9 +396,9 @@ describe("hybrid up", () => {
     await expect(updating(old, wiki).backUp(broken)).rejects.toThrow(
       /Nothing was deployed.* --skip-backup wiki$/,
     );
-    const { backUp, requireConsent } = updating(old, wiki, { canAsk: true });
+    const { backUp, printed } = updating(old, wiki, { consent: { yes: false, otherwise: "" } });
     expect(await backUp(broken)).toEqual([]);
-    expect(requireConsent.mock.calls).toEqual([[expect.stringContaining("Deploy without it?")]]);
+    expect(printed()).toContain("Deploy without it? [yes/no]");
   });
 
   it("warns of a part whose backup is not deployed yet, and leaves it out of the restore", async () => {

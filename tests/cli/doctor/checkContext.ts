@@ -39,7 +39,7 @@ export function checkContext(input: ContextInput): StackContext {
   }
   const real = fakeContext({}, { ...fakeMachine(), run: thisMachine.run });
   const pulumi = fakePulumi(input.pulumi ?? (() => ({ code: 255 })), real.pulumi);
-  const state = new StackState(() => pulumi);
+  const state = new StackState(() => pulumi, real);
   state.outputs = () => Promise.resolve(input.outputs ?? {});
   return fakeContext({
     directory: root,

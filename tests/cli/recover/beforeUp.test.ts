@@ -1,31 +1,30 @@
-import type { UpContext } from "../../../cli/deploy/up/context";
 import { refreshIncomplete } from "../../../cli/deploy/up/incomplete";
-import type { RunResult } from "../../../config/processes";
-import { runPulumi } from "../../../config/pulumi/process";
+import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { stateText } from "../../support/fakePulumi";
+import { type FakeMachine, fakeMachine } from "../../support/runHybrid";
+import { upContext } from "../../support/upContext";
 
-jest.mock("../../../config/pulumi/process");
-
-const progress = { say: jest.fn(), phase: (_: string, work: () => unknown): unknown => work() };
-const context = { stack: "prod", progress } as unknown as UpContext;
+async function refreshWithoutAccess(resources: readonly StateResource[]): Promise<FakeMachine> {
+  const pulumi = ([command]: readonly string[]) =>
+    command === "refresh"
+      ? { code: 1, stderr: "error: unauthorized" }
+      : { stdout: stateText(resources) };
+  const machine = fakeMachine({ programs: { pulumi } });
+  await refreshIncomplete(upContext({}, machine));
+  return machine;
+}
 
 it("runs no refresh before 'hybrid up' for an empty state", async () => {
-  expect(await refreshIncomplete(context, { deployment: { resources: [] } })).toBe(false);
+  expect((await refreshWithoutAccess([])).calls.join()).not.toContain("refresh");
 });
 
 it("refreshes only the failed resources before 'hybrid up', and continues after an error", async () => {
   const type = resourceType.server;
-  const resources = [
+  const { calls, printed } = await refreshWithoutAccess([
     { urn: "a", type, initErrors: ["creating a"] },
     { urn: "b", type, initErrors: [] },
-  ];
-  const state = { deployment: { resources } };
-  const engine = jest
-    .mocked(runPulumi)
-    .mockResolvedValueOnce({ code: 1, output: "error: unauthorized" } as RunResult)
-    .mockResolvedValueOnce({ code: 0, stdout: stateText(resources) } as RunResult);
-  expect(await refreshIncomplete(context, state)).toBe(true);
-  expect(engine.mock.calls[0]?.[0].join(" ")).toBe("refresh --yes --skip-preview --target a");
-  expect(progress.say).toHaveBeenCalledWith(expect.stringContaining("warning: a: cannot be read"));
+  ]);
+  expect(calls[1]).toMatch(/^pulumi refresh .* --yes --skip-preview --target a$/);
+  expect(printed.stdout).toContain("warning: a: cannot be read");
 });

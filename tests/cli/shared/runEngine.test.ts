@@ -7,6 +7,7 @@ import { replaceNodeCommand } from "../../../cli/commands/replace-node/definitio
 import { engineFailure, runEngine } from "../../../cli/stack/state/runEngine";
 import { upCommand } from "../../../cli/commands/up/definition";
 import { upgradeCommand } from "../../../cli/commands/upgrade/definition";
+import { run } from "../../../config/processes";
 
 it.each(["exit 0", "kill -KILL $$"])("removes the files of the plugins after '%s'", async (end) => {
   const TMPDIR = mkdtempSync(path.join(tmpdir(), "hybrid-test-"));
@@ -16,7 +17,7 @@ it.each(["exit 0", "kill -KILL $$"])("removes the files of the plugins after '%s
     const env = { TMPDIR, PATH: `${TMPDIR}:/usr/bin:/bin` };
     const stack = { name: "a", signal: new AbortController().signal } as Stack;
     const results = [
-      await runEngine(["up"], { env, logFile: path.join(TMPDIR, "log") }),
+      await runEngine({ run, logFile: path.join(TMPDIR, "log") }, ["up"], { env }),
       await pulumiOf(stack, { variables: env }).run(["preview"]),
     ];
     expect(results.map(({ output }) => output)).toEqual(["700\n", "700\n"]);

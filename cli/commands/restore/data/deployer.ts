@@ -30,7 +30,7 @@ const inputsOf = ({ after }: PlannedResource): Json => (after?.inputs ?? {}) as 
 
 /** @param plan of the whole program. The policy pack has accepted it, and cannot judge a part of it */
 export function engineDeployer(context: UpContext, { resources }: Plan): Deployer {
-  const { stack, progress, logFile, interruption } = context;
+  const { progress, interruption } = context;
   return {
     objects: resources
       .filter(
@@ -48,9 +48,7 @@ export function engineDeployer(context: UpContext, { resources }: Plan): Deploye
           : ["--exclude-dependents", ...deferred.flatMap(({ urn }) => ["--exclude", urn])];
       const args = ["up", "--yes", "--skip-preview", "--continue-on-error", ...scope];
       interruption.throwIfAborted();
-      const result = await progress.phase(title, () =>
-        runEngine(args, { stack, logFile, progress }),
-      );
+      const result = await progress.phase(title, () => runEngine(context, args));
       interruption.throwIfAborted();
       if (result.code !== 0) throw new Error(engineFailure("up", result, context));
     },
