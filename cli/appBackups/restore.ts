@@ -1,24 +1,8 @@
-import { projectDirectory } from "../../config/root";
-import { command } from "../base/command/runMain";
-import { isOn } from "../stack/cluster/application";
-import { run } from "../commands/app/backup/restoreApp";
+import { isSwitchedOn, optionWords, runAlias } from "../commandLine/alias";
 
 /* Alias of `hybrid app restore`. Arguments: `<app> [backup] [1] [volume]`. */
 
-const [name = "", at, replaces = "", volume = ""] = process.argv.slice(2);
-
-command((interruption) =>
-  run({
-    directory: projectDirectory(),
-    args: [name],
-    options: {
-      at,
-      volume: volume === "" ? undefined : volume,
-      replace: isOn("REPLACE", replaces),
-      all: false,
-      only: [],
-      stack: undefined,
-    },
-    interruption,
-  }),
-);
+runAlias(([name = "", at, replaces = "", volume]) => {
+  const options = optionWords({ at, volume, replace: isSwitchedOn("REPLACE", replaces) });
+  return ["app", "restore", ...options, "--", name];
+});

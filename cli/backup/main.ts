@@ -1,10 +1,6 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "../../config/messageOf";
-import { exitCodes } from "../base/command/exitCodes";
-import { runMain } from "../base/command/runMain";
-import { useStoredPassphrase } from "../stack/passphrase";
-import { BackupError } from "../stack/bucket/backupError";
-import { runBackup, runList, runRestore } from "../backups/state/run";
+import { optionWords, runAlias } from "../commandLine/alias";
 
 /* Alias of `hybrid state`. Its exit code is 2 if the preview after a restore shows changes. */
 
@@ -29,21 +25,22 @@ function parseArguments(args: readonly string[]) {
       },
     });
     const [command, ...more] = positionals;
-    if (more.length > 0) throw new BackupError(`unexpected argument, got '${more.join(" ")}'`);
+    if (more.length > 0) throw new Error(`unexpected argument, got '${more.join(" ")}'`);
     return { ...values, command };
   } catch (error) {
-    throw new BackupError(`${messageOf(error)}\n${usage}`);
+    throw new Error(`${messageOf(error)}\n${usage}`, { cause: error });
   }
 }
 
-const commands = { backup: runBackup, list: runList, restore: runRestore };
+function wordsOf(args: readonly string[]): readonly string[] {
+  const { command = "", ...options } = parseArguments(args);
+  const { stack, remote } = options;
+  if (command === "list") return ["state", "backups", ...optionWords({ remote })];
+  if (command === "backup")
+    return ["state", "backup", ...optionWords({ stack, remote, all: !stack })];
+  if (command !== "restore") throw new Error(`unknown command, got '${command}'\n${usage}`);
+  if (!stack) throw new Error("--stack: missing. Fix: --stack <name>");
+  return ["state", "restore", ...optionWords(options)];
+}
 
-runMain(async () => {
-  const { command = "", stack = "", ...values } = parseArguments(process.argv.slice(2));
-  const run = Object.entries(commands).find(([name]) => name === command)?.[1];
-  if (run === undefined) throw new BackupError(`unknown command, got '${command}'\n${usage}`);
-  useStoredPassphrase(stack);
-  const options = { ...values, forgetPending: values["forget-pending"] ?? false };
-  const code = await run({ directory: process.cwd(), stack, options });
-  return code === exitCodes.incomplete ? 2 : code;
-});
+runAlias(wordsOf, { incomplete: 2 });

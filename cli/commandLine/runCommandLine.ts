@@ -5,9 +5,13 @@ import { commands } from "./commands";
 import { invoke, type Process } from "./invoke";
 
 /** Runs the words after `hybrid`. @returns the exit code @throws the error of the command */
-export async function runCommandLine(words: readonly string[], own: Process): Promise<number> {
+export async function runCommandLine(
+  words: readonly string[],
+  own: Process,
+  table = commands,
+): Promise<number> {
   const { streams } = own.machine;
-  const parsed = parseCommandLine(commands, words, {
+  const parsed = parseCommandLine(table, words, {
     version,
     print: (text) => void streams.stdout.write(text),
     printError: (text) => void streams.stderr.write(text),

@@ -1,8 +1,7 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "../../config/messageOf";
 import { exitCodes } from "../base/command/exitCodes";
-import { PlanError } from "../deploy/guard/planError";
-import { run } from "../commands/plan-guard/run";
+import { optionWords, runAlias } from "../commandLine/alias";
 
 /* Alias of `hybrid plan-guard`. Its exit code is 2 after any error. */
 
@@ -11,7 +10,7 @@ const usage = `usage: plan-guard [options] <plan.json, or - for standard input>
   --saved-plan <file>   the file that 'pulumi preview --save-plan' wrote in the same run
   --summary <file>      write the summary to this file as well, in Markdown`;
 
-function parseArguments(args: readonly string[]) {
+function wordsOf(args: readonly string[]): readonly string[] {
   try {
     const { values, positionals } = parseArgs({
       args: [...args],
@@ -24,18 +23,12 @@ function parseArguments(args: readonly string[]) {
     });
     const [file] = positionals;
     if (file === undefined || positionals.length > 1) {
-      throw new PlanError(`expected one plan, got ${positionals.join(", ") || "none"}`);
+      throw new Error(`expected one plan, got ${positionals.join(", ") || "none"}`);
     }
-    return { file, ...values };
+    return ["plan-guard", ...optionWords(values), "--", file];
   } catch (error) {
-    throw new PlanError(`${messageOf(error)}\n${usage}`);
+    throw new Error(`${messageOf(error)}\n${usage}`, { cause: error });
   }
 }
 
-try {
-  const { file, "saved-plan": savedPlan, ...files } = parseArguments(process.argv.slice(2));
-  process.exitCode = run({ args: [file], options: { ...files, savedPlan } });
-} catch (error) {
-  process.stderr.write(`plan-guard: ${messageOf(error)}\n`);
-  process.exitCode = exitCodes.invalidInput;
-}
+runAlias(wordsOf, { prefix: "plan-guard: ", errorCode: () => exitCodes.invalidInput });

@@ -1,7 +1,6 @@
 import { projectDirectory } from "../../config/root";
 import { StackFileError, stackNames } from "../../config/stackFile";
-import { runMain } from "../base/command/runMain";
-import { useStoredPassphrase } from "../stack/passphrase";
+import { optionWords, runAlias } from "../commandLine/alias";
 import { timedPreview } from "../commands/preview/run";
 
 /*
@@ -9,19 +8,19 @@ import { timedPreview } from "../commands/preview/run";
  * Its exit code is that of Pulumi, or 2 for a stack file that cannot be read.
  */
 
-function main([stack, ...words]: readonly string[]): Promise<number> {
+function wordsOf([stack, ...words]: readonly string[]): readonly string[] {
   const root = projectDirectory();
   if (stack === undefined || stack.startsWith("-")) {
     throw new StackFileError(
       `stack: missing. Fix: hybrid preview --stack <name>, with one of ${stackNames(root).join(", ")}`,
     );
   }
-  useStoredPassphrase(stack);
-  const options = words.filter((word) => word !== "--live");
-  return timedPreview({ root, stack, options }, words.includes("--live"));
+  process.chdir(root);
+  const options = optionWords({ stack, live: words.includes("--live") });
+  return ["preview", ...options, "--", ...words.filter((word) => word !== "--live")];
 }
 
-runMain(
-  () => main(process.argv.slice(2)),
-  (error) => (error instanceof StackFileError ? 2 : 1),
-);
+runAlias(wordsOf, {
+  overrides: { load: () => Promise.resolve({ run: timedPreview }) },
+  errorCode: (error) => (error instanceof StackFileError ? 2 : 1),
+});

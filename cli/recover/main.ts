@@ -1,12 +1,8 @@
-import { runMain } from "../base/command/runMain";
-import { useStoredPassphrase } from "../stack/passphrase";
-import { run } from "../commands/recover/run";
+import { runAlias } from "../commandLine/alias";
 
 /* Alias of `hybrid recover`: `node start.js cli/recover/main.ts <stack>`. */
 
-runMain(() => {
-  const [stack] = process.argv.slice(2);
+runAlias(([stack]) => {
   if (stack === undefined) throw new Error("stack: missing. Fix: hybrid recover --stack <name>");
-  useStoredPassphrase(stack);
-  return run({ stack });
+  return ["recover", "--stack", stack];
 });

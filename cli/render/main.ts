@@ -1,11 +1,5 @@
-import { runMain } from "../base/command/runMain";
-import { useStoredPassphrase } from "../stack/passphrase";
-import { run } from "../commands/render/run";
+import { runAlias } from "../commandLine/alias";
 
 /* Alias of `hybrid render`: `node start.js cli/render/main.ts [stack]`. */
 
-runMain(() => {
-  const [stack = "prod"] = process.argv.slice(2);
-  useStoredPassphrase(stack);
-  return run({ stack });
-});
+runAlias(([stack = "prod"]) => ["render", "--stack", stack]);

@@ -1,7 +1,5 @@
-import { command } from "../base/command/runMain";
-import { useStoredPassphrase } from "../stack/passphrase";
-import { run } from "../commands/replace-node/run";
-import { type Options, switches } from "../commands/replace-node/switches";
+import { runAlias } from "../commandLine/alias";
+import { switches } from "../commands/replace-node/switches";
 
 /* Alias of `hybrid replace-node`: `node start.js cli/replaceNode/main.ts STACK=<name> NODE=<name> [YES=1] …`. */
 
@@ -17,12 +15,11 @@ function isSet(name: string): boolean {
   throw new Error(`${name}: expected 1 or 0, got '${value}'. Fix: ${name}=1, or remove it`);
 }
 
-command((interruption) => {
+runAlias(() => {
   const [stack, node] = [valueOf("STACK") ?? "prod", valueOf("NODE")];
   if (node === undefined) {
     throw new Error(`NODE: missing. Fix: hybrid replace-node <node> --stack ${stack}`);
   }
-  const options = Object.fromEntries(switches.map(({ name, variable }) => [name, isSet(variable)]));
-  useStoredPassphrase(stack);
-  return run({ stack, args: [node], options: options as Options, interruption });
+  const flags = switches.filter(({ variable }) => isSet(variable)).map(({ flag }) => flag);
+  return ["replace-node", "--stack", stack, ...flags, "--", node];
 });

@@ -1,16 +1,12 @@
 import { parseArgs } from "node:util";
-import { command } from "../base/command/runMain";
-import { useStoredPassphrase } from "../stack/passphrase";
-import { run } from "../commands/upgrade/run";
+import { optionWords, runAlias } from "../commandLine/alias";
 
 /* Alias of `hybrid upgrade`: `node start.js cli/upgrade/main.ts [option…] [stack]`. */
 
-const flag = { type: "boolean", default: false } as const;
+const flag = { type: "boolean" } as const;
 
-command((interruption) => {
+runAlias((args) => {
   const options = { yes: flag, gpu: flag, abandon: flag, verbose: flag };
-  const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const [stack = "prod"] = positionals;
-  useStoredPassphrase(stack);
-  return run({ stack, options: values, interruption });
+  const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+  return ["upgrade", ...optionWords({ ...values, stack: positionals[0] ?? "prod" })];
 });

@@ -66,7 +66,7 @@ export interface CommandDefinition<
   /** For `--stack lab`: the lab's file that runs in place of the module, and its arguments. */
   readonly onLab?: (
     input: Input<Values> & { readonly stack: string },
-  ) => readonly [string, ...string[]];
+  ) => readonly [string, ...string[]] | undefined;
   /** It runs the engine, which reports the warnings of the stack file, and can rewrite that file. */
   readonly rewritesStackFile?: true;
   /** Ctrl-C ends the module at once, because it has nothing to clean up. */

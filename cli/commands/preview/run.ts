@@ -4,18 +4,21 @@ import { packageDirectory } from "../../../config/root";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
-import { livePreview, preview, type PreviewRequest } from "./previewStack";
+import { livePreview, preview } from "./previewStack";
 
 type Options = Readonly<Record<"live" | "diff" | "json" | "skipTypes", boolean>>;
 
 /** Previews a stack, and prints the duration. @returns the exit code of `pulumi preview` */
-export async function timedPreview(request: PreviewRequest, isLive: boolean): Promise<number> {
+export async function timedPreview(invocation: Invocation<Options>): Promise<number> {
+  const { directory, stack, args, options, interruption, terminal } = invocation;
+  const flags = (["diff", "json"] as const).flatMap((name) => (options[name] ? `--${name}` : []));
+  const request = { root: directory, stack, options: [...flags, ...args], interruption };
   checkPolicyConfigFiles(request.options);
   const start = performance.now();
-  const code = await (isLive ? livePreview(request) : preview(request));
+  const code = await (options.live ? livePreview(request) : preview(request));
   const seconds = (performance.now() - start) / 1_000;
   // Standard output can be JSON for another program. A rejected preview ends with its findings.
-  if (code === 0) process.stderr.write(`preview of ${request.stack}: ${seconds.toFixed(1)} s\n`);
+  if (code === 0) terminal.note(`preview of ${stack}: ${seconds.toFixed(1)} s`);
   return code;
 }
 
@@ -32,7 +35,7 @@ async function hasTypeErrors(directory: string): Promise<boolean> {
 }
 
 export async function run(invocation: Invocation<Options>): Promise<number> {
-  const { directory, stack, args, options, interruption } = invocation;
+  const { directory, args, options } = invocation;
   const [first = "-"] = args;
   if (!first.startsWith("-")) {
     throw new UsageError(
@@ -40,7 +43,5 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     );
   }
   if (!options.skipTypes && (await hasTypeErrors(directory))) return exitCodes.failure;
-  const flags = (["diff", "json"] as const).flatMap((name) => (options[name] ? `--${name}` : []));
-  const request = { root: directory, stack, options: [...flags, ...args], interruption };
-  return (await timedPreview(request, options.live)) === 0 ? exitCodes.success : exitCodes.failure;
+  return (await timedPreview(invocation)) === 0 ? exitCodes.success : exitCodes.failure;
 }

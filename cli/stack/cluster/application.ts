@@ -99,13 +99,6 @@ const usesVolume = (pod: JsonObject): boolean =>
   !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) &&
   objectsAt(pod, "spec", "volumes").some((volume) => "persistentVolumeClaim" in volume);
 
-/** Reads a switch of a make target. `REPLACE=0` must not replace anything. */
-export function isOn(variable: string, value: string): boolean {
-  if (/^(1|y|yes|true|on)$/i.test(value)) return true;
-  if (/^(0|n|no|false|off|)$/i.test(value)) return false;
-  throw new Error(`${variable}: expected 1 or 0, got '${value}'. Fix: ${variable}=1, or omit it`);
-}
-
 /** What the commands of an application receive. The first argument is its name. */
 export type AppInvocation<Options> = Pick<Invocation<Options>, "args" | "options" | "interruption">;
 

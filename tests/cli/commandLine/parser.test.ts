@@ -125,7 +125,9 @@ it.each([
   const { definition, args, options } = accepted(line);
   const interruption = new AbortController().signal;
   const invocation = { directory: root, stack: "lab", args, interruption };
-  expect(definition.onLab?.({ ...invocation, options: options as never }).join(" ")).toBe(expected);
+  expect(definition.onLab?.({ ...invocation, options: options as never })?.join(" ")).toBe(
+    expected,
+  );
 });
 
 it(`${commandPage} equals the output of 'make schema'`, () => {
