@@ -7,10 +7,10 @@ import { requireLinux } from "../base/lab/linux";
 import type { Command, Invocation } from "../stack/command";
 import { UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
-import { labStack, selectStack } from "../stack/selectStack";
+import { defaultStack, labStack, selectStack } from "../stack/selectStack";
 import type { Machine } from "../base/machine";
 import { withAddressNote } from "../deploy/adminAddress/note";
-import { extended } from "../stack/context";
+import { extended, type StackContext } from "../stack/context";
 import { openContext } from "../stack/openContext";
 
 /** The process in which a command runs. */
@@ -21,9 +21,9 @@ export interface Process {
   readonly stopAtOnce: () => void;
 }
 
-function enterProject(): string {
+function enterProject(isOptional: boolean): string {
   const directory = projectDirectory();
-  if (!existsSync(path.join(directory, "Pulumi.yaml"))) {
+  if (!isOptional && !existsSync(path.join(directory, "Pulumi.yaml"))) {
     throw new UsageError(
       `Pulumi.yaml: not found in ${process.cwd()} or above. Fix: change into your project, or create one with 'hybrid init'`,
     );
@@ -35,6 +35,7 @@ function enterProject(): string {
 function stackOf({ definition, options }: ParsedCommand, directory: string): string {
   if (!definition.stack) return "";
   const given = options["stack"] as string | undefined;
+  if (definition.stack === "optional" && given === undefined) return defaultStack(directory);
   if (options["all"] !== true) return selectStack(directory, given);
   if (given === undefined) return "";
   throw new UsageError(`--all: excludes --stack, got "${given}". Fix: give one of them`);
@@ -44,10 +45,12 @@ function stackOf({ definition, options }: ParsedCommand, directory: string): str
 function invocationOf(
   parsed: ParsedCommand<Command>,
   { interruption, machine }: Process,
+  atEnd: StackContext["atEnd"],
 ): Invocation<never> {
   const { definition, args, options } = parsed;
   const typedIn = process.cwd();
-  const directory = definition.project === false ? typedIn : enterProject();
+  const directory =
+    definition.project === false ? typedIn : enterProject(definition.stack === "optional");
   const located = (file: string): string =>
     file === "-" || directory === typedIn ? file : path.resolve(typedIn, file);
   const values = optionsOf(definition).map(([name, { isPath }]) => {
@@ -59,6 +62,7 @@ function invocationOf(
     directory,
     stack: stackOf(parsed, directory),
     interruption,
+    atEnd,
     rewritesStackFile: definition.rewritesStackFile,
     isVerbose: options["verbose"] === true,
     printsJson: options["json"] === true,
@@ -72,7 +76,8 @@ function invocationOf(
 /** Hands a command its stack, and runs it. @returns its exit code */
 export async function invoke(parsed: ParsedCommand<Command>, own: Process): Promise<number> {
   const { needs, onLab, stopsAtOnce, load } = parsed.definition;
-  const invocation = invocationOf(parsed, own);
+  const cleanUps: (() => void)[] = [];
+  const invocation = invocationOf(parsed, own, (cleanUp) => cleanUps.push(cleanUp));
   const labProgram = invocation.stack === labStack ? onLab?.(invocation) : undefined;
   // Before any tool is installed.
   if (labProgram !== undefined) requireLinux();
@@ -84,5 +89,13 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
   if (labProgram !== undefined) return startLabProgram(...labProgram);
   if (stopsAtOnce) own.stopAtOnce();
   const { run } = await load();
-  return withAddressNote(invocation, () => run(invocation));
+  const end = (): void => {
+    for (const cleanUp of cleanUps.splice(0)) cleanUp();
+  };
+  // A command that stops at once, or a second Ctrl-C, ends the process without the `finally`.
+  process.once("exit", end);
+  return withAddressNote(invocation, () => run(invocation)).finally(() => {
+    process.off("exit", end);
+    end();
+  });
 }

@@ -5,6 +5,8 @@ import type { Needs } from "../base/command/definition";
 import type { Progress } from "../base/terminal/progress";
 import type { Terminal } from "../base/terminal/terminal";
 import type { Wait } from "../base/wait";
+import type { Cluster } from "./cluster/cluster";
+import type { Administrator } from "./cluster/openAdministrator";
 import type { StackState } from "./state/stackState";
 
 /** Runs a program to its end, whatever its exit code. @throws UnavailableError if it is not installed */
@@ -32,6 +34,12 @@ export interface StackContext {
   /** Decrypted secrets of the stack by key, without namespace. @throws UnavailableError */
   readonly secrets: () => Promise<Readonly<Record<string, string>>>;
   readonly state: StackState;
+  /** Through the owner's kubeconfig, without the state or the passphrase. */
+  readonly cluster: Cluster;
+  /** The cluster and its nodes by the state, until that changes. @throws Error if the stack is not deployed */
+  readonly administrator: () => Promise<Administrator>;
+  /** Adds a clean-up to the end of the command. */
+  readonly atEnd: (cleanUp: () => void) => void;
   /** Pulumi for this stack. Its methods throw UnavailableError. */
   readonly pulumi: PulumiCli;
   /** Base URLs of the vendor APIs. */

@@ -2,6 +2,7 @@
 import { MissingProgramError } from "../../config/processes";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { pulumiEnvironment } from "../../config/pulumi/process";
+import type { ExportedState } from "../../config/pulumi/state";
 import { readStackFile } from "../../config/stackFile";
 import type { Machine } from "../base/machine";
 import { once } from "../base/once";
@@ -10,6 +11,10 @@ import { Terminal } from "../base/terminal/terminal";
 import { UnavailableError } from "../base/unavailableError";
 import { Wait } from "../base/wait";
 import { rcloneEnvironment } from "./bucket/rclone";
+import { ApiServers, type Route } from "./cluster/apiServers";
+import { Cluster } from "./cluster/cluster";
+import { routeOfFiles } from "./cluster/identity";
+import { openAdministrator } from "./cluster/openAdministrator";
 import type { RunProgram, StackContext } from "./context";
 import { preparePassphrase } from "./passphrase";
 import { readSettings, settingsOf } from "./settings";
@@ -17,6 +22,8 @@ import { StackState } from "./state/stackState";
 import { hetznerEndpoint } from "./vendors/hetzner";
 
 export interface ContextRequest extends Pick<StackContext, "directory" | "stack" | "interruption"> {
+  /** Default: the clean-ups run when the process ends. */
+  readonly atEnd?: StackContext["atEnd"];
   readonly rewritesStackFile?: boolean | undefined;
   readonly isVerbose?: boolean;
   readonly printsJson?: boolean;
@@ -68,6 +75,16 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       ? settingsOf(directory, stack, state.resourcesNow)
       : readSettings(directory, stack, terminal.warn, state.resourcesNow),
   );
+  const { atEnd = (cleanUp: () => void) => void process.once("exit", cleanUp) } = request;
+  const clusterOf = (route: () => Route): Cluster => {
+    const servers = new ApiServers(route, terminal.note);
+    atEnd(() => {
+      servers.close();
+    });
+    return new Cluster(servers, context);
+  };
+  const cluster = once(() => clusterOf(() => routeOfFiles(context)));
+  const administrator = once((from: ExportedState) => openAdministrator(context, from, clusterOf));
   const context: StackContext = {
     directory,
     stack,
@@ -78,6 +95,11 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     },
     secrets: once(() => secretsOf(context)),
     state,
+    get cluster() {
+      return cluster();
+    },
+    administrator: async () => administrator(await state.decrypted()),
+    atEnd,
     get pulumi() {
       return pulumi();
     },

@@ -40,15 +40,24 @@ function selectedStack(directory: string, env: NodeJS.ProcessEnv): string | unde
   return names.size === 1 ? [...names][0] : undefined;
 }
 
+const ownStacks = (directory: string): readonly string[] =>
+  stackNames(directory).filter((name) => name !== labStack);
+
+/** The selected stack, or else the only one, or else empty. */
+export function defaultStack(directory: string, env = process.env): string {
+  const [only = "", ...others] = ownStacks(directory);
+  return selectedStack(directory, env) ?? (others.length === 0 ? only : "");
+}
+
 /**
  * The stack of a command: that of `--stack`, or else the selected one, or else the only one.
  *
  * @throws UsageError if there is none, or more than one
  */
 export function selectStack(directory: string, given?: string, env = process.env): string {
-  const names = stackNames(directory).filter((name) => name !== labStack);
-  const stack = given ?? selectedStack(directory, env) ?? (names.length === 1 ? names[0] : "");
-  if (stack !== undefined && stack !== "") return stack;
+  const stack = given ?? defaultStack(directory, env);
+  if (stack !== "") return stack;
+  const names = ownStacks(directory);
   throw new UsageError(
     names.length === 0
       ? `--stack: missing, and ${directory} has no stack file. Fix: hybrid init, or --stack <name>`

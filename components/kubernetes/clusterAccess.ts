@@ -25,6 +25,10 @@ export interface ClientCredentials {
 export interface ClusterAccess {
   readonly server: string;
   readonly credentials: ClientCredentials;
+  /** The name of the context. */
+  readonly context?: string;
+  /** The API servers of the same cluster in the other contexts. */
+  readonly otherServers?: readonly string[];
 }
 
 interface Kubeconfig {
@@ -153,6 +157,20 @@ function userCredentials(user: Entry): ClientCredentials {
   return { cert, key, token: token || undefined, ...(exec && { exec }) };
 }
 
+/** A proxy can lead to several clusters with one certificate, but by host names or paths. */
+const isNodeUrl = (server: string): boolean => /^https:\/\/[\d.]+:\d+\/?$/.test(server);
+
+/** The other control planes in a kubeconfig: nodes with the same authority. */
+function otherServersOf(configs: readonly Kubeconfig[], own: JsonObject): readonly string[] {
+  const [server, authority] = [textAt(own, "server"), textAt(own, "certificate-authority-data")];
+  if (authority === "" || !isNodeUrl(server) || own["tls-server-name"] !== undefined) return [];
+  const servers = configs
+    .flatMap(({ content }) => objectsAt(content, "clusters"))
+    .filter((entry) => textAt(entry, "cluster", "certificate-authority-data") === authority)
+    .map((entry) => textAt(entry, "cluster", "server"));
+  return [...new Set(servers)].filter((other) => other !== server && isNodeUrl(other));
+}
+
 function accessOf(configs: readonly Kubeconfig[], contextName?: string): ClusterAccess {
   const current = configs.map(({ content }) => textAt(content, "current-context")).find(Boolean);
   const context = findEntry(configs, "context", contextName ?? current ?? "").values;
@@ -166,6 +184,8 @@ function accessOf(configs: readonly Kubeconfig[], contextName?: string): Cluster
   const userName = textAt(context, "user");
   return {
     server,
+    context: contextName ?? current ?? "",
+    otherServers: otherServersOf(configs, cluster.values),
     credentials: {
       ca: pemAt(cluster, "certificate-authority"),
       servername: textAt(cluster.values, "tls-server-name") || undefined,
@@ -183,9 +203,14 @@ export const accessOfText = (text: string, contextName?: string): ClusterAccess 
  * The access of a context, by default the current one.
  *
  * @param files as in KUBECONFIG: paths separated by colons. Files that do not exist are skipped
+ * @param directory to which they are relative
  */
-export function accessOfFiles(files: string, contextName?: string): ClusterAccess {
-  const existing = files.split(path.delimiter).filter((file) => existsSync(file));
+export function accessOfFiles(files: string, contextName?: string, directory = "."): ClusterAccess {
+  const isHere = path.resolve(directory) === process.cwd();
+  const existing = files
+    .split(path.delimiter)
+    .map((file) => (isHere || file === "" ? file : path.resolve(directory, file)))
+    .filter((file) => existsSync(file));
   if (existing.length === 0) {
     throw new Error(`${files}: no such file. Fix: run 'hybrid credentials', or set KUBECONFIG`);
   }

@@ -39,9 +39,10 @@ export interface Call {
   readonly contentType?: string;
   /** Default: `application/json`. */
   readonly accept?: string | undefined;
+  /** How long the server may be silent. Default: 30. */
+  readonly seconds?: number;
 }
 
-const timeoutMilliseconds = 30_000;
 /** For responses with status 429. */
 const maximumAttempts = 10;
 const retryPauseMilliseconds = 100;
@@ -61,12 +62,15 @@ export class Connection {
   /** For streamed responses. Each of them occupies a connection. */
   readonly #streamAgent: https.Agent;
   readonly #token: string | undefined;
-  readonly #exec: ExecCredentials | undefined;
+  readonly #credentials: ClientCredentials;
+  #exec: ExecCredentials | undefined;
 
   public constructor(
     public readonly server: string,
-    { token, exec, ...tls }: ClientCredentials,
+    credentials: ClientCredentials,
   ) {
+    const { token, exec, ...tls } = credentials;
+    this.#credentials = credentials;
     // An undefined option of the agent would replace the value that Node derives from the URL.
     const options = Object.fromEntries(
       Object.entries(tls).filter(([, value]) => value !== undefined),
@@ -87,6 +91,13 @@ export class Connection {
   public static fromKubeconfigFiles(files: string): Connection {
     const { server, credentials } = accessOfFiles(files);
     return new Connection(server, credentials);
+  }
+
+  /** A connection to another API server of the same cluster. Both share one login. */
+  public to(server: string): Connection {
+    const other = new Connection(server, this.#credentials);
+    other.#exec = this.#exec;
+    return other;
   }
 
   /**
@@ -137,7 +148,9 @@ export class Connection {
       agent: this.#streamAgent,
       signal,
     });
-    const [response] = (await once(request, "response")) as [IncomingMessage];
+    const [response] = (await once(request, "response").catch((error: unknown) => {
+      throw signal?.aborted ? error : new UnreachableError(this.server, (error as Error).message);
+    })) as [IncomingMessage];
     // A connection reset ends the response. Without this handler it would end the process.
     request.on("error", () => undefined);
     if (response.statusCode !== 200) {
@@ -174,10 +187,8 @@ export class Connection {
     return new URL(this.server.replace(/\/+$/, "") + path);
   }
 
-  async #exchange({ method, path, query = {}, body, contentType, accept }: Call): Promise<{
-    status: number;
-    text: string;
-  }> {
+  async #exchange(call: Call): Promise<{ status: number; text: string }> {
+    const { method, path, query = {}, body, contentType, accept, seconds = 30 } = call;
     const url = this.#url(path);
     for (const [key, value] of Object.entries(query)) {
       if (value !== undefined) url.searchParams.set(key, value);
@@ -199,7 +210,7 @@ export class Connection {
       };
       const request = https.request(
         url,
-        { ...authentication, method, headers, agent: this.#agent, timeout: timeoutMilliseconds },
+        { ...authentication, method, headers, agent: this.#agent, timeout: seconds * 1_000 },
         (response) => {
           const chunks: Buffer[] = [];
           response.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -211,7 +222,7 @@ export class Connection {
       );
       request.on("error", fail);
       request.on("timeout", () => {
-        request.destroy(new Error(`no response within ${String(timeoutMilliseconds / 1_000)} s`));
+        request.destroy(new Error(`no response within ${String(seconds)} s`));
       });
       request.end(payload);
     });

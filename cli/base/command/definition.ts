@@ -58,8 +58,11 @@ export interface CommandDefinition<
   readonly arguments?: readonly ArgumentDefinition[];
   /** By name in camel case: `deleteData` is `--delete-data`. */
   readonly options?: Own;
-  /** Adds `--stack` and resolves it, unless the option `all` is set. A command that creates a stack declares its own. */
-  readonly stack?: true;
+  /**
+   * Adds `--stack` and resolves it, unless the option `all` is set. A command that creates a stack declares its own.
+   * With `optional`, a kubeconfig is enough: without a project or a selected stack, the stack is empty.
+   */
+  readonly stack?: true | "optional";
   /** With `false`, the command also runs outside a project, and keeps the working directory. */
   readonly project?: false;
   readonly needs?: (options: Values) => Needs;

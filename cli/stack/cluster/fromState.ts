@@ -8,6 +8,9 @@ import { type ExportedState, unwrapSecrets } from "../../../config/pulumi/state"
 import { resourceType } from "../../../config/resourceTypes";
 import type { NodeSettings, Settings } from "../../../config/schema";
 
+/** A node of the stack file with its address in the state. */
+export type DeployedNode = NodeSettings & { readonly address: string };
+
 const authoritySchema = z.object({ cert: z.string(), key: z.string() });
 const machineSecretsSchema = z.object({
   machineSecrets: z.object({ certs: z.object({ k8s: authoritySchema, os: authoritySchema }) }),
@@ -31,7 +34,7 @@ export function clusterFromState(
   nodes: readonly NodeSettings[],
   state: ExportedState,
 ): {
-  readonly nodes: readonly (NodeSettings & { readonly address: string })[];
+  readonly nodes: readonly DeployedNode[];
   readonly authorities: ClientAuthorities;
 } {
   const { resources } = state.deployment;

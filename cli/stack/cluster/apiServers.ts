@@ -1,0 +1,138 @@
+// @lazyImports
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterAccess } from "../../../components/kubernetes/clusterAccess";
+import { ApiError, Connection, UnreachableError } from "../../../components/kubernetes/connection";
+import { clusterMarkPath } from "../../../config/clusterMark";
+import { once } from "../../base/once";
+
+/** How long the API server that answered last is asked alone. */
+const headStartMilliseconds = 1_500;
+const probeSeconds = 10;
+
+/** Whether the way to the API server is broken. 502 is what a proxy in front of it says then. */
+export const isCut = (error: unknown): boolean =>
+  error instanceof UnreachableError || (error instanceof ApiError && error.status === 502);
+
+/** Whether another API server may do better, as after the loss of an etcd member. */
+const isOfServer = (error: unknown): boolean =>
+  isCut(error) || (error instanceof ApiError && error.status >= 500);
+
+/** What is known of the cluster that has answered. */
+export interface Identity {
+  /** Such as `the cluster of the stack main`. */
+  readonly name: string;
+  /** Why nothing may be written to it. */
+  readonly doubt?: Error;
+}
+
+/** A way into a cluster. */
+export interface Route extends ClusterAccess {
+  /** The value of KUBECONFIG that leads there. */
+  readonly files: string;
+  /** @throws UsageError in the cluster of another stack */
+  readonly identify: (connection: Connection) => Promise<Identity>;
+  /** Adds to the error of a first contact that fails. */
+  readonly explain?: (error: Error) => void;
+}
+
+/** The API servers of one cluster, and which of them answers. Nothing is read before the first use. */
+export class ApiServers {
+  readonly #route: () => Route;
+  /** The one that answered last is the first. */
+  #connections: readonly Connection[] = [];
+  #identity: Promise<Identity> | undefined;
+  #probing: Promise<Connection> | undefined;
+  #isNamed = false;
+
+  public constructor(
+    route: () => Route,
+    private readonly note: (line: string) => void,
+  ) {
+    this.#route = once(route);
+  }
+
+  public get variables(): { readonly KUBECONFIG: string } {
+    return { KUBECONFIG: this.#route().files };
+  }
+
+  /** All connections, after the first contact. */
+  public async all(): Promise<readonly Connection[]> {
+    await this.#identified();
+    return this.#connections;
+  }
+
+  public async announce(): Promise<void> {
+    const { name, doubt } = await this.#identified();
+    if (doubt !== undefined) throw doubt;
+    if (!this.#isNamed) this.note(`using ${name} at ${this.#connections[0]?.server ?? ""}`);
+    this.#isNamed = true;
+  }
+
+  /** Sends through the current API server. If that one fails, it sends once more through one that answers. */
+  public async use<T>(send: (connection: Connection) => Promise<T>): Promise<T> {
+    try {
+      return await send(this.#connections[0] ?? (await this.probe()));
+    } catch (error) {
+      if (!isOfServer(error)) throw error;
+      return send(await this.probe());
+    }
+  }
+
+  /** An API server that answers now. Parallel requests share the search. @throws the error of the current one */
+  public probe(): Promise<Connection> {
+    return (this.#probing ??= this.#race().finally(() => (this.#probing = undefined)));
+  }
+
+  public close(): void {
+    for (const connection of this.#connections) connection.close();
+  }
+
+  /** A failed contact is not remembered: a cluster may come up while the command runs. */
+  #identified(): Promise<Identity> {
+    return (this.#identity ??= this.#contact().catch((error: unknown) => {
+      this.#identity = undefined;
+      throw error;
+    }));
+  }
+
+  async #contact(): Promise<Identity> {
+    const { server, otherServers = [], credentials, identify, explain } = this.#route();
+    if (this.#connections.length === 0) {
+      const first = new Connection(server, credentials);
+      this.#connections = [first, ...otherServers.map((other) => first.to(other))];
+    }
+    await this.probe().catch((error: unknown) => {
+      explain?.(error as Error);
+      throw error;
+    });
+    return this.use(identify);
+  }
+
+  async #race(): Promise<Connection> {
+    const all = this.#connections;
+    // Reading an object needs etcd. A server that refuses this one has answered all the same.
+    const ask = (connection: Connection): Promise<Connection> =>
+      connection.askText({ method: "GET", path: clusterMarkPath, seconds: probeSeconds }).then(
+        () => connection,
+        (error: unknown) => {
+          if (error instanceof ApiError && [403, 404].includes(error.status)) return connection;
+          throw error;
+        },
+      );
+    const first = Promise.race(all.slice(0, 1).map(ask));
+    const alone = await Promise.race([
+      first.catch((error: unknown) => {
+        if (!isOfServer(error)) throw error;
+        return undefined;
+      }),
+      sleep(headStartMilliseconds, undefined, { ref: false }),
+    ]);
+    const chosen =
+      alone ??
+      (await Promise.any([first, ...all.slice(1).map(ask)]).catch((error: unknown) => {
+        throw (error as AggregateError).errors[0];
+      }));
+    this.#connections = [chosen, ...all.filter((other) => other !== chosen)];
+    return chosen;
+  }
+}

@@ -1,0 +1,180 @@
+// @lazyImports
+import { randomBytes } from "node:crypto";
+import {
+  ApiError,
+  type Call,
+  type Connection,
+  isNotFound,
+} from "../../../components/kubernetes/connection";
+import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
+import type { RunOptions, RunResult } from "../../../config/processes";
+import type { Needs } from "../../base/command/definition";
+import { type Wait, WaitTimeoutError } from "../../base/wait";
+import { type ApiServers, isCut } from "./apiServers";
+
+/** How long a request waits for a connection that has worked before. */
+const patienceSeconds = 300;
+
+/** Tells the object of a repeated request from one that somebody else has created under its name. */
+const requestAnnotation = "hybrid/request";
+
+export interface KubectlOptions extends RunOptions {
+  readonly variables?: NodeJS.ProcessEnv;
+  /** The command changes nothing, so the cluster is not named first. */
+  readonly readsOnly?: boolean;
+}
+
+/** The parts of the StackContext that a cluster uses. */
+interface Means {
+  readonly wait: Wait;
+  readonly run: (
+    program: string,
+    args: readonly string[],
+    options: KubectlOptions,
+  ) => Promise<RunResult>;
+  readonly prepare: (needs: Needs) => Promise<void>;
+}
+
+/** A JSON patch addresses list items by position, so a second one can hit another item. */
+const isRepeatable = ({ method, contentType }: Call): boolean =>
+  method !== "POST" && contentType !== "application/json-patch+json";
+
+/**
+ * The Kubernetes API of a stack. The first request proves the cluster's identity, and fails at once if no API server
+ * answers. Later ones change to another API server, and outlast a broken connection.
+ */
+export class Cluster {
+  public constructor(
+    private readonly servers: ApiServers,
+    private readonly context: Means,
+    private readonly isPatient = true,
+  ) {}
+
+  /** The same cluster for a look that must not wait: each API server gets one try. */
+  public get impatient(): Cluster {
+    return new Cluster(this.servers, this.context, false);
+  }
+
+  /** A POST and a JSON patch are sent only once; `create` is safe to repeat. @throws ApiError, UnreachableError */
+  public async ask(call: Call): Promise<Json> {
+    const text = await this.askText(call);
+    return text === "" ? null : (JSON.parse(text) as Json);
+  }
+
+  public async askText(call: Call): Promise<string> {
+    if (call.method !== "GET") await this.announce();
+    if (!isRepeatable(call)) return (await this.#answering()).askText(call);
+    return this.#repeat((connection, isRepeat) =>
+      connection.askText(call).catch((error: unknown) => {
+        if (isRepeat && call.method === "DELETE" && isNotFound(error)) return "";
+        throw error;
+      }),
+    );
+  }
+
+  /** @param path such as `/api/v1/pods` */
+  public async list(path: string, query: Call["query"] = {}): Promise<readonly JsonObject[]> {
+    return objectsAt(await this.ask({ method: "GET", path, query }), "items");
+  }
+
+  /** The object at a path; undefined if there is none. */
+  public find(path: string): Promise<JsonObject | undefined> {
+    return this.ask({ method: "GET", path }).then(
+      (object) => object as JsonObject,
+      (error: unknown) => {
+        if (!isNotFound(error)) throw error;
+        return undefined;
+      },
+    );
+  }
+
+  /**
+   * Creates an object exactly once, also if the connection breaks. A `generateName` is completed here.
+   *
+   * @param path of the collection
+   * @throws ApiError with status 409 if another object has the name
+   */
+  public async create(path: string, object: Json): Promise<JsonObject> {
+    const id = randomBytes(8).toString("hex");
+    const name =
+      textAt(object, "metadata", "name") ||
+      textAt(object, "metadata", "generateName").slice(0, 58) + id.slice(0, 5);
+    const body = mergeJson(object, {
+      metadata: { name, annotations: { [requestAnnotation]: id } },
+    });
+    await this.announce();
+    return this.#repeat(async (connection, isRepeat) => {
+      try {
+        return (await connection.ask({ method: "POST", path, body })) as JsonObject;
+      } catch (error) {
+        if (!isRepeat || !(error instanceof ApiError) || error.status !== 409) throw error;
+        const found = await connection.ask({ method: "GET", path: `${path}/${name}` });
+        if (textAt(found, "metadata", "annotations", requestAnnotation) !== id) throw error;
+        return found as JsonObject;
+      }
+    });
+  }
+
+  /** The lines of a streamed response. A stream that breaks is not opened again: only the caller knows where it was. */
+  public async *lines(
+    path: string,
+    query: Readonly<Record<string, string>>,
+    signal?: AbortSignal,
+  ): AsyncGenerator<string> {
+    yield* (await this.#answering()).lines(path, query, signal);
+  }
+
+  /** The response of each API server, for what each one counts by itself. */
+  public async askEach(path: string): Promise<readonly string[]> {
+    const connections = await this.servers.all();
+    return Promise.all(connections.map((one) => one.askText({ method: "GET", path })));
+  }
+
+  /** The URL of an API server that answers now. */
+  public async server(): Promise<string> {
+    return (await this.#answering()).server;
+  }
+
+  /** Proves the cluster's identity, and names it on standard error, once. Each write does so; a question can come first. */
+  public announce(): Promise<void> {
+    return this.servers.announce();
+  }
+
+  /** The arguments and variables of `kubectl` for an API server that answers now, for a caller that starts it in a pipe. */
+  public async kubectlCall(args: readonly string[], { readsOnly }: KubectlOptions = {}) {
+    await this.context.prepare({ tools: ["kubectl"] });
+    if (!readsOnly) await this.announce();
+    const server = `--server=${await this.server()}`;
+    // The words after `--` are those of a command in a pod.
+    const end = args.includes("--") ? args.indexOf("--") : args.length;
+    return { args: args.toSpliced(end, 0, server), variables: this.servers.variables };
+  }
+
+  /** Runs `kubectl` once, whatever its exit code. */
+  public async kubectl(args: readonly string[], options: KubectlOptions = {}): Promise<RunResult> {
+    const call = await this.kubectlCall(args, options);
+    const variables = { ...options.variables, ...call.variables };
+    return this.context.run("kubectl", call.args, { ...options, variables });
+  }
+
+  #answering(): Promise<Connection> {
+    return this.#patiently(() => this.servers.probe());
+  }
+
+  #repeat<T>(send: (connection: Connection, isRepeat: boolean) => Promise<T>): Promise<T> {
+    let sent = 0;
+    return this.#patiently(() => this.servers.use((connection) => send(connection, sent++ > 0)));
+  }
+
+  async #patiently<T>(attempt: () => Promise<T>): Promise<T> {
+    await this.servers.all();
+    if (!this.isPatient) return attempt();
+    let last: unknown;
+    const tolerates = (error: unknown): boolean => isCut((last = error));
+    const options = { what: "the Kubernetes API", seconds: patienceSeconds, pollSeconds: 2 };
+    return this.context.wait.until(attempt, { ...options, tolerates }).catch((error: unknown) => {
+      // A caller tells a lost connection from other failures by its class.
+      throw error instanceof WaitTimeoutError ? last : error;
+    });
+  }
+}

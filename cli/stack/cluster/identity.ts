@@ -1,0 +1,156 @@
+// @lazyImports
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { accessOfFiles } from "../../../components/kubernetes/clusterAccess";
+import { ApiError, type Connection } from "../../../components/kubernetes/connection";
+import { authorityConfigMap, clusterMark, clusterMarkPath } from "../../../config/clusterMark";
+import { originOf } from "../../../config/clusterMark";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { readStackFile, stackNames } from "../../../config/stackFile";
+import { parseStackFile } from "../../../config/stackText";
+import { UsageError } from "../../base/command/exitCodes";
+import type { StackContext } from "../context";
+import type { Identity, Route } from "./apiServers";
+import { credentialsFile, filesFor } from "./credentialFiles";
+import { nameOf } from "./objects";
+
+type Place = Pick<StackContext, "directory" | "stack">;
+
+/** The kubeconfig whose cluster is in question. */
+interface Suspect extends Place {
+  readonly files: string;
+  /** The name of its current context. */
+  readonly context: string;
+  readonly connection: Connection;
+}
+
+/** An object that the cluster may lack, or the role may not read. */
+const ifReadable = (connection: Connection, path: string): Promise<Json> =>
+  connection.ask({ method: "GET", path }).catch((error: unknown) => {
+    if (error instanceof ApiError && [403, 404].includes(error.status)) return null;
+    throw error;
+  });
+
+const markOf = async ({ connection }: Suspect) => {
+  const mark = await ifReadable(connection, clusterMarkPath);
+  return { stack: textAt(mark, "data", "stack"), origin: textAt(mark, "data", "origin") };
+};
+
+const isSamePem = (one = "", other = ""): boolean =>
+  one !== "" && one.replaceAll(/\s/g, "") === other.replaceAll(/\s/g, "");
+
+function refusal({ files, stack }: Suspect, got: string, fix?: string): UsageError {
+  const unset = process.env["KUBECONFIG"] ? "unset KUBECONFIG and " : "";
+  return new UsageError(
+    `${files}: expected the cluster of the stack ${stack}, got ${got}. ` +
+      `Fix: ${fix ?? `name its stack with --stack, or ${unset}run 'hybrid credentials --stack ${stack}'`}`,
+  );
+}
+
+/** A proxy shows a certificate of its own, so the cluster behind it is asked for its authority. */
+async function proveAuthority(suspect: Suspect, own: string, expected?: string): Promise<void> {
+  const published = await ifReadable(
+    suspect.connection,
+    `/api/v1/namespaces/${clusterMark.namespace}/configmaps/${authorityConfigMap}`,
+  );
+  if (isSamePem(expected, textAt(published, "data", "ca.crt"))) return;
+  const { stack } = await markOf(suspect);
+  throw refusal(
+    suspect,
+    stack === "" || stack === suspect.stack
+      ? `one with another authority than ${own}`
+      : `that of the stack ${stack}`,
+    stack === "" || stack === suspect.stack
+      ? `unset KUBECONFIG, or name its stack with --stack. If the cluster was built anew: hybrid credentials --stack ${suspect.stack}`
+      : `unset KUBECONFIG, or use --stack ${stack}`,
+  );
+}
+
+/** How well a stack file describes a cluster without a mark; 0 if it does not. @param found the names of its nodes */
+function fitOf({ directory, context }: Suspect, stack: string, found: readonly string[]): number {
+  const sections = parseStackFile(readStackFile(directory, stack)).sections as Json;
+  const planned = objectsAt(sections, "nodes").map((node) => textAt(node, "name"));
+  const cluster = textAt(sections, "cluster", "name");
+  // A node that was added to the file or removed from it may not be deployed yet.
+  const hasAll = planned.every((name) => found.includes(name));
+  const hasNoOther = found.every((name) => planned.includes(name));
+  if (!hasAll && !hasNoOther && !found.some((name) => planned.includes(name))) return 0;
+  const contexts = [...planned, ...found].flatMap((node) => [node, `login-${node}`]);
+  const isNamedAfter = contexts.some((end) => context === `${cluster}-${end}`);
+  return 1 + Number(hasAll && hasNoOther) + 2 * Number(isNamedAfter);
+}
+
+/** For a cluster that an older release has deployed. @returns the doubt that remains */
+async function compareNodes(suspect: Suspect): Promise<Error | undefined> {
+  const list = await ifReadable(suspect.connection, "/api/v1/nodes");
+  const found = objectsAt(list, "items").map(nameOf);
+  const own = fitOf(suspect, suspect.stack, found);
+  const best = stackNames(suspect.directory)
+    .filter((other) => other !== suspect.stack)
+    .reduce((highest, other) => {
+      try {
+        return Math.max(highest, fitOf(suspect, other, found));
+      } catch {
+        // The broken file of another stack stops no command of this one.
+        return highest;
+      }
+    }, 0);
+  const got =
+    found.length > 0 ? `one with the nodes ${found.join(", ")}` : `the context ${suspect.context}`;
+  if (own === 0 || best > own) throw refusal(suspect, got);
+  if (own > Math.max(best, 1)) return undefined;
+  const fix = `hybrid credentials --stack ${suspect.stack}; or 'hybrid up', which marks the cluster`;
+  return refusal(suspect, `${got}, which can be that of another stack`, fix);
+}
+
+/** Without `keys/`. @returns the doubt that remains */
+async function compareMark(suspect: Suspect): Promise<Error | undefined> {
+  const { stack, origin } = await markOf(suspect);
+  if (stack === "") return compareNodes(suspect);
+  if (stack !== suspect.stack) throw refusal(suspect, `that of the stack ${stack}`);
+  const own = originOf(readStackFile(suspect.directory, stack));
+  if (origin === "" || own === "" || origin === own) return undefined;
+  throw refusal(
+    suspect,
+    "that of another project, or of an earlier passphrase",
+    `change into its project, or run 'hybrid credentials --stack ${stack}'`,
+  );
+}
+
+/** With no stack to compare it with, the cluster is taken as it is. A project with stacks must name one to write. */
+async function withoutStack(suspect: Suspect): Promise<Identity> {
+  const { stack } = await markOf(suspect);
+  const name = `the cluster of ${stack === "" ? suspect.files : `the stack ${stack}`}`;
+  const names = stackNames(suspect.directory).filter((other) => other !== "lab");
+  if (names.length === 0) return { name };
+  const fix = `--stack <name>, with one of ${names.join(", ")}`;
+  return { name, doubt: new UsageError(`--stack: missing, and no stack is selected. Fix: ${fix}`) };
+}
+
+/** The route through the owner's files. It needs no state and no passphrase. */
+export function routeOfFiles({ directory, stack }: Place): Route {
+  const files = filesFor({ directory, stack }, "kubeconfig");
+  const located = files.split(path.delimiter).map((file) => file && path.resolve(directory, file));
+  const access = accessOfFiles(files, undefined, directory);
+  const own = credentialsFile(stack, "kubeconfig");
+  const identify = async (connection: Connection): Promise<Identity> => {
+    const suspect = { directory, stack, files, context: access.context ?? "", connection };
+    if (stack === "") return withoutStack(suspect);
+    const name = `the cluster of the stack ${stack}`;
+    if (!existsSync(path.join(directory, own))) {
+      const doubt = await compareMark(suspect);
+      return { name, ...(doubt && { doubt }) };
+    }
+    const expected = accessOfFiles(own, undefined, directory).credentials.ca;
+    // TLS has proven the authority of the kubeconfig.
+    const { ca, rejectUnauthorized } = access.credentials;
+    if (!rejectUnauthorized || !isSamePem(expected, ca))
+      await proveAuthority(suspect, own, expected);
+    return { name };
+  };
+  const explain = (error: Error): void => {
+    if (files === own && !(error instanceof ApiError))
+      error.message += `. If the cluster was built anew or has moved: hybrid credentials --stack ${stack}`;
+  };
+  return { ...access, files: located.join(path.delimiter), identify, explain };
+}

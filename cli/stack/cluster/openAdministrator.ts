@@ -1,0 +1,97 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { apiEndpointNodes } from "../../../components/administratorFiles";
+import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
+import {
+  administratorCredentials,
+  type EncodedCredentials,
+} from "../../../components/certificates/credentials";
+import { probeApiServer } from "../../../components/gate/apiServer";
+import type { StatusClients } from "../../../components/gate/clusterStatus";
+import { listEtcdMembers } from "../../../components/gate/etcdMembers";
+import { kubeconfig } from "../../../components/kubeconfig";
+import { accessOfText } from "../../../components/kubernetes/clusterAccess";
+import { talosconfig } from "../../../components/talosconfig";
+import type { ExportedState, StateResource } from "../../../config/pulumi/state";
+import type { Settings } from "../../../config/schema";
+import type { Route } from "./apiServers";
+import type { Cluster } from "./cluster";
+import { clusterFromState, type DeployedNode } from "./fromState";
+
+/** A deployed stack with credentials that are signed by the authorities in its state. */
+export interface Administrator {
+  /** The nodes that are in the stack file and in the state. */
+  readonly nodes: readonly DeployedNode[];
+  readonly controlPlanes: readonly DeployedNode[];
+  /** The state that the credentials come from. It contains secrets. */
+  readonly resources: readonly StateResource[];
+  readonly cluster: Cluster;
+  readonly clients: StatusClients;
+  /** They are deleted when the command ends. */
+  readonly credentialFiles: { readonly KUBECONFIG: string; readonly TALOSCONFIG: string };
+}
+
+const decode = (base64: string): string => Buffer.from(base64, "base64").toString();
+
+const decoded = (credentials: EncodedCredentials): ClientCredentials => ({
+  authorityPem: decode(credentials.caCertificate),
+  certificatePem: decode(credentials.clientCertificate),
+  privateKeyPem: decode(credentials.clientKey),
+});
+
+interface Owner {
+  readonly stack: string;
+  readonly settings: Settings;
+  readonly atEnd: (cleanUp: () => void) => void;
+}
+
+/** @throws Error if the state has no machine secrets or no control plane */
+export async function openAdministrator(
+  { stack, settings, atEnd }: Owner,
+  state: ExportedState,
+  clusterOf: (route: () => Route) => Cluster,
+): Promise<Administrator> {
+  const { nodes, authorities } = clusterFromState(stack, settings.nodes, state);
+  const controlPlanes = nodes.filter(({ role }) => role === "controlplane");
+  const kubernetes = await administratorCredentials("kubernetes", authorities, new Date());
+  const talos = await administratorCredentials("talos", authorities, new Date());
+  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
+  atEnd(() => {
+    rmSync(directory, { recursive: true, force: true });
+  });
+  const privateFile = (name: string, text: string): string => {
+    writeFileSync(path.join(directory, name), text, { mode: 0o600 });
+    return path.join(directory, name);
+  };
+  const clusterName = settings.cluster.name;
+  // The owner's usual way in comes first. The control planes of the other site may be out of reach.
+  const servers = new Set([...apiEndpointNodes(settings.cluster, nodes), ...controlPlanes]);
+  const text = kubeconfig(clusterName, [...servers], kubernetes);
+  const endpoints = controlPlanes.map(({ address }) => address);
+  const credentialFiles = {
+    KUBECONFIG: privateFile("kubeconfig", text),
+    TALOSCONFIG: privateFile(
+      "talosconfig",
+      talosconfig({ clusterName, endpoints, nodes: [] }, talos),
+    ),
+  };
+  return {
+    nodes,
+    controlPlanes,
+    resources: state.deployment.resources,
+    cluster: clusterOf(() => ({
+      ...accessOfText(text),
+      files: credentialFiles.KUBECONFIG,
+      // TLS proves the authority of the state.
+      identify: () => Promise.resolve({ name: `the cluster of the stack ${stack}` }),
+    })),
+    clients: {
+      kubernetes: decoded(kubernetes),
+      talos: decoded(talos),
+      probeApiServer,
+      listEtcdMembers,
+    },
+    credentialFiles,
+  };
+}
