@@ -4,7 +4,8 @@ const { hash } = require("node:crypto");
 delete process.env.CI;
 
 /** Packages that have only ES modules. Jest must transform them. */
-const modules = "age-encryption|commander|@noble|@scure";
+const modules =
+  "age-encryption|commander|@noble|@scure|@clack|sisteransi|fast-(string-[a-z-]+|wrap-ansi)";
 
 const swc = "<rootDir>/tests/jest/transformer.js";
 
@@ -26,7 +27,7 @@ const layer = (name, testMatch, extra = {}) => ({
   setupFiles: ["<rootDir>/tests/jest/quickStart.js"],
   transform: {
     "^.+\\.ts$": [swc, { jsc: typescript, sourceMaps: true }],
-    [`/node_modules/(${modules})/.+\\.js$`]: [swc, { jsc: { target: "es2023" } }],
+    [`/node_modules/(${modules})/.+\\.m?js$`]: [swc, { jsc: { target: "es2023" } }],
   },
   transformIgnorePatterns: [`/node_modules/(?!(${modules})/)`],
   modulePathIgnorePatterns: [

@@ -6,6 +6,7 @@ import { readStackFile } from "../../config/stackFile";
 import { stackNames } from "../../config/stackNames";
 import { decodeText, parseYaml } from "../../config/yamlText";
 import type { Needs } from "../base/command/definition";
+import { Terminal } from "../base/terminal/terminal";
 import type { StackContext } from "./context";
 
 /** The folder of a project with the keys that `hybrid init` generates. Git ignores it. */
@@ -25,21 +26,6 @@ const textOf = (file: string): string => decodeText(readFileSync(file)).trim();
 /** Whether a passphrase belongs to the `encryptionsalt` of a stack file. */
 export const isPassphraseOf = (encryptionSalt: string, passphrase: string): boolean =>
   new PassphraseCipher(passphrase, encryptionSalt).isCorrect;
-
-async function ask(stack: string, salt: string, signal: AbortSignal): Promise<string> {
-  const { password } = await import("@clack/prompts");
-  const answer = await password({
-    message: `Passphrase of the stack ${stack}`,
-    output: process.stderr,
-    signal,
-    clearOnError: true,
-    validate: (text = "") => (isPassphraseOf(salt, text) ? undefined : "Incorrect passphrase."),
-  });
-  if (typeof answer === "string") return answer;
-  // The question reads Ctrl-C as a key.
-  if (!signal.aborted) process.emit("SIGINT", "SIGINT");
-  throw new Error("interrupted: nothing was changed");
-}
 
 /**
  * Gives the passphrase in `keys/` to the Pulumi commands of this process, unless one of Pulumi's variables is set.
@@ -81,19 +67,23 @@ export async function ensurePassphrase(
   directory: string,
   stack: string,
   interruption: AbortSignal,
+  terminal = new Terminal(process, interruption),
 ): Promise<void> {
   dropOtherPassphrase(directory, stack);
   if (useStoredPassphrase(stack, directory)) return;
   const file = passphraseFile(directory, stack);
   const salt = saltOf(directory, stack);
   if (salt === undefined) return;
-  if (!process.stdin.isTTY) {
+  if (!terminal.isInteractive) {
     throw new Error(
       `${variable}: is not set, and ${path.relative(directory, file)} does not exist. ` +
         `Fix: read -rs ${variable} && export ${variable}`,
     );
   }
-  process.env[variable] = await ask(stack, salt, interruption);
+  process.env[variable] = await terminal.prompt(`Passphrase of the stack ${stack}`, {
+    isHidden: true,
+    problemOf: (text) => (isPassphraseOf(salt, text) ? undefined : "Incorrect passphrase."),
+  });
 }
 
 /** Gives a command the passphrase of its stack, as far as its definition asks for it. */
@@ -104,6 +94,6 @@ export async function preparePassphrase(
   const canAsk =
     need === "optional" && terminal.isInteractive && stackNames(directory).includes(stack);
   if (need === "required" || canAsk || existsSync(passphraseFile(directory, stack))) {
-    await ensurePassphrase(directory, stack, interruption);
+    await ensurePassphrase(directory, stack, interruption, terminal);
   }
 }

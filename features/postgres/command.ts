@@ -3,6 +3,7 @@ import type { FeatureCommand } from "../../cli/stack/featureCommand";
 import { confirm } from "../../cli/base/terminal/confirm";
 import { kubeconfigFiles } from "../../cli/stack/cluster/kubeconfigFiles";
 import { ensureTools } from "../../cli/base/tools/ensureTools";
+import { maximumTime, parseTime } from "../../cli/base/time";
 import { settingOf } from "../../config/backups/destination";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";
@@ -20,23 +21,12 @@ import { Session } from "./session";
 const usage =
   "hybrid postgres backup, or hybrid postgres restore <moment>|latest [<app>…] [--from <prefix>] [--image <image>]";
 
-/** @returns undefined for `latest` */
+/** @returns undefined for the end of the backups: `latest`, or today */
 function momentOf(text = ""): Date | undefined {
-  if (text === "latest") return undefined;
-  const form = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d(:\d\d(\.\d+)?)? ?(Z|UTC|[+-]\d\d(:?\d\d)?)$/i;
-  const day = form.exec(text)?.[1];
-  const time = new Date(text.replace(/t(?=\d)/i, " "));
-  // Date reads 30 February as a day in March.
-  if (
-    day === undefined ||
-    Number.isNaN(time.getTime()) ||
-    !new Date(day).toISOString().startsWith(day)
-  ) {
-    throw new UsageError(
-      `moment: expected 'latest', or a time with its zone, got ${formatValue(text)}. Fix: write it like 2026-11-21T14:30+01:00 or 2026-11-21T13:30Z`,
-    );
-  }
+  const time = parseTime(text || " ", "moment");
+  if (!(time instanceof Date)) throw new UsageError(time.problem);
   if (time.getTime() <= Date.now()) return time;
+  if (time === maximumTime || text === new Date().toISOString().slice(0, 10)) return undefined;
   throw new UsageError(
     `moment: expected one in the past, got ${time.toISOString()}. Fix: check the zone, or write 'latest'`,
   );

@@ -26,6 +26,8 @@ export interface MachineInput {
   /** What the owner types. */
   readonly input?: string | Buffer;
   readonly isTerminal?: boolean;
+  /** Makes all streams a terminal, on which the owner types each of these at one question, and then Enter. */
+  readonly answers?: readonly string[];
   /** Called after each pause, with the seconds since the start. No pause takes real time. */
   readonly onPause?: (seconds: number) => void;
 }
@@ -41,8 +43,16 @@ export interface FakeMachine extends Machine {
   readonly calls: string[];
 }
 
+/** Each question resumes the input. One without an answer gets Ctrl-C. */
+function keyboard(answers: readonly string[]): Readable {
+  const left = answers.map((one) => `${one}\r`);
+  const keys = Object.assign(new Readable({ read: () => undefined }), { setRawMode: () => keys });
+  return keys.on("resume", () => setImmediate(() => keys.push(left.shift() ?? "\x03\r")));
+}
+
 export function fakeMachine(given: MachineInput = {}): FakeMachine {
-  const { programs = {}, input = "", isTerminal: isTTY = false, onPause } = given;
+  const { programs = {}, input = "", answers, onPause } = given;
+  const { isTerminal: isTTY = answers !== undefined } = given;
   const printed = { stdout: "", stderr: "", output: "" };
   const calls: string[] = [];
   const screen = (name: "stdout" | "stderr"): Writable =>
@@ -53,14 +63,18 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
         done();
       },
     });
-  const stdin = Object.assign(Readable.from([Buffer.from(input)], { objectMode: false }), {
-    isTTY,
-  });
+  const typed = answers
+    ? keyboard(answers)
+    : Readable.from([Buffer.from(input)], { objectMode: false });
+  const stdin = Object.assign(typed, { isTTY });
+  const [stdout, stderr] = [screen("stdout"), screen("stderr")];
+  if (answers)
+    for (const one of [stdout, stderr]) Object.assign(one, { isTTY, columns: 200, rows: 50 });
   let elapsed = 0;
   return {
     printed,
     calls,
-    streams: { stdin, stdout: screen("stdout"), stderr: screen("stderr") },
+    streams: { stdin, stdout, stderr },
     clock: {
       milliseconds: () => elapsed,
       sleep: async (milliseconds, signal) => {

@@ -1,4 +1,4 @@
-import { parseTime } from "../../base/time";
+import { parseTime, readTime } from "../../base/time";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Backup } from "./holder";
 import { backupTable } from "./text";
@@ -15,17 +15,14 @@ export const regularOf = <One extends Backup>(backups: readonly One[]): readonly
 
 /** @returns undefined unless `--at` is meant as a time @throws UsageError */
 export function momentOf(at: string): Date | undefined {
-  if (!/^\d{4}-\d\d-\d\d[T ]/.test(at)) return undefined;
-  const time = parseTime(at.replace(/(?<=T\d\d:\d\d)(?=[Z+-])/, ":00"));
+  if (!/^\d{4}-\d\d-\d\d[T ]/i.test(at)) return undefined;
+  const time = parseTime(at);
   if (time instanceof Date) return time;
-  throw new UsageError(
-    `--at: expected a time with its zone, got '${at}'. Fix: write it like 2026-11-21T14:30+01:00 or 2026-11-21T13:30Z`,
-  );
+  throw new UsageError(time.problem);
 }
 
 /** `03:13Z` includes a backup of 03:13:20, which the list shows as 03:13. */
-const precisionOf = (at: string): number =>
-  at.includes(".") ? 1 : /T\d\d:\d\d:\d\d/.test(at) ? 1_000 : 60_000;
+const precisionOf = (at: string): number => readTime(at)?.milliseconds ?? 1;
 
 export const isId = (at: string): boolean => at !== "latest" && !/^\d{4}-/.test(at);
 

@@ -1,3 +1,5 @@
+import type { Terminal } from "./terminal";
+
 export interface Choice {
   readonly value: string;
   readonly label?: string;
@@ -26,45 +28,43 @@ export interface Dialog {
   readonly show: (lines: readonly string[]) => void;
 }
 
-const print = (text: string): void => void process.stdout.write(`${text}\n`);
-
-const show = (lines: readonly string[]): void => {
-  print(["", ...lines, ""].join("\n"));
-};
-
-const plainDialog: Dialog = {
-  say: print,
-  warn: (text) => void process.stderr.write(`warning: ${text}\n`),
-  show,
-};
-
-async function terminalDialog(signal: AbortSignal): Promise<Dialog> {
-  const { log, multiselect, password, select, text } = await import("@clack/prompts");
-  async function answerOf<T>(ask: () => Promise<T>): Promise<Exclude<T, symbol>> {
-    signal.throwIfAborted();
-    const answer = await ask();
-    if (typeof answer !== "symbol") return answer as Exclude<T, symbol>;
-    // A prompt reads Ctrl-C as a key.
-    if (!signal.aborted) process.emit("SIGINT", "SIGINT");
-    throw new Error("interrupted");
-  }
-  const prompts: Prompts = {
-    text: (message, offered = "", initialValue = "") =>
-      answerOf(() =>
-        text({ message, placeholder: offered, defaultValue: offered, initialValue, signal }),
-      ),
-    secret: (message) => answerOf(() => password({ message, signal })),
-    one: (message, choices, initialValue = "") =>
-      answerOf(() => select({ message, options: [...choices], initialValue, signal })),
-    some: (message, choices, offered) =>
-      answerOf(() =>
-        multiselect({ message, options: [...choices], initialValues: offered, signal }),
-      ),
-  };
-  return { prompts, say: log.step, warn: log.warn, show };
+/** The answer to a prompt of clack, which reads Ctrl-C as a key. @param cancelled the message of the error after it */
+export async function answerOf<T>(
+  ask: () => Promise<T>,
+  signal: AbortSignal,
+  cancelled = "interrupted",
+): Promise<Exclude<T, symbol>> {
+  signal.throwIfAborted();
+  const answer = await ask();
+  if (typeof answer !== "symbol") return answer as Exclude<T, symbol>;
+  if (!signal.aborted) process.emit("SIGINT", "SIGINT");
+  throw new Error(cancelled);
 }
 
-export const openDialog = (interruption: AbortSignal): Promise<Dialog> =>
-  process.stdin.isTTY && process.stdout.isTTY && process.env["TERM"] !== "dumb"
-    ? terminalDialog(interruption)
-    : Promise.resolve(plainDialog);
+/** A dialog on standard output. It has prompts only if both streams are a terminal. */
+export async function dialogOn(terminal: Terminal, signal: AbortSignal): Promise<Dialog> {
+  const { stdin: input, stdout: output } = terminal.streams;
+  const show = (lines: readonly string[]): void => {
+    terminal.print(["", ...lines, ""].join("\n"));
+  };
+  if (!terminal.isInteractive || !output.isTTY || process.env["TERM"] === "dumb")
+    return { say: terminal.print, warn: terminal.warn, show };
+  const { log, multiselect, password, select, text } = await import("@clack/prompts");
+  const on = { input, output, signal };
+  const prompts: Prompts = {
+    text: (message, offered = "", initialValue = "") =>
+      answerOf(
+        () => text({ message, placeholder: offered, defaultValue: offered, initialValue, ...on }),
+        signal,
+      ),
+    secret: (message) => answerOf(() => password({ message, ...on }), signal),
+    one: (message, choices, initialValue = "") =>
+      answerOf(() => select({ message, options: [...choices], initialValue, ...on }), signal),
+    some: (message, choices, initialValues) =>
+      answerOf(() => multiselect({ message, options: [...choices], initialValues, ...on }), signal),
+  };
+  const logged = (write: typeof log.step) => (line: string) => {
+    write(line, { output });
+  };
+  return { prompts, say: logged(log.step), warn: logged(log.warn), show };
+}

@@ -1,5 +1,7 @@
 import { createInterface } from "node:readline";
-import type { Readable, Writable } from "node:stream";
+import { addAbortSignal, type Readable, type Writable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { answerOf, type Dialog, dialogOn } from "./dialog";
 import { printableLines } from "./printable";
 import type { Screen } from "./progress";
 
@@ -14,6 +16,13 @@ export interface Consent {
   readonly yes: boolean;
   /** What a refusal leaves: `nothing was deployed`. */
   readonly otherwise: string;
+}
+
+export interface PromptOptions {
+  /** For a secret. */
+  readonly isHidden?: boolean;
+  /** The prompt repeats while this returns a text. */
+  readonly problemOf?: (answer: string) => string | undefined;
 }
 
 /** Prints and asks. Texts lose their control sequences, because they can quote the cluster. */
@@ -69,6 +78,35 @@ export class Terminal {
     stdout.write("\n");
     this.interruption.throwIfAborted();
     return "";
+  }
+
+  /** Asks for a value on standard error. It needs `isInteractive`. @throws Error after Ctrl-C */
+  public async prompt(
+    message: string,
+    { isHidden, problemOf }: PromptOptions = {},
+  ): Promise<string> {
+    const { password, text } = await import("@clack/prompts");
+    const { stdin: input, stderr: output } = this.streams;
+    const signal = this.interruption;
+    const options = {
+      message,
+      input,
+      output,
+      signal,
+      validate: (typed = "") => problemOf?.(typed),
+    };
+    const ask = () => (isHidden ? password({ ...options, clearOnError: true }) : text(options));
+    return answerOf(ask, signal, "interrupted: nothing was changed");
+  }
+
+  /** For a series of questions, such as those of `hybrid init`. */
+  public dialog(): Promise<Dialog> {
+    return dialogOn(this, this.interruption);
+  }
+
+  /** Reads standard input to its end. */
+  public readInput(): Promise<Buffer> {
+    return buffer(addAbortSignal(this.interruption, this.streams.stdin));
   }
 
   /** Only "yes" and "y" confirm; the end of the input does not. */

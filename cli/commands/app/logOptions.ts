@@ -1,5 +1,6 @@
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
+import { readTime } from "../../base/time";
 
 const unitSeconds: Readonly<Record<string, number>> = { d: 86_400, h: 3_600, m: 60, s: 1 };
 
@@ -10,11 +11,7 @@ function millisecondsOf(text: string, now: number): number {
     return Math.max(0, now - 1_000 * seconds.reduce((sum, one) => sum + one));
   }
   if (/^\d{9,10}(\.\d+)?$/.test(text)) return 1_000 * Number(text);
-  const form = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/;
-  const [, day = "", time = "00:00", zone = ""] = form.exec(text) ?? [];
-  // Date reads 30 February as a day in March.
-  const isDay = !Number.isNaN(Date.parse(day)) && new Date(day).toISOString().startsWith(day);
-  return isDay ? Date.parse(`${day}T${time}${zone}`) : NaN;
+  return readTime(text)?.start.getTime() ?? NaN;
 }
 
 /** Reads `--since` as Docker does: a duration, a Unix time, or a date, which is local without a zone. */

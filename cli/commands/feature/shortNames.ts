@@ -90,7 +90,10 @@ export const featureCommands: readonly (Command | GroupDefinition)[] = [
     summary: "set databases back to a moment",
     details: "It asks first, and keeps the current databases under other names.",
     arguments: [
-      { name: "<moment>", description: "a time with its zone, or latest" },
+      {
+        name: "<moment>",
+        description: "a time with its zone, a day in UTC for its end, or latest",
+      },
       { name: "[app...]", description: "by default all applications with a database" },
     ],
     options: {

@@ -1,7 +1,5 @@
 import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
-import { ensureTools } from "../../base/tools/ensureTools";
-import { openDialog } from "../../base/terminal/dialog";
 import { initProject } from "./initProject";
 import { findProject } from "../../deploy/interview/project";
 import type { Options } from "../../deploy/interview/questions";
@@ -10,13 +8,15 @@ export async function run({
   directory: typedIn,
   options,
   interruption,
+  terminal,
+  prepare,
 }: Invocation<Options>): Promise<number> {
   const directory = findProject(typedIn);
   const installPulumi = async (): Promise<NodeJS.ProcessEnv> => {
-    await ensureTools(["pulumi"], interruption);
+    await prepare({ tools: ["pulumi"] });
     return process.env;
   };
-  const dialog = await openDialog(interruption);
+  const dialog = await terminal.dialog();
   try {
     await initProject({
       directory,

@@ -6,7 +6,7 @@ import { keyNumberOf } from "../../../config/keys/keyNumbers";
 import { seedIn } from "../../../config/keys/seed";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import { withFix } from "../../../config/pulumi/error";
-import { parseTime } from "../../base/time";
+import { maximumTime, parseTime } from "../../base/time";
 import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Resource } from "../../stack/state/resources";
@@ -48,7 +48,7 @@ export function timeOf({ options }: RestoreInvocation): Date {
 }
 
 export const timeLimitOf = (invocation: RestoreInvocation): string | undefined =>
-  invocation.options.at ? timeOf(invocation).toISOString() : undefined;
+  timeOf(invocation) === maximumTime ? undefined : timeOf(invocation).toISOString();
 
 const variable = "PULUMI_CONFIG_PASSPHRASE";
 const ofShell = process.env[variable];

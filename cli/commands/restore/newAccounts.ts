@@ -1,7 +1,6 @@
 import type { Change } from "../../../config/fix";
 import { tokenPermissions } from "../../stack/vendors/hetzner";
 import { InvalidAnswer } from "../../deploy/interview/answers";
-import { openDialog } from "../../base/terminal/dialog";
 import { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, showSetup } from "../../deploy/interview/proxmoxAccount";
 import type { RestoreRun } from "./context";
@@ -16,7 +15,7 @@ export async function askNewAccounts(
   const { stack, options, interruption, doctor } = run;
   const { lost, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
   const interview = new Interview({
-    dialog: await openDialog(interruption),
+    dialog: await run.terminal.dialog(),
     options: { proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile },
     env: process.env,
     interruption,

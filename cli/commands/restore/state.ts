@@ -17,7 +17,6 @@ import { hasSettings } from "../../backups/state/settings";
 import { hasBucket } from "../../backups/state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
 import { askBackend, hasBackend } from "../../deploy/interview/backend";
-import { openDialog } from "../../base/terminal/dialog";
 import { Interview } from "../../deploy/interview/interview";
 import { confirm } from "../../base/terminal/confirm";
 import { removeCorruptAttributes } from "../../stack/state/lock";
@@ -31,12 +30,13 @@ async function logIn({
   stack,
   options,
   interruption,
+  terminal,
 }: RestoreInvocation): Promise<void> {
   const { env } = process;
   if (options.backend === undefined && hasBackend(directory, env)) return;
   const { backend: former = "file:" } = storedSheet(directory, stack) ?? {};
   const backend = options.backend ?? (former.startsWith("file:") ? "local" : former);
-  const dialog = await openDialog(interruption);
+  const dialog = await terminal.dialog();
   const { url, isCurrent } = await askBackend(
     new Interview({ dialog, options: { backend }, env, interruption }),
     directory,

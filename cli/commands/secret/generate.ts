@@ -8,13 +8,13 @@ const pair = ["sealingCertificate", "sealingPrivateKey"] as const;
 
 /** Never replaces a key: nothing else decrypts what was sealed for it. */
 export async function run(invocation: Invocation): Promise<number> {
-  const { stack, interruption } = invocation;
+  const { stack, interruption, terminal } = invocation;
   const secrets = new StackSecrets(invocation);
   const [missing, present] = [true, false].map((isMissing) =>
     pair.find((key) => (secrets.stateOf(fullKey(key)) === "missing") === isMissing),
   );
   if (missing === undefined) {
-    console.log(`${pair.join(" and ")} are set; nothing was changed`);
+    terminal.print(`${pair.join(" and ")} are set; nothing was changed`);
     return exitCodes.success;
   }
   if (present !== undefined) {
@@ -27,6 +27,6 @@ export async function run(invocation: Invocation): Promise<number> {
   const keys = await generateSealingKeys();
   interruption.throwIfAborted();
   for (const key of pair) await secrets.set(fullKey(key), keys[key].trim());
-  console.log(`generated ${pair.join(" and ")} in Pulumi.${stack}.yaml`);
+  terminal.print(`generated ${pair.join(" and ")} in Pulumi.${stack}.yaml`);
   return exitCodes.success;
 }

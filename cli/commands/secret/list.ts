@@ -37,7 +37,7 @@ function neededKeys(directory: string, { file }: StackSecrets): ReadonlyMap<stri
 }
 
 export function run(invocation: Invocation<{ readonly json: boolean }>): number {
-  const { directory, stack, options } = invocation;
+  const { directory, stack, options, terminal } = invocation;
   const secrets = new StackSecrets(invocation);
   const needed = neededKeys(directory, secrets);
   const stored = Object.keys(secrets.file.config).filter((key) => secrets.stateOf(key) === "set");
@@ -55,6 +55,7 @@ export function run(invocation: Invocation<{ readonly json: boolean }>): number 
     state,
     fix ?? (isNeeded ? "" : "no setting of the stack file needs it"),
   ]);
-  console.log(options.json ? JSON.stringify(entries, null, 2) : table(rows));
+  if (options.json) terminal.json(entries);
+  else terminal.print(table(rows));
   return exitCodes.success;
 }

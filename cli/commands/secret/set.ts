@@ -1,6 +1,4 @@
 import { readFileSync } from "node:fs";
-import { buffer } from "node:stream/consumers";
-import { addAbortSignal } from "node:stream";
 import { messageOf } from "../../../config/messageOf";
 import { nearest } from "../../../config/nearest";
 import { coreSecrets, type SecretSpec } from "../../../config/secrets";
@@ -32,17 +30,8 @@ function specOf(word: string): SecretSpec | undefined {
   throw new UsageError(`key: expected a secret of the stack file, or apps:<key>. Fix: ${fix}`);
 }
 
-async function ask(key: string, signal: AbortSignal): Promise<string> {
-  const { password } = await import("@clack/prompts");
-  const answer = await password({ message: key, output: process.stderr, signal });
-  if (typeof answer !== "symbol") return answer;
-  // The question reads Ctrl-C as a key.
-  if (!signal.aborted) process.emit("SIGINT", "SIGINT");
-  throw new Error("interrupted: nothing was changed");
-}
-
 async function readValue(
-  { stack, options: { fromFile }, interruption }: SetInvocation,
+  { stack, options: { fromFile }, terminal }: SetInvocation,
   key: string,
   spec?: SecretSpec,
 ): Promise<string> {
@@ -53,9 +42,8 @@ async function readValue(
       throw new UsageError(`--from-file: ${messageOf(error)}. Fix: correct the path`);
     }
   }
-  if (!process.stdin.isTTY)
-    return decodeText(await buffer(addAbortSignal(interruption, process.stdin)));
-  if (spec?.file === undefined) return ask(key, interruption);
+  if (!terminal.isInteractive) return decodeText(await terminal.readInput());
+  if (spec?.file === undefined) return terminal.prompt(key, { isHidden: true });
   throw new UsageError(
     `${key}: has several lines. Fix: hybrid secret set ${key} --from-file ${spec.file} --stack ${stack}`,
   );
@@ -80,6 +68,8 @@ export async function run(invocation: SetInvocation): Promise<number> {
     );
   }
   await secrets.set(spec === undefined ? key : fullKey(key), value);
-  console.log(`${key} is set in Pulumi.${invocation.stack}.yaml. 'hybrid up' applies it.`);
+  invocation.terminal.print(
+    `${key} is set in Pulumi.${invocation.stack}.yaml. 'hybrid up' applies it.`,
+  );
   return exitCodes.success;
 }

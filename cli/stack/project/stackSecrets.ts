@@ -5,19 +5,16 @@ import { isEncrypted } from "../../../config/secrets";
 import { readStackFile } from "../../../config/stackFile";
 import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
 import { features } from "../../../features";
-import type { Invocation } from "../command";
+import type { StackContext } from "../context";
 
 export type SecretState = "set" | "missing" | "not encrypted";
 
 /** The secrets in the file of a stack. Its other settings may be invalid. Keys include their namespace. */
 export class StackSecrets {
   public readonly file: ParsedStackFile;
-  readonly #directory: string;
-  readonly #stack: string;
 
-  public constructor({ directory, stack }: Pick<Invocation, "directory" | "stack">) {
-    this.#directory = directory;
-    this.#stack = stack;
+  public constructor(private readonly context: Pick<StackContext, "directory" | "stack" | "run">) {
+    const { directory, stack } = context;
     this.file = parseStackFile(readStackFile(directory, path.basename(stack)), features);
   }
 
@@ -30,13 +27,14 @@ export class StackSecrets {
   /** Pulumi writes all values again as it has read them: 1.10 becomes 1.1. @throws ConfigError with such values */
   public refuseMisreadValues(): void {
     const misread = this.file.problems.filter((one) => one.isMisread && !one.isWarning);
-    if (misread.length > 0) throw new ConfigError(misread, this.#stack, this.file);
+    if (misread.length > 0) throw new ConfigError(misread, this.context.stack, this.file);
   }
 
   public async set(key: string, value: string): Promise<void> {
     const { code, stderr } = await runPulumi(["config", "set", "--secret", key], {
-      stack: this.#stack,
-      cwd: this.#directory,
+      stack: this.context.stack,
+      cwd: this.context.directory,
+      run: this.context.run,
       // Pulumi removes one line end.
       input: `${value}\n`,
       interrupts: "nobody",
@@ -51,12 +49,12 @@ export class StackSecrets {
       return stderr.trim().replace(/^error: /, "");
     const cause = isLoggedOut
       ? "Pulumi is not logged in to a state backend"
-      : `the state backend has no stack ${this.#stack}`;
+      : `the state backend has no stack ${this.context.stack}`;
     const isCreated =
       this.file.yaml.nodeAt(["encryptionsalt"]) ?? this.file.yaml.nodeAt(["secretsprovider"]);
     const creation = isLoggedOut
       ? "skip this step in a trial: the preview and the lab need no secrets. For a real cluster, run 'hybrid init'"
-      : `pulumi stack init ${this.#stack}`;
+      : `pulumi stack init ${this.context.stack}`;
     const fix = isCreated
       ? "log in to its backend with 'pulumi login'. If the state is lost: docs/runbooks/lost-state.md"
       : creation;

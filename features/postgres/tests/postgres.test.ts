@@ -248,7 +248,7 @@ it("the drill builds the operator that the program installs", () => {
 
 it.each([
   [["drop"], "postgres: expected a command"],
-  [["restore"], "moment: expected 'latest', or a time with its zone"],
+  [["restore"], "moment: expected a time with its zone, a day, or latest"],
   [["restore", "2020-11-21T14:30"], "a time with its zone"],
   [["restore", "2020-02-30T14:30Z"], "a time with its zone"],
   [["restore", "2999-11-21 14:30:00+01"], "in the past, got 2999-11-21T13:30:00.000Z"],
