@@ -65,7 +65,7 @@ function invocationOf(
     atEnd,
     rewritesStackFile: definition.rewritesStackFile,
     isVerbose: options["verbose"] === true,
-    printsJson: options["json"] === true,
+    printsJson: definition.printsReport ?? options["json"] === true,
   };
   return extended(openContext(request, machine), {
     args: args.map((word, index) => (definition.arguments?.[index]?.isPath ? located(word) : word)),
@@ -86,7 +86,7 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
   if (needed)
     await invocation.prepare(labProgram ? { tools: [...needed.tools, "etcdctl"] } : needed);
   own.interruption.throwIfAborted();
-  if (labProgram !== undefined) return startLabProgram(...labProgram);
+  if (labProgram !== undefined) return startLabProgram(invocation, ...labProgram);
   if (stopsAtOnce) own.stopAtOnce();
   const { run } = await load();
   const end = (): void => {

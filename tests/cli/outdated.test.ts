@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -7,15 +7,13 @@ import path from "node:path";
 import { lookUp, realRegistries } from "../../cli/commands/outdated/lookUp";
 import { newerTags } from "../../cli/commands/outdated/newer";
 import { pinsOf } from "../../cli/commands/outdated/pins";
-import { run } from "../../cli/commands/outdated/run";
 import { contact } from "../../cli/commands/outdated/tagList";
 import { repositoryOf } from "../../config/apps/imageName";
 import { resolveApps } from "../../config/apps/resolve";
 import { releaseOf } from "../../config/apps/tags";
 import type { AppSettings } from "../../config/appSchema";
 import { exampleText } from "../support/examples";
-import { fakeContext } from "../support/runHybrid";
-import { extended } from "../../cli/stack/context";
+import { runHybrid } from "../support/runHybrid";
 
 /* `lab/tests/outdated.test.ts` has a real registry. */
 
@@ -104,6 +102,8 @@ describe("with a registry", () => {
   let closedHost = "";
 
   beforeAll(async () => {
+    for (const name of ["Pulumi.yaml", "package.json"])
+      writeFileSync(path.join(directory, name), "{}");
     await once(server.listen(0, "127.0.0.1"), "listening");
     const closed = createServer().listen(0, "127.0.0.1");
     await once(closed, "listening");
@@ -124,16 +124,8 @@ describe("with a registry", () => {
     const apps = Object.entries(images).map(([name, image]) => ({ name, image, site: "vps" }));
     const text = `${exampleText("one-vps")}  hybrid:apps: ${JSON.stringify(apps)}\n`;
     writeFileSync(path.join(directory, "Pulumi.main.yaml"), text);
-    const printed: unknown[] = [];
-    for (const name of ["log", "error"] as const) {
-      jest.spyOn(console, name).mockImplementation((...words) => void printed.push(...words));
-    }
-    jest.spyOn(process.stderr, "write").mockReturnValue(true);
-    const options = { json: false };
-    const code = await run(
-      extended(fakeContext({ directory, stack: "main", interruption: signal }), { args, options }),
-    );
-    return { code, text: printed.join("\n") };
+    const { code, stdout, stderr } = await runHybrid(["outdated", ...args], { directory });
+    return { code, text: (stdout || stderr.replace("asking the registries …", "")).trim() };
   }
 
   it("reads all pages once, renews the token, and separates major versions", async () => {
@@ -204,8 +196,21 @@ To update, set 'version' or the tag of 'image' and run 'hybrid up': docs/updates
   });
 
   it("rejects an unknown application", async () => {
-    await expect(outdated({ blog: `${host()}/web:1` }, ["blok"])).rejects.toThrow(
-      "choose from blog",
-    );
+    expect(await outdated({ blog: `${host()}/web:1` }, ["blok"])).toEqual({
+      code: 2,
+      text: expect.stringContaining("choose from blog") as string,
+    });
+  });
+
+  it("exports the state once, for the databases and for the versions", async () => {
+    const script = `#!/bin/sh\necho "$@" >>calls\necho '{"version":3,"deployment":{"resources":[]}}'\n`;
+    writeFileSync(path.join(directory, "pulumi"), script, { mode: 0o755 });
+    const own = { name: "a", image: `${host()}/web:1.0.0`, site: "vps" };
+    const apps = [{ use: "gitea", hostname: "git.example.org", site: "vps" }, own];
+    const text = `${exampleText("one-vps")}  hybrid:postgres: {}\n  hybrid:apps: ${JSON.stringify(apps)}\n`;
+    writeFileSync(path.join(directory, "Pulumi.main.yaml"), text);
+    const { stdout } = await runHybrid("outdated a", { directory, env: { PATH: directory } });
+    expect(stdout).toContain("a  1.0.0 → 1.2.0");
+    expect(readFileSync(path.join(directory, "calls"), "utf8")).toMatch(/^stack export .*\n$/);
   });
 });

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { livePreview } from "../../cli/commands/preview/previewStack";
+import { fakeContext } from "../support/runHybrid";
 import { readYaml } from "../../cli/base/files/yamlFile";
 import { ConfigError } from "../../config/configError";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
@@ -110,7 +111,7 @@ describe("before Pulumi writes a stack file", () => {
 
   it("a live preview stops", async () => {
     writeFileSync(file, misread);
-    const run = async () => await livePreview({ root, stack: "mine", options: [] });
+    const run = async () => await livePreview(fakeContext({ directory: root, stack: "mine" }), []);
     await expect(run()).rejects.toThrow('write "1.10"');
     expect(readFileSync(file, "utf8")).toBe(misread);
   });

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { preview } from "../../cli/commands/preview/previewStack";
+import { offlinePreview } from "../../cli/commands/preview/previewStack";
+import { fakeContext } from "../support/runHybrid";
 import { configBytes, maximumConfigBytes } from "../../config/configSize";
 import { checkWithEngine } from "../../config/engineParser";
 import { parseStackFile } from "../../config/stackText";
@@ -52,7 +53,9 @@ describe("a form that only the engine's parser finds", () => {
     const root = mkdtempSync(path.join(tmpdir(), "syntax-"));
     try {
       writeFileSync(path.join(root, "Pulumi.a.yaml"), text);
-      await expect(preview({ root, stack: "a", options: [] })).rejects.toThrow(
+      await expect(
+        offlinePreview(fakeContext({ directory: root, stack: "a" }), []),
+      ).rejects.toThrow(
         "Pulumi.a.yaml: Pulumi cannot read the file: document contains excessive aliasing. Fix: use fewer aliases",
       );
     } finally {

@@ -72,6 +72,8 @@ export interface CommandDefinition<
   ) => readonly [string, ...string[]] | undefined;
   /** It runs the engine, which reports the warnings of the stack file, and can rewrite that file. */
   readonly rewritesStackFile?: true;
+  /** Its standard output is only a report, so its progress goes to standard error, as with `--json`. */
+  readonly printsReport?: true;
   /** Ctrl-C ends the module at once, because it has nothing to clean up. */
   readonly stopsAtOnce?: true;
   /** Whole command lines. A test parses them. */

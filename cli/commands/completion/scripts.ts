@@ -49,7 +49,7 @@ complete -c hybrid -f -a '(__hybrid_complete)'`;
 
 export const scripts: ReadonlyMap<string, string> = new Map(Object.entries({ bash, zsh, fish }));
 
-export function run({ args: [shell = ""] }: Invocation): number {
+export function run({ args: [shell = ""], terminal }: Invocation): number {
   const script = scripts.get(shell);
   if (script === undefined) {
     throw new UsageError(
@@ -57,6 +57,6 @@ export function run({ args: [shell = ""] }: Invocation): number {
     );
   }
   // The file that gets it may lack its last line end.
-  console.log(`\n# Completion of the command hybrid.\n${script}`);
+  terminal.print(`\n# Completion of the command hybrid.\n${script}`);
   return exitCodes.success;
 }

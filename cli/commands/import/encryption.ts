@@ -2,23 +2,20 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
-import { runPulumi } from "../../../config/pulumi/process";
 import type { ParsedStackFile } from "../../../config/stackText";
 import { parseYaml } from "../../../config/yamlText";
-import type { Invocation } from "../../stack/command";
+import type { StackContext } from "../../stack/context";
 import { UsageError } from "../../base/command/exitCodes";
-import { ensurePassphrase } from "../../stack/passphrase";
-import { ensureTools } from "../../base/tools/ensureTools";
 
-type Stack = Pick<Invocation, "directory" | "stack" | "interruption">;
+type Context = Pick<StackContext, "stack" | "interruption" | "prepare" | "pulumi">;
 type Values = ReadonlyMap<string, string>;
 
 async function byPassphrase(
-  { directory, stack, interruption }: Stack,
+  { stack, prepare }: Context,
   salt: string,
   values: Values,
 ): Promise<Values> {
-  await ensurePassphrase(directory, stack, interruption);
+  await prepare({ tools: [], passphrase: "required" });
   const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file = "" } = process.env;
   const cipher = new PassphraseCipher(given ?? readFileSync(file, "utf8").trim(), salt);
   if (!cipher.isCorrect) {
@@ -31,11 +28,11 @@ async function byPassphrase(
 
 /** Only Pulumi reaches another secrets provider. It writes to a copy, because it formats a file anew. */
 async function byPulumi(
-  { directory, stack, interruption }: Stack,
+  { stack, interruption, prepare, pulumi }: Context,
   text: string,
   values: Values,
 ): Promise<Values> {
-  await ensureTools(["pulumi"], interruption);
+  await prepare({ tools: ["pulumi"] });
   const scratch = mkdtempSync(path.join(tmpdir(), "hybrid-import-"));
   const copy = path.join(scratch, "stack.yaml");
   const refusal = (reason: string): Error =>
@@ -48,12 +45,9 @@ async function byPulumi(
       interruption.throwIfAborted();
       const args = ["config", "set", "--secret", "--config-file", copy, key];
       // Pulumi removes one line end.
-      const { code, stderr } = await runPulumi(args, {
-        stack,
-        cwd: directory,
-        input: `${value}\n`,
-        interrupts: "nobody",
-      });
+      const { code, stderr } = await pulumi
+        .with({ input: `${value}\n`, interrupts: "nobody" })
+        .run(args);
       if (code !== 0) throw refusal(stderr.trim().replace(/^error: /, ""));
     }
     const { document } = parseYaml(readFileSync(copy, "utf8"));
@@ -68,13 +62,13 @@ async function byPulumi(
 
 /** Encrypts values with the key of a stack, and changes no file of the project. */
 export async function encrypted(
-  stack: Stack,
+  context: Context,
   { yaml, text }: ParsedStackFile,
   values: Values,
 ): Promise<Values> {
   if (values.size === 0) return values;
   const salt = yaml.document.get("encryptionsalt");
   return typeof salt === "string"
-    ? byPassphrase(stack, salt, values)
-    : byPulumi(stack, text, values);
+    ? byPassphrase(context, salt, values)
+    : byPulumi(context, text, values);
 }

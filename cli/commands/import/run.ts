@@ -8,7 +8,6 @@ import { formatValue } from "../../../config/problem";
 import { textOrEmpty, valueAt } from "../../../config/values";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { confirm } from "../../base/terminal/confirm";
 import { printableLines } from "../../base/terminal/printable";
 import { type ComposeFile, fileOf, readComposeFile } from "./composeFile";
 import { writtenImage } from "./container";
@@ -32,7 +31,7 @@ interface Options {
   readonly stack: string | undefined;
 }
 
-type Import = Pick<Invocation<Options>, "args" | "options" | "interruption">;
+type Import = Invocation<Options>;
 
 function domainOf(written: string): string {
   const { data } = dnsName.safeParse(cleanArguments(dnsName, written));
@@ -44,7 +43,7 @@ function domainOf(written: string): string {
 
 async function inspect(
   services: readonly Service[],
-  interruption: AbortSignal,
+  { interruption, terminal }: Import,
 ): Promise<{ readonly images: Map<string, ImageFacts>; readonly failures: readonly string[] }> {
   const needed = services.filter(
     (service) =>
@@ -54,7 +53,7 @@ async function inspect(
       !isCache(service),
   );
   const names = [...new Set(needed.map(({ image }) => image))];
-  if (names.length > 0) console.error("Asking the registries about the images …");
+  if (names.length > 0) terminal.note("Asking the registries about the images …");
   const images = new Map<string, ImageFacts>();
   const failures = await Promise.all(
     names.map(async (image) => {
@@ -73,7 +72,7 @@ async function inspect(
 
 /** A compose file can name any file of the machine. A script that only prints is not asked. @throws UsageError */
 async function allow(
-  { options, interruption }: Import,
+  { options, terminal }: Import,
   sources: Sources,
   files: readonly string[],
 ): Promise<void> {
@@ -82,10 +81,10 @@ async function allow(
       .filter((file) => isFile(file) && sources.isOutside(file))
       .map((file) => realpathSync(file)),
   );
-  const asks = options.write || (process.stdin.isTTY && process.stdout.isTTY);
+  const asks = options.write || (terminal.isInteractive && terminal.streams.stdout.isTTY === true);
   if (outside.size === 0 || options.yes || !asks) return;
   const names = printableLines([...outside].join(", "));
-  if (await confirm(`Read ${names}, outside the folder of the compose file?`, interruption)) return;
+  if (await terminal.confirm(`Read ${names}, outside the folder of the compose file?`)) return;
   throw new UsageError(
     `${names}: was not read, and nothing was written. Fix: answer yes, add --yes, or remove it from the compose file`,
   );
@@ -129,11 +128,11 @@ export async function run(invocation: Import): Promise<number> {
   const {
     args: [target = ""],
     options,
-    interruption,
+    terminal,
   } = invocation;
   const domain = options.domain === undefined ? undefined : domainOf(options.domain);
   const stack = options.write
-    ? new (await import("./write")).TargetStack(options.stack)
+    ? new (await import("./write")).TargetStack(invocation, options.stack)
     : undefined;
   const file = fileOf(target);
   const sources = new Sources(path.dirname(file));
@@ -155,9 +154,9 @@ export async function run(invocation: Import): Promise<number> {
   const secretFiles = stack
     ? await secretFilesOf(invocation, compose, services)
     : new Map<string, string>();
-  console.error(printableLines(`Read ${sources.read.map(shown).join(", ")}.`));
+  terminal.note(`Read ${sources.read.map(shown).join(", ")}.`);
 
-  const { images, failures } = await inspect(options.offline ? [] : services, interruption);
+  const { images, failures } = await inspect(options.offline ? [] : services, invocation);
   const translated = translate(compose, services, {
     domain,
     images,
@@ -172,10 +171,8 @@ export async function run(invocation: Import): Promise<number> {
     notes: [...overridesOf(compose), ...translated.notes, ...failures],
   };
   const hasEntries = translation.apps.length > 0;
-  console.log(
-    stack && hasEntries
-      ? (await stack.add(translation, interruption)).join("\n")
-      : printed(translation),
-  );
+  if (stack && hasEntries) terminal.print((await stack.add(translation)).join("\n"));
+  // The values of the entries keep all their characters.
+  else terminal.streams.stdout.write(`${printed(translation)}\n`);
   return hasEntries ? exitCodes.success : exitCodes.failure;
 }

@@ -7,6 +7,7 @@ import { type ParsedStackFile, parseStackFile } from "../../../config/stackText"
 import { textOrEmpty, valueAt } from "../../../config/values";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
+import type { StackContext } from "../../stack/context";
 import { selectStack } from "../../stack/selectStack";
 import { writeAtomically } from "../../base/files/atomicFile";
 import { encrypted } from "./encryption";
@@ -25,19 +26,20 @@ function namedKeys(value: unknown): readonly string[] {
 
 /** The stack file that `--write` adds to. */
 export class TargetStack {
-  readonly #directory = projectDirectory();
-  readonly #stack: string;
+  readonly #context: StackContext;
   readonly #file: ParsedStackFile;
 
   /** @throws UsageError outside of a project */
-  public constructor(given: string | undefined) {
-    if (!existsSync(path.join(this.#directory, "Pulumi.yaml"))) {
+  public constructor({ open }: Pick<StackContext, "open">, given: string | undefined) {
+    const directory = projectDirectory();
+    if (!existsSync(path.join(directory, "Pulumi.yaml"))) {
       throw new UsageError(
         `--write: expected a project, got no Pulumi.yaml in ${process.cwd()} or above. Fix: change into your project, and name the compose file by its path`,
       );
     }
-    this.#stack = selectStack(this.#directory, given);
-    this.#file = parseStackFile(readStackFile(this.#directory, this.#stack), features);
+    const stack = selectStack(directory, given);
+    this.#context = open({ directory, stack });
+    this.#file = parseStackFile(readStackFile(directory, stack), features);
   }
 
   public get site(): string {
@@ -53,11 +55,9 @@ export class TargetStack {
   }
 
   /** Replaces the file in one step. @returns the lines of the report */
-  public async add(
-    translation: Translation,
-    interruption: AbortSignal,
-  ): Promise<readonly string[]> {
-    const [directory, stack, file] = [this.#directory, this.#stack, this.#file];
+  public async add(translation: Translation): Promise<readonly string[]> {
+    const { directory, stack, interruption } = this.#context;
+    const file = this.#file;
     const name = `Pulumi.${stack}.yaml`;
     const refusal = (reason: string, fix: string): UsageError =>
       new UsageError(`${name}: ${reason}; nothing was written. Fix: ${fix}`);
@@ -75,7 +75,7 @@ export class TargetStack {
     const text = withAdditions(file, {
       entries,
       lines: [...remarkLines(translation), ...entryLines(translation)],
-      secrets: await encrypted({ directory, stack, interruption }, file, values),
+      secrets: await encrypted(this.#context, file, values),
     });
     if (text === undefined) {
       const fix =

@@ -1,3 +1,5 @@
 import { startLabProgram } from "../../base/lab/labProgram";
+import type { Invocation } from "../../stack/command";
 
-export const run = (): Promise<number> => startLabProgram("lab/makeLabDown.ts");
+export const run = (invocation: Invocation): Promise<number> =>
+  startLabProgram(invocation, "lab/makeLabDown.ts");

@@ -22,9 +22,15 @@ export function labFile(directory: string, options: Omit<Options, "verbose">): s
   return stack === labStack ? undefined : `Pulumi.${stack}.yaml`;
 }
 
-export function run({ directory, options }: Invocation<Options>): Promise<number> {
+export function run(invocation: Invocation<Options>): Promise<number> {
+  const { directory, options } = invocation;
   requireLinux();
   const file = labFile(directory, options);
   const verbose = options.verbose ? ["--verbose"] : [];
-  return startLabProgram("lab/makeLab.ts", ...verbose, ...(file === undefined ? [] : [file]));
+  return startLabProgram(
+    invocation,
+    "lab/makeLab.ts",
+    ...verbose,
+    ...(file === undefined ? [] : [file]),
+  );
 }

@@ -9,6 +9,7 @@ export const outdatedCommand = defineCommand({
   arguments: [{ name: "[app...]", description: "names in hybrid:apps; default: all" }],
   options: { json: { description: "print the result for each image as JSON" } },
   needs: () => ({ tools: [], passphrase: "stored" }),
+  printsReport: true,
   examples: ["hybrid outdated", "hybrid outdated gitea --json"],
   load: () => import("./run"),
 });

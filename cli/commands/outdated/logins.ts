@@ -1,8 +1,7 @@
 import { registryLogin } from "../../../catalog/registry";
 import { imageNameOf } from "../../../config/apps/imageName";
-import type { Settings } from "../../../config/schema";
-import type { Invocation } from "../../stack/command";
-import type { CheckContext } from "../../stack/checkContext";
+import type { StackContext } from "../../stack/context";
+import { once } from "../../base/once";
 import type { RegistryLogin } from "../../base/http/registryClient";
 import type { Pin } from "./pins";
 
@@ -17,22 +16,20 @@ export function hasLogin(pullSecret: Pin["pullSecret"], image: string): boolean 
   return host === imageNameOf(image).registry;
 }
 
-/** The passwords of private images. Only they need Pulumi, so it loads at the first call. */
-export function loginsOf(
-  { directory, stack, interruption }: Pick<Invocation, "directory" | "stack" | "interruption">,
-  settings: Settings,
-): Logins {
-  const load = async (): Promise<CheckContext> => {
-    await (await import("../../base/tools/ensureTools")).ensureTools(["pulumi"], interruption);
-    return (await import("../../stack/createContext")).createContext(directory, stack, settings);
-  };
-  let loaded: Promise<CheckContext> | undefined;
+/** The passwords of private images. Only they need Pulumi, so the first call installs it. */
+export function registryLogins({
+  stack,
+  prepare,
+  state,
+  secrets,
+}: Pick<StackContext, "stack" | "prepare" | "state" | "secrets">): Logins {
+  const install = once(() => prepare({ tools: ["pulumi"] }));
   return async ({ username, config }) => {
-    const context = await (loaded ??= load());
+    await install();
     const isGenerated = config === registryLogin.passwordKey;
     const values: Readonly<Record<string, unknown>> = await (isGenerated
-      ? context.state.outputs()
-      : context.secrets());
+      ? state.outputs()
+      : secrets());
     const password = values[isGenerated ? "registryPassword" : `apps:${config}`];
     if (typeof password === "string") return { username, password };
     throw new Error(

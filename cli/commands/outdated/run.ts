@@ -1,13 +1,9 @@
 import { withKeptVersions } from "../../../config/apps/keptVersions";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { stateReader } from "../../../config/deployedDatabases";
 import { formatValue } from "../../../config/problem";
-import { loadSettings, printWarning } from "../../../config/stackSettings";
-import { features } from "../../../features";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { Progress } from "../../base/terminal/progress";
-import { loginsOf } from "./logins";
+import { registryLogins } from "./logins";
 import { lookUp, OfflineError, realRegistries } from "./lookUp";
 import { pinsOf } from "./pins";
 import { outdatedReport } from "./report";
@@ -16,10 +12,9 @@ const withoutState =
   "the state cannot be read, so an entry without 'version' shows the version of this release. Fix: run 'pulumi login'";
 
 export async function run(invocation: Invocation<{ readonly json: boolean }>): Promise<number> {
-  const { directory, stack, args, options, interruption } = invocation;
-  const settings = loadSettings(directory, stack, features);
-  const deployed = withKeptVersions(settings.apps, stateReader(stack, directory));
-  if (deployed.problems.some(({ isWarning }) => !isWarning)) printWarning(withoutState);
+  const { settings, state, args, options, interruption, terminal, progress } = invocation;
+  const deployed = withKeptVersions(settings.apps, state.resourcesNow);
+  if (deployed.problems.some(({ isWarning }) => !isWarning)) terminal.warn(withoutState);
   const apps = resolvedAppsOf({ ...settings, apps: [...deployed.apps] });
   const names = apps.map(({ app }) => app.name);
   const unknown = args.find((name) => !names.includes(name));
@@ -32,8 +27,7 @@ export async function run(invocation: Invocation<{ readonly json: boolean }>): P
   const pins = apps
     .filter(({ app }) => args.length === 0 || args.includes(app.name))
     .flatMap(pinsOf);
-  const registries = realRegistries(loginsOf(invocation, settings), interruption);
-  const progress = new Progress({ screen: process.stderr });
+  const registries = realRegistries(registryLogins(invocation), interruption);
   try {
     const results = await progress
       .phase("asking the registries", () =>
@@ -44,12 +38,13 @@ export async function run(invocation: Invocation<{ readonly json: boolean }>): P
       .finally(() => {
         interruption.throwIfAborted();
       });
-    console.log(options.json ? JSON.stringify(results, null, 2) : outdatedReport(results));
-    const isComplete = results.every(({ state }) => state !== "unknown");
+    if (options.json) terminal.json(results);
+    else terminal.print(outdatedReport(results));
+    const isComplete = results.every((one) => one.state !== "unknown");
     return isComplete ? exitCodes.success : exitCodes.incomplete;
   } catch (error) {
     if (!(error instanceof OfflineError)) throw error;
-    console.error(error.message);
+    terminal.note(error.message);
     return exitCodes.incomplete;
   }
 }

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { decodeText } from "../../../config/stackText";
 import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
+import type { Terminal } from "../../base/terminal/terminal";
 import { applyOverrides, isRefused, readOverrides } from "../../deploy/guard/overrides";
 import { PlanError } from "../../deploy/guard/planError";
 import { planCost } from "../../deploy/guard/prices";
@@ -11,17 +12,21 @@ import { summary } from "../../deploy/guard/summary";
 import { clusterOutages, violations } from "../../deploy/guard/violations";
 
 interface Options {
-  readonly overrides?: string | undefined;
-  readonly savedPlan?: string | undefined;
-  readonly summary?: string | undefined;
-  readonly json?: boolean;
+  readonly overrides: string | undefined;
+  readonly savedPlan: string | undefined;
+  readonly summary: string | undefined;
+  readonly json: boolean;
 }
 
 /** Reads and parses a file. Error messages begin with its name. */
-function load<T>(file: string, parse: (content: Buffer) => T): T {
+async function load<T>(
+  terminal: Terminal,
+  file: string,
+  parse: (content: Buffer) => T,
+): Promise<T> {
   const name = file === "-" ? "standard input" : file;
   try {
-    return parse(readFileSync(file === "-" ? 0 : file));
+    return parse(file === "-" ? await terminal.readInput() : readFileSync(file));
   } catch (error) {
     if (error instanceof PlanError) throw new PlanError(`${name}: ${error.message}`);
     if (!(error instanceof Error && "code" in error)) throw error;
@@ -29,17 +34,17 @@ function load<T>(file: string, parse: (content: Buffer) => T): T {
   }
 }
 
-export function run({ args, options }: Pick<Invocation<Options>, "args" | "options">): number {
+export async function run({ args, options, terminal, now }: Invocation<Options>): Promise<number> {
   const [file = ""] = args;
-  const { overrides, savedPlan, summary: summaryFile, json = false } = options;
-  const today = new Date().toISOString();
-  const plan = load(file, (content) => readPlan(decodeText(content)));
+  const { overrides, savedPlan, summary: summaryFile, json } = options;
+  const today = now.toISOString();
+  const plan = await load(terminal, file, (content) => readPlan(decodeText(content)));
   if (savedPlan !== undefined) {
-    load(savedPlan, (content) => {
+    await load(terminal, savedPlan, (content) => {
       requireSamePreview(decodeText(content), plan);
     });
   }
-  const accepted = overrides === undefined ? [] : load(overrides, readOverrides);
+  const accepted = overrides === undefined ? [] : await load(terminal, overrides, readOverrides);
   const verdict = applyOverrides(violations(plan, today), accepted, today);
   const text = summary({
     plan,
@@ -50,6 +55,7 @@ export function run({ args, options }: Pick<Invocation<Options>, "args" | "optio
   });
   if (summaryFile !== undefined) writeFileSync(summaryFile, text);
   const result = { isRefused: isRefused(verdict), ...verdict };
-  process.stdout.write(json ? `${JSON.stringify(result, null, 2)}\n` : text);
+  if (json) terminal.json(result);
+  else terminal.streams.stdout.write(text);
   return result.isRefused ? exitCodes.failure : exitCodes.success;
 }

@@ -5,6 +5,7 @@ import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
+import type { StackContext } from "../../stack/context";
 
 /** The settings of a stack file; undefined if it has problems, which the program reports. */
 function validSettings(text: string, readState?: ReadState): Settings | undefined {
@@ -34,7 +35,7 @@ function placeholderNote(settings: Settings): string | undefined {
  */
 export async function checkBeforePreview(
   text: string,
-  stack: string,
+  { stack, terminal }: Pick<StackContext, "stack" | "terminal">,
   { isLive, readState }: { readonly isLive: boolean; readonly readState?: ReadState },
 ): Promise<Settings | undefined> {
   const settings = validSettings(text, readState);
@@ -43,6 +44,6 @@ export async function checkBeforePreview(
     await validateMachineConfigs(settings, stack),
     isLive ? undefined : placeholderNote(settings),
   ];
-  for (const note of notes) if (note !== undefined) process.stderr.write(`note: ${note}\n`);
+  for (const note of notes) if (note !== undefined) terminal.note(`note: ${note}`);
   return settings;
 }

@@ -2,15 +2,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { formatProblem } from "../../../config/configError";
-import { notesWithoutState, stateReader } from "../../../config/deployedDatabases";
+import { notesWithoutState } from "../../../config/deployedDatabases";
 import { decryptSettings } from "../../../config/encryptedSettings";
 import { checkWithEngine } from "../../../config/engineParser";
 import { type Json, objectAt } from "../../../config/json";
-import { runPulumi } from "../../../config/pulumi/process";
 import { refuseMisreadValues } from "../../../config/rewriteGuard";
 import type { Settings } from "../../../config/schema";
 import { StackFileError, readStackFile } from "../../../config/stackFile";
-import { printWarning } from "../../../config/stackSettings";
 import { parseSection, parseStackFile } from "../../../config/stackText";
 import { features } from "../../../features";
 import { policyKey } from "../../../policies/engine/stackFileLine";
@@ -28,16 +26,12 @@ import { installPlugins } from "../../../simulation/plugins/install";
 import { checkBeforePreview } from "./checks";
 import { previewReport } from "../../deploy/preview/report";
 import { shellWord } from "../../base/terminal/shell";
+import type { StackContext } from "../../stack/context";
 
-export interface PreviewRequest {
-  /** Directory of Pulumi.yaml. */
-  readonly root: string;
-  readonly stack: string;
-  /** Options of `pulumi preview`. */
-  readonly options: readonly string[];
-  /** Once it is aborted, the engine does not start. */
-  readonly interruption?: AbortSignal;
-}
+type Context = Pick<
+  StackContext,
+  "directory" | "stack" | "interruption" | "terminal" | "pulumi" | "state"
+>;
 
 /** Options with an output of their own. */
 const outputOptions = ["--diff", "--json", "-j", "--help", "-h", "--event-log"];
@@ -45,30 +39,31 @@ const outputOptions = ["--diff", "--json", "-j", "--help", "-h", "--event-log"];
 /**
  * Runs `pulumi preview` with the policy pack, and prints a summary in place of the engine's output.
  *
+ * @param options those of `pulumi preview` that the owner gave
  * @returns the exit code of `pulumi preview`
  */
 async function runPreview(
-  { root, stack, options, interruption }: PreviewRequest,
+  { directory: root, stack, interruption, terminal, pulumi }: Context,
+  options: readonly string[],
   settings: Settings | undefined,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<number> {
-  interruption?.throwIfAborted();
+  interruption.throwIfAborted();
   const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
-  const engine = { stack, cwd: root, env, interrupts: "program" } as const;
+  const engine = pulumi.with({ env, interrupts: "program" });
   if (options.some((option) => outputOptions.includes(option))) {
-    return (await runPulumi(command, { ...engine, stdio: ["ignore", "inherit", "inherit"] })).code;
+    return (await engine.with({ stdio: ["ignore", "inherit", "inherit"] }).run(command)).code;
   }
   const { config, problems } = parseStackFile(readStackFile(root, path.basename(stack)));
   const policy = parseSection(config[policyKey]) as Json | undefined;
-  process.stderr.write(`previewing ${stack} …\n`);
+  terminal.note(`previewing ${stack} …`);
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-preview-"));
   const log = path.join(directory, "events.json");
   try {
-    const { code, output } = await runPulumi([...command, "--event-log", log], {
-      ...engine,
-      env: { ...env, PULUMI_DEBUG_COMMANDS: "true" },
-    });
+    const { code, output } = await engine
+      .with({ env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } })
+      .run([...command, "--event-log", log]);
     const report = existsSync(log)
       ? previewReport(
           stack,
@@ -79,10 +74,11 @@ async function runPreview(
         )
       : "";
     // Without any event, the engine has explained why it did not start.
-    process.stdout.write(`${report || output.trim()}\n`);
+    terminal.print(report || output.trim());
     // The size of secrets is an estimate. The program, which prints this warning, has not started.
     const size = problems.find(({ label }) => label === "config");
-    if (size && output.includes("argument list too long")) printWarning(formatProblem(size, stack));
+    if (size && output.includes("argument list too long"))
+      terminal.warn(formatProblem(size, stack));
     return code;
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -94,18 +90,18 @@ async function runPreview(
  *
  * @returns the exit code of `pulumi preview`
  */
-export async function livePreview(request: PreviewRequest): Promise<number> {
-  const { root } = request;
-  const stack = path.basename(request.stack);
+export async function livePreview(context: Context, options: readonly string[]): Promise<number> {
+  const { directory: root, terminal, state } = context;
+  const stack = path.basename(context.stack);
   const written = readStackFile(root, stack);
   // The engine writes a stack file that has no salt. The program prints the warnings.
   refuseMisreadValues(path.join(root, `Pulumi.${stack}.yaml`), stack, () => undefined, features);
   const settings = await checkBeforePreview(
     decryptSettings(root, stack, written, features),
-    stack,
-    { isLive: true, readState: stateReader(request.stack, root) },
+    { stack, terminal },
+    { isLive: true, readState: state.resourcesNow },
   );
-  return runPreview(request, settings, [], process.env);
+  return runPreview(context, options, settings, [], process.env);
 }
 
 /**
@@ -114,14 +110,17 @@ export async function livePreview(request: PreviewRequest): Promise<number> {
  *
  * @returns the exit code of `pulumi preview`
  */
-export async function preview(request: PreviewRequest): Promise<number> {
-  const { root, stack } = request;
+export async function offlinePreview(
+  context: Context,
+  options: readonly string[],
+): Promise<number> {
+  const { directory: root, stack, terminal, pulumi } = context;
   const written = readStackFile(root, stack);
   // The preview itself gets a copy with dummies, in which all values are written anew.
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written, features);
   refuseSecretsInClear(text, stack, features);
-  const settings = await checkBeforePreview(text, stack, { isLive: false });
+  const settings = await checkBeforePreview(text, context, { isLive: false });
   const work = path.join(root, ".lab", "preview");
   const directories: OfflineDirectories = {
     home: path.join(work, "home"),
@@ -137,8 +136,10 @@ export async function preview(request: PreviewRequest): Promise<number> {
     directory: work,
     stack,
     pulumi: async (init) => {
-      const { code, stderr } = await runPulumi(init, { cwd: work, env, interrupts: "program" });
-      process.stderr.write(stderr);
+      const { code, stderr } = await pulumi
+        .with({ stack: undefined, cwd: work, env, interrupts: "program" })
+        .run(init);
+      terminal.streams.stderr.write(stderr);
       if (code !== 0) {
         throw new StackFileError(
           `'pulumi stack init' failed. Fix: rm -r ${shellWord(work)}, then run the command again`,
@@ -148,8 +149,8 @@ export async function preview(request: PreviewRequest): Promise<number> {
   });
   const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
   writeFileSync(configFile, dummyStackFile(text, salt, features));
-  const code = await runPreview(request, settings, ["--config-file", configFile], env);
+  const code = await runPreview(context, options, settings, ["--config-file", configFile], env);
   const notes = code === 0 ? [] : notesWithoutState(parseStackFile(text, features).sections);
-  for (const note of notes) process.stderr.write(`note: ${note}\n`);
+  for (const note of notes) terminal.note(`note: ${note}`);
   return code;
 }

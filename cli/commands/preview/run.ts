@@ -1,21 +1,19 @@
 import path from "node:path";
-import { run as runProgram } from "../../../config/processes";
 import { packageDirectory } from "../../../config/root";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
-import { livePreview, preview } from "./previewStack";
+import { livePreview, offlinePreview } from "./previewStack";
 
 type Options = Readonly<Record<"live" | "diff" | "json" | "skipTypes", boolean>>;
 
 /** Previews a stack, and prints the duration. @returns the exit code of `pulumi preview` */
 export async function timedPreview(invocation: Invocation<Options>): Promise<number> {
-  const { directory, stack, args, options, interruption, terminal } = invocation;
+  const { stack, args, options, terminal } = invocation;
   const flags = (["diff", "json"] as const).flatMap((name) => (options[name] ? `--${name}` : []));
-  const request = { root: directory, stack, options: [...flags, ...args], interruption };
-  checkPolicyConfigFiles(request.options);
+  checkPolicyConfigFiles(args);
   const start = performance.now();
-  const code = await (options.live ? livePreview(request) : preview(request));
+  const code = await (options.live ? livePreview : offlinePreview)(invocation, [...flags, ...args]);
   const seconds = (performance.now() - start) / 1_000;
   // Standard output can be JSON for another program. A rejected preview ends with its findings.
   if (code === 0) terminal.note(`preview of ${stack}: ${seconds.toFixed(1)} s`);
@@ -23,11 +21,11 @@ export async function timedPreview(invocation: Invocation<Options>): Promise<num
 }
 
 /** Only a clone has the compiler. */
-async function hasTypeErrors(directory: string): Promise<boolean> {
+async function hasTypeErrors({ directory, run: runProgram }: Invocation): Promise<boolean> {
   if (directory !== packageDirectory) return false;
   const PATH = [path.join(directory, "node_modules", ".bin"), process.env["PATH"]].join(":");
   const { code } = await runProgram(path.join(directory, "tools", "programTypes.sh"), [], {
-    env: { ...process.env, PATH },
+    variables: { PATH },
     stdio: ["ignore", "inherit", "inherit"],
     interrupts: "group",
   });
@@ -35,13 +33,13 @@ async function hasTypeErrors(directory: string): Promise<boolean> {
 }
 
 export async function run(invocation: Invocation<Options>): Promise<number> {
-  const { directory, args, options } = invocation;
+  const { args, options } = invocation;
   const [first = "-"] = args;
   if (!first.startsWith("-")) {
     throw new UsageError(
       `arguments: expected options of pulumi preview, got "${first}". Fix: select a stack with --stack <name>`,
     );
   }
-  if (!options.skipTypes && (await hasTypeErrors(directory))) return exitCodes.failure;
+  if (!options.skipTypes && (await hasTypeErrors(invocation))) return exitCodes.failure;
   return (await timedPreview(invocation)) === 0 ? exitCodes.success : exitCodes.failure;
 }

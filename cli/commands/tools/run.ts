@@ -1,39 +1,33 @@
 import { messageOf } from "../../../config/messageOf";
 import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
-import { printableLines } from "../../base/terminal/printable";
-import {
-  engineTools,
-  installTools,
-  pathCommand,
-  type ToolName,
-} from "../../base/tools/ensureTools";
+import { engineTools, pathCommand, type ToolName } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";
 
 /** No command of hybrid runs these, so a pipeline goes on without them. */
 const forRunbooks: readonly ToolName[] = ["hcloud", "bao"];
 
 export async function run(invocation: Invocation<{ readonly etcd: boolean }>): Promise<number> {
-  const { directory, options, interruption } = invocation;
+  const { directory, options, interruption, prepare, terminal } = invocation;
   const etcd: readonly ToolName[] = options.etcd ? ["etcdutl"] : [];
   const clients: readonly ToolName[] = ["talosctl", "kubectl", "helm", "rclone"];
   const missing: ToolName[] = [];
   let code: number = exitCodes.success;
   for (const name of [...engineTools, ...clients, ...etcd, ...forRunbooks]) {
     try {
-      await installTools([name], interruption);
+      await prepare({ tools: [name] });
     } catch (error) {
       interruption.throwIfAborted();
       const isWarning = forRunbooks.includes(name) && error instanceof UnavailableToolError;
       if (!isWarning) code = exitCodes.failure;
       missing.push(name);
-      console.error(`${isWarning ? "warning: " : ""}${printableLines(messageOf(error))}`);
+      (isWarning ? terminal.warn : terminal.note)(messageOf(error));
     }
   }
   const result =
     missing.length === 0
       ? "The tools are installed. To use them"
       : `Not installed: ${missing.join(", ")}. After the fix above, run 'hybrid tools' again.\nTo use the installed tools`;
-  console.log(`${result} in this shell:\n  ${pathCommand(directory)}`);
+  terminal.print(`${result} in this shell:\n  ${pathCommand(directory)}`);
   return code;
 }

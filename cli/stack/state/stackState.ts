@@ -9,6 +9,7 @@ interface Remembered {
   overview?: Promise<ExportedState>;
   /** The result of `overview`, once it has arrived. */
   arrived?: ExportedState;
+  exportNow?: readonly [ReturnType<ReadState>];
   outputs?: Promise<Readonly<Record<string, unknown>>>;
   backendUrl?: Promise<string>;
   stacks?: Promise<readonly StackInfo[]>;
@@ -45,10 +46,10 @@ export class StackState {
     ).then((state) => (remembered.arrived = withoutSecrets(state))));
   }
 
-  /** The resources for code that cannot wait: those of `overview` if it has arrived, or else from another export. */
+  /** The resources for code that cannot wait: those of `overview` if it has arrived, or else from one other export. */
   public readonly resourcesNow: ReadState = () =>
     (this.#remembered.arrived?.deployment.resources as ReturnType<ReadState>) ??
-    stateReader(this.place.stack, this.place.directory)();
+    (this.#remembered.exportNow ??= [stateReader(this.place.stack, this.place.directory)()])[0];
 
   /** With secrets in clear; empty before the first deployment. */
   public outputs(): Promise<Readonly<Record<string, unknown>>> {

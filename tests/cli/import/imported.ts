@@ -2,11 +2,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { run } from "../../../cli/commands/import/run";
+import { optionWords } from "../../../cli/commandLine/alias";
 import { root } from "../../../config/root";
 import { parseStackFile } from "../../../config/stackText";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
+import { type CommandInput, runHybrid } from "../../support/runHybrid";
 
 export type Entry = Readonly<Record<string, unknown>>;
 
@@ -16,7 +17,7 @@ export interface Imported {
 }
 
 export type Files = Readonly<Record<string, string | Buffer>>;
-export type Options = Partial<Parameters<typeof run>[0]["options"]>;
+export type Options = Parameters<typeof optionWords>[0];
 
 export function writeFiles(directory: string, files: Files): void {
   for (const [name, text] of Object.entries(files)) {
@@ -25,23 +26,16 @@ export function writeFiles(directory: string, files: Files): void {
   }
 }
 
-/** Runs the command. @returns its standard output and its standard error */
+/** Runs the command. @returns its standard output and its standard error @throws Error with the message of a refusal */
 export async function runImport(
-  directory: string,
+  target: string,
   options: Options,
+  given: CommandInput = { directory: root },
 ): Promise<readonly [string, string]> {
-  const log = jest.spyOn(console, "log").mockImplementation(() => undefined);
-  const progress = jest.spyOn(console, "error").mockImplementation(() => undefined);
-  try {
-    const unset = { domain: undefined, site: undefined, envFile: undefined, stack: undefined };
-    const defaults = { ...unset, profile: [], offline: true, write: false, yes: false };
-    const interruption = new AbortController().signal;
-    await run({ args: [directory], options: { ...defaults, ...options }, interruption });
-    return [log.mock.calls.join("\n"), progress.mock.calls.join("\n")];
-  } finally {
-    log.mockRestore();
-    progress.mockRestore();
-  }
+  const words = ["import", target, ...optionWords({ offline: true, ...options })];
+  const { code, stdout, stderr } = await runHybrid(words, given);
+  if (code === 2 || (code !== 0 && stdout === "")) throw new Error(stdout + stderr);
+  return [stdout.trimEnd(), stderr.trimEnd()];
 }
 
 /** Runs the command on the project `shop` with these files. */

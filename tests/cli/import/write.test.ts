@@ -10,11 +10,9 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
-import { confirm } from "../../../cli/base/terminal/confirm";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import { type Entry, type Files, type Options, runImport, writeFiles } from "./imported";
 
-jest.mock("../../../cli/base/terminal/confirm");
 // A million rounds take a second for each import.
 jest.mock("node:crypto", () => {
   const crypto = jest.requireActual<typeof import("node:crypto")>("node:crypto");
@@ -58,14 +56,16 @@ function prepare(stack: string, files: Files = {}): void {
   });
 }
 
-const write = (options: Options = {}) =>
-  runImport(path.join(scratch, "shop"), { write: true, ...options });
+const write = (options: Options = {}, input = "") =>
+  runImport(
+    path.join(scratch, "shop"),
+    { write: true, ...options },
+    { directory: path.join(scratch, "project"), input },
+  );
 
 beforeEach(() => {
   scratch = mkdtempSync(path.join(tmpdir(), "import-"));
-  jest.spyOn(process, "cwd").mockReturnValue(path.join(scratch, "project"));
   jest.replaceProperty(process, "env", {});
-  jest.mocked(confirm).mockReset();
 });
 afterEach(() => {
   jest.restoreAllMocks();
@@ -176,13 +176,13 @@ describe.each([
   });
 
   it("is not read without a yes", async () => {
-    await expect(write()).rejects.toThrow("outside: was not read, and nothing was written");
-    expect(confirm).toHaveBeenCalledTimes(1);
+    await expect(write()).rejects.toThrow(
+      /^Read \S*outside, .* \[yes\/no] \n\S*outside: was not read, and nothing was written/,
+    );
     expect(textOf()).toBe(before);
   });
 
   it.each([true, false])("is read after a yes (--yes: %s)", async (yes) => {
-    jest.mocked(confirm).mockResolvedValue(!yes);
-    expect((await write({ yes }))[0]).toContain("Stored encrypted: apps:");
+    expect((await write({ yes }, yes ? "" : "yes\n"))[0]).toContain("Stored encrypted: apps:");
   });
 });

@@ -2,6 +2,7 @@ import { checkBeforePreview } from "../../../cli/commands/preview/checks";
 import { MissingProgramError } from "../../../config/processes";
 import { generateSecrets } from "../../../simulation/talos/talosctl";
 import { stackText } from "../../config/fixes/faultyFiles";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 jest.mock("../../../simulation/talos/talosctl", () => {
   const actual = jest.requireActual<{ generateSecrets: typeof generateSecrets }>(
@@ -16,13 +17,11 @@ const labelled = (value: string): object => ({
 
 /** What the checks print. */
 async function notesOf(overrides: object, isLive = true): Promise<string> {
-  const write = jest.spyOn(process.stderr, "write").mockReturnValue(true);
-  try {
-    await checkBeforePreview(stackText(overrides), "mine", { isLive });
-    return write.mock.calls.map(([text]) => String(text)).join("");
-  } finally {
-    write.mockRestore();
-  }
+  const machine = fakeMachine();
+  await checkBeforePreview(stackText(overrides), fakeContext({ stack: "mine" }, machine), {
+    isLive,
+  });
+  return machine.printed.stderr;
 }
 
 it("rejects a patch that Talos rejects, and names its key and its nodes", async () => {
