@@ -1,15 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withDeployedVersions } from "./deployedVersions";
+import { deployedVersions } from "./deployedVersions";
 import { placeholderProblems } from "./checks/placeholders";
 import type { PartialSettings } from "./checks/check";
 import type { Problem } from "./problem";
 import { simulatedVariable } from "./simulatedRun";
-import { valueAt } from "./values";
+import { exportedResources } from "./stackState";
 
-function isDeployed(): boolean {
-  const name = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
-  return valueAt(withDeployedVersions({}, name), "talosVersion") !== undefined;
-}
+const isDeployed = (): boolean => deployedVersions(exportedResources()) !== undefined;
 
 /** The placeholders in the stack that the engine runs. None with simulated vendors or with Pulumi's mocks. */
 export const placeholdersOfRun = (settings: PartialSettings): readonly Problem[] =>

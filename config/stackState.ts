@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { stateReader } from "./deployedDatabases";
-import { type JsonObject, objectAt } from "./json";
-import { resourcesSync } from "./pulumi/cli";
+import { type JsonObject, objectAt, textAt } from "./json";
 
 /** Undefined under mocks without an organization, which have no state. */
 function qualifiedStackName(): string | undefined {
@@ -44,12 +43,8 @@ export function exportedResources(): readonly JsonObject[] | undefined {
 }
 
 /** The engine returns no options of resources, so this asks the CLI. If that fails, the result is empty. */
-function urnsWith(option: "protect" | "retainOnDelete"): ReadonlySet<string> {
-  const stack = qualifiedStackName();
-  if (stack === undefined || pulumi.runtime.getEngine() === undefined) return new Set();
-  const resources = resourcesSync({ stack }) ?? [];
-  return new Set(resources.filter((resource) => resource[option]).map(({ urn }) => urn));
-}
+const urnsWith = (option: "protect" | "retainOnDelete"): ReadonlySet<string> =>
+  new Set(exportedResources()?.flatMap((one) => (one[option] ? [textAt(one, "urn")] : [])));
 
 /** URNs of the protected resources in the state of this stack. The engine also enforces each protection itself. */
 export const protectedUrns = (): ReadonlySet<string> => urnsWith("protect");

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { deployedStack } from "../../config/deployedStack";
 import { messageOf } from "../../config/messageOf";
 import type { DeployedNode, DeployedVm } from "../../config/planning/deployedNodes";
+import { reportFact } from "../../config/pulumi/runFacts";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { hasSite } from "../../config/planning/topology";
@@ -40,6 +41,7 @@ function warningsOfVm(
   const entry = entries.filter((one) => one.site === "home").find((one) => one.name === name);
   const wanted = entry?.host ?? proxmoxNode;
   const refresh = nodeName === recorded ? undefined : refreshCommand(name, stack);
+  if (refresh !== undefined) reportFact({ movedVm: name });
   const isRemoved = entries.length > 0 && entry === undefined;
   // With HA, all hosts have the volumes, and the VM returns by itself.
   const isAway = nodeName !== wanted && !isRemoved && !(ha && !hasGpu);

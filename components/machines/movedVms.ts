@@ -3,6 +3,7 @@ import { connect } from "node:net";
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { type Json, numberAt, textAt } from "../../config/json";
+import { reportFact } from "../../config/pulumi/runFacts";
 import { simulatedVariable } from "../../config/simulatedRun";
 
 const connectMilliseconds = 3_000;
@@ -59,6 +60,7 @@ export const rejectStaleHost = (
       const vms = await list().catch(() => []);
       const host = vms.find(({ vmId }) => vmId === numberAt(recorded, "vmId"))?.nodeName;
       if (host === undefined || host === textAt(recorded, "nodeName")) return;
+      reportFact({ movedVm: name });
       throw new Error(
         `${name}: not changed, because the VM has moved from ${textAt(recorded, "nodeName")} to ${host}. ` +
           `Fix: ${refreshCommand(name, pulumi.getStack())}, then this command again`,

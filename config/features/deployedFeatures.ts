@@ -74,8 +74,11 @@ export const switchedOffNotes = (
     const parts = objectAt(resource, "outputs", "keptParts");
     const removed = Object.keys(parts)
       .filter((name) => !Object.hasOwn(feature?.plan.keptParts ?? {}, name))
-      .map((name) => `hybrid:${section}: this run removes ${name}. ${textAt(parts, name)}`);
+      .map((name) => `${aboutRemovalIn(section)} removes ${name}. ${textAt(parts, name)}`);
     if (feature !== undefined) return removed;
     const kept = textAt(resource, "outputs", "kept");
-    return [`hybrid:${section}: this run switches the feature off. ${kept}`.trim(), ...removed];
+    return [`${aboutRemovalIn(section)} switches the feature off. ${kept}`.trim(), ...removed];
   });
+
+/** The start of each warning about what a run removes of a feature. The plan guard finds these warnings by it. */
+export const aboutRemovalIn = (key: string): string => `hybrid:${key}: this run`;

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { checks, checksFor } from "../../cli/health/doctor";
 import { runFeatureCommand } from "../../cli/stack/featureCommand";
+import { readEvents } from "../../cli/deploy/preview/events";
 import { previewReport } from "../../cli/deploy/preview/report";
 import { features } from "../support/featureFiles/features";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
@@ -59,13 +60,13 @@ describe("the report of a preview", () => {
       { wiki, silent: featureWith({}) },
       { wiki: {}, silent: {} },
     ).features;
-    expect(previewReport("prod", logOf("create", "new"), {}, planned)).toMatch(
+    expect(previewReport("prod", readEvents(logOf("create", "new")), {}, planned)).toMatch(
       /^prod: 1 to create, 0 unchanged\n {2}Wiki\n +\+ +key +Secret *\n\nWiki\n {2}at wiki.example.org$/,
     );
   });
 
   it("has only the deletions of a feature that is switched off", () => {
-    expect(previewReport("prod", logOf("delete", "old"))).toMatch(
+    expect(previewReport("prod", readEvents(logOf("delete", "old")))).toMatch(
       /^prod: 1 to delete, 0 unchanged\n {2}Wiki\n +- +key +Secret *$/,
     );
   });

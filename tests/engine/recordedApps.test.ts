@@ -1,4 +1,5 @@
 import path from "node:path";
+import { readEvents } from "../../cli/deploy/preview/events";
 import { previewReport } from "../../cli/deploy/preview/report";
 import { packageDirectory } from "../../config/root";
 import { previewRecorded } from "../support/recordedState";
@@ -55,7 +56,7 @@ describe("applications that 3ec78f5 deployed", () => {
       ["me/report:1.0.0", "me/report:1.1.0"],
     );
     const log = steps.map((metadata) => JSON.stringify({ resourcePreEvent: { metadata } }));
-    const report = previewReport("prod", log.join("\n"));
+    const report = previewReport("prod", readEvents(log.join("\n")));
     expect(/^Versions\n((?: {2}.*\n)+)/m.exec(report)?.[1]?.trim().split("\n  ")).toEqual([
       "api 1.0.0 → 0.9.0, a downgrade",
       "api (container cache) 8.1 → 8.2",

@@ -24,6 +24,7 @@ import {
 } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
 import { checkBeforePreview } from "./checks";
+import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import { shellWord } from "../../base/terminal/shell";
 import type { StackContext } from "../../stack/context";
@@ -67,7 +68,7 @@ async function runPreview(
     const report = existsSync(log)
       ? previewReport(
           stack,
-          readFileSync(log, "utf8"),
+          readEvents(readFileSync(log, "utf8")),
           objectAt(policy),
           settings?.features,
           settings,

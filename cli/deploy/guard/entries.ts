@@ -1,4 +1,8 @@
-import { featureKeyOf, featureType } from "../../../config/features/deployedFeatures";
+import {
+  aboutRemovalIn,
+  featureKeyOf,
+  featureType,
+} from "../../../config/features/deployedFeatures";
 import { aboutApp } from "../../../config/planning/appChanges";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
@@ -81,7 +85,7 @@ function ofFeature(
   deletions: readonly PlannedResource[],
 ): readonly EntryChange[] {
   const section = `hybrid:${featureKeyOf(urn) ?? ""}`;
-  const warnings = warningsFrom(plan, `${section}: this run `);
+  const warnings = warningsFrom(plan, `${aboutRemovalIn(featureKeyOf(urn) ?? "")} `);
   const common = { rule: "removal", isHarmless: false } as const;
   if (action === "delete") {
     if (deletions.every(isHarmless)) return [];

@@ -58,7 +58,7 @@ function explainFailure(
  */
 export async function deploy(
   context: UpContext,
-  { report, plan }: Pick<Prepared, "report" | "plan">,
+  { warnings: seen, plan }: Pick<Prepared, "warnings" | "plan">,
 ): Promise<void> {
   const { stack, progress, interruption } = context;
   const announce = (): void => {
@@ -89,7 +89,7 @@ export async function deploy(
   interruption.removeEventListener("abort", announce);
   if (result.code === 0) {
     const warnings = [...result.output.matchAll(/^ +warning: (.*)/gm)]
-      .filter(([, message = ""]) => !report.includes(message.trim()))
+      .filter(([, message = ""]) => !seen.some((text) => text.includes(message.trim())))
       .map(([line]) => line.trim());
     progress.say([...new Set(warnings), `${stack}: deployed`].join("\n"));
     return;

@@ -11,7 +11,7 @@ import { backUpState } from "./backup";
 import type { UpContext } from "./context";
 import { takeFirstBaseBackups } from "./firstBaseBackups";
 import type { Prepared } from "./prepare";
-import { isMissingBucket, resultScreen, vaultSetupFile } from "./result";
+import { resultScreen, vaultSetupFile } from "./result";
 
 function writeVaultSetup({ directory, stack }: UpContext, script: string): void {
   if (script === "") return;
@@ -51,7 +51,7 @@ export async function finish(
         clusterStatus({ stack, settings, isDeployed: true }, kubeconfig),
       )
       .catch(messageOf);
-    const buckets = findings.filter(isMissingBucket);
+    const buckets = findings.filter(({ isUnset }) => isUnset);
     progress.say(`\n${resultScreen({ ...context, outputs, status, backup, findings: buckets })}`);
     const isDown = typeof status === "string" || hasFailedDeployment(status.report);
     return backup.hasFailed || !hasBaseBackups || isDown ? exitCodes.failure : exitCodes.success;

@@ -96,9 +96,3 @@ export function guardPlan(
     question: questionAbout(entries.filter((entry) => !isOverridden(entry))),
   };
 }
-
-/** The report of a preview without some of its warnings. */
-export const withoutWarnings = (report: string, warnings: readonly string[]): string =>
-  warnings
-    .reduce((text, warning) => text.replace(`\n${indented(warning)}`, ""), report)
-    .replace(/\n\nWarnings(?=\n\n|$)/, "");

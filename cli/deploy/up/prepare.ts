@@ -17,12 +17,11 @@ import { checkCharts } from "./charts";
 import { checkRequirements } from "./checks";
 import { canAsk, type UpContext } from "./context";
 import { featureNotes } from "./featureNotes";
-import { guardPlan, withoutWarnings } from "./guard";
+import { guardPlan } from "./guard";
 import { refreshIncomplete } from "./incomplete";
 import { changedInputs, type Inputs, projectInputs } from "./inputs";
-import { livePreview, refreshMovedVms } from "./preview";
+import { livePreview, refreshMovedVms, reportOf } from "./preview";
 import { refreshObjects } from "./refresh";
-import { isMissingBucket } from "./result";
 import { reusedNames } from "./reusedNames";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
 import { deletePendingRevisions, findUnrecorded, revisionNotes } from "./unrecorded";
@@ -71,20 +70,18 @@ async function requireSameInputs(
 }
 
 /** After an incomplete run, the outputs list nodes that do not exist yet. */
-const isOfNewNode = ({ check, subject }: CheckResult, plan: Plan | undefined): boolean =>
-  check === "nodes" &&
+const isOfNewNode = ({ node }: CheckResult, plan: Plan | undefined): boolean =>
   (plan?.resources ?? []).some(
     ({ type, action, name }) =>
-      type === resourceType.configurationApply &&
-      action === "create" &&
-      subject.startsWith(`${name} `),
+      type === resourceType.configurationApply && action === "create" && name === node,
   );
 
 export interface Prepared {
   readonly hasChanges: boolean;
   /** Whether no earlier deployment was complete, as far as the state and the project show. */
   readonly isFirst: boolean;
-  readonly report: string;
+  /** The warnings of the preview, which the owner has seen. */
+  readonly warnings: readonly string[];
   readonly plan: Plan;
   /** The doctor's findings that do not stop a deployment. */
   readonly findings: readonly CheckResult[];
@@ -132,9 +129,10 @@ export async function prepare(
     previewed = await context.state.decrypted();
     preview = await livePreview(context);
   }
-  const { report, plan, changedOutputs, warnings } = preview;
+  const { events, report, plan, changedOutputs, monthlyEuros } = preview;
+  const { warnings } = events;
   const doctorLines = findings
-    .filter((finding) => !isMissingBucket(finding) && !isOfNewNode(finding, plan))
+    .filter((finding) => !finding.isUnset && !isOfNewNode(finding, plan))
     .map(({ check, subject, seen, fix }) => `warning: ${check}: ${subject}: ${seen}. Fix: ${fix}`);
   if (plan === undefined) {
     progress.say(["", ...doctorLines, report].join("\n"));
@@ -142,14 +140,21 @@ export async function prepare(
   }
   const changesResources = plan.resources.some(({ action }) => action !== "same");
   if (!changesResources && changedOutputs.length === 0) {
-    progress.say([...doctorLines, ...warnings, `${stack}: no changes`].join("\n"));
-    return { hasChanges: false, isFirst: false, report, plan, findings };
+    progress.say(
+      [...doctorLines, ...warnings.map((text) => `warning: ${text}`), `${stack}: no changes`].join(
+        "\n",
+      ),
+    );
+    return { hasChanges: false, isFirst: false, warnings, plan, findings };
   }
   const guard = guardPlan(directory, plan, new Date().toISOString(), canAsk(context));
   const outputs = changesResources
     ? []
     : [`These stack outputs change: ${changedOutputs.join(", ")}`];
-  const shown = withoutWarnings(report, guard.quoted);
+  const shown = reportOf(context, {
+    ...events,
+    warnings: warnings.filter((text) => !guard.quoted.includes(text)),
+  });
   progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
   if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
   if (!skipped.includes("charts")) {
@@ -161,11 +166,9 @@ export async function prepare(
   for (const note of revisionNotes(pendingRevisions, plan)) progress.say(note);
   const reused = await reusedNames(context, plan);
   // The report can be longer than the screen.
-  const [, cost] = /^ {2}monthly cost: ([\d.]+ EUR a month)/m.exec(report) ?? [];
+  const cost = monthlyEuros === undefined ? "" : `, for ${monthlyEuros.toFixed(2)} EUR a month`;
   await terminal.requireConsent(
-    [...reused, `${guard.question} this to the stack ${stack}${cost ? `, for ${cost}` : ""}?`].join(
-      "\n",
-    ),
+    [...reused, `${guard.question} this to the stack ${stack}${cost}?`].join("\n"),
     context.consent,
   );
   const waysBack = await backUpUpdated(context, plan);
@@ -176,5 +179,5 @@ export async function prepare(
       deletePendingRevisions(cluster, pendingRevisions, plan),
     );
   const isFirst = isFirstDeployment(directory, previewed);
-  return { hasChanges: true, isFirst, report, plan, findings, waysBack };
+  return { hasChanges: true, isFirst, warnings, plan, findings, waysBack };
 }

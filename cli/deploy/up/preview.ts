@@ -1,27 +1,32 @@
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { refreshCommand } from "../../../components/machines/movedVms";
-import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type Json, objectAt, textAt } from "../../../config/json";
+import { factsVariable, parseFacts } from "../../../config/pulumi/runFacts";
 import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
 import { parseSection, parseStackFile } from "../../../config/stackText";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import type { Plan } from "../guard/plan";
 import { readPlan } from "../guard/readPlan";
+import { isRejected, type PreviewEvents, readEvents } from "../preview/events";
 import { previewReport } from "../preview/report";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { UpContext } from "./context";
 import { refresh } from "./refresh";
 
 export interface Preview {
-  /** As `hybrid preview --live` prints it. */
+  readonly events: PreviewEvents;
+  /** As `hybrid preview --live` prints it. No decision reads it. */
   readonly report: string;
   /** Absent if the program or the policy pack rejects the stack. */
   readonly plan?: Plan;
   /** Names of the stack outputs that change. */
   readonly changedOutputs: readonly string[];
-  readonly warnings: readonly string[];
+  /** Absent if nothing costs money, or an item has no price. */
+  readonly monthlyEuros: number | undefined;
+  /** The nodes whose VM is on another host than the state has. */
+  readonly movedVms: readonly string[];
 }
 
 /** Only a saved plan shows that a secret output changes. */
@@ -37,21 +42,20 @@ function changedOutputs(savedPlan: Json): readonly string[] {
   ];
 }
 
-const warningsOf = (digest: Json): readonly string[] =>
-  objectsAt(digest, "diagnostics")
-    .filter((diagnostic) => diagnostic["severity"] === "warning")
-    .map((diagnostic) => textAt(diagnostic, "message").trim())
-    // The output `custom` is undefined if an asynchronous function returns nothing.
-    .filter((message) => !message.includes("Undefined value ("));
+/** The screen of a preview. */
+export function reportOf({ directory, stack, settings }: UpContext, events: PreviewEvents): string {
+  const { config } = parseStackFile(readStackFile(directory, stack));
+  const policy = objectAt(parseSection(config[policyKey]) as Json | undefined);
+  return previewReport(stack, events, policy, settings.features, settings);
+}
 
 /** One run of the engine gives the events for the report, the JSON for the plan guard, and the saved plan. */
 async function runPreview(context: UpContext, folder: string): Promise<Preview> {
-  const { directory, stack, settings, run, logFile, interruption } = context;
+  const { stack, run, logFile, interruption } = context;
   const file = (name: string): string => path.join(folder, `${name}.json`);
   const read = (name: string): string =>
     existsSync(file(name)) ? readFileSync(file(name), "utf8") : "";
   const args = ["preview", ...policyPack, "--json", "--show-sames"];
-  const { config } = parseStackFile(readStackFile(directory, stack));
   const digest = openSync(file("digest"), "w");
   const result = await runEngine(
     { stack, run, logFile },
@@ -60,6 +64,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
       stdio: ["ignore", digest, "pipe"],
       env: {
         ...process.env,
+        [factsVariable]: file("facts"),
         PULUMI_DEBUG_COMMANDS: "true",
         PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
       },
@@ -68,19 +73,20 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
     closeSync(digest);
   });
   interruption.throwIfAborted();
-  const policy = objectAt(parseSection(config[policyKey]) as Json | undefined);
-  const report = previewReport(stack, read("events"), policy, settings.features, settings);
+  const [events, facts] = [readEvents(read("events")), parseFacts(read("facts"))];
+  const found = {
+    events,
+    report: reportOf(context, events),
+    monthlyEuros: facts.find((fact) => "monthlyEuros" in fact)?.monthlyEuros,
+    movedVms: facts.flatMap(({ movedVm }) => movedVm ?? []),
+  };
   if (result.code !== 0) {
     // Without a finding among the events, the engine itself has explained why it stopped.
-    const own = report.includes("REJECTED") ? [] : [result.output.trim() || read("digest")];
-    return { report: [report, ...own].join("\n").trim(), changedOutputs: [], warnings: [] };
+    const own = isRejected(events) ? [] : [result.output.trim() || read("digest")];
+    return { ...found, report: [found.report, ...own].join("\n").trim(), changedOutputs: [] };
   }
-  return {
-    report,
-    plan: readPlan(read("digest")),
-    changedOutputs: changedOutputs(JSON.parse(read("plan")) as Json),
-    warnings: warningsOf(JSON.parse(read("digest")) as Json),
-  };
+  const savedPlan = JSON.parse(read("plan")) as Json;
+  return { ...found, plan: readPlan(read("digest")), changedOutputs: changedOutputs(savedPlan) };
 }
 
 /** Previews the changes to the running stack, with the policy pack. */
@@ -101,11 +107,9 @@ export function livePreview(context: UpContext): Promise<Preview> {
  *
  * @returns whether the state has changed
  */
-export async function refreshMovedVms(context: UpContext, { report }: Preview): Promise<boolean> {
-  const { stack, settings, progress } = context;
-  const moved = settings.nodes
-    .map(({ name }) => name)
-    .filter((name) => report.includes(refreshCommand(name, stack)));
+export async function refreshMovedVms(context: UpContext, { movedVms }: Preview): Promise<boolean> {
+  const { settings, progress } = context;
+  const moved = settings.nodes.map(({ name }) => name).filter((name) => movedVms.includes(name));
   if (moved.length === 0) return false;
   await refresh(
     context,

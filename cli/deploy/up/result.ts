@@ -103,10 +103,6 @@ function bucketTasks({ findings }: Result): readonly string[] {
   ];
 }
 
-/** Whether a finding of the doctor is that the stack file configures no backups of something. */
-export const isMissingBucket = ({ check, seen }: CheckResult): boolean =>
-  ["copies", "app-backups"].includes(check) && seen.startsWith("is not set");
-
 /** What runs, and what only the owner can do. */
 export function resultScreen(result: Result): string {
   const { task } = result.backup;

@@ -13,7 +13,7 @@ import { hasSite } from "../../../config/planning/topology";
 import type { RunResult } from "../../../config/processes";
 import type { Settings } from "../../../config/schema";
 import { curlCommand, jsonBody, sendRequest } from "../../base/http/request";
-import { withPlannedTalos } from "../../base/tools/talosVersion";
+import { plannedSettings } from "../../stack/state/clusterVersions";
 import { extended } from "../../stack/context";
 import { requireSecret } from "../../stack/secrets";
 import type { UpContext } from "./context";
@@ -140,8 +140,7 @@ export async function ensureSnapshot(given: UpContext, isAgreed = false): Promis
     endpoint: given.endpoints.hetzner,
     token: await requireSecret(given, "hcloudToken"),
   };
-  const { resources } = (await given.state.overview()).deployment;
-  const context = extended(given, { settings: withPlannedTalos(given, resources) });
+  const context = extended(given, { settings: await plannedSettings(given) });
   const { settings, progress, interruption } = context;
   const { talosVersion } = settings.cluster;
   const exists = await progress.phase("looking for the Talos snapshot", async () => {

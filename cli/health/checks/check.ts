@@ -16,6 +16,10 @@ export interface Finding {
   readonly seen: string;
   /** The command or the step that fixes the problem; absent if the outcome is ok. */
   readonly fix?: string;
+  /** The node that was checked. */
+  readonly node?: string;
+  /** Whether the problem is that the stack file sets no bucket for some data. */
+  readonly isUnset?: true;
 }
 
 /** A requirement of a deployment. A check changes nothing. */

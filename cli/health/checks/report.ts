@@ -31,4 +31,4 @@ export function formatText(
 
 /** The report for `--json`. */
 export const formatJson = (stack: string, results: readonly CheckResult[]): string =>
-  `${JSON.stringify({ stack, exitCode: exitCode(results), findings: results }, undefined, 2)}\n`;
+  `${JSON.stringify({ stack, exitCode: exitCode(results), findings: results.map(({ node: _node, isUnset: _isUnset, ...shown }) => shown) }, undefined, 2)}\n`;

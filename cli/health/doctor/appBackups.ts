@@ -43,7 +43,7 @@ export const appBackups: Check = {
     if (settings.appBackups === undefined) {
       if (names.length === 0) return [];
       const seen = `is not set, so the volumes of ${names.join(", ")} have no backups`;
-      return [problem("backup", seen, "set hybrid:backup (docs/backups.md)")];
+      return [{ ...problem("backup", seen, "set hybrid:backup (docs/backups.md)"), isUnset: true }];
     }
     if (backupSites(settings).length === 0) return [];
     const { kubeconfig } = await state.outputs();

@@ -87,7 +87,7 @@ function missingJobs({ settings }: CheckContext): readonly Finding[] {
       ? [problem("backup", `${seen} of ${shown.join(", ")}`, "set hybrid:backup (docs/backups.md)")]
       : []),
     ...[...new Set(others)].map((key) => problem(key, seen, `set a bucket in hybrid:${key}`)),
-  ];
+  ].map((finding) => ({ ...finding, isUnset: true }));
 }
 
 /** Checks that the buckets have recent backups of etcd, the DNS database, Vault and the features. */

@@ -26,8 +26,8 @@ async function checkLocks(
   }
 }
 
-async function checkPendingOperations({ stack, pulumi }: CheckContext): Promise<Finding> {
-  const operations = pendingOperations(await pulumi.state());
+async function checkPendingOperations({ stack, state }: CheckContext): Promise<Finding> {
+  const operations = pendingOperations(await state.overview());
   if (operations.length === 0) return ok("state", "no pending operations");
   return problem(
     "state",
@@ -40,7 +40,7 @@ async function checkPendingOperations({ stack, pulumi }: CheckContext): Promise<
 export const lock: Check = {
   name: "lock",
   run: async (context) => {
-    const url = await context.pulumi.backendUrl();
+    const url = await context.state.backendUrl();
     return [await checkLocks(context, url), await checkPendingOperations(context)];
   },
 };

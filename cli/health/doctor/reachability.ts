@@ -77,11 +77,11 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
         const subject = `${name} ${address}:${api.port}`;
         const error = await connectionError(address, api.port);
         if (error === undefined && api.port === talosPort && typeof talosconfig === "string") {
-          return checkStage(subject, address, talosconfig);
+          return { ...(await checkStage(subject, address, talosconfig)), node: name };
         }
         return error === undefined
           ? ok(subject, `${api.name} accepts connections`)
-          : problem(subject, `${api.name}: ${error}`, fixOf(site));
+          : { ...problem(subject, `${api.name}: ${error}`, fixOf(site)), node: name };
       }),
     ),
   );

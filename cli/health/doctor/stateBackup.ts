@@ -13,7 +13,7 @@ import { projectName } from "../../stack/project/pulumiFiles";
 
 /** Time of the last deployment; undefined before the first one. @throws UnavailableError */
 async function lastUpdate(context: CheckContext): Promise<Date | undefined> {
-  const stack = (await context.pulumi.stacks()).find(({ name }) => name === context.stack);
+  const stack = (await context.state.stacks()).find(({ name }) => name === context.stack);
   return stack?.lastUpdate === undefined ? undefined : new Date(stack.lastUpdate);
 }
 

@@ -2,13 +2,13 @@ import { defaultVersions } from "../../../catalog/images";
 import { changeCommand } from "../../../config/fix";
 import { isOlder, minorOf, newestTalos, talosReleaseOf } from "../../../config/versions";
 import { type Check, ok, warning } from "../checks/check";
-import { runningTalos } from "./runningTalos";
+import { runningVersionsOf } from "../../stack/state/clusterVersions";
 
 /** Checks that the Talos of the cluster gets security updates, and has those that this release knows. */
 export const support: Check = {
   name: "support",
   run: async (context) => {
-    const running = await runningTalos(context);
+    const running = (await runningVersionsOf(context)).talosVersion;
     const { release = defaultVersions.talos, endOfSupport } = talosReleaseOf(running) ?? {};
     const fix = (value: string): string =>
       `${changeCommand({ path: "cluster.talosVersion", value }, context.stack)}, then upgrade (docs/upgrades.md)`;

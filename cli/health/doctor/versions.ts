@@ -13,7 +13,7 @@ import {
 import { pathCommand } from "../../base/tools/ensureTools";
 import { type Check, type Finding, ok, problem } from "../checks/check";
 import type { CheckContext } from "../../stack/checkContext";
-import { runningTalos } from "./runningTalos";
+import { runningVersionsOf } from "../../stack/state/clusterVersions";
 
 type Comparison = (installed: string, required: string) => boolean;
 
@@ -137,7 +137,7 @@ async function checkTool(context: CheckContext, tool: Tool): Promise<Finding> {
 export const versions: Check = {
   name: "versions",
   run: async (context) => {
-    const tools = requiredTools(context, await runningTalos(context));
+    const tools = requiredTools(context, (await runningVersionsOf(context)).talosVersion);
     return Promise.all([
       ...tools.map((tool) => checkTool(context, tool)),
       ...runbookTools(context).map((name) => checkRunbookTool(context, name)),

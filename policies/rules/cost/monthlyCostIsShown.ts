@@ -7,6 +7,8 @@ import { priceAgeDays } from "../../../config/prices/lookup";
 import { hetznerPrices } from "../../../config/prices/hetzner";
 import { programCost } from "../../read/programCost";
 import { known } from "../../engine/unknown";
+import { totalEuros } from "../../../config/cost/bill";
+import { reportFact } from "../../../config/pulumi/runFacts";
 
 const subject = "monthly cost";
 
@@ -37,6 +39,8 @@ export const monthlyCostIsShown: ResourceValidationPolicy & StackValidationPolic
     );
     const isFree = bill.lines.length + bill.unpriced.length + unknown.length === 0;
     if (isFree || isExempt(configured.exemptions ?? [], subject)) return;
+    if (bill.unpriced.length + unknown.length === 0)
+      reportFact({ monthlyEuros: totalEuros(bill.lines) });
     report(
       `${subject}: ${costSummary({
         bill,

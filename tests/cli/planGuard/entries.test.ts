@@ -6,7 +6,7 @@ import type { Plan } from "../../../cli/deploy/guard/plan";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { overrideEntries } from "../../../cli/deploy/guard/summary";
 import { violations } from "../../../cli/deploy/guard/violations";
-import { guardPlan, withoutWarnings } from "../../../cli/deploy/up/guard";
+import { guardPlan } from "../../../cli/deploy/up/guard";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
 import { recordedText } from "../../support/recordedState";
 
@@ -145,10 +145,7 @@ describe("the removal of an application", () => {
     expect(guardPlan(directory, plan, today, true).question).toBe("Deploy");
   });
 
-  it("is shown once", () => {
-    const report = `prod: 9 to delete\n\nWarnings\n${removedGit.replaceAll(/^/gm, "  ")}`;
-    const { quoted } = guardPlan(directory, plan, today, true);
-    expect(withoutWarnings(report, quoted)).toBe("prod: 9 to delete");
-    expect(withoutWarnings(`${report}\n  other`, quoted)).toMatch(/\n\nWarnings\n {2}other$/);
+  it("names the warning that it quotes, so that the report omits it", () => {
+    expect(guardPlan(directory, plan, today, true).quoted).toEqual([removedGit]);
   });
 });

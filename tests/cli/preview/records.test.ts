@@ -1,3 +1,4 @@
+import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../support/examples";
@@ -24,7 +25,7 @@ function linesOf(
     { resourcePreEvent: { metadata: { op: "same", type, new: { inputs } } } },
     { resOutputsEvent: { metadata: { type: "pulumi:pulumi:Stack", new: { outputs } } } },
   ].map((event) => JSON.stringify(event));
-  const lines = previewReport("prod", log.join("\n"), {}, [], settings).split(/\n\s*/);
+  const lines = previewReport("prod", readEvents(log.join("\n")), {}, [], settings).split(/\n\s*/);
   return lines.slice(1, lines.indexOf("Backups"));
 }
 

@@ -1,4 +1,5 @@
 import { parse } from "yaml";
+import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
 import { failureImpactSummary } from "../../../config/planning/failureImpact";
 import { toAllow } from "../../policies/permissions";
@@ -16,7 +17,7 @@ const finding = (policyName: string, enforcementLevel: string, message: string) 
   policyEvent: { policyName, enforcementLevel, message },
 });
 const reportOf = (...events: readonly object[]): string =>
-  previewReport("prod", events.map((event) => JSON.stringify(event)).join("\n"));
+  previewReport("prod", readEvents(events.map((event) => JSON.stringify(event)).join("\n")));
 
 describe("the report of a preview", () => {
   it("lists the router's records for an application that only TypeScript declares", () => {
@@ -29,7 +30,7 @@ describe("the report of a preview", () => {
       app("create", "new", "blog"),
       app("delete", "old", "gone", "home"),
     ].map((event) => JSON.stringify(event));
-    const report = previewReport("prod", log.join("\n"), {}, [], settings());
+    const report = previewReport("prod", readEvents(log.join("\n")), {}, [], settings());
     expect(report).toMatch(/in your router\n {2}wiki\.example\.org\. {2}A {2}\d/);
     expect(report).not.toMatch(/blog|gone/);
   });
@@ -88,7 +89,10 @@ describe("the report of a preview", () => {
       offering("volumes", { maximum: 5 }),
       offering("volumes", { maximum: 4 }),
     ].join("\n");
-    const report = previewReport("prod", log, { locations: ["hil"], rules: { other: "disabled" } });
+    const report = previewReport("prod", readEvents(log), {
+      locations: ["hil"],
+      rules: { other: "disabled" },
+    });
     expect(parse(report.split("replace this section of Pulumi.prod.yaml\n")[1] ?? "")).toEqual({
       "hybrid:policy": {
         locations: ["hil"],
@@ -120,6 +124,6 @@ describe("the report of a preview", () => {
   });
 
   it("is empty without events, such as when the engine does not start", () => {
-    expect(previewReport("prod", "")).toBe("");
+    expect(previewReport("prod", readEvents(""))).toBe("");
   });
 });

@@ -33,6 +33,7 @@ import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { recordedFile, recordedReleases } from "../../support/recordedState";
+import { factsOf } from "../../support/runFacts";
 
 type Edits = Readonly<Record<string, unknown>>;
 
@@ -168,13 +169,16 @@ describe.each(recordedReleases)("a cluster that %s deployed", (release) => {
     expect(refused({ ...withHa, "nodes[4].host": "borealis" })).toEqual(["nodes[4].host"]);
   });
 
-  it("only asks for a refresh of a VM that HA has moved", () => {
+  it("only asks for a refresh of a VM that HA has moved", async () => {
     const found = [{ vmId: 2_201, nodeName: "borealis" }];
     const context = { proxmoxNode: "atlas", stack: "prod", ha: true };
     expect(vmWarnings(deployed.nodes, found, context)).toEqual([
       expect.stringMatching(
         /has moved from atlas to borealis.*--target '\*\*:VmLegacy::talos-pve-worker-0'$/,
       ),
+    ]);
+    expect(await factsOf(() => vmWarnings(deployed.nodes, found, context))).toEqual([
+      { movedVm: "talos-pve-worker-0" },
     ]);
     const { nodes = [] } = refreshed({ host: "borealis" }, worker);
     expect(vmWarnings(nodes, found, context)).toEqual([]);

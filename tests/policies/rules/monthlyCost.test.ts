@@ -5,6 +5,7 @@ import { rulesConfiguration } from "../../../policies/engine/stackConfiguration"
 import { type Subject, type Verdict, unknown, violationsOf } from "../../support/violationsOf";
 import { toAllow } from "../permissions";
 import { server } from "../subjects";
+import { factsOf } from "../../support/runFacts";
 
 const orderedOn = "hybrid.cluster/ordered-on";
 
@@ -135,6 +136,12 @@ describe("monthly-cost-is-within-budget", () => {
 });
 
 describe("monthly-cost-is-shown", () => {
+  it("reports the sum to 'hybrid up', unless an item has no price", async () => {
+    const [fact] = await factsOf(() => run([heldVps("a"), vps("b")]));
+    expect(fact?.monthlyEuros).toBeCloseTo(101.49);
+    expect(await factsOf(() => run([vps("a", { serverType: unknown })]))).toEqual([]);
+  });
+
   it("prints the cost of prod by item and site, and the remaining budget", async () => {
     expect(await text([heldVps("a"), vps("b")])).toBe(
       [

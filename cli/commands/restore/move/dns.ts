@@ -60,5 +60,5 @@ export async function takeOverDns(run: RestoreRun, movedFrom: string): Promise<v
     secrets: {},
   });
   const edited = await openStack(run);
-  await deploy(edited, { report: "", plan: await checkedPlan(edited, true) });
+  await deploy(edited, { warnings: [], plan: await checkedPlan(edited, true) });
 }

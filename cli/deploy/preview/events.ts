@@ -1,0 +1,181 @@
+import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
+import { gatewayName } from "../../../config/planning/gatewayListeners";
+import { resourceType } from "../../../config/resourceTypes";
+import { toStrings } from "../../../config/values";
+import { type VersionChange, versionChanges } from "./versionChanges";
+
+/** Titles of components, by the last part of their type. */
+const titles: Readonly<Record<string, string>> = {
+  PersistentAuth: "Keys and passwords",
+  HybridCluster: "Cluster",
+  ClusterNetwork: "Network",
+  ClusterStorage: "Storage",
+  CertManager: "Certificates",
+  GaleraDns: "DNS",
+  ProviderDns: "DNS",
+  HomeAccess: "Home access",
+  Vault: "Vault",
+  Server: "Backup server",
+  EtcdSnapshots: "etcd snapshots",
+  GpuInference: "Language models",
+  VaultLogin: "Vault",
+};
+
+export const signs = { create: "+", update: "~", replace: "+-", delete: "-" } as const;
+type Operation = keyof typeof signs;
+
+export interface PreviewedChange {
+  readonly group: string;
+  readonly operation: Operation;
+  readonly name: string;
+  readonly kind: string;
+  /** Paths of the changed properties. */
+  readonly properties: readonly string[];
+  /** A deletion that only removes it from the state. */
+  readonly isRetained: boolean;
+}
+
+export interface PolicyFinding {
+  readonly policy: string;
+  readonly isMandatory: boolean;
+  readonly message: string;
+}
+
+/** What the engine reported of one preview. */
+export interface PreviewEvents {
+  readonly changes: readonly PreviewedChange[];
+  readonly unchangedCount: number;
+  readonly versions: readonly VersionChange[];
+  readonly findings: readonly PolicyFinding[];
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+  readonly outputs: Json;
+  /** Whether the stack has the DNS database after the run. */
+  readonly hasGalera: boolean;
+  /** Of the applications with `access: home` after the run. */
+  readonly homeHostnames: readonly string[];
+  /** Of the routes of the shared Gateway after the run. */
+  readonly routedHostnames: readonly string[];
+}
+
+const lastPart = (text: string, separator: string): string =>
+  text.slice(text.lastIndexOf(separator) + 1);
+
+/** The innermost component that a resource belongs to, itself included. */
+function groupOf(
+  urn: string,
+  siteOf: ReadonlyMap<string, string>,
+  featureTitles: ReadonlyMap<string, string>,
+): string {
+  const [, , types = "", name = ""] = urn.split("::");
+  const component = types.split("$").findLast((type) => type.startsWith("hybrid:")) ?? "";
+  const kind = lastPart(component, ":");
+  if (kind === "TalosNode") {
+    const [, site = "other"] = [...siteOf].sort().findLast(([node]) => name.startsWith(node)) ?? [];
+    return `Nodes, ${site}`;
+  }
+  if (kind === "App") return "Applications";
+  return featureTitles.get(component) ?? titles[kind] ?? (kind || "Other resources");
+}
+
+/** @param log event log of the engine: one JSON object a line */
+export function readEvents(log: string): PreviewEvents {
+  const events = log
+    .split("\n")
+    .filter(Boolean)
+    .map((line) => JSON.parse(line) as Json);
+  const steps = events
+    .map((event) => objectAt(event, "resourcePreEvent", "metadata"))
+    .filter((step) => textAt(step, "op") !== "");
+  const siteOf = new Map(
+    steps
+      .filter((step) => textAt(step, "type") === "hybrid:cluster:TalosNode")
+      .map((step) => {
+        const site = textAt(step, "new", "inputs", "site") || textAt(step, "old", "inputs", "site");
+        return [lastPart(textAt(step, "urn"), ":"), site] as const;
+      }),
+  );
+  // From the step, because a feature that is switched off has no plan.
+  const featureTitles = new Map(
+    steps
+      .filter((step) => textAt(step, "type").startsWith("hybrid:feature:"))
+      .map((step) => {
+        const title =
+          textAt(step, "new", "inputs", "title") || textAt(step, "old", "inputs", "title");
+        return [textAt(step, "type"), title] as const;
+      })
+      .filter(([, title]) => title !== ""),
+  );
+  const changes = steps.flatMap((step): readonly PreviewedChange[] => {
+    const [urn, type, operation] = ["urn", "type", "op"].map((key) => textAt(step, key));
+    if (urn === undefined || type === undefined || !Object.hasOwn(signs, operation ?? ""))
+      return [];
+    // Components have no provider and change only in their inputs.
+    if (type.startsWith("hybrid:") || type === "pulumi:pulumi:Stack") return [];
+    return [
+      {
+        group: groupOf(urn, siteOf, featureTitles),
+        operation: operation as Operation,
+        name: lastPart(urn, ":"),
+        kind: lastPart(type, ":"),
+        properties: Object.keys(objectAt(step, "detailedDiff")),
+        isRetained: operation === "delete" && objectAt(step, "old")["retainOnDelete"] === true,
+      },
+    ];
+  });
+  const outputs = events
+    .map((event) => objectAt(event, "resOutputsEvent", "metadata"))
+    .filter((step) => textAt(step, "type") === "pulumi:pulumi:Stack")
+    .map((step) => objectAt(step, "new", "outputs"))
+    .at(-1);
+  const diagnostics = (severity: string): readonly string[] => [
+    ...new Set(
+      events
+        .map((event) => objectAt(event, "diagnosticEvent"))
+        .filter((event) => textAt(event, "severity") === severity)
+        .map((event) => textAt(event, "message").trim()),
+    ),
+  ];
+  return {
+    changes,
+    unchangedCount: steps.filter((step) => textAt(step, "op") === "same").length,
+    versions: versionChanges(
+      steps.map((step) => ({
+        urn: textAt(step, "urn"),
+        before: { inputs: objectAt(step, "old", "inputs") },
+        after: { inputs: objectAt(step, "new", "inputs") },
+      })),
+    ),
+    findings: events
+      .map((event) => objectAt(event, "policyEvent"))
+      .filter((event) => textAt(event, "policyName") !== "")
+      .map((event) => ({
+        policy: textAt(event, "policyName"),
+        isMandatory: textAt(event, "enforcementLevel") === "mandatory",
+        message: textAt(event, "message").trim(),
+      })),
+    errors: diagnostics("error").filter((message) => message !== "preview failed"),
+    // The output `custom` is undefined if an asynchronous function returns nothing.
+    warnings: diagnostics("warning").filter((message) => !message.startsWith("Undefined value (")),
+    outputs: outputs ?? {},
+    hasGalera: steps.some(
+      (step) =>
+        /^hybrid:.*:GaleraDns$/.test(textAt(step, "type")) && textAt(step, "op") !== "delete",
+    ),
+    homeHostnames: steps
+      .filter((step) => textAt(step, "type") === resourceType.app)
+      .map((step) => objectAt(step, "new", "inputs"))
+      .flatMap((app) => (textAt(app, "access") === "home" ? toStrings(app["hostnames"]) : [])),
+    routedHostnames: steps
+      .filter((step) => /:(HTTP|GRPC)Route$/.test(textAt(step, "type")))
+      .map((step) => objectAt(step, "new", "inputs", "spec"))
+      .filter((spec) => objectsAt(spec, "parentRefs").some(({ name }) => name === gatewayName))
+      .flatMap((spec) => toStrings(spec["hostnames"]))
+      // The engine's marks of unknown and secret values have no dot.
+      .filter((name) => name.includes(".")),
+  };
+}
+
+/** Whether the program or the policy pack rejects the stack. */
+export const isRejected = ({ errors, findings }: PreviewEvents): boolean =>
+  errors.length > 0 || findings.some(({ isMandatory }) => isMandatory);

@@ -1,0 +1,27 @@
+import { appendFileSync } from "node:fs";
+
+/*
+ * The engine passes on only messages from the program and the policy pack. What `hybrid up` decides by therefore goes
+ * through a file, as one JSON object a line.
+ */
+
+/** Environment variable with the path of that file. */
+export const factsVariable = "HYBRID_FACTS_FILE";
+
+export interface RunFact {
+  /** The net sum of the bill, if every item has a price. */
+  readonly monthlyEuros?: number;
+  /** A node whose VM is on another Proxmox host than the state has. */
+  readonly movedVm?: string;
+}
+
+export function reportFact(fact: RunFact): void {
+  const file = process.env[factsVariable];
+  if (file) appendFileSync(file, `${JSON.stringify(fact)}\n`);
+}
+
+export const parseFacts = (text: string): readonly RunFact[] =>
+  text
+    .split("\n")
+    .filter(Boolean)
+    .map((line) => JSON.parse(line) as RunFact);
