@@ -27,9 +27,15 @@ export interface ContainerSize {
   readonly requestMillicores: number;
   readonly requestMiB: number;
   readonly limitMiB: number;
+  /**
+   * A number or undefined; `SizeWithPeak` has the exact type. Features of 0.4.0 read and write this member, and those of
+   * 0.3.0 add up `size[key]` for any key. Only `any` allows both.
+   */
+  // oxlint-disable-next-line typescript/no-explicit-any
+  readonly peakMiB?: any;
 }
 
-/** A size in a chart's entry. `ContainerSize` has only required numbers, because features iterate over its keys. */
+/** A size in a chart's entry. */
 export interface SizeWithPeak extends ContainerSize {
   /** The part of the limit for short peaks. The sum of the limits on a VPS leaves it out. */
   readonly peakMiB?: number;

@@ -26,7 +26,7 @@ const kept = (tenant: Tenant) => ({
 
 /** The limits for the pods of a tenant, and for pods of the platform that take nothing from it. */
 function podLimits(tenant: Tenant, guests: readonly ContainerSize[]) {
-  const sum = (key: keyof ContainerSize): number =>
+  const sum = (key: Exclude<keyof ContainerSize, "peakMiB">): number =>
     guests.reduce((total, guest) => total + guest[key], 0);
   const memoryMiB = Math.round(tenant.memoryGiB * 1_024);
   // In the form that the API server returns.

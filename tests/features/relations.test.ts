@@ -5,7 +5,8 @@ import type { Received } from "../../config/features/requests";
 import { valueAt } from "../../config/values";
 import { postgres } from "../../features/postgres";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
-import { audit, queue, shop } from "./fixtures/formerFeatures";
+import { audit, queue, shop, totalOf } from "./fixtures/formerFeatures";
+import { partOf, peakOf, steadyMiB, withPeak } from "./fixtures/formerSizes";
 
 declare module "../../config/features/plan" {
   interface Requests {
@@ -77,6 +78,14 @@ describe("a need of some sections", () => {
       "expected this section because of hybrid:user",
     );
   });
+});
+
+// `make check` compiles both fixtures.
+it("a ContainerSize serves the features of 0.3.0 and of 0.4.0", () => {
+  expect(totalOf([withPeak, withPeak], "requestMiB")).toBe(1_024);
+  expect([peakOf(withPeak), steadyMiB(withPeak), partOf(withPeak, "limitMiB")]).toEqual([
+    1_024, 1_024, 2_048,
+  ]);
 });
 
 describe("a feature of release 0.3.0", () => {
