@@ -1,5 +1,6 @@
 import { isStopped } from "../apps/stopped";
 import { editFix } from "../fix";
+import { sum } from "../planning/sum";
 import { isUntainted } from "../planning/topology";
 import { attachmentLimit, attachmentsLabel } from "../planning/volumeAttachments";
 import type { Problem } from "../problem";
@@ -54,8 +55,6 @@ function problemsOn(settings: PartialSettings, site: Site): readonly Problem[] {
   }
   // A job has its volumes only while it runs, and a stopped application during its backup.
   const counts = pods.filter(({ isJob, count }) => !isJob && count > 0).map(({ count }) => count);
-  const sum = (numbers: readonly number[]): number =>
-    numbers.reduce((total, one) => total + one, 0);
   // A pod cannot span nodes. It needs a place of its size, as does each larger pod.
   const hasPlaces = counts
     .toSorted((left, right) => right - left)

@@ -2,6 +2,7 @@ import type { PlannedPods } from "../features/plan";
 import { changesFix, editFix, settingFix } from "../fix";
 import { homeAccessPods } from "../planning/homeAccess";
 import { type InstalledPods, installedPods } from "../planning/memory";
+import { sum } from "../planning/sum";
 import { isUntainted, runsWorkloads, topologyOf } from "../planning/topology";
 import type { Problem } from "../problem";
 import type { HomeNodeSettings } from "../schema";
@@ -16,9 +17,6 @@ const controlPlaneMiB = 1_024;
 
 const systemMiBOf = ({ role }: ValidParts<HomeNodeSettings>): number =>
   workerSystemMiB + (role === "controlplane" ? controlPlaneMiB : 0);
-
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 
 const isOfFeature = ({ features = [] }: PartialSettings, { section }: InstalledPods): boolean =>
   features.some(({ key }) => key === section);

@@ -1,6 +1,7 @@
 import { editFix } from "../fix";
 import { type Json, valueAt } from "../json";
 import { installedPods } from "../planning/memory";
+import { sum } from "../planning/sum";
 import { isUntainted } from "../planning/topology";
 import type { Problem } from "../problem";
 import type { NodeSettings } from "../schema";
@@ -26,9 +27,6 @@ function maxPodsOf(
     .map((patch) => valueAt(patch as Json, "machine", "kubelet", "extraConfig", "maxPods"));
   return values.findLast((value) => typeof value === "number") ?? defaultMaxPods;
 }
-
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 
 /** Warns if the nodes of a site accept fewer pods than the platform and the applications have there. */
 export const podCount: Check = (settings) =>

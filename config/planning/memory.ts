@@ -6,6 +6,7 @@ import { type Json, valueAt } from "../json";
 import { steadyLimitMiB } from "../kubernetes/pods";
 import type { Site } from "../schema";
 import { type InstallationSettings, type InstalledRelease, installedParts } from "./installedParts";
+import { sum } from "./sum";
 import { topologyOf, type TopologySettings } from "./topology";
 
 /** Memory requests and limits of all pods on one VPS. */
@@ -27,9 +28,6 @@ export interface InstalledPods extends PlannedPods {
   readonly site: Site | undefined;
   readonly isDaemonSet?: true;
 }
-
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 
 type ValueAt = (path: string) => Json | undefined;
 

@@ -1,4 +1,5 @@
 import type { Settings } from "../schema";
+import { sum } from "./sum";
 
 type Inference = Settings["inference"];
 type Model = Inference["models"][number];
@@ -36,7 +37,7 @@ export function memoryBudget(
   const loaded = models.slice(0, inference.modelsAtOnce).map(({ memoryMiB }) => memoryMiB);
   const smallest = loaded.pop();
   if (smallest === undefined) return { models, atOnceMiB: 0 };
-  const others = loaded.reduce((sum, memoryMiB) => sum + memoryMiB, 0);
+  const others = sum(loaded);
   // The worst case loads the smallest model last, into the memory that the others leave free.
   const freeMiB = loaded.length === 0 ? 0 : (smallest - overheadMiB) / usableShare;
   return { models, atOnceMiB: Math.ceil(others + Math.max(smallest + reserveMiB, freeMiB)) };

@@ -7,6 +7,7 @@ import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
 import { registryOf } from "../../config/planning/readyMade";
 import { hasScaleToZero, scalesToZero } from "../../config/planning/scaleToZero";
+import { sum } from "../../config/planning/sum";
 import type { CoreSettings, Site } from "../../config/schema";
 import { siteLabelKey } from "../../config/siteLabel";
 import { valueAt } from "../../config/values";
@@ -39,8 +40,6 @@ function registriesOf(
     ...[registryOf(core.apps)?.hostname, harbor].flat().filter((one) => typeof one === "string"),
   ];
 }
-
-const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
 function memoryLine(sleeping: readonly App[], pods: readonly PlannedPods[]): string {
   const operator = knativeOperator.workloads.flatMap(({ containers }) => containers);

@@ -2,6 +2,7 @@ import { unreachableServer } from "../../config/checks/unreachableServer";
 import { checkSite } from "../../config/features/siteCheck";
 import { editFix, placeholder, removalFix, settingFix, textFix } from "../../config/fix";
 import { covers, terminatesTls } from "../../config/planning/gatewayListeners";
+import { sum } from "../../config/planning/sum";
 import { topologyOf } from "../../config/planning/topology";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import { isWithin } from "../../config/planning/zones/names";
@@ -137,7 +138,7 @@ function memoryProblems({ path, memoryGiB = 0 }: Entry, { nodes = [] }: Core): r
         ? serverTypes[node.serverType].memoryGiB
         : Infinity,
   );
-  const totalGiB = Math.floor(sizes.reduce((sum, size) => sum + size, 0));
+  const totalGiB = Math.floor(sum(sizes));
   if (nodes.length === 0 || memoryGiB <= totalGiB) return [];
   const key = `${path}.memoryGiB`;
   const message = `expected at most the ${totalGiB} GiB of all nodes, got ${memoryGiB}; this quota limits nothing`;
