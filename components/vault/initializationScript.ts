@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { scriptFile } from "../../config/kubernetes/scriptFile";
 import type { ConfigurationStep } from "./configurationSteps";
 import { type Flavor, vaultUrls } from "./flavors";
 import { breakGlassMount } from "./names";
@@ -21,7 +22,7 @@ export interface InitializationArgs {
   readonly accountTokenFile: string;
 }
 
-const scriptFile = "initialize.sh";
+const scriptName = "initialize.sh";
 /** The steps with `usesRootToken`. `stepsFile` contains them too. */
 const rootStepsFile = "root-steps";
 const stepsFile = "steps";
@@ -51,11 +52,11 @@ const runbook = "docs/runbooks/vault.md";
 function initializeCommands({ flavor, isUnsealedManually }: InitializationArgs): string {
   const { binary, variablePrefix } = flavor;
   if (isUnsealedManually) {
-    return `  echo "waiting until the key holders initialize Vault: ${runbook}"
+    return `echo "waiting until the key holders initialize Vault: ${runbook}"
   sleep 10`;
   }
   // Vault returns the root token only once, so the timeout is long.
-  return `  echo "initializing Vault"
+  return `echo "initializing Vault"
   ${variablePrefix}_CLIENT_TIMEOUT=10m ${binary} operator init -address=${vaultUrls(flavor)[0] ?? ""} -format=json \\
     -recovery-shares=1 -recovery-threshold=1 >"$result.new"
   mv "$result.new" "$result"`;
@@ -90,14 +91,13 @@ function runStepsFunction({ flavor: { binary }, directories, steps }: StepsArgs)
 }`;
 }
 
-/** Shell script for the images of Vault and OpenBao, which have no JSON parser. */
 function script(args: InitializationArgs): string {
   const { flavor, directories, accountTokenFile, isUnsealedManually } = args;
   const { binary, variablePrefix } = flavor;
   const { files, memory } = directories;
   const retryLogin = isUnsealedManually
-    ? `    echo "waiting for the initial root token, see ${runbook}"`
-    : `    attempt=$((attempt + 1))
+    ? `echo "waiting for the initial root token, see ${runbook}"`
+    : `attempt=$((attempt + 1))
     if [ "$attempt" -ge 30 ]; then
       echo "cannot log in to Vault. Fix, only if Vault has never stored a secret: ${runbook}, section 'Vault was never configured'" >&2
       exit 1
@@ -105,87 +105,22 @@ function script(args: InitializationArgs): string {
   // Key holders keep their shares themselves.
   const storeRecoveryKey = isUnsealedManually
     ? ""
-    : `  grep -v root_token "$result" >"$result.recovery"
-  ${binary} write ${breakGlassMount}/recovery-key "init=@$result.recovery" >/dev/null
-`;
-  return `#!/bin/sh
-set -eu
-umask 077
-export ${variablePrefix}_CLIENT_TIMEOUT=30s
-result=${memory}/result.json
-status() { ${binary} status -format=json "$@" 2>/dev/null || [ $? -eq 2 ]; }
-
-# Vault is initialized if any server reports it. It is uninitialized only if all servers report it: a server that
-# lost its volume must not initialize a second cluster.
-is_initialized() {
-  while :; do
-    silent=
-    for server in ${vaultUrls(flavor).slice(0, args.serverCount).join(" ")}; do
-      case $(status -address="$server" || true) in
-        *'"initialized": true'*) return 0 ;;
-        '') silent=$server ;;
-      esac
-    done
-    [ -n "$silent" ] || return 1
-    echo "waiting for $silent"
-    sleep 2
-  done
-}
-
-until is_initialized; do
-${initializeCommands(args)}
-done
-until status | grep -q '"leader_address": "http'; do
-  echo "waiting for an active server"
-  sleep 2
-done
-
-# Uses the root token in $result if it is still valid, otherwise the service account. The root token stays in memory
-# until it is revoked, so that a restarted container can continue. Only code 403 means that it is revoked. After any
-# other error, the script tries again.
-log_in() {
-  is_root=
-  if [ -s "$result" ]; then
-    ${variablePrefix}_TOKEN=$(sed -n 's/.*"root_token": "\\(.*\\)".*/\\1/p' "$result")
-    export ${variablePrefix}_TOKEN
-    if output=$(${binary} token lookup 2>&1); then
-      is_root=yes
-      return 0
-    fi
-    case $output in
-      *"Code: 403"*) ;;
-      *) return 1 ;;
-    esac
-  fi
-  unset ${variablePrefix}_TOKEN
-  ${variablePrefix}_TOKEN=$(${binary} write -field=token auth/kubernetes/login \\
-    role=configuration jwt=@${accountTokenFile}) || return 1
-  export ${variablePrefix}_TOKEN
-}
-wait_for_login() {
-  # A new active server rejects writes for a moment.
-  attempt=0
-  until log_in; do
-${retryLogin}
-    sleep 2
-  done
-}
-
-${runStepsFunction(args)}
-
-wait_for_login
-if [ -n "$is_root" ]; then
-  run_steps <${files}/${rootStepsFile}
-${storeRecoveryKey}  ${binary} token revoke -self >/dev/null
-  rm -f "$result" "$result.recovery"
-  # The remaining steps run without the root token.
-  wait_for_login
-fi
-run_steps <${files}/${stepsFile}
-${binary} token revoke -self >/dev/null
-rm -f "$result" "$result.recovery"
-echo "done"
-`;
+    : `grep -v root_token "$result" >"$result.recovery"
+  ${binary} write ${breakGlassMount}/recovery-key "init=@$result.recovery" >/dev/null`;
+  return scriptFile(__dirname, "initialize.sh", {
+    BINARY: binary,
+    MEMORY: memory,
+    SERVERS: vaultUrls(flavor).slice(0, args.serverCount).join(" "),
+    ACCOUNT_TOKEN_FILE: accountTokenFile,
+    RUN_STEPS: runStepsFunction(args),
+    TOKEN_VARIABLE: `${variablePrefix}_TOKEN`,
+    TIMEOUT_VARIABLE: `${variablePrefix}_CLIENT_TIMEOUT`,
+    INITIALIZE: initializeCommands(args),
+    RETRY_LOGIN: retryLogin,
+    STORE_RECOVERY_KEY: storeRecoveryKey,
+    ROOT_STEPS: `${files}/${rootStepsFile}`,
+    STEPS: `${files}/${stepsFile}`,
+  });
 }
 
 const bodyFiles = (steps: readonly ConfigurationStep[]): Readonly<Record<string, string>> =>
@@ -194,7 +129,7 @@ const bodyFiles = (steps: readonly ConfigurationStep[]): Readonly<Record<string,
 /** Files of the initialization job: the script, the lists of steps, and the body of each step. */
 export function initializationFiles(args: InitializationArgs): Readonly<Record<string, string>> {
   return {
-    [scriptFile]: script(args),
+    [scriptName]: script(args),
     [rootStepsFile]: table(args.steps, ({ usesRootToken }) => usesRootToken === true),
     [stepsFile]: table(args.steps, () => true),
     ...bodyFiles(args.steps),
@@ -226,7 +161,7 @@ export ${variablePrefix}_TOKEN
 trap '${binary} token revoke -self >/dev/null' EXIT
 run_steps <${directories.files}/${stepsFile}
 `;
-  return { [scriptFile]: laterScript, [stepsFile]: table(steps, () => true), ...bodyFiles(steps) };
+  return { [scriptName]: laterScript, [stepsFile]: table(steps, () => true), ...bodyFiles(steps) };
 }
 
 /** Command that runs the script. */
@@ -234,7 +169,7 @@ export const initializationCommand = ({
   directories,
 }: Pick<InitializationArgs, "directories">): readonly string[] => [
   "/bin/sh",
-  `${directories.files}/${scriptFile}`,
+  `${directories.files}/${scriptName}`,
 ];
 
 /** Short digest for the name of the job. */

@@ -56,6 +56,8 @@ describe("the modules of the package", () => {
       "lab/supervisor/main",
     ];
     expect(files).toEqual(expect.arrayContaining(names.map((name) => `lib/${name}.js`)));
+    const scripts = ["components/vault/initialize.sh", "features/login/authentik/apply.py"];
+    expect(files).toEqual(expect.arrayContaining(scripts.map((name) => `lib/${name}`)));
   });
 
   it.each([

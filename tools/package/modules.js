@@ -90,6 +90,9 @@ function requiredNames(code) {
 /** A file that `program()` of config/root.ts starts as a process. */
 const startedFile = /"((?:cli|lab|simulation)\/[\w/]+\.ts)"/g;
 
+/** A script that `scriptFile()` of config/kubernetes/scriptFile.ts reads beside its module. */
+const scriptBeside = /\bscriptFile\(\s*__dirname,\s*"([\w.]+)"/g;
+
 /**
  * @returns the text of each file in lib/, by its path in the package
  * @throws Error if a module needs a test, a drill, or a package that only a clone has
@@ -116,6 +119,10 @@ function compileModules() {
       text = `${text.slice(0, start)}"${relativeName(other, file)}"${text.slice(end)}`;
     }
     compiled.set(packagePath(file), text);
+    for (const [, name] of source.matchAll(scriptBeside)) {
+      const script = path.join(path.dirname(file), name);
+      compiled.set(packagePath(script), readFileSync(path.join(root, script), "utf8"));
+    }
     for (const other of needed) add(other, [...importers, file]);
   };
   for (const file of [...publicModules(), ...entryPoints()]) add(file, []);

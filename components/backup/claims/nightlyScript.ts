@@ -1,142 +1,35 @@
 import { reportsConfigMap } from "../../../config/backups/reports";
 import { backupNamespace } from "../../../config/backups/server";
 import { fieldManager } from "../../../config/fieldManager";
+import { scriptFile } from "../../../config/kubernetes/scriptFile";
 import { credentialFunctions } from "../credentials";
 import { admittedConfigMap, clientSecret } from "../names";
 import { claimClientLabel, claimClientName, podDeadlineSeconds } from "./pods";
 import { otherUserCode } from "./podScripts";
 
-/* The script of the CronJob that backs up claims, for bash. Kubernetes would turn `$$` into `$`. */
-
-const parallelNamespaces = 3;
 const startSeconds = 600;
 const [clientLabel = ""] = Object.keys(claimClientLabel);
 const configMaps = `namespaces/${backupNamespace}/configmaps`;
-
-/** `api <method> <path> [<type of the body on the input>]` prints the answer, or fails and prints the refusal. */
-const api = `
-account=/var/run/secrets/kubernetes.io/serviceaccount
-api() {
-  local answer body=() retry=(--retry 5 --retry-connrefused)
-  [ -z "\${3:-}" ] || body=(-H "Content-Type: application/$3" --data-binary @-)
-  [ "$1" != POST ] || retry=()
-  answer=$(mktemp)
-  if curl -sS --fail-with-body -m 120 "\${retry[@]}" --cacert $account/ca.crt -X "$1" "\${body[@]}" -o "$answer" \\
-    -H @<(echo "Authorization: Bearer $(<$account/token)") \\
-    "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/api/v1/$2?fieldManager=${fieldManager}" 2>"$answer.error"
-  then cat "$answer"; rm -f "$answer"*
-  else jq -er .message "$answer" 2>/dev/null || tail -n 1 "$answer.error"; rm -f "$answer"*; return 1
-  fi
-}`;
-
-/** `admit <namespace>` gives it its login. A patch that creates is the only way to limit the right to one name. */
-const admit = `
-admit() {
-  local answer
-  answer=$(LINE=$(htpasswd_of "$1") jq -n --arg name "$1" '{data: {($name): (env.LINE + "\\n")}}' |
-    api PATCH ${configMaps}/${admittedConfigMap} merge-patch+json) &&
-  answer=$(LOGIN=$(login_of "$1") PASSWORD=$(password_of "$1") jq -n '{apiVersion: "v1", kind: "Secret", type: "Opaque",
-    metadata: {name: "${claimClientName}"},
-    data: {${clientSecret.login}: (env.LOGIN | @base64), ${clientSecret.password}: (env.PASSWORD | @base64)}}' |
-    api PATCH "namespaces/$1/secrets/${claimClientName}" apply-patch+yaml) || { echo "$answer"; return 1; }
-}`;
-
-/** Prints a word for the state of a pod, and on further lines its exit code and the reason. */
-const stateProgram = `
-[.status | .initContainerStatuses[]?, .containerStatuses[]? | .state] as $states
-| ([$states[].terminated | select((.exitCode // 0) != 0)][0]) as $failed
-| .status.phase, $failed.exitCode // 1,
-  .status.message // $failed.message // ([$states[].waiting.message | strings][0])
-    // ([.status.conditions[]? | select(.type == "PodScheduled").message | strings][0]) // $failed.reason // "it cannot mount the volume, or pull its image"`;
-
-/** `run_pod <namespace> <item>` returns the exit code of the pod, and prints why it failed. */
-const runPod = `
-run_pod() {
-  local pod path mark phase code reason started=$SECONDS
-  pod=$(jq "$POD_PROGRAM" <<<"$2" | api POST "namespaces/$1/pods" json) || { echo "$pod"; return 1; }
-  path=namespaces/$1/pods/$(jq -r .metadata.name <<<"$pod")
-  mark=$(mktemp -p pods) && echo "$path" >"$mark"
-  while :; do
-    sleep $((SECONDS - started < 60 ? 2 : 15))
-    pod=$(api GET "$path") || { code=1 reason=$pod; break; }
-    { read -r phase; read -r code; reason=$(cat); } < <(jq -r '${stateProgram}' <<<"$pod")
-    case $phase in
-      Succeeded) code=0 reason=; break ;;
-      Failed) break ;;
-      Pending) ((SECONDS - started < ${startSeconds})) || { reason="its pod does not start: $reason"; break; } ;;
-    esac
-    ((SECONDS - started < ${podDeadlineSeconds + startSeconds})) || { code=1 reason="its node does not answer"; break; }
-  done
-  api DELETE "$path" >/dev/null; rm "$mark"
-  echo "$reason"
-  return "$code"
-}`;
-
-/** `report <item> <reason for a failure>` records the result, and prints it. */
-const report = `
-report() {
-  local entry
-  entry=$(jq -c --arg reason "$2" --slurpfile reports reports.json '
-    ($reports[0].data[.key] // "{}" | fromjson? // {}) as $before | (now | todate) as $time
-    | {key, kind, namespace, name, site, time: $time} + if $reason == "" then {lastSuccess: $time} else
-      {lastSuccess: $before.lastSuccess, error: ($reason | split("\\n") | map(select(. != ""))[-3:] | join("; ") | gsub("[[:cntrl:]]"; " ") | .[-500:])} end' <<<"$1")
-  jq -r '"\\(if .kind == "database" then "database" else "claim" end) \\(.namespace)/\\(.name): \\(.error // "backed up")"' <<<"$entry"
-  [ -z "$2" ] || touch failed
-  jq '{data: {(.key): (del(.key) | tojson)}}' <<<"$entry" | api PATCH ${configMaps}/${reportsConfigMap} merge-patch+json >/dev/null || touch failed
-}`;
-
-const backUpNamespace = `
-back_up() {
-  local item reason code
-  while read -r item; do
-    reason=$(cat "refused/$1"; jq -r '.problem // empty' <<<"$item")
-    if [ -z "$reason" ]; then
-      reason=$(run_pod "$1" "$item"); code=$?
-      if [[ $code = ${otherUserCode} && $reason =~ ^([1-9][0-9]*):([0-9]+)$ ]]; then
-        item=$(jq -c ". + {user: \${BASH_REMATCH[1]}, group: \${BASH_REMATCH[2]}}" <<<"$item")
-        reason=$(run_pod "$1" "$item"); code=$?
-      fi
-      [ $code = 0 ] || reason=\${reason:-exit code $code}
-    fi
-    report "$item" "$reason"
-  done < <(jq -c --arg name "$1" '.[] | select(.namespace == $name)' items.json)
-}`;
-
-/** Deletes the pods that a killed run has left, and stops the reports of what is gone from counting as failures. */
-const tidy = `
-tidy() {
-  jq -r '.items[].metadata | select(.labels["${clientLabel}"] != null and .ownerReferences[0].kind != "Job"
-    and now - (.creationTimestamp | fromdate) > ${podDeadlineSeconds}) | "namespaces/\\(.namespace)/pods/\\(.name)"' pods.json |
-    while read -r path; do api DELETE "$path" >/dev/null; done
-  jq --slurpfile found found.json '{data: (.data // {} | with_entries(select(.key | IN($found[0][].key) | not)
-    | .value = (.value | fromjson? // {} | del(.error) + {isGone: true} | tojson)))}' reports.json |
-    api PATCH ${configMaps}/${reportsConfigMap} merge-patch+json >/dev/null
-}`;
 
 /**
  * Backs up the claims of `$SITE`, several namespaces at a time, and fails at the end if one has failed. `ONLY` is the
  * key of one item of any site. `ADMIT` is a namespace that only gets its login, for a restore.
  */
-export const nightlyScript = `set -uo pipefail
-${credentialFunctions}${[api, admit, runPod, report, backUpNamespace, tidy].join("")}
-cd "$(mktemp -d)" && mkdir pods refused || exit
-[ -z "\${ADMIT:-}" ] || { admit "$ADMIT"; exit; }
-trap 'for mark in pods/*; do [ ! -e "$mark" ] || api DELETE "$(<"$mark")" >/dev/null & started+=($!); done; wait "\${started[@]}"; exit 1' TERM
-for path in namespaces persistentvolumeclaims pods ${configMaps}/${reportsConfigMap}; do
-  api GET $path >\${path##*/}.json || { cat \${path##*/}.json; exit 1; }
-done
-jq -n --slurpfile namespaces namespaces.json --slurpfile claims persistentvolumeclaims.json --slurpfile pods pods.json "$SEARCH_PROGRAM" >found.json &&
-  jq 'map(select(if (env.ONLY // "") == "" then .site == env.SITE else .key == env.ONLY end))' found.json >items.json || exit
-[ -z "\${ONLY:-}" ] || jq -e 'length > 0' items.json >/dev/null || { echo "It has no volume, or has opted out."; exit 1; }
-[ -n "\${ONLY:-}" ] || tidy
-namespaces=$(jq -r 'reduce .[].namespace as $name ([]; if IN(.[]; $name) then . else . + [$name] end) | .[]' items.json) || exit
-for name in $namespaces; do admit "$name" >"refused/$name"; done
-for name in $namespaces; do
-  while (($(jobs -pr | wc -l) >= ${parallelNamespaces})); do wait -n; done
-  back_up "$name" &
-done
-wait
-[ ! -e failed ]`;
+export const nightlyScript: string = scriptFile(__dirname, "nightly.sh", {
+  CREDENTIAL_FUNCTIONS: credentialFunctions,
+  ADMITTED: `${configMaps}/${admittedConfigMap}`,
+  REPORTS: `${configMaps}/${reportsConfigMap}`,
+  FIELD_MANAGER: fieldManager,
+  CLIENT_NAME: claimClientName,
+  CLIENT_LABEL: clientLabel,
+  LOGIN_KEY: clientSecret.login,
+  PASSWORD_KEY: clientSecret.password,
+  START_SECONDS: startSeconds,
+  DEADLINE_SECONDS: podDeadlineSeconds,
+  SILENCE_SECONDS: podDeadlineSeconds + startSeconds,
+  OTHER_USER_CODE: otherUserCode,
+  PARALLEL_NAMESPACES: 3,
+}).trimEnd();
 
 /** Runs `nightlyScript` from the variable `SCRIPT`. */
 export const nightlyCommand = 'exec bash -c "$SCRIPT"';

@@ -1,3 +1,5 @@
+import { scriptFile } from "../../../config/kubernetes/scriptFile";
+
 /** Minimum length of an API key. Shorter lines, such as in an empty or truncated file, are ignored. */
 export const minKeyLength = 32;
 
@@ -15,75 +17,9 @@ export const clientIdPattern = `^(?:${Object.values(keyDirectories).join("|")})/
  *
  * @param directory contains `keyDirectories`
  */
-export const keyScript = (directory: string): string => `import crypto from 'crypto';
-import fs from 'fs';
-
-const directory = ${JSON.stringify(`${directory}/`)};
-const roles = ${JSON.stringify(Object.values(keyDirectories))};
-
-function digest(text) {
-  return crypto.createHash('sha256').update(text).digest('hex');
-}
-
-function isEqual(one, other) {
-  let difference = one.length ^ other.length;
-  for (let i = 0; i < one.length; i++) difference |= one.charCodeAt(i) ^ other.charCodeAt(i);
-  return difference === 0;
-}
-
-function digestOfLine(line) {
-  const text = line.trim();
-  if (/^sha256:[0-9a-f]{64}$/.test(text)) return text.slice(7);
-  return text.length < ${String(minKeyLength)} ? '' : digest(text);
-}
-
-function bearerToken(header) {
-  const found = /^bearer +([^\\s,]+)$/i.exec(header);
-  return found === null ? '' : found[1];
-}
-
-// If a request has both headers, they must contain the same key.
-function apiKeyOf(headers) {
-  const authorization = headers['Authorization'];
-  const apiKey = headers['x-api-key'];
-  if (authorization === undefined) return apiKey === undefined ? '' : apiKey;
-  const token = bearerToken(authorization);
-  return apiKey === undefined || apiKey === token ? token : '';
-}
-
-function fileNames(path) {
-  try {
-    // Kubernetes adds entries that start with a dot to mounted Secrets.
-    return fs.readdirSync(path).filter(function (name) {
-      return /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(name);
-    });
-  } catch (error) {
-    return [];
-  }
-}
-
-function lines(path) {
-  try {
-    return fs.readFileSync(path, 'utf8').split('\\n');
-  } catch (error) {
-    return [];
-  }
-}
-
-function clientId(request) {
-  const key = apiKeyOf(request.headersIn);
-  if (key.length < ${String(minKeyLength)}) return '';
-  const keyDigest = digest(key);
-  let found = '';
-  roles.forEach(function (role) {
-    fileNames(directory + role).forEach(function (name) {
-      lines(directory + role + '/' + name).forEach(function (line) {
-        if (isEqual(keyDigest, digestOfLine(line))) found = role + '/' + name;
-      });
-    });
+export const keyScript = (directory: string): string =>
+  scriptFile(__dirname, "keys.njs", {
+    DIRECTORY: JSON.stringify(`${directory}/`),
+    ROLES: JSON.stringify(Object.values(keyDirectories)),
+    MIN_KEY_LENGTH: minKeyLength,
   });
-  return found;
-}
-
-export default { clientId };
-`;
