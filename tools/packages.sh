@@ -20,6 +20,8 @@ need() { # need <package> <command or file …>: adds the package if one of them
 need age age age-keygen
 need rclone rclone
 need python3 python3
+need pyflakes3 pyflakes3
+need shellcheck shellcheck
 need zsh zsh
 need fish fish
 if [[ $group == lab || $group == clusters ]]; then

@@ -7,6 +7,7 @@ set -eu -o pipefail
 export LC_ALL=C
 words=$(
   printf '%s\n' "$1" | xargs printf '%s\0' 2>/dev/null | while IFS= read -r -d '' word; do
+    # shellcheck disable=SC2088 # The tilde is compared, not expanded.
     [[ $word != '~/'* ]] || word=$HOME/${word:2}
     printf '%q ' "$word"
   done

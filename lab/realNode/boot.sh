@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Continues mounts.sh.
 
 containerd >>/var/log/containerd.log 2>&1 &

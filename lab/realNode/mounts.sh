@@ -3,6 +3,7 @@
 #
 # The start of a node's first process, in the node's root directory. Afterwards the node sees no file of the machine.
 set -eu
+# shellcheck disable=SC2034 # boot.sh continues this script, and reads the address.
 name=$1 address=$2
 shift 2
 

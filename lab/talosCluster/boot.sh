@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Continues lab/realNode/mounts.sh, with the mounts that `talosctl cluster create` gives a container.
 
 mount --bind /system/state /mnt

@@ -1,7 +1,5 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { readyMadeEntries } from "../../catalog/apps/entries";
-import type { ReadyMade } from "../../catalog/apps/entry";
 import { registry } from "../../catalog/registry";
 import { readyMadePage, withReadyMadeTable } from "../../cli/schema/readyMadeTable";
 import { stackSchemaOf } from "../../config/features/stackSchema";
@@ -15,50 +13,20 @@ import { packViolations } from "../features/packViolations";
 import { exampleInput } from "../support/examples";
 import { recordStack } from "../support/featureExamples";
 import { problemsWith, settingsWith } from "../support/plannedFeatures";
-import { everyEntrySettings } from "../support/readyMade";
-import { homeNode, prodNodes, settingsInput } from "../support/settings";
+import {
+  entries,
+  everyEntrySettings,
+  login,
+  nodes,
+  policy,
+  safe,
+  sharedStorage,
+  smallest,
+  smtp,
+} from "../support/readyMade";
+import { settingsInput } from "../support/settings";
 
 /* What holds for every file of `catalog/apps/`. */
-
-const entries = Object.entries<ReadyMade>(readyMadeEntries);
-const restrictedClients = entries.map(([use]) => `app-${use}`);
-const login = { provider: { issuer: "https://sso.example.net/realms/main", restrictedClients } };
-const smtp = { host: "smtp.example.net", username: "cluster", from: "cluster@example.org" };
-const sharedStorage = { server: "10.2.0.2", path: "/tank/shared" };
-
-/** All applications together exceed the default budget of volumes. */
-const policy = { rules: { "claims-per-site-are-bounded": { homeVolumes: 80, homeGib: 4_000 } } };
-
-const workers = [1, 3, 4, 5].map((number) =>
-  homeNode({
-    name: `worker-${number}`,
-    address: `10.2.2.${number}`,
-    vmId: 2_200 + number,
-    memoryMiB: 65_536,
-    localPathGiB: number === 1 ? 40 : 0,
-  }),
-);
-const nodes = [
-  prodNodes.vpsCp0,
-  prodNodes.vpsCp1,
-  prodNodes.homeCp0,
-  prodNodes.homeGpu0,
-  ...workers,
-];
-
-/** `use`, a host name, and the values that only the owner knows. */
-const smallest = (use: string, { example }: ReadyMade) => ({
-  use,
-  hostname: `${use}.example.org`,
-  ...example,
-});
-
-/** The same, and closed to strangers. */
-function safe(use: string, entry: ReadyMade, hasLogin: boolean) {
-  const isOpen =
-    entry.openToStrangers !== undefined && !(hasLogin && loginModeOf(entry.login) === "proxy");
-  return { ...smallest(use, entry), ...(isOpen && { access: "home" }) };
-}
 
 const pathsOf = (sections: object): readonly string[] =>
   validate(settingsInput({ nodes, sharedStorage, ...sections }), features).problems.map(
