@@ -1,3 +1,4 @@
+import { sum } from "../../../config/planning/sum";
 import type { ClusterResource } from "../../stack/vendors/proxmox";
 
 export interface VmSize {
@@ -13,7 +14,6 @@ const hostMiB = 2 * gib;
 const minimumMiB = 6 * gib;
 
 const mibOf = ({ maxmem = 0 }: ClusterResource): number => Math.floor(maxmem / 2 ** 20);
-const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
 
 const hostIn = (resources: readonly ClusterResource[], host: string): ClusterResource | undefined =>
   resources.find(({ type, node }) => type === "node" && node === host);

@@ -1,5 +1,6 @@
 import { totalEuros } from "../../../config/cost/bill";
 import { clusterMtu } from "../../../config/planning/mtuChain";
+import { sum } from "../../../config/planning/sum";
 import { hostOf, topologyOf } from "../../../config/planning/topology";
 import type { Settings, Site } from "../../../config/schema";
 import { type Content, euros, gibibytes, type Markup, markup, plural } from "./html";
@@ -12,7 +13,6 @@ import {
   podsOn,
   requestedMiB,
   sizeOf,
-  sum,
 } from "./model";
 import { type OpenPort, openPorts } from "./ports";
 import { type Scenario, siteTitles } from "./scenarios";

@@ -1,4 +1,5 @@
 import type { Bill } from "../../../config/cost/bill";
+import { sum } from "../../../config/planning/sum";
 import type { NodeSettings, Settings } from "../../../config/schema";
 import { serverTypes } from "../../../config/serverTypes";
 import { sharedCluster } from "../../../features/postgres/databases";
@@ -66,9 +67,6 @@ export const isNameServer = ({ dns }: Settings, name: string): boolean =>
 /** The workload of a PostgreSQL cluster. */
 export const databaseTitle = (cluster: string): string =>
   cluster === sharedCluster ? "PostgreSQL" : `PostgreSQL ${cluster}`;
-
-export const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 
 export const sizeOf = (node: NodeSettings): { cores: number; memoryMiB: number } =>
   node.site === "home"

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { totalEuros } from "../../../config/cost/bill";
 import { textAt } from "../../../config/json";
+import { sum } from "../../../config/planning/sum";
 import type { Settings } from "../../../config/schema";
 import { nameOf } from "../../stack/cluster/objects";
 import { billOf, eurosIfNew } from "../../deploy/cost/monthlyCost";
@@ -8,7 +9,7 @@ import { diagram } from "./diagram";
 import { euros, gibibytes, Markup, markup } from "./html";
 import { impactPanel } from "./impactPanel";
 import { type ClusterObjects, livePlacement } from "./livePlacement";
-import { type ClusterMap, sizeOf, sum } from "./model";
+import { type ClusterMap, sizeOf } from "./model";
 import { plannedPlacement } from "./plannedPlacement";
 import { scenariosOf } from "./scenarios";
 import { script } from "./script";

@@ -3,6 +3,7 @@ import { isStopped } from "../../../config/apps/stopped";
 import { type App, sidecarsOf } from "../../../config/planning/apps";
 import { homeAccessPods } from "../../../config/planning/homeAccess";
 import { type InstalledPods, installedPods } from "../../../config/planning/memory";
+import { sum } from "../../../config/planning/sum";
 import { isUntainted, topologyOf } from "../../../config/planning/topology";
 import type { NodeSettings, Settings, Site } from "../../../config/schema";
 import { hasClaim } from "../../deploy/cost/claims";
@@ -14,7 +15,6 @@ import {
   nameServers,
   type Placement,
   plannedNode,
-  sum,
 } from "./model";
 
 /** A workload before its pods have nodes. */

@@ -1,4 +1,5 @@
 import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { sum } from "../../../config/planning/sum";
 import { parseQuantity } from "../../../config/quantity";
 import {
   eligibleNodes,
@@ -74,8 +75,6 @@ export function mayRunOn(
     )
   );
 }
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 
 /** The effective request of a pod for one resource. */
 export function requestOf(pod: Json, resource: string): number {
