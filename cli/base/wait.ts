@@ -59,7 +59,8 @@ export class Wait {
     const { what, seconds, fix, pollSeconds = 0.5, tolerates = isTransient } = options;
     const signal = options.signal === null ? undefined : (options.signal ?? this.interruption);
     const start = this.clock.milliseconds();
-    for (let shownAt = 0; ; await this.clock.sleep(pollSeconds * 1_000, signal)) {
+    let shownAt = 0;
+    for (;;) {
       const result = await look().catch((error: unknown) => {
         if (!tolerates(error)) throw error;
         return new NotYet(messageOf(error).replace(/\. Fix: .*/s, ""));
@@ -73,9 +74,11 @@ export class Wait {
           `waited ${seconds} s for ${what}${reason}${fix === undefined ? "" : `. Fix: ${fix}`}`,
         );
       }
-      if (options.isSilent || elapsed - shownAt < progressSeconds) continue;
-      shownAt = elapsed;
-      this.say(`  waiting for ${what}, ${elapsed.toFixed(0)} s${reason}`);
+      if (!options.isSilent && elapsed - shownAt >= progressSeconds) {
+        shownAt = elapsed;
+        this.say(`  waiting for ${what}, ${elapsed.toFixed(0)} s${reason}`);
+      }
+      await this.clock.sleep(pollSeconds * 1_000, signal);
     }
   }
 }
