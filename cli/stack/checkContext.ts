@@ -3,5 +3,15 @@ import type { StackContext } from "./context";
 /** What the checks of a stack use. */
 export type CheckContext = Pick<
   StackContext,
-  "directory" | "stack" | "now" | "settings" | "secrets" | "state" | "run" | "pulumi" | "endpoints"
+  | "directory"
+  | "stack"
+  | "now"
+  | "settings"
+  | "secrets"
+  | "state"
+  | "run"
+  | "pulumi"
+  | "bucket"
+  | "hetzner"
+  | "proxmox"
 >;

@@ -7,7 +7,10 @@ import type { Terminal } from "../base/terminal/terminal";
 import type { Wait } from "../base/wait";
 import type { Cluster } from "./cluster/cluster";
 import type { Administrator } from "./cluster/openAdministrator";
+import type { BucketClient } from "./bucket/bucket";
 import type { StackState } from "./state/stackState";
+import type { Hetzner } from "./vendors/hetzner";
+import type { Proxmox } from "./vendors/proxmox";
 
 /** Runs a program to its end, whatever its exit code. @throws UnavailableError if it is not installed */
 export type RunProgram = (
@@ -42,8 +45,10 @@ export interface StackContext {
   readonly atEnd: (cleanUp: () => void) => void;
   /** Pulumi for this stack. Its methods throw UnavailableError. */
   readonly pulumi: PulumiCli;
-  /** Base URLs of the vendor APIs. */
-  readonly endpoints: { readonly hetzner: string };
+  /** The three clients follow other secrets, settings or `run` that `extended` gives, but not a copy by `...`. */
+  readonly bucket: BucketClient;
+  readonly hetzner: Hetzner;
+  readonly proxmox: Proxmox;
   readonly terminal: Terminal;
   /** On standard output, or with `--json` on standard error. */
   readonly progress: Progress;

@@ -10,16 +10,17 @@ import { Progress } from "../base/terminal/progress";
 import { Terminal } from "../base/terminal/terminal";
 import { UnavailableError } from "../base/unavailableError";
 import { Wait } from "../base/wait";
-import { rcloneEnvironment } from "./bucket/rclone";
 import { ApiServers, type Route } from "./cluster/apiServers";
 import { Cluster } from "./cluster/cluster";
 import { routeOfFiles } from "./cluster/identity";
 import { openAdministrator } from "./cluster/openAdministrator";
+import { BucketClient } from "./bucket/bucket";
 import type { RunProgram, StackContext } from "./context";
 import { preparePassphrase } from "./passphrase";
 import { readSettings, settingsOf } from "./settings";
 import { StackState } from "./state/stackState";
-import { hetznerEndpoint } from "./vendors/hetzner";
+import { Hetzner } from "./vendors/hetzner";
+import { Proxmox } from "./vendors/proxmox";
 
 export interface ContextRequest extends Pick<StackContext, "directory" | "stack" | "interruption"> {
   /** Default: the clean-ups run when the process ends. */
@@ -50,7 +51,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     isVerbose: request.isVerbose,
   });
   const run: RunProgram = async (program, args, { variables, ...options } = {}) => {
-    const env = options.env ?? (program === "rclone" ? rcloneEnvironment() : pulumiEnvironment());
+    const env = options.env ?? pulumiEnvironment();
     try {
       return await machine.run(program, args, { ...options, env: { ...env, ...variables } });
     } catch (error) {
@@ -103,8 +104,14 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     get pulumi() {
       return pulumi();
     },
-    get endpoints() {
-      return { hetzner: hetznerEndpoint() };
+    get bucket() {
+      return new BucketClient(this);
+    },
+    get hetzner() {
+      return new Hetzner(this);
+    },
+    get proxmox() {
+      return new Proxmox(this);
     },
     terminal,
     progress,

@@ -4,18 +4,18 @@ import {
   secretCommands,
   type SecretKey,
 } from "../../config/secrets";
-import type { CheckContext } from "./checkContext";
+import type { StackContext } from "./context";
 import { UnavailableError } from "../base/unavailableError";
 
 /** The command that sets a secret of the stack. */
 export const setSecretCommand = (
-  { stack }: CheckContext,
+  { stack }: Pick<StackContext, "stack">,
   key: SecretKey | BackupSecretKey,
 ): string => `${{ ...secretCommands, ...backupSecretCommands }[key]} --stack ${stack}`;
 
 /** A secret of the stack. @throws UnavailableError if it is not set */
 export async function requireSecret(
-  context: CheckContext,
+  context: Pick<StackContext, "stack" | "secrets">,
   key: SecretKey | BackupSecretKey,
 ): Promise<string> {
   const value = (await context.secrets())[key]?.trim();

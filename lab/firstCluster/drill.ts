@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import path from "node:path";
 import { defaultVersions } from "../../catalog/images";
 import { decrypt, readIdentities } from "../../cli/backups/state/encryption";
-import { loadSettings as loadBackupSettings } from "../../cli/backups/state/settings";
+import { loadBackupSettings } from "../../cli/backups/state/settings";
 import { identityFile, passphraseFile } from "../../cli/stack/passphrase";
 import { Faults } from "../../simulation/faults";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";

@@ -14,7 +14,7 @@ import { type Archive, readArchive, writeArchive } from "../../cli/backups/state
 import { checksumOf } from "../../cli/base/files/checksum";
 import { decrypt, encrypt, readIdentities } from "../../cli/backups/state/encryption";
 import { objectPath } from "../../cli/backups/state/objectName";
-import { rclone } from "../../cli/stack/bucket/rclone";
+import { rcloneEnvironment } from "../../cli/stack/bucket/rclone";
 import { shellWord } from "../../cli/base/terminal/shell";
 import { parseSheet, restoreSteps, sheetFields } from "../../cli/backups/sheet/sheet";
 import { run } from "../../config/processes";
@@ -62,6 +62,9 @@ function checkEnd(context: Context, what: string, end: Finished, code: number, t
   const output = `${end.stdout}${end.stderr}`;
   context.check(what, (end.code === code && output.includes(text)) || end, true);
 }
+
+const rclone = (args: readonly string[], input?: Buffer) =>
+  run("rclone", args, { input, env: rcloneEnvironment() });
 
 const stored = async (): Promise<readonly string[]> =>
   (await rclone(["lsf", "-R", "--files-only", folder])).stdout.trim().split("\n");

@@ -31,7 +31,7 @@ import { certificateAuthority } from "../support/controlPlanes";
 import { exampleText } from "../support/examples";
 import { homeNode, vpsNode } from "../support/settings";
 import { publicAddress, tokens, useWorld } from "./init/vendors";
-import { fakeContext, fakeMachine } from "../support/runHybrid";
+import { fakeContext, fakeMachine, hetznerAt } from "../support/runHybrid";
 
 /* `make drill NAME=admin-address` runs the commands. */
 
@@ -205,7 +205,7 @@ it("changes only the sources of the two admin rules, at Hetzner and in the state
     name: "main",
     rules: rulesFor(["1.1.1.1/32", "2.2.0.0/16"]),
   });
-  const project = { endpoint: world().hetzner, token: tokens.hetzner };
+  const project = hetznerAt(world().hetzner, tokens.hetzner);
   const firewall = await readFirewall(project, `${id}`);
   expect([admits(firewall, "2.2.3.4"), admits(firewall, "5.6.7.8")]).toEqual([true, false]);
   const change = { added: "5.6.7.8/32", removed: "1.1.1.1/32" };

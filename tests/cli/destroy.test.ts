@@ -42,6 +42,7 @@ import { allocate } from "../../simulation/proxmox/volumes";
 import { changeSetting } from "../../simulation/settings";
 import { settingsInput } from "../support/settings";
 import { tokens, useWorld } from "./init/vendors";
+import { fakeContext, hetznerAt } from "../support/runHybrid";
 
 /* `make drill NAME=destroy` runs the whole command. */
 
@@ -83,13 +84,12 @@ describe.each(["576cf37", "f4e3235", "f328bef9", "2984b9e6"])("the state of %s",
   });
 
   it("has the providers with which the vendors are asked", async () => {
-    const context = { settings: settingsSchema.parse(settingsInput()), endpoints: {} };
-    const { vps, home } = await accountsOf(context as never, resources);
+    const { vps, home } = accountsOf(fakeContext(), resources);
     const providerOf = (type: string) => resources.find((one) => one.type === type)?.provider;
     expect([vps?.provider, home?.provider]).toEqual(
       [resourceType.server, resourceType.homeVm].map(providerOf),
     );
-    expect(home?.settings.sites.home.proxmox.endpoint).toMatch(/^https:/);
+    expect((await home?.client.login())?.endpoint).toMatch(/^https:/);
   });
 });
 
@@ -215,11 +215,13 @@ describe("at the vendors", () => {
   const cloud = (): HetznerCloud => new HetznerCloud(world().store);
   const proxmox = (): ProxmoxCluster => new ProxmoxCluster(world().store);
   const accounts = (token = tokens.hetzner): Accounts => ({
-    vps: { endpoint: world().hetzner, token },
+    vps: { client: hetznerAt(world().hetzner, token) },
     home: {
-      stack: "main",
-      settings: { sites: { home: { proxmox: { endpoint: world().proxmox, insecure: true } } } },
-      token: `hybrid@pve!pulumi=${tokens.proxmox}`,
+      client: fakeContext().proxmox.withLogin({
+        endpoint: world().proxmox,
+        insecure: true,
+        token: `hybrid@pve!pulumi=${tokens.proxmox}`,
+      }),
     },
   });
   const context = (): DestroyContext =>
@@ -232,7 +234,7 @@ describe("at the vendors", () => {
       fates: fatesOf(resources),
       claims,
       accounts: accounts(),
-      inventory: await inventoryOf(accounts(), signal),
+      inventory: await inventoryOf(accounts()),
     });
   const addServer = (name: string): number => {
     const { id } = createServer(cloud(), {
@@ -262,7 +264,7 @@ describe("at the vendors", () => {
     const address = primaryIpOf(cloud(), own)?.id ?? 0;
     const plan = await planFor([serverOf(own, { publicNets: [{ ipv4: address }] }), serverOf(1)]);
     await removeProtections(context(), plan);
-    expect(survivorsOf(plan, await inventoryOf(accounts(), signal))).toEqual(["vps-0"]);
+    expect(survivorsOf(plan, await inventoryOf(accounts()))).toEqual(["vps-0"]);
     deleteServer(cloud(), own);
     expect(cloud().get("server", foreign).protection.delete).toBe(true);
     expect(cloud().find("primary_ip", address)).toBeDefined();
@@ -334,16 +336,16 @@ describe("at the vendors", () => {
   });
 
   it("refuses a token that cannot delete, or does not see every VM", async () => {
-    await expect(requireTokens(accounts(tokens.readOnly), signal)).rejects.toThrow(
+    await expect(requireTokens(accounts(tokens.readOnly))).rejects.toThrow(
       "hybrid:hcloudToken: the token is read-only",
     );
-    await requireTokens(accounts(), signal);
+    await requireTokens(accounts());
     changeSetting(
       world().store,
       ownerPrivilegesSetting,
       ownerPrivileges.filter((one) => one !== "VM.Audit"),
     );
-    await expect(requireTokens(accounts(), signal)).rejects.toThrow("lacks VM.Audit");
+    await expect(requireTokens(accounts())).rejects.toThrow("lacks VM.Audit");
   });
 
   it("says what ends with a server, and what keeps costing money", async () => {

@@ -16,7 +16,8 @@ import { parseState } from "../../config/pulumi/state";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { recordedText } from "../support/recordedState";
-import { ran } from "../support/runHybrid";
+import { fakeContext, ran } from "../support/runHybrid";
+import { extended } from "../../cli/stack/context";
 
 /* `make drill NAME=remove-app` runs the whole command. */
 
@@ -39,16 +40,16 @@ function contextWith(
     key in objects
       ? Promise.resolve(objects[key] ?? null)
       : Promise.reject(new ApiError(404, "NotFound", key));
-  return {
+  return extended(fakeContext(), {
     name: "wiki",
     stack: "prod",
     settings,
     kubeconfig: "",
     interruption: new AbortController().signal,
     cluster: { ask, askText: () => Promise.resolve("") },
-    secrets: () => Promise.resolve({}),
-    run: (_, args) => ran({ code: 0, stdout: output(args.join(" ")), stderr: "" }),
-  };
+    secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
+    run: (_: string, args: readonly string[]) => ran({ stdout: output(args.join(" ")) }),
+  });
 }
 
 describe("it refuses", () => {

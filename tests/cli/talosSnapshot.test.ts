@@ -9,7 +9,7 @@ import { ensureSnapshot } from "../../cli/deploy/up/snapshot";
 import { resourceType } from "../../config/resourceTypes";
 import { settings } from "../support/settings";
 import { stateText } from "../support/fakePulumi";
-import { fakeMachine } from "../support/runHybrid";
+import { fakeMachine, hetznerAt } from "../support/runHybrid";
 import { upContext } from "../support/upContext";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-snapshot-"));
@@ -37,9 +37,8 @@ it.each([
   const text = `config:\n  hybrid:cluster: { name: main${key} }\n`;
   writeFileSync(path.join(directory, "Pulumi.main.yaml"), text);
   const hetznerUrl = `http://127.0.0.1:${(hetzner.address() as AddressInfo).port}`;
-  const secrets = () => Promise.resolve({ hcloudToken: "token" });
   const machine = fakeMachine({ programs: { pulumi: () => ({ stdout: stateText(resources) }) } });
-  const parts = { directory, settings: settings(), secrets, endpoints: { hetzner: hetznerUrl } };
+  const parts = { directory, settings: settings(), hetzner: hetznerAt(hetznerUrl, "token") };
   await ensureSnapshot(upContext(parts, machine));
   expect(asked).toBe(version);
 });

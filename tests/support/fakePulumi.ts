@@ -17,15 +17,21 @@ export const fakePulumi = (answer: Answer, real = new PulumiCli()): PulumiCli =>
 export const stateText = (resources: readonly StateResource[]): string =>
   JSON.stringify({ version: 3, deployment: { resources } });
 
-/** Pulumi Cloud with these stacks. `answer` gets the commands for one stack. */
-export function fakeBackend(stacks: readonly StackInfo[], answer: Answer): PulumiCli {
+/** The program `pulumi` with Pulumi Cloud and these stacks. `answer` gets the commands for one stack. */
+export function pulumiProgram(stacks: readonly StackInfo[], answer: Answer) {
   const texts: Readonly<Record<string, string>> = {
     version: "v3.259.0\n",
     "whoami --json": '{"url": "https://api.pulumi.com"}',
     "stack ls --json": JSON.stringify(stacks),
   };
-  return fakePulumi((args, options) => {
+  return (all: readonly string[], options: PulumiOptions): Partial<PulumiResult> => {
+    const at = all.indexOf("--stack");
+    const args = (at < 0 ? all : all.toSpliced(at, 2)).filter((arg) => arg !== "--non-interactive");
     const stdout = texts[args.join(" ")];
-    return stdout === undefined ? answer(args, options) : { stdout };
-  });
+    if (stdout !== undefined) return { stdout };
+    return answer(args, at < 0 ? options : { ...options, stack: all[at + 1] });
+  };
 }
+
+export const fakeBackend = (stacks: readonly StackInfo[], answer: Answer): PulumiCli =>
+  fakePulumi(pulumiProgram(stacks, answer));

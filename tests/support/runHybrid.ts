@@ -5,15 +5,23 @@ import { printableLines } from "../../cli/base/terminal/printable";
 import { runCommandLine } from "../../cli/commandLine/runCommandLine";
 import { extended, type StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
+import { Hetzner } from "../../cli/stack/vendors/hetzner";
 import { messageOf } from "../../config/messageOf";
 import { MissingProgramError, run, type RunOptions, type RunResult } from "../../config/processes";
 
-type Answer = Partial<Pick<RunResult, "code" | "stdout" | "stderr">>;
+type Answer = Partial<Pick<RunResult, "code" | "stdout" | "stderr" | "bytes">>;
 
 /** The result of a program that has ended with this answer. */
-export function ran({ code = 0, stdout = "", stderr = "" }: Answer): Promise<RunResult> {
-  const [output, bytes] = [stdout + stderr, Buffer.from(stdout)];
-  return Promise.resolve({ code, stdout, stderr, output, bytes, isTimedOut: false });
+export function ran(answer: Answer): Promise<RunResult> {
+  const { code = 0, stdout = "", stderr = "", bytes = Buffer.from(stdout) } = answer;
+  return Promise.resolve({
+    code,
+    stdout,
+    stderr,
+    output: stdout + stderr,
+    bytes,
+    isTimedOut: false,
+  });
 }
 
 /** Stands for a program. `"real"` runs the installed one. */
@@ -106,6 +114,10 @@ export const fakeContext = (
   const { interruption = new AbortController().signal } = parts;
   return extended(openContext({ directory, stack, interruption }, machine), parts) as StackContext;
 };
+
+/** The client of a simulated Hetzner. */
+export const hetznerAt = (endpoint: string, token?: string, context = fakeContext()): Hetzner =>
+  new Hetzner(context, token, endpoint);
 
 export interface CommandInput extends MachineInput {
   /** Where the owner types the command. */

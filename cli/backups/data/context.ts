@@ -1,5 +1,6 @@
 import { objectsAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
+import { extended, type RunProgram } from "../../stack/context";
 import { createContext } from "../../stack/createContext";
 import { readObject } from "../../stack/cluster/apiObjects";
 import { ensurePassphrase } from "../../stack/passphrase";
@@ -29,13 +30,12 @@ export function backupContext(given: Given, settings: Settings): BackupContext {
     await ensurePassphrase(directory, stack, interruption);
     return doctor.secrets();
   };
-  return {
+  return extended(doctor, {
     ...given,
-    settings,
     secrets: () => (secrets ??= readSecrets()),
-    run: async (command, ...rest) => {
+    run: (async (command, ...rest) => {
       if (command === "rclone" || command === "kubectl") await ensureTools([command], interruption);
       return doctor.run(command, ...rest);
-    },
-  };
+    }) satisfies RunProgram,
+  });
 }

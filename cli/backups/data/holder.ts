@@ -8,7 +8,7 @@ export type Log = (line: string) => void;
 
 export interface BackupContext extends Pick<
   CheckContext,
-  "directory" | "stack" | "settings" | "secrets" | "run"
+  "directory" | "stack" | "settings" | "secrets" | "run" | "bucket" | "pulumi"
 > {
   readonly cluster: Pick<Connection, "ask" | "askText">;
   /** The files for kubectl, as in KUBECONFIG. */

@@ -1,20 +1,21 @@
 import { hasSettings } from "../state/settings";
-import { backUpStateNow, listStateBackups } from "../state/stackBackups";
+import { backUpStateNow } from "../state/backUp";
+import { listStateBackups } from "../state/destinations";
 import type { BackupContext, Holder, HolderSearch } from "./holder";
 
 const owner = "state";
 
-const stateHolder = ({ directory, stack, interruption }: BackupContext): Holder => ({
+const stateHolder = (context: BackupContext): Holder => ({
   owner,
   kind: "snapshot",
   list: async () => {
-    const backups = await listStateBackups(directory, stack, interruption);
+    const backups = await listStateBackups(context, context.interruption);
     // Each destination has a copy.
     const sizes = new Map(backups.map(({ time, sizeBytes }) => [time.toISOString(), sizeBytes]));
     return [...sizes].map(([time, sizeBytes]) => ({ id: time, time, sizeBytes }));
   },
   backUp: async (log) => {
-    await backUpStateNow(directory, stack, log, interruption);
+    await backUpStateNow(context, { log, signal: context.interruption });
   },
 });
 

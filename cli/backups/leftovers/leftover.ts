@@ -11,7 +11,10 @@ export interface Leftover {
   readonly delete: () => Promise<void>;
 }
 
-export interface PurgeContext extends Pick<CheckContext, "settings" | "secrets" | "run" | "stack"> {
+export interface PurgeContext extends Pick<
+  CheckContext,
+  "settings" | "secrets" | "run" | "stack" | "bucket"
+> {
   /** Of the application, and of its namespace. */
   readonly name: string;
   readonly cluster: Pick<Connection, "ask" | "askText">;

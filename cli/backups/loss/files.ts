@@ -67,9 +67,7 @@ export async function readSealed(
       `${name}: the stack has no bucket or no key for it. Fix: restore hybrid:backup in the stack file`,
     );
   }
-  const { backupAccessKeyId = "", backupSecretKey = "" } = await context.secrets();
-  const keys = { accessKeyId: backupAccessKeyId, secretKey: backupSecretKey };
-  const sealed = await Remote.ofBucket({ settings, keys }, interruption).download(name);
+  const sealed = await Remote.ofBucket(context.bucket, { settings }, interruption).download(name);
   try {
     return gunzipSync(await decryptBytes(sealed, [identity])).toString();
   } catch (error) {

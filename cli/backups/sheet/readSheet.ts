@@ -1,26 +1,28 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
 import { decodeText } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
+import type { Terminal } from "../../base/terminal/terminal";
 import { bucketFields, parseSheet, type Sheet, type SheetField } from "./sheet";
 
 const hidden: readonly SheetField[] = ["secretKey", "identity", "passphrase", "authenticationKey"];
 
 /** An empty answer means that the sheet has no such line. */
-async function ask(field: SheetField): Promise<string> {
+async function ask({ streams }: Terminal, field: SheetField): Promise<string> {
   const { password, text } = await import("@clack/prompts");
-  const options = { message: field, output: process.stderr };
+  const options = { message: field, input: streams.stdin, output: streams.stderr };
   const answer: unknown = await (hidden.includes(field) ? password(options) : text(options));
   if (typeof answer === "symbol") throw new Error("interrupted: nothing was changed");
   return typeof answer === "string" ? answer.trim() : "";
 }
 
-async function typedSheet(): Promise<string> {
-  process.stderr.write("Type the values of the sheet. Leave empty what it does not have.\n");
+async function typedSheet(terminal: Terminal): Promise<string> {
+  terminal.note("Type the values of the sheet. Leave empty what it does not have.");
   const lines: string[] = [];
   const askFor = async (...fields: readonly SheetField[]): Promise<boolean> => {
     let hasAnswer = false;
     for (const field of fields) {
-      const answer = await ask(field);
+      const answer = await ask(terminal, field);
       lines.push(`${field}: ${answer}`);
       hasAnswer ||= answer !== "";
     }
@@ -35,10 +37,12 @@ async function typedSheet(): Promise<string> {
 }
 
 /** Reads a sheet from a file, from standard input, or by questions on a terminal. @throws UsageError */
-export async function readSheet(file: string | undefined): Promise<Sheet> {
-  if (file === undefined && process.stdin.isTTY) return parseSheet(await typedSheet());
-  if (file !== undefined && file !== "-" && (!existsSync(file) || statSync(file).isDirectory())) {
+export async function readSheet(terminal: Terminal, file: string | undefined): Promise<Sheet> {
+  if (file === undefined && terminal.isInteractive) return parseSheet(await typedSheet(terminal));
+  const isPiped = file === undefined || file === "-";
+  if (!isPiped && (!existsSync(file) || statSync(file).isDirectory())) {
     throw new UsageError(`sheet: expected an existing file, got "${file}". Fix: correct the path`);
   }
-  return parseSheet(decodeText(readFileSync(file === undefined || file === "-" ? 0 : file)));
+  const bytes = isPiped ? await buffer(terminal.streams.stdin) : readFileSync(file);
+  return parseSheet(decodeText(bytes));
 }

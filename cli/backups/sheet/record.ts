@@ -3,32 +3,38 @@ import path from "node:path";
 import { readStackFile } from "../../../config/stackFile";
 import { checksumOf } from "../../base/files/checksum";
 import { stackSettings } from "../state/destinations";
-import { bucketOf, saltOfStackFile } from "../state/stackBucket";
+import { saltOfStackFile, stateBucketOf } from "../state/stackBucket";
 import { createKeysFolder } from "../keys";
 import { replaceFile } from "../../base/files/newFile";
+import type { StackContext } from "../../stack/context";
 import { identityFile, keysFolder, passphraseFile } from "../../stack/passphrase";
 
 /* Nothing shows whether the owner keeps the sheet. `keys/` records which one was last given out. */
+
+type SheetSource = Pick<StackContext, "directory" | "stack" | "secrets">;
 
 const recordFile = (directory: string, stack: string): string =>
   path.join(directory, keysFolder, `${stack}.sheet-digest`);
 
 /** It changes with each key of the sheet, and allows no guess of one. */
-async function digestOf(directory: string, stack: string): Promise<string> {
+async function digestOf(context: SheetSource): Promise<string> {
+  const { directory, stack } = context;
   const { recipients, remote } = await stackSettings(directory, stack, "backup");
-  const { settings, keys } = (await bucketOf(directory, stack)) ?? {};
+  const { settings, keys } = (await stateBucketOf(context)) ?? {};
   const place = settings && [settings.endpoint, settings.bucket, settings.prefix, settings.ca];
   const salt = saltOfStackFile(readStackFile(directory, stack));
   return checksumOf(JSON.stringify([salt, recipients, place ?? remote, keys?.accessKeyId]));
 }
 
-export async function recordSheet(directory: string, stack: string): Promise<void> {
+export async function recordSheet(context: SheetSource): Promise<void> {
+  const { directory, stack } = context;
   createKeysFolder(directory);
-  replaceFile(recordFile(directory, stack), await digestOf(directory, stack));
+  replaceFile(recordFile(directory, stack), await digestOf(context));
 }
 
 /** Why the keys in `keys/` may exist nowhere else; undefined if it has none, or the sheet has them. */
-export async function sheetProblem(directory: string, stack: string): Promise<string | undefined> {
+export async function sheetProblem(context: SheetSource): Promise<string | undefined> {
+  const { directory, stack } = context;
   const names = [passphraseFile(directory, stack), identityFile(directory)]
     .filter((file) => existsSync(file))
     .map((file) => path.relative(directory, file));
@@ -37,6 +43,6 @@ export async function sheetProblem(directory: string, stack: string): Promise<st
   if (!existsSync(file)) {
     return `no sheet was printed, so a restore needs ${names.join(" and ")} of this machine`;
   }
-  if (readFileSync(file, "utf8") === (await digestOf(directory, stack))) return undefined;
+  if (readFileSync(file, "utf8") === (await digestOf(context))) return undefined;
   return "a key or the place of the backups has changed since the sheet was printed";
 }

@@ -1,4 +1,6 @@
+import { readFileSync } from "node:fs";
 import path from "node:path";
+import type { BucketClient } from "../../stack/bucket/bucket";
 import { bucketDestination, type Destination, remoteDestinations } from "../state/destinations";
 import { UsageError } from "../../base/command/exitCodes";
 import { keysFolder } from "../../stack/passphrase";
@@ -127,11 +129,21 @@ export function parseSheet(text: string): Sheet {
   return { ...values, project, stack, ...(ca !== undefined && { ca }) };
 }
 
+/** The sheet in `keys/`, unless it is incomplete. */
+export function storedSheet(directory: string, stack: string): Sheet | undefined {
+  try {
+    return parseSheet(readFileSync(sheetFile(directory, stack), "utf8"));
+  } catch {
+    return undefined;
+  }
+}
+
 /** Where the backups are: in the bucket, or without one at the remote. */
-export function sheetSources(sheet: Sheet): readonly Destination[] {
+export function sheetSources(client: BucketClient, sheet: Sheet): readonly Destination[] {
   const { remote, bucket, endpoint = "", region = "us-east-1", prefix = "", ca } = sheet;
   const { accessKeyId = "", secretKey = "" } = sheet;
-  if (bucket === undefined) return remoteDestinations({ remote, keep: { count: 1, days: 0 } });
+  if (bucket === undefined)
+    return remoteDestinations(client, { remote, keep: { count: 1, days: 0 } });
   const settings = {
     bucket,
     endpoint,
@@ -141,7 +153,7 @@ export function sheetSources(sheet: Sheet): readonly Destination[] {
     retentionDays: 0,
   };
   return [
-    bucketDestination({
+    bucketDestination(client, {
       settings: { ...settings, ...(ca && { ca }) },
       keys: { accessKeyId, secretKey },
     }),

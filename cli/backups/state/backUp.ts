@@ -2,8 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../../config/filesBeside";
 import { messageOf } from "../../../config/messageOf";
-import type { PulumiCli, StackInfo } from "../../../config/pulumi/cli";
-import { PulumiError } from "../../../config/pulumi/error";
+import type { StackInfo } from "../../../config/pulumi/cli";
 import { isEmpty, parseState, pendingOperations } from "../../../config/pulumi/state";
 import { readStackFileAt } from "../../../config/stackFile";
 import { decodeText } from "../../../config/stackText";
@@ -12,19 +11,23 @@ import type { Archive } from "./archive";
 import { authenticated, passphrasesOf } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
 import { consistentState } from "./consistentState";
-import type { Destination, Destinations } from "./destinations";
+import type { StackContext } from "../../stack/context";
+import { type Destination, destinationsOf, stackSettings } from "./destinations";
+import type { StateBackupSettings } from "./settings";
 import { projectContent, projectLimitBytes } from "./projectContent";
 import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";
 import { removeExpired, uploadVerified } from "./upload";
 
-export interface BackupContext {
-  readonly pulumi: PulumiCli;
-  /** age public keys. */
-  readonly recipients: readonly string[];
-  readonly destinationsOf: (stack: string) => Promise<Destinations>;
-  /** Directory of Pulumi.yaml and the stack files. */
-  readonly directory: string;
+export type StateSource = Pick<
+  StackContext,
+  "directory" | "stack" | "secrets" | "pulumi" | "bucket"
+>;
+
+interface StateBackupRequest {
+  readonly settings: StateBackupSettings;
   readonly log: (line: string) => void;
+  /** Ends the transfers. Ctrl-C does not: a deployment that it has ended still needs its backup. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface BackupOutcome {
@@ -81,26 +84,35 @@ function warningsOf({ stack, content }: Archive): readonly string[] {
   ];
 }
 
-async function store(archive: Archive, destination: Destination, context: BackupContext) {
+async function store(
+  archive: Archive,
+  destination: Destination,
+  { settings, log }: StateBackupRequest,
+) {
   const { stack, hmac } = archive;
-  const { root } = destination.store;
-  if (destination.isBucket && hmac === undefined) {
+  const { root, isBucket } = destination.store;
+  if (isBucket && hmac === undefined) {
     throw new BackupError(`a backup at ${root} ${needsKey}`);
   }
-  context.log(`${stack}: encrypting, uploading to ${root} and verifying …`);
-  context.log(`${stack}: ${await uploadVerified(archive, destination, context.recipients)}`);
-  await removeExpired(archive, destination, context.log);
+  log(`${stack}: encrypting, uploading to ${root} and verifying …`);
+  log(`${stack}: ${await uploadVerified(archive, destination, settings.recipients)}`);
+  await removeExpired(archive, destination, log);
 }
 
-/** @returns undefined if the stack has no resources */
-async function backUpStack(
+/**
+ * Backs up a stack to all destinations. Earlier backups are removed only after the new one was verified.
+ *
+ * @returns undefined if the stack has no resources
+ */
+export async function backUpStack(
+  context: StateSource,
   stack: StackInfo,
-  context: BackupContext,
+  request: StateBackupRequest,
 ): Promise<BackupOutcome | undefined> {
-  const { pulumi, directory, log } = context;
+  const [{ pulumi, directory }, { settings, log, signal }] = [context, request];
   const project = projectName(directory);
   log(`${stack.name}: exporting …`);
-  const text = await consistentState(pulumi, project, stack);
+  const text = await consistentState(context, project, stack);
   const state = parseState(text);
   if (isEmpty(state)) {
     log(`${stack.name}: skipped, because the stack has no resources`);
@@ -124,11 +136,11 @@ async function backUpStack(
     (await authenticated(
       { ...ofState, content: projectContent(directory) },
       passphrasesOf(directory, stack.name),
-      pulumi.with({ stack: stack.name }),
+      pulumi,
     )) ?? ofState;
   const warnings = warningsOf(archive);
   for (const warning of warnings) log(warning);
-  const { all, problems } = await context.destinationsOf(stack.name);
+  const { all, problems } = await destinationsOf(context, settings, signal);
   const errors = [...problems];
   if (all.length + problems.length === 0) {
     errors.push(
@@ -136,7 +148,7 @@ async function backUpStack(
     );
   }
   for (const destination of all) {
-    await store(archive, destination, context).catch((error: unknown) => {
+    await store(archive, destination, request).catch((error: unknown) => {
       // The other destination still gets its backup.
       if (!(error instanceof BackupError)) throw error;
       errors.push(error.message);
@@ -146,40 +158,22 @@ async function backUpStack(
   return { destinations: all.map((one) => one.store.root), warnings };
 }
 
-/**
- * Backs up one stack or all stacks of the project. Earlier backups are removed only after a new backup of
- * the same stack was verified.
- *
- * @param name of the stack; all stacks if absent
- * @throws BackupError
- */
-export async function backUp(context: BackupContext, name?: string): Promise<BackupOutcome> {
-  const stacks = await context.pulumi.stacks();
-  const selected = stacks.filter((stack) => name === undefined || stack.name === name);
-  if (selected.length === 0) {
-    const names = stacks.map((stack) => stack.name).join(", ") || "none";
-    throw new BackupError(
-      name === undefined
-        ? "the backend has no stack of this project. Fix: check 'pulumi whoami --verbose'"
-        : `stack: does not exist, got "${name}". Fix: use one of these: ${names}`,
-    );
+export const nothingBackedUp = "nothing was backed up: no stack has resources";
+
+/** Backs up the state and the project of the context's stack. @throws BackupError if a destination fails */
+export async function backUpStateNow(
+  context: StateSource,
+  { settings, ...request }: Omit<StateBackupRequest, "settings"> & Partial<StateBackupRequest>,
+): Promise<BackupOutcome> {
+  const { directory, stack, pulumi } = context;
+  const used = settings ?? (await stackSettings(directory, stack, "backup"));
+  const stacks = await pulumi.stacks();
+  const found = stacks.find(({ name }) => name === stack);
+  if (found === undefined) {
+    const names = stacks.map(({ name }) => name).join(", ") || "none";
+    throw new BackupError(`stack: does not exist, got "${stack}". Fix: use one of these: ${names}`);
   }
-  const errors: string[] = [];
-  const outcomes: BackupOutcome[] = [];
-  for (const stack of selected) {
-    try {
-      const outcome = await backUpStack(stack, context);
-      if (outcome !== undefined) outcomes.push(outcome);
-    } catch (error) {
-      // The other stacks still get their backup.
-      if (!(error instanceof BackupError || error instanceof PulumiError)) throw error;
-      errors.push(error.message);
-    }
-  }
-  if (errors.length > 0) throw new BackupError(errors.join("\n"));
-  if (outcomes.length === 0) throw new BackupError("nothing was backed up: no stack has resources");
-  return {
-    destinations: outcomes.flatMap(({ destinations }) => destinations),
-    warnings: outcomes.flatMap(({ warnings }) => warnings),
-  };
+  const outcome = await backUpStack(context, found, { ...request, settings: used });
+  if (outcome === undefined) throw new BackupError(nothingBackedUp);
+  return outcome;
 }

@@ -1,25 +1,25 @@
-import type { PulumiCli, StackInfo } from "../../../config/pulumi/cli";
+import type { StackInfo } from "../../../config/pulumi/cli";
 import { BackupError } from "../../stack/bucket/backupError";
+import type { StackContext } from "../../stack/context";
 import { formatLock, listLocks } from "./locks";
 
 const attempts = 3;
 
 /**
  * Exports the state of a stack while no run changes it: two exports are equal, and there was no lock between
- * them.
+ * them. It never takes the remembered state.
  *
  * @throws BackupError that names the holder of the lock
  */
 export async function consistentState(
-  pulumi: PulumiCli,
+  { pulumi, bucket }: Pick<StackContext, "pulumi" | "bucket">,
   project: string,
   { name, updateInProgress = false }: StackInfo,
 ): Promise<string> {
   const backendUrl = await pulumi.backendUrl();
-  const ofStack = pulumi.with({ stack: name });
   for (let attempt = 1; attempt <= attempts; attempt++) {
-    const before = await ofStack.stateText();
-    const locks = await listLocks(backendUrl, project, name);
+    const before = await pulumi.stateText();
+    const locks = await listLocks(bucket, backendUrl, project, name);
     if (locks.length > 0 || updateInProgress) {
       const holders = locks.map((lock) => `  ${formatLock(lock)}`);
       throw new BackupError(
@@ -31,7 +31,7 @@ export async function consistentState(
         ].join("\n"),
       );
     }
-    if (before === (await ofStack.stateText())) return before;
+    if (before === (await pulumi.stateText())) return before;
   }
   throw new BackupError(
     `the stack '${name}' changed during each of ${attempts} attempts to export it. Fix: run the command again later`,

@@ -1,16 +1,18 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
-import { type BackupStore, Remote, type StoredBackup } from "./remote";
-import { loadSettings, type Settings } from "./settings";
-import { bucketOf, hasBucket, type StateBucket } from "./stackBucket";
+import type { BucketClient, KeyedFolder } from "../../stack/bucket/bucket";
+import type { StackContext } from "../../stack/context";
+import { BackupError } from "../../stack/bucket/backupError";
+import { projectName } from "../../stack/project/pulumiFiles";
+import { Remote, type StoredBackup } from "./remote";
+import { loadBackupSettings, type StateBackupSettings } from "./settings";
+import { hasBucket, stateBucketOf } from "./stackBucket";
 
 /** A place with backups of the state. */
 export interface Destination {
-  readonly store: BackupStore;
-  readonly keep: Settings["keep"];
-  /** The cluster can write to the bucket of `hybrid:backup`, so only authenticated backups count there. */
-  readonly isBucket: boolean;
+  readonly store: Remote;
+  readonly keep: StateBackupSettings["keep"];
 }
 
 export interface Destinations {
@@ -20,29 +22,32 @@ export interface Destinations {
   readonly problems: readonly string[];
 }
 
-export const bucketDestination = (bucket: StateBucket, signal?: AbortSignal): Destination => ({
-  store: Remote.ofBucket(bucket, signal),
+export const bucketDestination = (
+  client: BucketClient,
+  bucket: KeyedFolder,
+  signal?: AbortSignal,
+): Destination => ({
+  store: Remote.ofBucket(client, bucket, signal),
   keep: { count: 1, days: bucket.settings.retentionDays },
-  isBucket: true,
 });
 
 export const remoteDestinations = (
-  { remote, keep }: Pick<Settings, "remote" | "keep">,
+  client: BucketClient,
+  { remote, keep }: Pick<StateBackupSettings, "remote" | "keep">,
   signal?: AbortSignal,
 ): readonly Destination[] =>
-  remote === undefined ? [] : [{ store: new Remote(remote, signal), keep, isBucket: false }];
+  remote === undefined ? [] : [{ store: Remote.at(client, remote, signal), keep }];
 
 export async function destinationsOf(
-  directory: string,
-  stack: string,
-  settings: Settings,
+  context: Pick<StackContext, "directory" | "stack" | "secrets" | "bucket">,
+  settings: StateBackupSettings,
   signal?: AbortSignal,
 ): Promise<Destinations> {
-  const remotes = remoteDestinations(settings, signal);
+  const remotes = remoteDestinations(context.bucket, settings, signal);
   try {
-    const bucket = settings.usesBucket ? await bucketOf(directory, stack) : undefined;
+    const bucket = settings.usesBucket ? await stateBucketOf(context) : undefined;
     return {
-      all: [...remotes, ...(bucket ? [bucketDestination(bucket, signal)] : [])],
+      all: [...remotes, ...(bucket ? [bucketDestination(context.bucket, bucket, signal)] : [])],
       problems: [],
     };
   } catch (error) {
@@ -54,10 +59,10 @@ export async function destinationsOf(
 export const stackSettings = (
   directory: string,
   stack: string,
-  command: Parameters<typeof loadSettings>[2],
+  command: Parameters<typeof loadBackupSettings>[2],
   remote?: string,
-): Promise<Settings> =>
-  loadSettings(directory, { remote, hasBucket: hasBucket(directory, stack) }, command);
+): Promise<StateBackupSettings> =>
+  loadBackupSettings(directory, { remote, hasBucket: hasBucket(directory, stack) }, command);
 
 export type ListedBackup = StoredBackup & { readonly destination: Destination };
 
@@ -74,6 +79,19 @@ export async function listBackups({ all, problems }: Destinations) {
     }),
   );
   return { backups: lists.flat().toSorted((a, b) => a.time.getTime() - b.time.getTime()), errors };
+}
+
+/** The verified backups of the context's stack, oldest first. @throws BackupError if a destination fails */
+export async function listStateBackups(
+  context: Parameters<typeof destinationsOf>[0],
+  signal?: AbortSignal,
+): Promise<readonly StoredBackup[]> {
+  const { directory, stack } = context;
+  const settings = await stackSettings(directory, stack, "list");
+  const { backups, errors } = await listBackups(await destinationsOf(context, settings, signal));
+  if (errors.length > 0) throw new BackupError(errors.join("\n"));
+  const project = projectName(directory);
+  return backups.filter((one) => one.project === project && one.stack === stack && one.isVerified);
 }
 
 function deviceOf(folder: string): number | undefined {

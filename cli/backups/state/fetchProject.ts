@@ -9,8 +9,12 @@ import { formatSheet, type Sheet, sheetFile, sheetSources } from "../sheet/sheet
 import type { Archive } from "./archive";
 import { isAuthentic } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
+import type { StackContext } from "../../stack/context";
+import { recordSheet } from "../sheet/record";
+import { stackSettings } from "./destinations";
+import { localRemote } from "./settings";
 import { readIdentities } from "./encryption";
-import { readBackup, selectBackup } from "./selectBackup";
+import { readBackup, selectStateBackup } from "./selectBackup";
 
 export interface FetchRequest {
   readonly sheet: Sheet;
@@ -22,15 +26,12 @@ export interface FetchRequest {
   readonly file?: string | undefined;
 }
 
-interface Context {
-  readonly directory: string;
-  readonly log: (line: string) => void;
-}
+type Place = Pick<StackContext, "directory" | "terminal">;
 
 /** Downloads and authenticates the backup that a sheet leads to. It writes nothing. @throws BackupError */
 export async function fetchArchive(
+  { bucket, terminal: { print: log } }: Pick<StackContext, "bucket" | "terminal">,
   { sheet, at, file }: Omit<FetchRequest, "replaces">,
-  log: Context["log"],
 ): Promise<Archive> {
   const { project, stack, passphrase, authenticationKey } = sheet;
   const identities = await readIdentities(sheet.identity ?? "").catch(() => {
@@ -41,7 +42,11 @@ export async function fetchArchive(
   const keys = { passphrases: passphrase ? [passphrase] : [], authenticationKey };
   const command = `hybrid state fetch${file === undefined ? "" : ` ${shellWord(file)}`}`;
   const request = { project, stack, at, identities, keys, command };
-  const backup = await selectBackup(request, { all: sheetSources(sheet), problems: [] }, log);
+  const backup = await selectStateBackup(
+    request,
+    { all: sheetSources(bucket, sheet), problems: [] },
+    log,
+  );
   const archive = await readBackup(backup, request, log);
   if (isAuthentic(archive, keys)) return archive;
   throw new BackupError(
@@ -50,7 +55,7 @@ export async function fetchArchive(
 }
 
 /** Writes the sheet and its keys to `keys/`. */
-export function writeKeys(sheet: Sheet, { directory, log }: Context): void {
+export function writeKeys({ directory, terminal: { print: log } }: Place, sheet: Sheet): void {
   const { stack, passphrase, identity = "" } = sheet;
   createKeysFolder(directory);
   const keys = [
@@ -72,11 +77,16 @@ export function writeKeys(sheet: Sheet, { directory, log }: Context): void {
 const ofInstallation = ["package.json", "package-lock.json"];
 
 /** Writes the project of an authenticated backup, and the keys of the sheet. After an interruption, run it again. */
-export function writeProject(
+export function writeFetchedProject(
+  place: Place,
   { files, content }: Archive,
-  { sheet, replaces }: Omit<FetchRequest, "at">,
-  { directory, log, beforeWriting }: Context & { readonly beforeWriting?: () => void },
+  {
+    sheet,
+    replaces,
+    beforeWriting,
+  }: Omit<FetchRequest, "at"> & { readonly beforeWriting?: () => void },
 ): void {
+  const [{ directory }, log] = [place, place.terminal.print];
   const isProjectFile = (name: string): boolean => /^Pulumi\.ya?ml$/.test(name);
   const wanted = [
     ...Object.entries(content?.files ?? {}).map(([name, { base64, isExecutable }]) => ({
@@ -102,8 +112,23 @@ export function writeProject(
     );
   }
   beforeWriting?.();
-  writeKeys(sheet, { directory, log });
+  writeKeys(place, sheet);
   for (const { name, bytes, mode } of wanted) replaceFile(path.join(directory, name), bytes, mode);
   log(`${wanted.length} files are restored, and keys/ has the keys of the sheet`);
   for (const name of content?.omitted ?? []) log(`warning: ${name}: is not in the backup`);
+}
+
+/** Records that the owner has the sheet, and warns of a folder of the lost machine that `hybrid init` has written into `backup.yaml`. */
+export async function finishFetch(
+  { directory, terminal, open }: Place & Pick<StackContext, "open">,
+  stack: string,
+): Promise<void> {
+  // The doctor only asks for a new sheet if this fails.
+  await recordSheet(open({ directory, stack })).catch(() => undefined);
+  const remote =
+    (await stackSettings(directory, stack, "list").catch(() => undefined))?.remote ?? "";
+  if (!path.isAbsolute(remote) || remote === localRemote(directory) || existsSync(remote)) return;
+  terminal.print(
+    `warning: backup.yaml: remote: this machine has no folder ${remote}. Fix: remove the line`,
+  );
 }

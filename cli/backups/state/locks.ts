@@ -1,10 +1,12 @@
-import type { PulumiCli } from "../../../config/pulumi/cli";
+import path from "node:path";
+import { messageOf } from "../../../config/messageOf";
 import { backendDirectory } from "../../stack/state/backendFiles";
 import { isDeadLocalProcess, removeCorruptAttributes } from "../../stack/state/lock";
 import { shellWord } from "../../base/terminal/shell";
 import type { Archive } from "./archive";
 import { BackupError } from "../../stack/bucket/backupError";
-import { rclone, rcloneCodes } from "../../stack/bucket/rclone";
+import { type BucketClient, RcloneError } from "../../stack/bucket/bucket";
+import type { StackContext } from "../../stack/context";
 
 /** A lock file of the engine. */
 interface Lock {
@@ -16,6 +18,9 @@ interface Lock {
   /** Path of the lock file for rclone. */
   readonly file: string;
 }
+
+const causeOf = (error: unknown): string =>
+  error instanceof RcloneError ? error.output : messageOf(error);
 
 /** A value in a connection string of rclone. */
 const quoted = (value: string): string => `"${value.replaceAll('"', '""')}"`;
@@ -59,6 +64,7 @@ export function backendFilesRemote(backendUrl: string): string | undefined {
  * @throws BackupError if the backend does not respond
  */
 export async function listLocks(
+  client: BucketClient,
   backendUrl: string,
   project: string,
   stack: string,
@@ -66,20 +72,23 @@ export async function listLocks(
   const remote = backendFilesRemote(backendUrl);
   if (remote === undefined) return [];
   const directory = `${remote.replace(/\/$/, "")}/.pulumi/locks/organization/${project}/${stack}`;
+  const folder = client.remote(directory, { signal: null });
   const list = async (): Promise<readonly string[]> => {
-    const { code, stdout, stderr } = await rclone(["lsf", "--min-size=1B", directory]);
-    if (code === 0 || code === rcloneCodes.directoryNotFound)
-      return stdout.split("\n").filter((name) => name.endsWith(".json"));
-    throw new BackupError(`the locks at ${backendUrl} cannot be listed:\n${stderr.trim()}`);
+    const names = await folder.names("", "--min-size=1B").catch((error: unknown) => {
+      if (error instanceof RcloneError && error.isMissing) return [];
+      throw new BackupError(`the locks at ${backendUrl} cannot be listed:\n${causeOf(error)}`);
+    });
+    return names.filter((name) => name.endsWith(".json"));
   };
   const locks = (await list()).map(async (name): Promise<Lock[]> => {
-    const file = `${directory}/${name}`;
-    const { code, stdout, stderr } = await rclone(["cat", file]);
-    if (code === 0 && stdout !== "")
-      return [{ ...(JSON.parse(stdout) as Omit<Lock, "file">), file }];
+    const file = folder.at(name);
+    const { stdout, stderr } = await folder
+      .call("cat", name)
+      .catch((error: unknown) => ({ stdout: "", stderr: causeOf(error) }));
+    if (stdout !== "") return [{ ...(JSON.parse(stdout) as Omit<Lock, "file">), file }];
     // The run may have removed its lock in the meantime. rclone prints nothing for a refused file either.
     if (!(await list()).includes(name)) return [];
-    throw new BackupError(`the lock ${file} cannot be read:\n${stderr.trim()}`.trim());
+    throw new BackupError(`the lock ${file} cannot be read:\n${stderr}`.trim());
   });
   return (await Promise.all(locks)).flat();
 }
@@ -88,25 +97,23 @@ export async function listLocks(
 export const formatLock = ({ username, hostname, pid, timestamp }: Lock): string =>
   `${username}@${hostname} (pid ${pid}) since ${timestamp}`;
 
-/** Unlike `pulumi cancel`, this also works if the stack is incomplete. */
-async function removeLock({ file }: Lock): Promise<void> {
-  const { code, stderr } = await rclone(["deletefile", file]);
-  if (code !== 0) throw new BackupError(`the lock ${file} cannot be removed:\n${stderr.trim()}`);
-}
-
 /**
- * Removes the lock and the corrupt attribute files of a killed restore.
+ * Removes the lock and the corrupt attribute files of a killed restore. Unlike `pulumi cancel`, this also works if
+ * the stack is incomplete.
  *
  * @throws BackupError if another run may hold the lock
  */
 export async function removeStaleLocks(
-  pulumi: PulumiCli,
+  {
+    pulumi,
+    bucket,
+    terminal: { print: log },
+  }: Pick<StackContext, "pulumi" | "bucket" | "terminal">,
   { project, stack }: Archive,
-  log: (line: string) => void,
 ): Promise<void> {
   const backendUrl = await pulumi.backendUrl();
   for (const file of removeCorruptAttributes(backendUrl)) log(`removed the corrupt file ${file}`);
-  const locks = await listLocks(backendUrl, project, stack);
+  const locks = await listLocks(bucket, backendUrl, project, stack);
   const active = locks.filter(({ hostname, pid }) => !isDeadLocalProcess({ host: hostname, pid }));
   if (active.length > 0) {
     throw new BackupError(
@@ -120,6 +127,11 @@ export async function removeStaleLocks(
   }
   for (const lock of locks) {
     log(`removing the lock of a killed run: ${formatLock(lock)}`);
-    await removeLock(lock);
+    await bucket
+      .remote(path.dirname(lock.file))
+      .call("deletefile", path.basename(lock.file))
+      .catch((error: unknown) => {
+        throw new BackupError(`the lock ${lock.file} cannot be removed:\n${causeOf(error)}`);
+      });
   }
 }

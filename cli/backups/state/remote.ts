@@ -1,12 +1,13 @@
-import { bucketFolder } from "../../../components/platform/bucketUpload";
-import { type RunResult } from "../../../config/processes";
-import { maskSecrets } from "../../base/terminal/printable";
-import { withBucketAccess } from "../../stack/bucket/access";
+import { UnavailableError } from "../../base/unavailableError";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import { type BackupName, objectPath, readObjectPath } from "./objectName";
-import { rclone, rcloneCodes } from "../../stack/bucket/rclone";
-import type { StateBucket } from "./stackBucket";
+import {
+  type BucketClient,
+  type Folder,
+  type KeyedFolder,
+  RcloneError,
+} from "../../stack/bucket/bucket";
 
 export type StoredBackup = BackupName & {
   /** Below the remote. */
@@ -15,48 +16,41 @@ export type StoredBackup = BackupName & {
   readonly isVerified: boolean;
 };
 
-const ageFiles = "*/*/*.age*";
+const listOptions = ["--recursive", "--files-only", "--no-modtime", "--include", "*/*/*.age*"];
 
-/** The key of a bucket may lack the right to create one. The owner's configuration of rclone must not interfere. */
-const bucketOptions = {
-  RCLONE_CONFIG: "/dev/null",
-  RCLONE_S3_NO_CHECK_BUCKET: "true",
-  RCLONE_RETRIES: "1",
-  RCLONE_LOW_LEVEL_RETRIES: "3",
-  RCLONE_CONTIMEOUT: "15s",
-};
-
-/** A storage location of rclone: `gdrive:backups`, `s3:bucket/backups`, `/srv/backups`. */
+/** The backups of the state in a folder. Its methods throw BackupError. */
 export class Remote {
-  /** @param signal ends its requests */
-  public constructor(
+  private constructor(
     public readonly root: string,
-    private readonly signal?: AbortSignal,
-    private readonly bucket?: StateBucket,
+    private readonly folder: Folder,
+    /** The cluster can write to the bucket of `hybrid:backup`, so only authenticated backups count there. */
+    public readonly isBucket: boolean,
   ) {}
 
-  /** A folder of an S3 bucket. rclone gets its key in the environment. */
-  public static ofBucket(bucket: StateBucket, signal?: AbortSignal): Remote {
-    const { endpoint, bucket: name, prefix } = bucket.settings;
-    return new Remote(`${endpoint.replace(/\/+$/, "")}/${name}/${prefix}`, signal, bucket);
+  /** @param root `gdrive:backups`, `/srv/backups` @param signal ends its requests. Ctrl-C does not */
+  public static at(client: BucketClient, root: string, signal: AbortSignal | null = null): Remote {
+    return new Remote(root, client.remote(root, { signal }), false);
+  }
+
+  public static ofBucket(
+    client: BucketClient,
+    { settings, ...key }: Pick<KeyedFolder, "settings"> & Partial<KeyedFolder>,
+    signal: AbortSignal | null = null,
+  ): Remote {
+    const root = `${settings.endpoint.replace(/\/+$/, "")}/${settings.bucket}/${settings.prefix}`;
+    return new Remote(root, client.folder(settings, { ...key, signal, isTransfer: true }), true);
   }
 
   /** The backups of all stacks, oldest first. */
   public async list(): Promise<readonly StoredBackup[]> {
-    const { code, stdout } = await this.#rclone(
-      [
-        "lsjson",
-        "--recursive",
-        "--files-only",
-        "--no-modtime",
-        "--include",
-        ageFiles,
-        this.#folder,
-      ],
-      undefined,
-      this.bucket === undefined ? [rcloneCodes.directoryNotFound] : [],
-    );
-    if (code !== 0) return [];
+    const { stdout } = await this.folder
+      .call("lsjson", "", ...listOptions)
+      .catch((error: unknown) =>
+        // The first upload creates the folder of a remote, but no bucket.
+        error instanceof RcloneError && error.isMissing && !this.isBucket
+          ? { stdout: "[]" }
+          : this.#fail(error),
+      );
     const files = JSON.parse(stdout) as {
       readonly Path: string;
       readonly Size: number;
@@ -70,60 +64,39 @@ export class Remote {
   }
 
   public async upload(path: string, content: Buffer): Promise<void> {
-    await this.#rclone(["rcat", this.#at(path)], content);
+    await this.folder.write(path, content).catch(this.#fail);
   }
 
   public async download(path: string): Promise<Buffer> {
-    const { bytes } = await this.#rclone(["cat", this.#at(path)]);
+    const { bytes } = await this.folder.call("cat", path).catch(this.#fail);
     // rclone takes a file that S3 refuses for an empty folder.
-    if (bytes.length > 0 || this.bucket === undefined) return bytes;
+    if (bytes.length > 0 || !this.isBucket) return bytes;
     const fix = "check its key and its limit of downloads";
     throw new BackupError(`the bucket '${this.root}' returned nothing for ${path}. Fix: ${fix}`);
   }
 
   /** Renames a verified upload to its final name. */
   public async accept(unverifiedPath: string, name: BackupName): Promise<void> {
-    await this.#rclone(["moveto", this.#at(unverifiedPath), this.#at(objectPath(name))]);
+    await this.folder
+      .call("moveto", unverifiedPath, this.folder.at(objectPath(name)))
+      .catch(this.#fail);
   }
 
   public async remove(path: string): Promise<void> {
-    await this.#rclone(["deletefile", this.#at(path)]);
+    await this.folder.call("deletefile", path).catch(this.#fail);
   }
 
-  get #folder(): string {
-    return this.bucket === undefined ? this.root : bucketFolder(this.bucket.settings);
-  }
-
-  #at(path: string): string {
-    return /[:/]$/.test(this.#folder) ? `${this.#folder}${path}` : `${this.#folder}/${path}`;
-  }
-
-  async #rclone(
-    args: readonly string[],
-    input?: Buffer,
-    expectedCodes: readonly number[] = [],
-  ): Promise<RunResult> {
-    this.signal?.throwIfAborted();
-    const { bucket, signal } = this;
-    const captured = await (bucket === undefined
-      ? rclone(args, input, signal)
-      : withBucketAccess(bucket.settings, bucket.keys, (variables) =>
-          rclone(args, input, signal, { ...variables, ...bucketOptions }),
-        ));
-    if ([0, ...expectedCodes].includes(captured.code)) return captured;
-    if (bucket !== undefined) {
-      const cause = maskSecrets(captured.stderr.trim(), Object.values(bucket.keys));
-      throw new BackupError(
-        `the bucket '${this.root}' rejected 'rclone ${args[0] ?? ""}':\n${cause}\n` +
-          "Fix: check its endpoint, name, region and key",
-      );
-    }
+  readonly #fail = (error: unknown): never => {
+    if (!(error instanceof RcloneError))
+      throw error instanceof UnavailableError ? new BackupError(error.message) : error;
+    const [kind, fix] = this.isBucket
+      ? ["bucket", "check its endpoint, name, region and key"]
+      : [
+          "remote",
+          `correct the remote until this command works: rclone lsf ${shellWord(this.root)}`,
+        ];
     throw new BackupError(
-      `the remote '${this.root}' rejected 'rclone ${args[0] ?? ""}':\n${captured.stderr.trim()}\n` +
-        `Fix: correct the remote until this command works: rclone lsf ${shellWord(this.root)}`,
+      `the ${kind} '${this.root}' rejected 'rclone ${error.verb}':\n${error.output}\nFix: ${fix}`,
     );
-  }
+  };
 }
-
-/** The public methods of a remote. */
-export type BackupStore = Pick<Remote, keyof Remote>;

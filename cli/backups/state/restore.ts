@@ -4,27 +4,63 @@ import { isDeepStrictEqual } from "node:util";
 import { isEmpty, parseState } from "../../../config/pulumi/state";
 import { refuseMisreadValues } from "../../../config/rewriteGuard";
 import { shellWord } from "../../base/terminal/shell";
-import { isAuthentic } from "./authentication";
+import { isAuthentic, passphrasesOf } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
 import { removeStaleLocks } from "./locks";
 import { projectName, stackFileOf } from "../../stack/project/pulumiFiles";
-import type { RestoreContext, RestoreRequest } from "./restoreRequest";
-import { readBackup, requireRestorable, selectBackup } from "./selectBackup";
+import type { StackContext } from "../../stack/context";
+import { sheetSources, storedSheet } from "../sheet/sheet";
+import { type Destinations, destinationsOf } from "./destinations";
+import type { StateBackupSettings } from "./settings";
+import {
+  type BackupChoice,
+  readBackup,
+  requireRestorable,
+  selectStateBackup,
+} from "./selectBackup";
 import { restoreFilesBeside, restoreStackFile, secretsProviderOf } from "./stackFile";
 import { comparableState } from "./state";
 
+type StateTarget = Pick<StackContext, "directory" | "stack" | "pulumi" | "bucket" | "terminal">;
+
+interface StateRestoreRequest extends BackupChoice {
+  readonly sources: Destinations;
+  /** Overwrite a stack that has other resources. */
+  readonly replaces: boolean;
+  /** Drop pending operations, which an import cannot restore. */
+  readonly forgetsPending: boolean;
+}
+
+/** Where the backups of a stack are, and what authenticates them. */
+export async function restoreAccess(
+  { directory, stack, bucket, open }: Pick<StackContext, "directory" | "stack" | "bucket" | "open">,
+  settings: StateBackupSettings,
+): Promise<Pick<StateRestoreRequest, "sources" | "keys">> {
+  const sheet = storedSheet(directory, stack);
+  // Another secrets provider decrypts the key of the bucket only for a stack that exists. No context may remember that failure.
+  const found = await destinationsOf(open({ directory, stack }), settings);
+  const sources =
+    found.problems.length > 0 && sheet?.bucket !== undefined
+      ? { all: [...found.all, ...sheetSources(bucket, sheet)], problems: [] }
+      : found;
+  const passphrases = passphrasesOf(directory, stack);
+  return { sources, keys: { passphrases, authenticationKey: sheet?.authenticationKey } };
+}
+
 /** Creates the stack with the encryption settings of its stack file. */
-export async function createStack(
-  stack: string,
-  { pulumi, directory, log }: Omit<RestoreContext, "sources">,
-): Promise<void> {
+export async function createStack({
+  directory,
+  stack,
+  pulumi,
+  terminal,
+}: StateTarget): Promise<void> {
   const file = path.join(directory, stackFileOf(directory, stack));
-  if (existsSync(file)) refuseMisreadValues(file, stack, log);
+  if (existsSync(file)) refuseMisreadValues(file, stack, terminal.print);
   // The engine reads the salt from the stack file, but not the secrets provider.
   const provider = secretsProviderOf(directory, stack);
   const options = provider === undefined ? [] : ["--secrets-provider", provider];
   const args = ["stack", "init", stack, "--no-select", ...options];
-  const { code, stderr } = await pulumi.run(args);
+  const { code, stderr } = await pulumi.with({ stack: undefined }).run(args);
   if (code === 0) return;
   const fix = stderr.includes("passphrase")
     ? "Set PULUMI_CONFIG_PASSPHRASE to the passphrase of the stack, then run the command again"
@@ -37,34 +73,39 @@ export async function createStack(
  *
  * @throws BackupError
  */
-export async function restore(request: RestoreRequest, context: RestoreContext): Promise<void> {
-  const { log, directory, sources, confirm } = context;
-  const { stack } = request;
-  const pulumi = context.pulumi.with({ stack });
+export async function restoreState(
+  context: StateTarget,
+  request: StateRestoreRequest,
+): Promise<void> {
+  const [{ directory, stack, terminal }, { sources }] = [context, request];
+  const log = terminal.print;
+  // The reason of a failed import has several lines.
+  const pulumi = context.pulumi.with({ explain: (error) => error });
   const command = `hybrid state restore --stack ${stack}`;
-  const selection = { ...request, project: projectName(directory), command };
-  const backup = await selectBackup(selection, sources, log);
+  const selection = { ...request, stack, project: projectName(directory), command };
+  const backup = await selectStateBackup(selection, sources, log);
   const archive = await readBackup(backup, selection, log);
   if (!isAuthentic(archive, request.keys)) {
     log(
       `warning: the backup is not authenticated. Whoever can write to ${backup.destination.store.root} can have forged it, with code that the preview runs.`,
     );
     // Whoever can write to the remote could otherwise take the place of the authenticated backups.
-    const hasBucket = sources.problems.length > 0 || sources.all.some(({ isBucket }) => isBucket);
-    if (confirm === undefined && hasBucket) {
+    const hasBucket =
+      sources.problems.length > 0 || sources.all.some(({ store }) => store.isBucket);
+    if (!terminal.isInteractive && hasBucket) {
       throw new BackupError(
         `${backup.path}: needs a confirmation. Nothing was changed. Fix: run the command on a terminal, or add --remote ${shellWord(backup.destination.store.root)}`,
       );
     }
-    if (confirm !== undefined && !(await confirm("Restore it?"))) {
+    if (terminal.isInteractive && !(await terminal.confirm("Restore it?"))) {
       throw new BackupError("not confirmed: nothing was changed");
     }
   }
-  requireRestorable(archive, request, await pulumi.version());
+  requireRestorable(archive, request.forgetsPending, await pulumi.version());
   const archivedState = parseState(archive.state);
   const expected = comparableState(archivedState);
 
-  await removeStaleLocks(pulumi, archive, log);
+  await removeStaleLocks(context, archive);
   const exists = (await pulumi.stacks()).some(({ name }) => name === stack);
   const current = exists ? await pulumi.state() : undefined;
   const isRestored = current !== undefined && isDeepStrictEqual(comparableState(current), expected);
@@ -77,7 +118,7 @@ export async function restore(request: RestoreRequest, context: RestoreContext):
   }
   restoreStackFile(archive, context);
   restoreFilesBeside(archive, context);
-  if (!exists) await createStack(stack, context);
+  if (!exists) await createStack(context);
   log(`importing ${archivedState.deployment.resources.length} resources …`);
   await pulumi.importState(archive.state);
   if (!isDeepStrictEqual(comparableState(await pulumi.state()), expected)) {

@@ -2,15 +2,23 @@ import { parseState, pendingOperations } from "../../../config/pulumi/state";
 import { isOlder } from "../../../config/versions";
 import { shellWord } from "../../base/terminal/shell";
 import { type Archive, readArchive } from "./archive";
-import { isAuthentic } from "./authentication";
+import { isAuthentic, type OwnerKeys } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
 import { checksumOf } from "../../base/files/checksum";
 import { type Destinations, listBackups, type ListedBackup } from "./destinations";
 import { decrypt, WrongIdentityError } from "./encryption";
 import type { StoredBackup } from "./remote";
-import type { RestoreRequest } from "./restoreRequest";
 
-interface Selection extends Pick<RestoreRequest, "stack" | "at" | "identities" | "keys"> {
+export interface BackupChoice {
+  /** Takes the newest backup from this time or earlier. */
+  readonly at: Date;
+  /** age identities. One that belongs to a recipient of the backup is enough. */
+  readonly identities: readonly string[];
+  readonly keys: OwnerKeys;
+}
+
+interface Selection extends BackupChoice {
+  readonly stack: string;
   readonly project: string;
   /** The command line to which a fix adds `--at`. */
   readonly command: string;
@@ -25,7 +33,7 @@ const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOSt
  *
  * @throws BackupError that lists the existing backups
  */
-export async function selectBackup(
+export async function selectStateBackup(
   { project, stack, at, command }: Selection,
   sources: Destinations,
   log: Log,
@@ -56,7 +64,7 @@ export async function selectBackup(
   const otherStack = others[0]?.split("/")[1];
   throw new BackupError(
     otherStack === undefined
-      ? `'${root}' contains no backups. Fix: ${sources.all[0]?.isBucket ? "check the bucket and the prefix" : `check the remote with: rclone lsf --recursive ${shellWord(root)}`}`
+      ? `'${root}' contains no backups. Fix: ${sources.all[0]?.store.isBucket ? "check the bucket and the prefix" : `check the remote with: rclone lsf --recursive ${shellWord(root)}`}`
       : `'${root}' has no backup of ${project}/${stack}, only of ${others.join(", ")}.\n` +
           "Fix, if the stack was renamed: restore it under its old name, then rename it:\n" +
           `  hybrid state restore --stack ${otherStack}\n  pulumi stack rename ${stack} --stack ${otherStack}`,
@@ -69,7 +77,7 @@ export async function readBackup(
   { identities, keys, command }: Selection,
   log: Log,
 ): Promise<Archive> {
-  const { store, isBucket } = backup.destination;
+  const { store } = backup.destination;
   const before = new Date(backup.time.getTime() - 1).toISOString();
   log(`downloading ${backup.path} …`);
   try {
@@ -88,7 +96,7 @@ export async function readBackup(
         `is corrupted: it contains ${project}/${archivedStack} of ${time.toISOString()}`,
       );
     }
-    if (isAuthentic(archive, keys) || !isBucket) return archive;
+    if (isAuthentic(archive, keys) || !store.isBucket) return archive;
     throw new BackupError(
       archive.hmac === undefined
         ? "is forged: it is not authenticated, and hybrid writes no such backup to the bucket. Nothing was changed. Fix: rotate the key of the bucket"
@@ -112,10 +120,10 @@ export async function readBackup(
 /** @throws BackupError if the restored state would differ from the backup */
 export function requireRestorable(
   archive: Archive,
-  { stack, forgetsPending }: RestoreRequest,
+  forgetsPending: boolean,
   installedVersion: string,
 ): void {
-  const { pulumiVersion } = archive;
+  const { stack, pulumiVersion } = archive;
   if (isOlder(installedVersion, pulumiVersion)) {
     throw new BackupError(
       `the backup was created by Pulumi ${pulumiVersion}, but the older ${installedVersion} is installed. Fix:\n` +

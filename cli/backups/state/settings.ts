@@ -54,7 +54,7 @@ const settingsSchema = z.strictObject({
 
 const besideBucketSchema = settingsSchema.partial({ remote: true });
 
-export type Settings = z.output<typeof besideBucketSchema> & {
+export type StateBackupSettings = z.output<typeof besideBucketSchema> & {
   /** Whether the bucket of `hybrid:backup` has backups too. */
   readonly usesBucket?: true;
 };
@@ -104,12 +104,12 @@ async function withDefaults(
  * @param otherProblems of the command line, which are reported together with those of the file
  * @throws BackupSettingsError with all problems
  */
-export async function loadSettings(
+export async function loadBackupSettings(
   directory: string,
   options: { readonly remote?: string | undefined; readonly hasBucket?: boolean },
   command: Command,
   otherProblems: readonly string[] = [],
-): Promise<Settings> {
+): Promise<StateBackupSettings> {
   const file = path.join(directory, settingsFile);
   const yaml = existsSync(file) ? readYaml(readFileSync(file)) : emptyFile;
   const content = await withDefaults(directory, withoutEmptyKeys(yaml.value), command);

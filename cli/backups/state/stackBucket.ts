@@ -4,21 +4,19 @@ import { backupFolder } from "../../../config/backups/destination";
 import { backupSchema } from "../../../config/backups/schema";
 import type { BucketSettings } from "../../../config/bucketSchema";
 import { withFilesBeside } from "../../../config/filesBeside";
-import { PulumiCli } from "../../../config/pulumi/cli";
 import { readStackFile, readStackFileAt } from "../../../config/stackFile";
 import { fullKey } from "../../../config/stackKeys";
+import { stackNames } from "../../../config/stackNames";
 import { parseStackFile } from "../../../config/stackText";
 import { valueAt } from "../../../config/values";
 import { parseYaml } from "../../../config/yamlText";
 import { passphrasesOf, unlock } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
+import type { KeyedFolder } from "../../stack/bucket/bucket";
+import type { StackContext } from "../../stack/context";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
 
-/** The folder `state/` of `hybrid:backup`, and the key of its bucket. */
-export interface StateBucket {
-  readonly settings: BucketSettings;
-  readonly keys: { readonly accessKeyId: string; readonly secretKey: string };
-}
+type BucketSource = Pick<StackContext, "directory" | "stack" | "secrets">;
 
 const fileOf = (directory: string, stack: string): string =>
   path.join(directory, stackFileOf(directory, stack));
@@ -33,6 +31,9 @@ export function hasBucket(directory: string, stack: string): boolean {
     return false;
   }
 }
+
+export const stacksWithBucket = (directory: string): readonly string[] =>
+  stackNames(directory).filter((stack) => hasBucket(directory, stack));
 
 const plainSections = z.object({ backup: backupSchema, cluster: z.object({ name: z.string() }) });
 
@@ -54,12 +55,12 @@ export function saltOfStackFile(text: string): string | undefined {
 }
 
 /** Pulumi decrypts a stack file only while its stack exists, so a restore needs the cipher. */
-async function secretsOf(directory: string, stack: string) {
+async function secretsOf({ directory, stack, secrets }: BucketSource) {
   const text = readStackFile(directory, stack);
   const salt = saltOfStackFile(text);
   if (salt === undefined) {
-    const config = await new PulumiCli({ stack, cwd: directory }).decryptedConfig(text);
-    return (key: string) => config[fullKey(key)]?.value;
+    const values = await secrets();
+    return (key: string) => values[key];
   }
   const cipher = unlock(salt, passphrasesOf(directory, stack))?.cipher;
   if (cipher === undefined) {
@@ -74,11 +75,12 @@ async function secretsOf(directory: string, stack: string) {
   };
 }
 
-/** @returns undefined without `hybrid:backup` */
-export async function bucketOf(directory: string, stack: string): Promise<StateBucket | undefined> {
+/** The folder `state/` of `hybrid:backup`; undefined without that section. */
+export async function stateBucketOf(context: BucketSource): Promise<KeyedFolder | undefined> {
+  const { directory, stack } = context;
   const settings = hasBucket(directory, stack) ? await folderOf(directory, stack) : undefined;
   if (settings === undefined) return undefined;
-  const secretOf = await secretsOf(directory, stack);
+  const secretOf = await secretsOf(context);
   const required = (key: string): string => {
     const value = secretOf(key);
     if (value) return value;

@@ -6,7 +6,7 @@ import { decodeText, parseYaml } from "../../../config/yamlText";
 import type { Archive } from "./archive";
 import { BackupError } from "../../stack/bucket/backupError";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
-import type { RestoreContext } from "./restoreRequest";
+import type { StackContext } from "../../stack/context";
 
 /** Keys of a stack file that determine how its secrets are encrypted. */
 const encryptionKeys = ["encryptionsalt", "secretsprovider", "encryptedkey"];
@@ -40,7 +40,7 @@ export function secretsProviderOf(directory: string, stack: string): string | un
  */
 export function restoreStackFile(
   { stack, files }: Archive,
-  { directory, log }: Pick<RestoreContext, "directory" | "log">,
+  { directory, terminal: { print: log } }: Pick<StackContext, "directory" | "terminal">,
 ): void {
   const name = stackFileOf(directory, stack);
   const text = files[name];
@@ -66,7 +66,7 @@ export function restoreStackFile(
 /** Restores the files that the stack file names, unless they exist. */
 export function restoreFilesBeside(
   { files }: Archive,
-  { directory, log }: Pick<RestoreContext, "directory" | "log">,
+  { directory, terminal: { print: log } }: Pick<StackContext, "directory" | "terminal">,
 ): void {
   for (const [name, text] of Object.entries(files)) {
     const file = path.join(directory, name);

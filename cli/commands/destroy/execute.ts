@@ -15,7 +15,6 @@ import {
 } from "./hetzner";
 import { inventoryOf } from "./inventory";
 import type { DestroyPlan } from "./plan";
-import { deleteDisk } from "../../deploy/removal/proxmox";
 import { isOfProgram, isReal, keyOf, type Resource } from "../../stack/state/resources";
 import { without } from "../../deploy/removal/stateEdits";
 
@@ -54,10 +53,10 @@ const isAmong = (some: readonly { readonly id: number }[], id: number | null): b
 
 /** Lets Hetzner delete the servers and the addresses of the state, but no other address with its server. */
 export async function removeProtections(context: DestroyContext, plan: DestroyPlan): Promise<void> {
-  const { vps } = context.accounts;
+  const vps = context.accounts.vps?.client;
   if (vps === undefined) return;
   await untilDone(context, async () => {
-    const now: HetznerObjects = await hetznerObjects(vps, context.interruption);
+    const now: HetznerObjects = await hetznerObjects(vps);
     const adopted = now.addresses.filter(
       (one) =>
         one.auto_delete &&
@@ -132,7 +131,7 @@ export async function deleteVolumes(context: DestroyContext, plan: DestroyPlan):
   const failures = new Map<string, string>();
   const started = new Set<string>();
   await untilDone(context, async () => {
-    const now = await inventoryOf(accounts, interruption);
+    const now = await inventoryOf(accounts);
     const open: string[] = [];
     const attempt = async (
       name: string,
@@ -146,14 +145,18 @@ export async function deleteVolumes(context: DestroyContext, plan: DestroyPlan):
     for (const volume of now.vps?.volumes ?? []) {
       if (!isAmong(plan.volumes, volume.id)) continue;
       await attempt(volume.name, () =>
-        vps && volume.server === null ? deleteVolume(vps, volume) : undefined,
+        vps && volume.server === null ? deleteVolume(vps.client, volume) : undefined,
       );
     }
     for (const disk of now.home?.disks ?? []) {
       const name = `${disk.volid} on ${disk.host}`;
       if (!plan.disks.some(({ volid }) => volid === disk.volid)) continue;
       // Its task may still run.
-      await attempt(name, () => (home && !started.has(name) ? deleteDisk(home, disk) : undefined));
+      await attempt(name, () =>
+        started.has(name)
+          ? undefined
+          : home?.client.deleteDisk(disk.host, disk.datastore, disk.volid),
+      );
       started.add(name);
     }
     return open;

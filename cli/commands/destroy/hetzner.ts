@@ -1,6 +1,5 @@
 import { z } from "zod";
-import { list, tokenPermissions } from "../../stack/vendors/hetzner";
-import { type HetznerProject, hetznerRequest } from "../../stack/vendors/hetznerRequest";
+import type { Hetzner } from "../../stack/vendors/hetzner";
 
 const named = z.object({ id: z.number(), name: z.string() });
 const protection = z.object({ delete: z.boolean() });
@@ -32,30 +31,18 @@ export interface HetznerObjects {
   readonly snapshots: readonly z.infer<typeof snapshotSchema>[];
 }
 
-const accessTo = ({ endpoint }: HetznerProject, signal: AbortSignal) => ({
-  endpoints: { hetzner: endpoint },
-  signal,
-});
-
 /** Why the token cannot delete; undefined if it can. */
-export async function hetznerTokenFault(
-  project: HetznerProject,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const permissions = await tokenPermissions(accessTo(project, signal), project.token);
+export async function hetznerTokenFault(hetzner: Hetzner): Promise<string | undefined> {
+  const permissions = await hetzner.permissions();
   return { none: "is invalid", read: "is read-only", "read and write": undefined }[permissions];
 }
 
-export async function hetznerObjects(
-  project: HetznerProject,
-  signal: AbortSignal,
-): Promise<HetznerObjects> {
-  const [access, { token }] = [accessTo(project, signal), project];
+export async function hetznerObjects(hetzner: Hetzner): Promise<HetznerObjects> {
   const [servers, addresses, volumes, snapshots] = await Promise.all([
-    list(access, token, "servers", serverSchema),
-    list(access, token, "primary_ips", addressSchema),
-    list(access, token, "volumes", volumeSchema),
-    list(access, token, "images", snapshotSchema, "&type=snapshot"),
+    hetzner.list("servers", serverSchema),
+    hetzner.list("primary_ips", addressSchema),
+    hetzner.list("volumes", volumeSchema),
+    hetzner.list("images", snapshotSchema, "&type=snapshot"),
   ]);
   return { servers, addresses, volumes, snapshots };
 }
@@ -64,20 +51,20 @@ export async function hetznerObjects(
 const accepted = ["conflict", "locked", "not_found"];
 
 /** The provider does not remove a protection before a deletion. */
-export const unprotectServer = (project: HetznerProject, { id }: Server): Promise<unknown> =>
-  hetznerRequest(project, "POST", `servers/${id}/actions/change_protection`, {
+export const unprotectServer = (hetzner: Hetzner, { id }: Server): Promise<unknown> =>
+  hetzner.request("POST", `servers/${id}/actions/change_protection`, {
     body: { delete: false, rebuild: false },
     accepted,
   });
 
-export const unprotectAddress = (project: HetznerProject, { id }: Address): Promise<unknown> =>
-  hetznerRequest(project, "POST", `primary_ips/${id}/actions/change_protection`, {
+export const unprotectAddress = (hetzner: Hetzner, { id }: Address): Promise<unknown> =>
+  hetzner.request("POST", `primary_ips/${id}/actions/change_protection`, {
     body: { delete: false },
     accepted,
   });
 
-export const keepAddress = (project: HetznerProject, { id }: Address): Promise<unknown> =>
-  hetznerRequest(project, "PUT", `primary_ips/${id}`, { body: { auto_delete: false }, accepted });
+export const keepAddress = (hetzner: Hetzner, { id }: Address): Promise<unknown> =>
+  hetzner.request("PUT", `primary_ips/${id}`, { body: { auto_delete: false }, accepted });
 
-export const deleteVolume = (project: HetznerProject, { id }: Volume): Promise<unknown> =>
-  hetznerRequest(project, "DELETE", `volumes/${id}`, { accepted });
+export const deleteVolume = (hetzner: Hetzner, { id }: Volume): Promise<unknown> =>
+  hetzner.request("DELETE", `volumes/${id}`, { accepted });

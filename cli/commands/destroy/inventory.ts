@@ -24,20 +24,17 @@ const unanswered =
     );
   };
 
-export async function inventoryOf(
-  { vps, home }: Accounts,
-  signal: AbortSignal,
-): Promise<Inventory> {
+export async function inventoryOf({ vps, home }: Accounts): Promise<Inventory> {
   const [atHetzner, atHome] = await Promise.all([
-    vps && hetznerObjects(vps, signal).catch(unanswered("vps")),
-    home && proxmoxObjects(home, signal).catch(unanswered("home")),
+    vps && hetznerObjects(vps.client).catch(unanswered("vps")),
+    home && proxmoxObjects(home.client).catch(unanswered("home")),
   ]);
   return { vps: atHetzner, home: atHome };
 }
 
 /** @throws Error if a token cannot delete, which would stop the destruction halfway */
-export async function requireTokens({ vps, home }: Accounts, signal: AbortSignal): Promise<void> {
-  const refuse = (key: string, { provider }: Account, fault: string | undefined): void => {
+export async function requireTokens({ vps, home }: Accounts): Promise<void> {
+  const refuse = (key: string, { provider }: Account<unknown>, fault: string | undefined): void => {
     if (fault === undefined) return;
     const renewal = provider === undefined ? `hybrid secret set ${key}` : `follow ${tokenRunbook}`;
     const fix = fault.startsWith("lacks")
@@ -47,12 +44,7 @@ export async function requireTokens({ vps, home }: Accounts, signal: AbortSignal
       `hybrid:${key}: the token${provider === undefined ? "" : " in the state"} ${fault}. Fix: ${fix}`,
     );
   };
-  if (vps)
-    refuse("hcloudToken", vps, await hetznerTokenFault(vps, signal).catch(unanswered("vps")));
+  if (vps) refuse("hcloudToken", vps, await hetznerTokenFault(vps.client).catch(unanswered("vps")));
   if (home)
-    refuse(
-      "proxmoxApiToken",
-      home,
-      await proxmoxTokenFault(home, signal).catch(unanswered("home")),
-    );
+    refuse("proxmoxApiToken", home, await proxmoxTokenFault(home.client).catch(unanswered("home")));
 }

@@ -6,10 +6,9 @@ import { type ExportedState, pendingOperations } from "../../../config/pulumi/st
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings, Site } from "../../../config/schema";
 import { addressNote } from "../../deploy/adminAddress/note";
-import { backUpStateNow } from "../../backups/state/stackBackups";
+import { backUpStateNow } from "../../backups/state/backUp";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { createContext } from "../../stack/createContext";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
 import { removeJournal } from "../../backups/loss/journal";
 import { askLine } from "../../base/terminal/askLine";
@@ -58,18 +57,14 @@ async function survey(
   settings: Settings,
   pulumi: PulumiCli,
 ): Promise<Survey> {
-  const { directory, stack, options, interruption } = invocation;
+  const { stack, options, interruption } = invocation;
   const skippedSite = options.skipSite as Site | undefined;
   removeCorruptAttributes(await pulumi.backendUrl());
   const state = await pulumi.decryptedState();
   const { resources } = state.deployment;
   const fates = fatesOf(resources, skippedSite);
-  const accounts = await accountsOf(
-    createContext(directory, stack, settings),
-    resources,
-    skippedSite,
-  );
-  await requireTokens(accounts, interruption);
+  const accounts = accountsOf(invocation, resources, skippedSite);
+  await requireTokens(accounts);
   const started = destructionIn(state);
   const warnings = [...killedCreations(state, stack)];
   let claims = started?.claims ?? claimsInState(fates.inCluster);
@@ -98,7 +93,7 @@ async function survey(
     fates,
     claims,
     accounts,
-    inventory: await inventoryOf(accounts, interruption),
+    inventory: await inventoryOf(accounts),
   });
   return {
     accounts,
@@ -127,16 +122,13 @@ async function requireName(
     : new UsageError(`--confirm: ${message}`);
 }
 
-async function backUpState(
-  { directory, stack }: DestroyInvocation,
-  progress: Progress,
-): Promise<void> {
+async function backUpState(invocation: DestroyInvocation, progress: Progress): Promise<void> {
   try {
     const log = (line: string): void => {
       progress.log(`${line}\n`);
     };
     const { destinations } = await progress.phase("backing up the state", () =>
-      backUpStateNow(directory, stack, log),
+      backUpStateNow(invocation, { log }),
     );
     progress.say(`the state is backed up in ${destinations.join(" and ")}`);
   } catch (error) {
@@ -202,10 +194,10 @@ async function report(
   { plan, destruction }: Survey,
   skippedSite?: string,
 ): Promise<number> {
-  const { stack, accounts, progress, interruption } = context;
+  const { stack, accounts, progress } = context;
   const again = `hybrid destroy --stack ${stack}`;
   const inventory = await progress.phase("asking the vendors what is left", () =>
-    inventoryOf(accounts, interruption).catch(messageOf),
+    inventoryOf(accounts).catch(messageOf),
   );
   if (typeof inventory === "string") {
     progress.say(`The cluster is deleted, but what is left is unknown: ${inventory}`);

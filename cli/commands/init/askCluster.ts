@@ -1,3 +1,4 @@
+import type { StackContext } from "../../stack/context";
 import { askDns } from "./dns";
 import { askHomeSite } from "./homeSite";
 import type { Interview } from "../../deploy/interview/interview";
@@ -10,11 +11,12 @@ export async function askCluster(
   interview: Interview,
   document: StackDocument,
   stack: string,
+  { hetzner, proxmox }: Pick<StackContext, "hetzner" | "proxmox">,
 ): Promise<Readonly<Record<string, string>>> {
   nameCluster(document, stack);
   const tokens = {
-    ...(document.hasSite("vps") && (await askVpsSite(interview, document))),
-    ...(document.hasSite("home") && (await askHomeSite(interview, document, stack))),
+    ...(document.hasSite("vps") && (await askVpsSite(interview, document, hetzner))),
+    ...(document.hasSite("home") && (await askHomeSite(interview, document, proxmox))),
   };
   const domain = await askNames(interview, document, false);
   return { ...tokens, ...(await askDns(interview, document, domain, false)) };

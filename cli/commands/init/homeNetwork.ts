@@ -6,17 +6,10 @@ import { ipv4, ipv4Cidr } from "../../../config/formats";
 import { formatValue } from "../../../config/problem";
 import { settingsSchema } from "../../../config/schema";
 import { UnavailableError } from "../../base/unavailableError";
-import {
-  type ClusterResource,
-  guestAddresses,
-  type HostInterface,
-  hostInterfaces,
-  hostResolvers,
-} from "../../stack/vendors/proxmox";
+import type { ClusterResource, HostInterface, Proxmox } from "../../stack/vendors/proxmox";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import { answers, consecutive, freeAddresses, ownAddresses } from "./freeAddresses";
 import type { Interview } from "../../deploy/interview/interview";
-import type { ProxmoxAccount } from "../../deploy/interview/proxmoxAccount";
 
 export interface HomeNetwork {
   readonly bridge: string;
@@ -34,8 +27,8 @@ const isBridge = ({ type }: HostInterface): boolean => type === "bridge" || type
 const hostOnlyNetworks = ["127.0.0.0/8", "100.64.0.0/10"];
 
 /** The bridges that all hosts have, with the settings of the first host. */
-async function commonBridges({ access, token }: ProxmoxAccount, hosts: readonly string[]) {
-  const all = await Promise.all(hosts.map((host) => hostInterfaces(access, token, host)));
+async function commonBridges(account: Proxmox, hosts: readonly string[]) {
+  const all = await Promise.all(hosts.map((host) => account.interfaces(host)));
   const [interfaces = []] = all;
   const bridges = interfaces
     .filter(isBridge)
@@ -53,7 +46,7 @@ async function commonBridges({ access, token }: ProxmoxAccount, hosts: readonly 
 
 export async function askHomeNetwork(
   interview: Interview,
-  account: ProxmoxAccount,
+  account: Proxmox,
   hosts: readonly string[],
 ): Promise<HomeNetwork> {
   const { interfaces, bridges, usual } = await interview.untilFixed(() =>
@@ -101,8 +94,7 @@ export async function askHomeNetwork(
     },
   );
 
-  const { access, token } = account;
-  const resolvers = (await interview.untilFixed(() => hostResolvers(access, token, hosts[0] ?? "")))
+  const resolvers = (await interview.untilFixed(() => account.resolvers(hosts[0] ?? "")))
     .filter((one) => ipv4.safeParse(one).success)
     .filter(
       (one) => contains(lanCidr, one) || !hostOnlyNetworks.some((cidr) => contains(cidr, one)),
@@ -135,21 +127,19 @@ const requestsAtOnce = 8;
 
 /** The addresses that Proxmox has given to its hosts and guests. Those on a host that is offline are unknown. */
 async function knownAddresses(
-  { access, token }: ProxmoxAccount,
+  account: Proxmox,
   resources: readonly ClusterResource[],
 ): Promise<readonly string[]> {
   const hosts = resources.filter(({ type, status }) => type === "node" && status === "online");
   const guests = resources.filter(
     ({ vmid, node }) => vmid !== undefined && hosts.some((host) => host.node === node),
   );
-  const interfaces = await Promise.all(
-    hosts.map(({ node }) => hostInterfaces(access, token, node)),
-  );
+  const interfaces = await Promise.all(hosts.map(({ node }) => account.interfaces(node)));
   const addresses = interfaces.flat().flatMap(({ address }) => address ?? []);
   for (let start = 0; start < guests.length; start += requestsAtOnce) {
     const some = guests.slice(start, start + requestsAtOnce);
     // A guest may be deleted or migrated meanwhile.
-    const found = await Promise.allSettled(some.map((one) => guestAddresses(access, token, one)));
+    const found = await Promise.allSettled(some.map((one) => account.guestAddresses(one)));
     addresses.push(...found.flatMap((one) => (one.status === "fulfilled" ? one.value : [])));
   }
   return addresses;
@@ -157,7 +147,7 @@ async function knownAddresses(
 
 export async function askAddresses(
   interview: Interview,
-  account: ProxmoxAccount,
+  account: Proxmox,
   resources: readonly ClusterResource[],
   network: HomeNetwork,
   count: number,
@@ -168,7 +158,7 @@ export async function askAddresses(
     gateway,
     ...nameservers,
     ...own,
-    new URL(account.access.settings.sites.home.proxmox.endpoint).hostname,
+    new URL((await account.login()).endpoint).hostname,
     ...(await interview.untilFixed(() => knownAddresses(account, resources))),
   ]);
   // From outside the network, a firewall may answer for every address.

@@ -1,21 +1,11 @@
 import { UnavailableError } from "../../base/unavailableError";
 import { haPrivilege } from "../../health/doctor/proxmoxToken";
-import {
-  clusterHosts,
-  type ClusterResource,
-  clusterResources,
-  type Datastore,
-  datastoresOn,
-} from "../../stack/vendors/proxmox";
+import type { ClusterResource, Datastore, Proxmox } from "../../stack/vendors/proxmox";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Choice } from "../../base/terminal/dialog";
 import { askAddresses, askHomeNetwork, clusterNetworksBeside } from "./homeNetwork";
 import type { Interview } from "../../deploy/interview/interview";
-import {
-  askProxmoxAccount,
-  type ProxmoxAccount,
-  requirePrivileges,
-} from "../../deploy/interview/proxmoxAccount";
+import { askProxmoxAccount, requirePrivileges } from "../../deploy/interview/proxmoxAccount";
 import type { StackDocument } from "./stackDocument";
 import { fittedSizes, lackingMiB } from "./vmSizes";
 
@@ -27,8 +17,8 @@ const fileTypes = new Set(["btrfs", "cephfs", "cifs", "dir", "nfs"]);
 const allows = (content: string) => (datastore: Datastore) => datastore.content.includes(content);
 
 /** The datastores that are active on all hosts, the most suitable first. @throws UnavailableError */
-async function commonDatastores({ access, token }: ProxmoxAccount, hosts: readonly string[]) {
-  const all = await Promise.all(hosts.map((host) => datastoresOn(access, token, host)));
+async function commonDatastores(account: Proxmox, hosts: readonly string[]) {
+  const all = await Promise.all(hosts.map((host) => account.datastores(host)));
   const common = (all[0] ?? [])
     .filter(({ storage }) =>
       all.every((own) => own.some((one) => one.storage === storage && one.active)),
@@ -52,7 +42,7 @@ const datastoreChoice = ({ storage, avail, shared }: Datastore): Choice => ({
   label: `${storage} (${Math.floor(avail / 2 ** 30)} GiB free${shared ? ", shared" : ""})`,
 });
 
-async function askStorage(interview: Interview, account: ProxmoxAccount, hosts: readonly string[]) {
+async function askStorage(interview: Interview, account: Proxmox, hosts: readonly string[]) {
   const { disks, images } = await interview.untilFixed(() => commonDatastores(account, hosts));
   const diskDatastore = await interview.choice("datastore", disks.map(datastoreChoice), {
     offered: disks[0]?.storage,
@@ -88,25 +78,24 @@ function freeVmIds(resources: readonly ClusterResource[], count: number): readon
 export async function askHomeSite(
   interview: Interview,
   document: StackDocument,
-  stack: string,
+  proxmox: Proxmox,
 ): Promise<Readonly<Record<string, string>>> {
-  const account = await askProxmoxAccount(interview, stack);
-  const { access, token } = account;
+  const account = await askProxmoxAccount(interview, proxmox);
   const vms = document.nodesAt("home");
-  const online = (await interview.untilFixed(() => clusterHosts(access, token)))
+  const online = (await interview.untilFixed(() => account.hosts()))
     .filter((host) => host.online)
     .map(({ name }) => ({ value: name }))
     .toSorted((one, other) => one.value.localeCompare(other.value));
   const hosts = await interview.choices("hosts", online, vms.length);
   const storage = await askStorage(interview, account, hosts);
   const network = await askHomeNetwork(interview, account, hosts);
-  const resources = await interview.untilFixed(() => clusterResources(access, token));
+  const resources = await interview.untilFixed(() => account.resources());
   const hasGateway = document.has(["gateway", "address"]);
   const count = vms.length + Number(hasGateway);
   const addresses = await askAddresses(interview, account, resources, network, count);
 
   const { bridge, vlanId, ...lan } = network;
-  const { endpoint, insecure } = access.settings.sites.home.proxmox;
+  const { endpoint, insecure, token } = await account.login();
   document.set(["sites", "home"], {
     ...lan,
     proxmox: {

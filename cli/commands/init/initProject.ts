@@ -22,8 +22,9 @@ import { flagOf, type QuestionKey, questions, shapes } from "../../deploy/interv
 import { generateSealingKeys } from "../../stack/project/sealingKeys";
 import { StackDocument } from "./stackDocument";
 import { summaryOf, trialSummaryOf } from "./summary";
+import { extended, type StackContext } from "../../stack/context";
 
-export interface InitRequest extends Setting {
+export interface InitRequest extends Setting, Pick<StackContext, "hetzner" | "proxmox"> {
   readonly directory: string;
   /** Installs the Pulumi CLI. @returns the environment that finds it */
   readonly installPulumi: () => Promise<NodeJS.ProcessEnv>;
@@ -122,16 +123,15 @@ async function askStackFile(
   const { stack, cipher } = draft;
   const interview = new Interview(request, draft);
   const secrets = {
-    ...(await askCluster(interview, document, stack)),
+    ...(await askCluster(interview, document, stack, request)),
     ...(await askBackup(interview, document, directory)),
   };
   const values = { ...secrets, ...(await generateSealingKeys()) };
   const text = document.text(directory, { values, cipher });
   const settings = parseSettings(text, stack, dialog.warn, directory, features);
-  const context = {
-    ...createContext(directory, stack, settings),
+  const context = extended(createContext(directory, stack, settings), {
     secrets: () => Promise.resolve(values),
-  };
+  });
   // The stack has no state yet.
   const bucket = {
     name: "bucket",

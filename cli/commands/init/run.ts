@@ -10,6 +10,8 @@ export async function run({
   interruption,
   terminal,
   prepare,
+  hetzner,
+  proxmox,
 }: Invocation<Options>): Promise<number> {
   const directory = findProject(typedIn);
   const installPulumi = async (): Promise<NodeJS.ProcessEnv> => {
@@ -25,6 +27,8 @@ export async function run({
       env: process.env,
       interruption,
       installPulumi,
+      hetzner,
+      proxmox,
     });
   } catch (error) {
     if (!interruption.aborted) throw error;

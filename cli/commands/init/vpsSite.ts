@@ -9,13 +9,7 @@ import { type ServerType, serverTypes } from "../../../config/serverTypes";
 import { costThresholds } from "../../../policies/engine/costSettings";
 import { publicAddress } from "../../deploy/adminAddress/publicAddress";
 import { UnavailableError } from "../../base/unavailableError";
-import {
-  type HetznerAccess,
-  hetznerEndpoint,
-  type ServerOffer,
-  serverOffers,
-  tokenPermissions,
-} from "../../stack/vendors/hetzner";
+import type { Hetzner, ServerOffer } from "../../stack/vendors/hetzner";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
 import type { StackDocument } from "./stackDocument";
@@ -35,7 +29,7 @@ const tokenLength = 64;
 export const tokenSource =
   "In your project at https://console.hetzner.cloud, open Security, API tokens, and generate a token with Read & Write";
 
-async function checkedToken(access: HetznerAccess, token: string): Promise<string> {
+async function checkedToken(hetzner: Hetzner, token: string): Promise<string> {
   const fix = tokenSource.replace("In", "in");
   if (token.length !== tokenLength || !/^[\w-]+$/.test(token)) {
     const got = token.length === tokenLength ? "other characters" : `${token.length} characters`;
@@ -44,7 +38,7 @@ async function checkedToken(access: HetznerAccess, token: string): Promise<strin
       fix,
     );
   }
-  const permissions = await tokenPermissions(access, token);
+  const permissions = await hetzner.withToken(token).permissions();
   if (permissions === "read and write") return token;
   const seen =
     permissions === "read" ? "the token is read-only" : "Hetzner does not know the token";
@@ -132,10 +126,10 @@ export async function askTrialVps(interview: Interview, document: StackDocument)
 export async function askVpsSite(
   interview: Interview,
   document: StackDocument,
+  hetzner: Hetzner,
 ): Promise<Readonly<Record<string, string>>> {
   const { dialog, env, interruption } = interview.setting;
-  const access = { endpoints: { hetzner: hetznerEndpoint(env) }, signal: interruption };
-  const check = (token: string): Promise<string> => checkedToken(access, token);
+  const check = (token: string): Promise<string> => checkedToken(hetzner, token);
   const hcloudToken = await interview.secret("hcloudTokenFile", check, () => {
     dialog.say(`${tokenSource}.`);
   });
@@ -148,7 +142,7 @@ export async function askVpsSite(
     );
   }
   const offers = await interview.untilFixed(async () => {
-    const known = (await serverOffers(access, hcloudToken)).filter(
+    const known = (await hetzner.withToken(hcloudToken).offers()).filter(
       ({ type, location }) => type in sizes && location in locations,
     );
     if (known.length > 0) return known;

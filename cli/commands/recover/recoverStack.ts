@@ -1,11 +1,10 @@
 import { recoveryVariable } from "../../../config/keys/recoveryRun";
 import { PulumiCli } from "../../../config/pulumi/cli";
 import { projectDirectory } from "../../../config/root";
-import { secretCommands } from "../../../config/secrets";
-import { RecoveryError } from "../../stack/state/engine";
+import type { StackContext } from "../../stack/context";
 import { removeCorruptAttributes, type Unlocked, unlock } from "../../stack/state/lock";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
-import { type FindNumber, hetznerApi } from "../../deploy/recovery/vendors";
+import type { FindNumber } from "../../deploy/recovery/vendors";
 
 /** The stack to recover, in production or in the lab. */
 interface RecoverableStack {
@@ -17,31 +16,19 @@ interface RecoverableStack {
   readonly nextCommand: string;
 }
 
-/** A stack without a VPS has no token, and needs one only for the owner's resources at Hetzner. */
-async function hetznerOf(pulumi: PulumiCli, stack: string): Promise<FindNumber> {
-  const key = "hybrid:hcloudToken";
-  const token = await pulumi.run(["config", "get", key]);
-  if (token.code === 0) return hetznerApi(token.stdout.trim(), process.env["HCLOUD_ENDPOINT"]);
-  if (!/configuration key .* not found/.test(token.output))
-    throw new RecoveryError(token.output.trim());
-  const fix = `${secretCommands.hcloudToken} --stack ${stack}`;
-  return () => Promise.reject(new Error(`${key}: is not set. Fix: ${fix}`));
-}
-
 /** A stack of the backend to which the CLI is logged in. */
 async function loggedInStack(
-  stack: string,
+  { stack, hetzner }: Pick<StackContext, "stack" | "hetzner">,
   log: (line: string) => void,
 ): Promise<RecoverableStack> {
   const env = { ...process.env, [recoveryVariable]: "true" };
   const pulumi = new PulumiCli({ stack, cwd: projectDirectory(), env, interrupts: "program" });
   const url = await pulumi.backendUrl();
-  // The engine reads the state for a secret too.
   for (const file of removeCorruptAttributes(url)) log(`removed the corrupt file ${file}`);
   return {
     pulumi,
     unlock: () => unlock(pulumi, url),
-    findNumber: await hetznerOf(pulumi, stack),
+    findNumber: hetzner.findId,
     nextCommand: `hybrid up --stack ${stack}`,
   };
 }
@@ -75,5 +62,7 @@ export async function recover(
 }
 
 /** Recovers a stack of the backend to which the CLI is logged in. */
-export const recoverStack = async (stack: string, log: (line: string) => void): Promise<number> =>
-  recover(await loggedInStack(stack, log), log);
+export const recoverStack = async (
+  context: Pick<StackContext, "stack" | "hetzner">,
+  log: (line: string) => void,
+): Promise<number> => recover(await loggedInStack(context, log), log);

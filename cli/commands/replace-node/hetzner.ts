@@ -2,34 +2,25 @@ import { type Json, textAt, valueAt } from "../../../config/json";
 import { unwrapSecrets } from "../../../config/pulumi/state";
 import type { VpsNodeSettings } from "../../../config/schema";
 import { createContext } from "../../stack/createContext";
-import { jsonBody, sendRequest } from "../../base/http/request";
+import { jsonBody } from "../../base/http/request";
 import { setSecretCommand } from "../../stack/secrets";
-import { tokenPermissions } from "../../stack/vendors/hetzner";
+import type { Hetzner } from "../../stack/vendors/hetzner";
 import { waitFor } from "../../deploy/nodes/health";
 import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
 import { machineOf } from "../../deploy/nodes/machine";
 import { tokenRunbook } from "../../stack/vendors/rejectedToken";
 
-interface HetznerApi {
-  readonly endpoint: string;
-  readonly authorization: string;
-}
-
 /** An address that Hetzner has created with a server is deleted with it, unless its auto delete is off. */
 async function keepAddress(
   stack: Stack,
-  { endpoint, authorization }: HetznerApi,
+  hetzner: Hetzner,
   { name, primaryIpv4 }: VpsNodeSettings,
 ): Promise<void> {
   if (primaryIpv4 === undefined) return;
   const { id, address } = primaryIpv4;
   stack.log(`  switching off the auto delete of ${address} …`);
-  const url = `${endpoint}/primary_ips/${id}`;
-  const body = JSON.stringify({ auto_delete: false });
-  const reply = jsonBody(
-    url,
-    await sendRequest(url, { method: "PUT", authorization, body }),
-  ) as Json;
+  const response = await hetzner.send("PUT", `primary_ips/${id}`, { auto_delete: false });
+  const reply = jsonBody(hetzner.endpoint, response) as Json;
   if (valueAt(reply, "primary_ip", "auto_delete") === false) return;
   const reason = textAt(reply, "error", "message") || "unexpected response";
   throw new Error(
@@ -38,33 +29,24 @@ async function keepAddress(
 }
 
 /** The provider does not remove the protection before a deletion. */
-async function unprotectServer(
-  stack: Stack,
-  { endpoint, authorization }: HetznerApi,
-  node: DeployedNode,
-): Promise<void> {
+async function unprotectServer(stack: Stack, hetzner: Hetzner, node: DeployedNode): Promise<void> {
   const id = machineOf(stack, node)?.id;
   if (id === undefined) return;
-  const server = `${endpoint}/servers/${id}`;
-  const body = JSON.stringify({ delete: false, rebuild: false });
-  const action = `${server}/actions/change_protection`;
-  const response = await sendRequest(action, { method: "POST", authorization, body });
+  const action = `servers/${id}/actions/change_protection`;
+  const response = await hetzner.send("POST", action, { delete: false, rebuild: false });
   if (response.status === 404) return;
   if (response.status >= 400) {
-    const reason = textAt(jsonBody(action, response) as Json, "error", "message");
+    const reason = textAt(jsonBody(hetzner.endpoint, response) as Json, "error", "message");
     throw new Error(`Hetzner does not remove the protection of ${node.name}: ${reason}`);
   }
   await waitFor(stack, "Hetzner", async () => {
-    const found = jsonBody(server, await sendRequest(server, { authorization })) as Json;
+    const found = await hetzner.request("GET", `servers/${id}`);
     return valueAt(found, "server", "protection", "delete") === false ? [] : ["still protected"];
   });
 }
 
-async function hetznerApi({ name, settings }: Stack): Promise<HetznerApi> {
-  const { secrets, endpoints } = createContext(".", name, settings);
-  const authorization = `Bearer ${(await secrets())["hcloudToken"] ?? ""}`;
-  return { endpoint: endpoints.hetzner, authorization };
-}
+const hetznerOf = ({ name, settings }: Stack): Hetzner =>
+  createContext(".", name, settings).hetzner;
 
 /** The token of the server's provider. A run with targets uses it in place of the one in the stack file. */
 function storedToken(stack: Stack, node: DeployedNode): string {
@@ -80,15 +62,13 @@ function storedToken(stack: Stack, node: DeployedNode): string {
 
 async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly string[]> {
   const context = createContext(".", stack.name, stack.settings);
-  const token = (await context.secrets())["hcloudToken"] ?? "";
+  const token = await context.hetzner.token();
   const refusal = (fault: string): readonly string[] => [
     `hybrid:hcloudToken: the token is ${fault}. ` +
       `Fix: create one with read and write permissions, run '${setSecretCommand(context, "hcloudToken")}', ` +
       `then follow ${tokenRunbook}`,
   ];
-  const { status } = await sendRequest(`${context.endpoints.hetzner}/servers?per_page=1`, {
-    authorization: `Bearer ${token}`,
-  });
+  const { status } = await context.hetzner.send("GET", "servers?per_page=1");
   if (status === 401) return refusal("invalid");
   if (status !== 200) {
     return [
@@ -97,7 +77,11 @@ async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly
     ];
   }
   // A token whose permissions stay unknown must not block a repair.
-  const permissionsOf = (one: string) => tokenPermissions(context, one).catch(() => undefined);
+  const permissionsOf = (one: string) =>
+    context.hetzner
+      .withToken(one)
+      .permissions()
+      .catch(() => undefined);
   if ((await permissionsOf(token)) === "read") return refusal("read-only");
   const stored = storedToken(stack, node);
   if (stored === "" || stored === token) return [];
@@ -113,8 +97,7 @@ async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly
 async function addressRefusals(stack: Stack, node: VpsNodeSettings): Promise<readonly string[]> {
   if (node.primaryIpv4 === undefined) return [];
   const { id, address } = node.primaryIpv4;
-  const { endpoint, authorization } = await hetznerApi(stack);
-  const { status } = await sendRequest(`${endpoint}/primary_ips/${id}`, { authorization });
+  const { status } = await hetznerOf(stack).send("GET", `primary_ips/${id}`);
   if (status === 200) return [];
   if (status !== 404) {
     return [
@@ -141,7 +124,7 @@ export async function hetznerRefusals(
 /** Lets Hetzner delete a server, but not its address. */
 export async function prepareServerDeletion(stack: Stack, node: DeployedNode): Promise<void> {
   if (node.site !== "vps") return;
-  const api = await hetznerApi(stack);
+  const api = hetznerOf(stack);
   await keepAddress(stack, api, node);
   await unprotectServer(stack, api, node);
 }

@@ -102,6 +102,8 @@ export function bucketContextOf(
     identity,
     secrets: doctor.secrets,
     run: doctor.run,
+    bucket: doctor.bucket,
+    pulumi: doctor.pulumi,
   };
 }
 

@@ -4,7 +4,6 @@ import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
 import type { Plan, PlannedResource } from "../../deploy/guard/plan";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
-import { hetznerApi } from "../../deploy/recovery/vendors";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import { guardPlan } from "../../deploy/up/guard";
 import { livePreview, refreshMovedVms } from "../../deploy/up/preview";
@@ -61,12 +60,8 @@ export async function importOrphans(run: RestoreRun, unfinished: readonly string
     env: { ...process.env, [recoveryVariable]: "true" },
     interrupts: "program",
   });
-  const findNumber = hetznerApi(
-    (await doctor.secrets())["hcloudToken"]?.trim() ?? "",
-    doctor.endpoints.hetzner,
-  );
   const { problems } = await progress.phase("looking for resources that the state lacks", () =>
-    adoptOrphans(pulumi, findNumber, { unfinished }),
+    adoptOrphans(pulumi, doctor.hetzner.findId, { unfinished }),
   );
   if (problems.length > 0) throw new Error(problems.join("\n"));
 }

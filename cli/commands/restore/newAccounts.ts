@@ -1,5 +1,4 @@
 import type { Change } from "../../../config/fix";
-import { tokenPermissions } from "../../stack/vendors/hetzner";
 import { InvalidAnswer } from "../../deploy/interview/answers";
 import { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, showSetup } from "../../deploy/interview/proxmoxAccount";
@@ -12,7 +11,7 @@ export async function askNewAccounts(
   run: RestoreRun,
   { silence }: Views,
 ): Promise<{ readonly run: RestoreRun; readonly edits: StackEdits }> {
-  const { stack, options, interruption, doctor } = run;
+  const { options, interruption, doctor } = run;
   const { lost, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
   const interview = new Interview({
     dialog: await run.terminal.dialog(),
@@ -24,7 +23,8 @@ export async function askNewAccounts(
   let { settings } = run;
   if (lost.includes("vps") && (silence.vps ?? hcloudTokenFile) !== undefined) {
     const token = await interview.secret("hcloudTokenFile", async (answer) => {
-      if ((await tokenPermissions(doctor, answer)) === "read and write") return answer;
+      if ((await doctor.hetzner.withToken(answer).permissions()) === "read and write")
+        return answer;
       throw new InvalidAnswer("expected a token of Hetzner that can read and write");
     });
     Object.assign(secrets, { hcloudToken: token, hcloudCsiToken: token });
@@ -33,8 +33,8 @@ export async function askNewAccounts(
     if (!interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts)
       showSetup(interview);
     interview.require(["proxmox", "proxmoxTokenFile"]);
-    const { access, token } = await askProxmoxAccount(interview, stack);
-    const [{ home }, given] = [settings.sites, access.settings.sites.home.proxmox];
+    const account = await askProxmoxAccount(interview, doctor.proxmox);
+    const [{ home }, { token, ...given }] = [settings.sites, await account.login()];
     secrets["proxmoxApiToken"] = token;
     for (const key of ["endpoint", "insecure"] as const) {
       if (given[key] !== home.proxmox[key])

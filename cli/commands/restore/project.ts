@@ -3,8 +3,12 @@ import path from "node:path";
 import { run } from "../../../config/processes";
 import { program } from "../../../config/root";
 import { stackNames } from "../../../config/stackNames";
-import { warnOfLostFolder } from "../../backups/state/fetch";
-import { fetchArchive, writeKeys, writeProject } from "../../backups/state/fetchProject";
+import {
+  fetchArchive,
+  finishFetch,
+  writeFetchedProject,
+  writeKeys,
+} from "../../backups/state/fetchProject";
 import { maximumTime } from "../../base/time";
 import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";
@@ -12,7 +16,6 @@ import { selectStack } from "../../stack/selectStack";
 import { replaceFile } from "../../base/files/newFile";
 import { Progress } from "../../base/terminal/progress";
 import { readSheet } from "../../backups/sheet/readSheet";
-import { recordSheet } from "../../backups/sheet/record";
 import { sheetFile } from "../../backups/sheet/sheet";
 import { ensureTools } from "../../base/tools/ensureTools";
 import type { RestoreInvocation } from "./context";
@@ -82,7 +85,7 @@ export async function ensureProject(
   const isComplete = !replaces && existsSync(path.join(directory, "Pulumi.yaml"));
   if (isComplete && file === undefined) return { stack: selectStack(directory, options.stack) };
 
-  const sheet = await readSheet(file);
+  const sheet = await readSheet(invocation.terminal, file);
   const { stack } = sheet;
   if ((options.stack ?? stack) !== stack) {
     throw new UsageError(
@@ -90,23 +93,21 @@ export async function ensureProject(
     );
   }
   await ensureTools(["rclone"], interruption);
-  const place = { directory, log: console.log };
   // Its fixes name `hybrid state fetch`: the `--at` of this command sets only the data back.
-  const archive = await fetchArchive({ sheet, at: maximumTime, file }, place.log);
-  place.log(`the backup of ${archive.time.toISOString()} is authentic`);
+  const archive = await fetchArchive(invocation, { sheet, at: maximumTime, file });
+  invocation.terminal.print(`the backup of ${archive.time.toISOString()} is authentic`);
   if (isComplete && stackNames(directory).includes(stack)) {
-    writeKeys(sheet, place);
+    writeKeys(invocation, sheet);
     return { stack };
   }
   const beforeWriting = (): void => {
     replaceFile(marker, "");
   };
-  writeProject(archive, { sheet, replaces }, { ...place, beforeWriting });
-  if (options.replace) place.log("Omit --replace from now on: it would overwrite your edits.");
+  writeFetchedProject(invocation, archive, { sheet, replaces, beforeWriting });
+  if (options.replace)
+    invocation.terminal.print("Omit --replace from now on: it would overwrite your edits.");
   moveLocalRemote(directory);
-  // The doctor only asks for a new sheet if this fails.
-  await recordSheet(directory, stack).catch(() => undefined);
-  await warnOfLostFolder(directory, stack);
+  await finishFetch(invocation, stack);
   const { content } = archive;
   const hasNewPackages = content?.hybrid.isClone === false && "package-lock.json" in content.files;
   if (hasNewPackages) await installPackages(invocation, stack);

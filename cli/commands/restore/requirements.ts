@@ -13,8 +13,6 @@ import { proxmoxToken } from "../../health/doctor/proxmoxToken";
 import { secretsSet } from "../../health/doctor/secretsSet";
 import { maskSecrets } from "../../base/terminal/printable";
 import { runChecks } from "../../health/checks/runChecks";
-import { requireSecret } from "../../stack/secrets";
-import { serverOffers } from "../../stack/vendors/hetzner";
 import type { RestoreRun } from "./context";
 import type { Views } from "./vendors";
 
@@ -55,7 +53,7 @@ async function soldOut(
 ): Promise<readonly string[]> {
   const { nodes, sites } = settings;
   if (!nodes.some(({ name, site }) => site === "vps" && created.includes(name))) return [];
-  const offers = await serverOffers(doctor, await requireSecret(doctor, "hcloudToken"));
+  const offers = await doctor.hetzner.offers();
   return nodes.flatMap((node, index) => {
     if (node.site !== "vps" || !created.includes(node.name)) return [];
     const place = locationOf(node, sites);

@@ -1,5 +1,6 @@
 import { type Change, typeOption } from "../../../config/fix";
 import { fullKey } from "../../../config/stackKeys";
+import { extended } from "../../stack/context";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 import type { RestoreRun } from "./context";
 
@@ -20,7 +21,7 @@ export function withPending(
     ...(await run.doctor.secrets()),
     ...secrets,
   });
-  return { ...run, settings, doctor: { ...run.doctor, settings, secrets: merged } };
+  return { ...run, settings, doctor: extended(run.doctor, { settings, secrets: merged }) };
 }
 
 export const editLines = ({ changes, secrets }: StackEdits): readonly string[] => [

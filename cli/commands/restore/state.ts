@@ -5,20 +5,19 @@ import { PulumiCli } from "../../../config/pulumi/cli";
 import { type PulumiError, withFix } from "../../../config/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../../config/pulumi/state";
 import { decodeText } from "../../../config/yamlText";
-import { backUp } from "../../backups/state/backUp";
-import { destinationsOf, stackSettings } from "../../backups/state/destinations";
+import { backUpStateNow } from "../../backups/state/backUp";
+import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
 import { projectName } from "../../stack/project/pulumiFiles";
-import { restore } from "../../backups/state/restore";
+import { restoreAccess, restoreState } from "../../backups/state/restore";
 import { maximumTime } from "../../base/time";
-import { restoreAccess, storedSheet } from "../../backups/state/run";
-import { readBackup, selectBackup } from "../../backups/state/selectBackup";
+import { storedSheet } from "../../backups/sheet/sheet";
+import { readBackup, selectStateBackup } from "../../backups/state/selectBackup";
 import { hasSettings } from "../../backups/state/settings";
 import { hasBucket } from "../../backups/state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
 import { askBackend, hasBackend } from "../../deploy/interview/backend";
 import { Interview } from "../../deploy/interview/interview";
-import { confirm } from "../../base/terminal/confirm";
 import { removeCorruptAttributes } from "../../stack/state/lock";
 import { kubernetesAuthority } from "../../deploy/recovery/machineSecrets";
 import { identityFile } from "../../stack/passphrase";
@@ -60,7 +59,7 @@ export function stateFault(current: ExportedState, backup: ExportedState): strin
 
 /** Restores the state, unless the backend has one. */
 export async function ensureState(invocation: RestoreInvocation): Promise<void> {
-  const { directory, stack, interruption } = invocation;
+  const { directory, stack } = invocation;
   const { log } = console;
   await logIn(invocation);
   await usePassphrase(invocation);
@@ -79,20 +78,18 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
     );
   }
   const { sources, keys } = await restoreAccess(
-    directory,
-    stack,
+    invocation,
     await stackSettings(directory, stack, "restore"),
   );
   const identities = await readIdentities(decodeText(readFileSync(file)));
   const request = { stack, identities, keys, at: maximumTime };
   if (!hasState) {
-    const ask = process.stdin.isTTY
-      ? (question: string) => confirm(question, interruption)
-      : undefined;
-    await restore(
-      { ...request, replaces: false, forgetsPending: true },
-      { pulumi, sources, directory, log, confirm: ask },
-    );
+    await restoreState(invocation.open({ stack }), {
+      ...request,
+      sources,
+      replaces: false,
+      forgetsPending: true,
+    });
     return;
   }
   const selection = {
@@ -101,7 +98,7 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
     command: `hybrid state restore --stack ${stack}`,
   };
   const quiet = (): void => undefined;
-  const archive = await selectBackup(selection, sources, quiet)
+  const archive = await selectStateBackup(selection, sources, quiet)
     .then((backup) => readBackup(backup, selection, quiet))
     .catch((error: unknown) => {
       log(`warning: the state was not compared with its backup: ${messageOf(error)}`);
@@ -115,18 +112,19 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
 }
 
 /** Backs up state and journal to where the sheet leads. Another destination may be at the lost site. */
-export async function saveProgress({ directory, stack, progress }: RestoreRun): Promise<void> {
+export async function saveProgress({
+  directory,
+  stack,
+  progress,
+  doctor,
+}: RestoreRun): Promise<void> {
   if (!hasBucket(directory, stack) && !hasSettings(directory)) return;
   const settings = await stackSettings(directory, stack, "backup");
   const used = settings.usesBucket ? { ...settings, remote: undefined } : settings;
-  const context = {
-    pulumi: new PulumiCli(),
-    recipients: settings.recipients,
-    destinationsOf: () => destinationsOf(directory, stack, used),
-    directory,
-    log: (line: string): void => {
-      progress.log(`${line}\n`);
-    },
+  const log = (line: string): void => {
+    progress.log(`${line}\n`);
   };
-  await progress.phase("backing up the state", () => backUp(context, stack));
+  await progress.phase("backing up the state", () =>
+    backUpStateNow(doctor, { settings: used, log }),
+  );
 }

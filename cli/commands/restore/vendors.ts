@@ -8,14 +8,7 @@ import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import { proxmoxTokenFault } from "../../deploy/removal/proxmox";
 import type { Resource } from "../../stack/state/resources";
 import type { CheckContext } from "../../stack/checkContext";
-import { requireSecret } from "../../stack/secrets";
-import { list } from "../../stack/vendors/hetzner";
-import {
-  type ClusterResource,
-  clusterResources,
-  datastoresOn,
-  disksOn,
-} from "../../stack/vendors/proxmox";
+import type { ClusterResource } from "../../stack/vendors/proxmox";
 import type { RestoreRun } from "./context";
 
 const named = z.object({ id: z.number(), name: z.string() });
@@ -63,46 +56,48 @@ const collections = [
   ["hcloud:index/placementGroup:PlacementGroup", "placement_groups"],
 ] as const;
 
-type Access = CheckContext & { readonly signal: AbortSignal };
-
-async function askHetzner(access: Access, { vps }: Accounts): Promise<HetznerView> {
-  const token = await requireSecret(access, "hcloudToken");
+async function askHetzner({ hetzner }: CheckContext, { vps }: Accounts): Promise<HetznerView> {
+  const token = await hetzner.token();
   const lists = collections.map(
-    async ([type, key]) => [type, await list(access, token, key, named)] as const,
+    async ([type, key]) => [type, await hetzner.list(key, named)] as const,
   );
   return {
-    isSameAccount: vps?.token.trim() === token,
+    isSameAccount: (await vps?.client.token())?.trim() === token,
     objects: Object.fromEntries(await Promise.all(lists)),
-    volumes: await list(access, token, "volumes", volumeSchema),
+    volumes: await hetzner.list("volumes", volumeSchema),
   };
 }
 
-async function askProxmox(access: Access, { home }: Accounts): Promise<ProxmoxView> {
-  const token = await requireSecret(access, "proxmoxApiToken");
+async function askProxmox(
+  { proxmox, settings }: CheckContext,
+  { home }: Accounts,
+): Promise<ProxmoxView> {
+  const { token } = await proxmox.login();
   // Without its privileges, a token gets empty lists.
-  const fault = await proxmoxTokenFault({ ...access, token }, access.signal);
+  const fault = await proxmoxTokenFault(proxmox);
   if (fault !== undefined) throw new Error(`hybrid:proxmoxApiToken ${fault}`);
-  const resources = await clusterResources(access, token);
+  const resources = await proxmox.resources();
   const [disks, unlisted]: [HomeDisk[], string[]] = [[], []];
   for (const { node: host, status } of resources.filter(({ type }) => type === "node")) {
     if (status !== "online") {
       unlisted.push(`the host ${host}`);
       continue;
     }
-    const used = Object.values(datastoresByClass(access.settings.sites.home.proxmox));
-    for (const { storage, content, active, shared: isShared } of await datastoresOn(
-      access,
-      token,
-      host,
-    )) {
+    const used = Object.values(datastoresByClass(settings.sites.home.proxmox));
+    for (const { storage, content, active, shared: isShared } of await proxmox.datastores(host)) {
       if (active && content.includes("images")) {
-        const found = await disksOn(access, token, host, storage);
+        const found = await proxmox.disks(host, storage);
         disks.push(...found.map((disk) => ({ ...disk, host, isShared })));
       } else if (used.includes(storage)) unlisted.push(`the datastore ${storage} of ${host}`);
     }
   }
   const guests = resources.filter(({ vmid }) => vmid !== undefined);
-  return { isSameAccount: home?.token.trim() === token, guests, disks, unlisted };
+  return {
+    isSameAccount: (await home?.client.login())?.token.trim() === token,
+    guests,
+    disks,
+    unlisted,
+  };
 }
 
 /** Asks the vendors, with the tokens of the stack file. @param resources of the decrypted state */
@@ -110,14 +105,14 @@ export async function askVendors(
   { doctor, interruption: signal }: Pick<RestoreRun, "doctor" | "interruption">,
   resources: readonly Resource[],
 ): Promise<Views> {
-  const former = await accountsOf(doctor, resources);
+  const former = accountsOf(doctor, resources);
   const silence: Partial<Record<Site, string>> = {};
   const ask = async <View>(
     site: Site,
-    read: (access: Access, accounts: Accounts) => Promise<View>,
+    read: (context: CheckContext, accounts: Accounts) => Promise<View>,
   ) => {
     try {
-      return hasSite(doctor.settings, site) ? await read({ ...doctor, signal }, former) : undefined;
+      return hasSite(doctor.settings, site) ? await read(doctor, former) : undefined;
     } catch (error) {
       signal.throwIfAborted();
       silence[site] = messageOf(error);

@@ -1,15 +1,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { canonicalRoots } from "../../../config/certificates/roots";
-import { PulumiCli } from "../../../config/pulumi/cli";
 import { readStackFile } from "../../../config/stackFile";
 import { decodeText } from "../../../config/yamlText";
 import { authenticationKeyOf, passphrasesOf, unlock } from "../../backups/state/authentication";
+import type { StateSource } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
 import { hybridSource } from "../../backups/state/hybridSource";
 import { projectName } from "../../stack/project/pulumiFiles";
-import { bucketOf, saltOfStackFile } from "../../backups/state/stackBucket";
+import { saltOfStackFile, stateBucketOf } from "../../backups/state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Sheet } from "../../backups/sheet/sheet";
 
@@ -23,10 +23,10 @@ async function identityIn(file: string, recipients: readonly string[]) {
   return undefined;
 }
 
-async function stackKey(directory: string, stack: string): Promise<Partial<Sheet>> {
+async function stackKey({ directory, stack, pulumi }: StateSource): Promise<Partial<Sheet>> {
   const salt = saltOfStackFile(readStackFile(directory, stack));
   if (salt === undefined) {
-    const authenticationKey = await authenticationKeyOf(new PulumiCli({ stack }));
+    const authenticationKey = await authenticationKeyOf(pulumi);
     if (authenticationKey !== undefined) return { authenticationKey };
     throw new Error(`${stack}: the state has no seed yet. Fix: hybrid up --stack ${stack}`);
   }
@@ -44,14 +44,11 @@ export interface Collected {
 }
 
 /** Collects the values of the sheet. Each key is checked against what it must decrypt. */
-export async function collectSheet(
-  directory: string,
-  stack: string,
-  identityFile: string,
-): Promise<Collected> {
-  const key = await stackKey(directory, stack);
+export async function collectSheet(context: StateSource, identityFile: string): Promise<Collected> {
+  const { directory, stack, pulumi } = context;
+  const key = await stackKey(context);
   const { recipients, remote } = await stackSettings(directory, stack, "backup");
-  const bucket = await bucketOf(directory, stack);
+  const bucket = await stateBucketOf(context);
   const identity = await identityIn(identityFile, recipients);
   const { version, source, isClone } = hybridSource(directory);
   const { settings, keys } = bucket ?? {};
@@ -70,7 +67,7 @@ export async function collectSheet(
         }),
     identity,
     ...key,
-    backend: await new PulumiCli().backendUrl().catch(() => undefined),
+    backend: await pulumi.backendUrl().catch(() => undefined),
     version,
     ...(source !== "" && { [isClone ? "clone" : "source"]: source }),
   };

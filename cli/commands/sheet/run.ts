@@ -9,12 +9,11 @@ import { collectSheet } from "./collect";
 import { recordSheet } from "../../backups/sheet/record";
 import { formatSheet, sheetFile } from "../../backups/sheet/sheet";
 
-export async function run({
-  directory,
-  stack,
-  options,
-}: Invocation<{ readonly save: boolean; readonly identity: string | undefined }>): Promise<number> {
-  if (!options.save && !process.stdout.isTTY) {
+export async function run(
+  invocation: Invocation<{ readonly save: boolean; readonly identity: string | undefined }>,
+): Promise<number> {
+  const { directory, stack, options, terminal } = invocation;
+  if (!options.save && !terminal.streams.stdout.isTTY) {
     throw new UsageError(
       `the sheet gives full control, so it goes only to a terminal or to keys/. Fix: hybrid sheet --stack ${stack} --save`,
     );
@@ -25,16 +24,16 @@ export async function run({
       `--identity: expected an existing file, got "${identity}". Fix: correct the path`,
     );
   }
-  const { sheet, warnings } = await collectSheet(directory, stack, identity);
+  const { sheet, warnings } = await collectSheet(invocation, identity);
   const file = sheetFile(directory, stack);
   if (options.save) {
     createKeysFolder(directory);
     replaceFile(file, formatSheet(sheet), privateMode);
-    process.stdout.write(
-      `${path.relative(directory, file)}: written. It gives full control of the cluster. Print it, or copy it to a password manager.\n`,
+    terminal.print(
+      `${path.relative(directory, file)}: written. It gives full control of the cluster. Print it, or copy it to a password manager.`,
     );
-  } else process.stdout.write(formatSheet(sheet));
-  await recordSheet(directory, stack);
-  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
+  } else terminal.streams.stdout.write(formatSheet(sheet));
+  await recordSheet(invocation);
+  for (const warning of warnings) terminal.warn(warning);
   return exitCodes.success;
 }

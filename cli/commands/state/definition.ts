@@ -20,7 +20,7 @@ export const stateBackupCommand = defineCommand({
   needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
   stopsAtOnce: true,
   examples: ["hybrid state backup", "hybrid state backup --all"],
-  load: async () => ({ run: (await import("../../backups/state/run")).runBackup }),
+  load: () => import("./backup"),
 });
 
 export const stateBackupsCommand = defineCommand({
@@ -30,7 +30,7 @@ export const stateBackupsCommand = defineCommand({
   needs: () => ({ tools: ["rclone"] }),
   stopsAtOnce: true,
   examples: ["hybrid state backups"],
-  load: async () => ({ run: (await import("../../backups/state/run")).runList }),
+  load: () => import("./backups"),
 });
 
 export const stateFetchCommand = defineCommand({
@@ -54,7 +54,7 @@ export const stateFetchCommand = defineCommand({
   needs: () => ({ tools: ["rclone"] }),
   stopsAtOnce: true,
   examples: ["hybrid state fetch", "hybrid state fetch ~/sheet.txt --at 2026-11-21"],
-  load: () => import("../../backups/state/fetch"),
+  load: () => import("./fetch"),
 });
 
 export const stateRestoreCommand = defineCommand({
@@ -78,7 +78,7 @@ export const stateRestoreCommand = defineCommand({
     "hybrid state restore --stack main --identity identity.txt",
     "hybrid state restore --stack main --at 2026-11-21T22:45:00Z --replace",
   ],
-  load: async () => ({ run: (await import("../../backups/state/run")).runRestore }),
+  load: () => import("./restore"),
 });
 
 export const stateForgetHomeCommand = defineCommand({

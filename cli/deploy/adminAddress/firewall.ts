@@ -1,7 +1,7 @@
 import { isList, type Json, type JsonObject, objectsAt } from "../../../config/json";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { withChanges } from "../../stack/state/stateEdits";
-import { type HetznerProject, hetznerRequest } from "../../stack/vendors/hetznerRequest";
+import type { Hetzner } from "../../stack/vendors/hetzner";
 import { isAdmitted, kubernetesPort, talosPort } from "./diagnosis";
 
 /** The cluster's firewall, as Hetzner has it now. */
@@ -17,8 +17,8 @@ function sourcesOf(rule: JsonObject, key: string): readonly string[] {
 const isRuleOf = (port: number, rule: JsonObject): boolean =>
   rule["direction"] === "in" && rule["protocol"] === "tcp" && rule["port"] === `${port}`;
 
-export const readFirewall = async (project: HetznerProject, id: string): Promise<Firewall> => ({
-  rules: objectsAt(await hetznerRequest(project, "GET", `firewalls/${id}`), "firewall", "rules"),
+export const readFirewall = async (project: Hetzner, id: string): Promise<Firewall> => ({
+  rules: objectsAt(await project.request("GET", `firewalls/${id}`), "firewall", "rules"),
 });
 
 export const admits = ({ rules }: Firewall, address: string): boolean =>
@@ -55,7 +55,7 @@ function changed(
 
 /** Changes the two rules at Hetzner. All others stay. */
 export async function changeAdminRules(
-  project: HetznerProject,
+  project: Hetzner,
   id: string,
   change: AdminChange,
 ): Promise<void> {
@@ -68,7 +68,7 @@ export async function changeAdminRules(
       ),
     ),
   );
-  await hetznerRequest(project, "POST", `firewalls/${id}/actions/set_rules`, {
+  await project.request("POST", `firewalls/${id}/actions/set_rules`, {
     body: { rules: sent },
   });
 }

@@ -7,7 +7,6 @@ import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
 import { connectionError } from "../../health/doctor/reachability";
-import { requireSecret } from "../../stack/secrets";
 import { writeAtomically } from "../../base/files/atomicFile";
 import { NotYet } from "../../base/wait";
 import type { UpContext } from "../up/context";
@@ -86,10 +85,7 @@ export async function recoverAccess(
   const address = await addressTowards(servers, interruption);
   if (resource?.id === undefined || address === undefined) return false;
   const { id } = resource;
-  const project = {
-    endpoint: context.endpoints.hetzner,
-    token: await requireSecret(context, "hcloudToken"),
-  };
+  const project = context.hetzner;
   // A firewall that cannot be read explains nothing.
   const firewall = await readFirewall(project, id).catch(() => undefined);
   if (firewall === undefined || admits(firewall, address)) return false;

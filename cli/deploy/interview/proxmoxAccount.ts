@@ -3,15 +3,10 @@ import { formatValue } from "../../../config/problem";
 import { UnavailableError } from "../../base/unavailableError";
 import { requiredPrivileges } from "../../health/doctor/proxmoxToken";
 import { sendRequest, UntrustedCertificateError } from "../../base/http/request";
-import { type ProxmoxAccess, tokenPrivileges } from "../../stack/vendors/proxmox";
+import type { Proxmox } from "../../stack/vendors/proxmox";
 import { shellWord } from "../../base/terminal/shell";
 import { InvalidAnswer } from "./answers";
 import type { Interview } from "./interview";
-
-export interface ProxmoxAccount {
-  readonly access: ProxmoxAccess;
-  readonly token: string;
-}
 
 const [user, tokenName, role] = ["hybrid@pve", "pulumi", "hybrid"];
 const privilegesPerLine = 4;
@@ -80,12 +75,13 @@ function tokenIn(answer: string): string {
 
 /** @throws UnavailableError with the command that grants what the token lacks */
 export async function requirePrivileges(
-  { access, token }: ProxmoxAccount,
+  proxmox: Proxmox,
   needed: readonly string[],
 ): Promise<void> {
+  const { token } = await proxmox.login();
   const id = token.slice(0, token.lastIndexOf("="));
   const [owner = "", name = ""] = id.split("!").map(shellWord);
-  const held = await tokenPrivileges(access, token);
+  const held = await proxmox.privileges();
   if (held === undefined) {
     throw new InvalidAnswer(
       `Proxmox VE does not accept this secret for ${id}`,
@@ -130,15 +126,10 @@ async function askEndpoint(
 }
 
 /** Asks for the address and the token. No token is sent before the user has accepted the certificate. */
-export async function askProxmoxAccount(
-  interview: Interview,
-  stack: string,
-): Promise<ProxmoxAccount> {
-  const proxmox = await askEndpoint(interview);
-  const settings = { sites: { home: { proxmox } } };
-  const access = { stack, settings, signal: interview.setting.interruption };
-  const read = async (answer: string): Promise<ProxmoxAccount> => {
-    const account = { access, token: tokenIn(answer) };
+export async function askProxmoxAccount(interview: Interview, proxmox: Proxmox): Promise<Proxmox> {
+  const address = await askEndpoint(interview);
+  const read = async (answer: string): Promise<Proxmox> => {
+    const account = proxmox.withLogin({ ...address, token: tokenIn(answer) });
     await requirePrivileges(account, requiredPrivileges);
     return account;
   };

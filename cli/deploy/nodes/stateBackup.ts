@@ -1,7 +1,9 @@
 import { messageOf } from "../../../config/messageOf";
 import { stackSettings } from "../../backups/state/destinations";
 import { hasSettings } from "../../backups/state/settings";
-import { backUpStateNow } from "../../backups/state/stackBackups";
+import { backUpStateNow } from "../../backups/state/backUp";
+import { thisMachine } from "../../base/machine";
+import { openContext } from "../../stack/openContext";
 import { installTools } from "../../base/tools/ensureTools";
 import type { StackRequest } from "../../stack/cluster/administrator";
 
@@ -22,7 +24,8 @@ export async function backUpState(
     await stackSettings(directory, name, "backup");
     await installTools(["rclone"], signal);
     timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
-    await backUpStateNow(directory, name, indented, AbortSignal.any([signal, timeout]));
+    const context = openContext({ directory, stack: name, interruption: signal }, thisMachine);
+    await backUpStateNow(context, { log: indented, signal: AbortSignal.any([signal, timeout]) });
   } catch (error) {
     const cause = timeout?.aborted ? `it took more than ${timeoutSeconds} s` : messageOf(error);
     log(`warning: the state is not backed up: ${signal.aborted ? "interrupted" : cause}`);

@@ -1,4 +1,3 @@
-import { messageOf } from "../../../config/messageOf";
 import { HetznerCloud, type Kind } from "../../../simulation/hetzner/cloud";
 import type { Store } from "../../../simulation/store";
 import type { HetznerCollection } from "../../stack/state/candidates";
@@ -9,36 +8,6 @@ export type FindNumber = (
   value: string,
   field?: "ip" | "name",
 ) => Promise<number | undefined>;
-
-const timeoutMilliseconds = 30_000;
-
-/**
- * Uses the Hetzner Cloud API.
- *
- * @throws Error if the API does not respond or rejects the token
- */
-export function hetznerApi(token: string, endpoint = "https://api.hetzner.cloud/v1"): FindNumber {
-  return async (collection, value, field = "name") => {
-    const response = await fetch(
-      `${endpoint}/${collection}?${field}=${encodeURIComponent(value)}`,
-      {
-        headers: { authorization: `Bearer ${token}` },
-        signal: AbortSignal.timeout(timeoutMilliseconds),
-      },
-    ).catch((error: unknown) => {
-      // The message of `fetch` itself is only "fetch failed".
-      const { cause = error } = error as { readonly cause?: unknown };
-      throw new Error(`${endpoint} does not respond: ${messageOf(cause)}. Fix: check the network`);
-    });
-    if (!response.ok) {
-      throw new Error(
-        `${endpoint}/${collection}: expected a list, got HTTP ${response.status}. Fix: check hybrid:hcloudToken`,
-      );
-    }
-    const body = (await response.json()) as Record<string, readonly { readonly id: number }[]>;
-    return body[collection]?.[0]?.id;
-  };
-}
 
 const kinds = {
   firewalls: "firewall",

@@ -1,10 +1,9 @@
-import { templateText, textAt, valueAt } from "../../../config/json";
+import { type Json, templateText, textAt, valueAt } from "../../../config/json";
 import { hasSite } from "../../../config/planning/topology";
 import type { Site } from "../../../config/schema";
-import type { CheckContext } from "../../stack/checkContext";
-import { requireSecret } from "../../stack/secrets";
-import type { ProxmoxAccess } from "../../stack/vendors/proxmox";
-import type { HetznerProject } from "../../stack/vendors/hetznerRequest";
+import type { StackContext } from "../../stack/context";
+import type { Proxmox } from "../../stack/vendors/proxmox";
+import type { Hetzner } from "../../stack/vendors/hetzner";
 import {
   inputsOf,
   isAt,
@@ -14,20 +13,15 @@ import {
   type Resource,
 } from "../../stack/state/resources";
 
-export interface Account {
+export interface Account<Client> {
+  readonly client: Client;
   /** URN and ID of its provider in the state. Without it, the token is that of the stack file. */
   readonly provider?: string | undefined;
 }
 
-export interface HetznerAccount extends Account, HetznerProject {}
-
-export interface ProxmoxAccount extends Account, ProxmoxAccess {
-  readonly token: string;
-}
-
 export interface Accounts {
-  readonly vps?: HetznerAccount;
-  readonly home?: ProxmoxAccount;
+  readonly vps?: Account<Hetzner> | undefined;
+  readonly home?: Account<Proxmox> | undefined;
 }
 
 function providerOf(resources: readonly Resource[], site: Site): Resource | undefined {
@@ -42,38 +36,26 @@ function providerOf(resources: readonly Resource[], site: Site): Resource | unde
  * The accounts with which the engine deletes: those in the state. With the token of another project, every server
  * would seem to be gone.
  */
-export async function accountsOf(
-  context: CheckContext,
+export function accountsOf(
+  context: Pick<StackContext, "settings" | "hetzner" | "proxmox">,
   resources: readonly Resource[],
   skippedSite?: Site,
-): Promise<Accounts> {
-  const { settings, stack, endpoints } = context;
-  const [hetzner, proxmox] = [providerOf(resources, "vps"), providerOf(resources, "home")];
-  const has = (site: Site, provider?: Resource): boolean =>
-    site !== skippedSite && (provider !== undefined || hasSite(settings, site));
-  const vps = async (): Promise<HetznerAccount> => ({
-    provider: hetzner && keyOf(hetzner),
-    endpoint: endpoints.hetzner,
-    token: hetzner
-      ? textAt(inputsOf(hetzner), "token")
-      : await requireSecret(context, "hcloudToken"),
-  });
-  const home = async (): Promise<ProxmoxAccount> => {
-    if (!proxmox)
-      return { stack, settings, token: await requireSecret(context, "proxmoxApiToken") };
-    const inputs = inputsOf(proxmox);
-    const insecure = templateText(valueAt(inputs, "insecure")) === "true";
-    return {
-      provider: keyOf(proxmox),
-      stack,
-      settings: {
-        sites: { home: { proxmox: { endpoint: textAt(inputs, "endpoint"), insecure } } },
-      },
-      token: textAt(inputs, "apiToken"),
-    };
+): Accounts {
+  const accountAt = <Client>(site: Site, own: Client, stored: (inputs: Json) => Client) => {
+    if (site === skippedSite) return undefined;
+    const provider = providerOf(resources, site);
+    if (provider) return { provider: keyOf(provider), client: stored(inputsOf(provider)) };
+    return hasSite(context.settings, site) ? { client: own } : undefined;
   };
+  const { hetzner, proxmox } = context;
   return {
-    ...(has("vps", hetzner) && { vps: await vps() }),
-    ...(has("home", proxmox) && { home: await home() }),
+    vps: accountAt("vps", hetzner, (inputs) => hetzner.withToken(textAt(inputs, "token"))),
+    home: accountAt("home", proxmox, (inputs) =>
+      proxmox.withLogin({
+        endpoint: textAt(inputs, "endpoint"),
+        insecure: templateText(valueAt(inputs, "insecure")) === "true",
+        token: textAt(inputs, "apiToken"),
+      }),
+    ),
   };
 }

@@ -1,13 +1,4 @@
-import { sendRequest } from "../../base/http/request";
-import {
-  type ClusterResource,
-  clusterResources,
-  datastoresOn,
-  disksOn,
-  guestVolumes,
-  tokenPrivileges,
-} from "../../stack/vendors/proxmox";
-import type { ProxmoxAccount } from "./accounts";
+import type { ClusterResource, Proxmox } from "../../stack/vendors/proxmox";
 
 export interface Disk {
   readonly volid: string;
@@ -37,34 +28,27 @@ const privileges = [
 ];
 
 /** Why the token cannot delete; undefined if it can. */
-export async function proxmoxTokenFault(
-  account: ProxmoxAccount,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const held = await tokenPrivileges({ ...account, signal }, account.token);
+export async function proxmoxTokenFault(proxmox: Proxmox): Promise<string | undefined> {
+  const held = await proxmox.privileges();
   if (held === undefined) return "is invalid";
   const missing = privileges.filter((privilege) => !held.includes(privilege));
   return missing.length === 0 ? undefined : `lacks ${missing.join(", ")}`;
 }
 
-export async function proxmoxObjects(
-  account: ProxmoxAccount,
-  signal: AbortSignal,
-): Promise<ProxmoxObjects> {
-  const [access, { token }] = [{ ...account, signal }, account];
-  const resources = await clusterResources(access, token);
+export async function proxmoxObjects(proxmox: Proxmox): Promise<ProxmoxObjects> {
+  const resources = await proxmox.resources();
   const hosts = resources.filter(({ type }) => type === "node");
   const online = hosts.filter(({ status }) => status === "online").map(({ node }) => node);
   const guests = resources.filter(({ vmid }) => vmid !== undefined);
   const uses: (ClusterResource & { readonly volid: string })[] = [];
   for (const guest of guests.filter(({ node }) => online.includes(node))) {
-    for (const volid of await guestVolumes(access, token, guest)) uses.push({ ...guest, volid });
+    for (const volid of await proxmox.guestVolumes(guest)) uses.push({ ...guest, volid });
   }
   const disks = new Map<string, Disk>();
   for (const host of online) {
-    for (const { storage, content, active, shared } of await datastoresOn(access, token, host)) {
+    for (const { storage, content, active, shared } of await proxmox.datastores(host)) {
       if (!active || !content.includes("images")) continue;
-      for (const disk of await disksOn(access, token, host, storage)) {
+      for (const disk of await proxmox.disks(host, storage)) {
         if (!/[:/]vm-\d+-pvc-/.test(disk.volid)) continue;
         const usedBy = uses
           .filter(({ volid, node }) => volid === disk.volid && (shared || node === host))
@@ -79,20 +63,4 @@ export async function proxmoxObjects(
     disks: [...disks.values()],
     offlineHosts: hosts.filter(({ status }) => status !== "online").map(({ node }) => node),
   };
-}
-
-/** Waits some seconds for the task. A later list shows its result. */
-export async function deleteDisk(
-  { settings, token }: ProxmoxAccount,
-  { host, datastore, volid }: Disk,
-): Promise<void> {
-  const { endpoint, insecure } = settings.sites.home.proxmox;
-  const path = `api2/json/nodes/${host}/storage/${datastore}/content/${encodeURIComponent(volid)}?delay=15`;
-  const { status, phrase } = await sendRequest(new URL(path, endpoint), {
-    method: "DELETE",
-    authorization: `PVEAPIToken=${token}`,
-    insecure,
-  });
-  if (status !== 200)
-    throw new Error(`Proxmox VE does not delete ${volid}: HTTP ${status} ${phrase}`);
 }

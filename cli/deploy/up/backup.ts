@@ -1,6 +1,6 @@
 import { messageOf } from "../../../config/messageOf";
 import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";
-import { backUpStateNow } from "../../backups/state/stackBackups";
+import { backUpStateNow } from "../../backups/state/backUp";
 import { checkDestinations } from "../../health/doctor/stateBackup";
 import { sheetProblem } from "../../backups/sheet/record";
 import { indented, type UpContext } from "./context";
@@ -23,15 +23,17 @@ async function isCurrent(context: UpContext): Promise<boolean> {
 }
 
 /** What still ties a restore to this machine. */
-async function remainingTasks({ directory, stack }: UpContext, isLocal: boolean) {
+async function remainingTasks(context: UpContext, isLocal: boolean) {
   if (isLocal) {
     return [
       "The state backups are in a folder of this machine. Set hybrid:backup, or 'remote' in backup.yaml (docs/state-backup.md).",
     ];
   }
-  const problem = await sheetProblem(directory, stack).catch(() => undefined);
+  const problem = await sheetProblem(context).catch(() => undefined);
   if (problem === undefined) return [];
-  return [`Keep the keys of the backups away from this machine: hybrid sheet --stack ${stack}`];
+  return [
+    `Keep the keys of the backups away from this machine: hybrid sheet --stack ${context.stack}`,
+  ];
 }
 
 /** Backs up the state. It reports a failure in its result, because the deployment before it counts all the same. */
@@ -49,7 +51,7 @@ export async function backUpState(context: UpContext, hasChanged: boolean): Prom
   try {
     await progress.phase("backing up the state", async () => {
       if (!hasChanged && (await isCurrent(context))) return;
-      tasks.push(...(await backUpStateNow(directory, stack, log)).warnings);
+      tasks.push(...(await backUpStateNow(context, { settings, log })).warnings);
     });
   } catch (error) {
     const isInterrupted = interruption.aborted && !wasInterrupted;
@@ -60,7 +62,7 @@ export async function backUpState(context: UpContext, hasChanged: boolean): Prom
       hasFailed: true,
     };
   }
-  const { all } = await destinationsOf(directory, stack, settings);
+  const { all } = await destinationsOf(context, settings);
   const isLocal = all.every((one) => isOnThisMachine(one, directory));
   tasks.push(...(await remainingTasks(context, isLocal)));
   return {

@@ -15,14 +15,9 @@ import type { Settings } from "../../../config/schema";
 import { curlCommand, jsonBody, sendRequest } from "../../base/http/request";
 import { plannedSettings } from "../../stack/state/clusterVersions";
 import { extended } from "../../stack/context";
-import { requireSecret } from "../../stack/secrets";
 import type { UpContext } from "./context";
-import {
-  type HetznerProject,
-  idsOf,
-  removeTemporaryServers,
-  uploadLabel,
-} from "./temporaryServers";
+import { idsOf, removeTemporaryServers, uploadLabel } from "./temporaryServers";
+import type { Hetzner } from "../../stack/vendors/hetzner";
 
 const uploader = "hcloud-upload-image";
 
@@ -66,11 +61,7 @@ const lastStep = (output: string): string | undefined =>
   [...output.matchAll(/# Step \d+: ([\w ,]+)/g)].at(-1)?.[1]?.toLowerCase();
 
 /** Runs the uploader once. It leaves no server, whatever its end. */
-async function upload(
-  context: UpContext,
-  project: HetznerProject,
-  location: string,
-): Promise<RunResult> {
+async function upload(context: UpContext, project: Hetzner, location: string): Promise<RunResult> {
   const { settings, progress, run, wait, interruption, logFile } = context;
   const { name, talosVersion } = settings.cluster;
   const { id } = nodeSchematic(settings, "vps");
@@ -82,7 +73,7 @@ async function upload(
   ].flat();
   appendFileSync(logFile, `$ ${uploader} ${args.join(" ")}\n`, { mode: 0o600 });
   const result = await run(uploader, args, {
-    variables: { HCLOUD_TOKEN: project.token },
+    variables: { HCLOUD_TOKEN: await project.token() },
     interrupts: "nobody",
     signal: interruption,
     onOutput: (text) => {
@@ -110,7 +101,7 @@ const fixes = {
   "failed to download": "check hybrid:cluster.talosVersion and hybrid:sites.vps.extensions",
 };
 
-async function create(context: UpContext, project: HetznerProject): Promise<void> {
+async function create(context: UpContext, project: Hetzner): Promise<void> {
   await register(nodeSchematic(context.settings, "vps"));
   let reason = "";
   for (const location of locations) {
@@ -136,10 +127,7 @@ async function create(context: UpContext, project: HetznerProject): Promise<void
  * @param isAgreed whether the owner has accepted a plan that names it
  */
 export async function ensureSnapshot(given: UpContext, isAgreed = false): Promise<void> {
-  const project = {
-    endpoint: given.endpoints.hetzner,
-    token: await requireSecret(given, "hcloudToken"),
-  };
+  const project = given.hetzner;
   const context = extended(given, { settings: await plannedSettings(given) });
   const { settings, progress, interruption } = context;
   const { talosVersion } = settings.cluster;

@@ -1,10 +1,8 @@
 import { numberAt, objectsAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { type HetznerProject, hetznerRequest as request } from "../../stack/vendors/hetznerRequest";
 import { NotYet } from "../../base/wait";
 import type { StackContext } from "../../stack/context";
-
-export type { HetznerProject };
+import type { Hetzner } from "../../stack/vendors/hetzner";
 
 /** A server that costs money may still exist. The message must reach the owner, also after Ctrl-C. */
 export class LeftoverError extends Error {}
@@ -14,11 +12,11 @@ const lockedMinutes = 20;
 
 /** The ids of the first 25 objects that match a query. */
 export async function idsOf(
-  project: HetznerProject,
+  project: Hetzner,
   kind: "images" | "servers" | "ssh_keys",
   query: Readonly<Record<string, string>>,
 ): Promise<readonly number[]> {
-  const list = await request(project, "GET", `${kind}?${new URLSearchParams(query).toString()}`);
+  const list = await project.request("GET", `${kind}?${new URLSearchParams(query).toString()}`);
   return objectsAt(list, kind).map((object) => numberAt(object, "id"));
 }
 
@@ -33,13 +31,13 @@ export const uploadLabel = (cluster: string): string => `hybrid-upload=${cluster
  */
 export async function removeTemporaryServers(
   { settings, progress, wait }: Pick<StackContext, "settings" | "progress" | "wait">,
-  project: HetznerProject,
+  project: Hetzner,
 ): Promise<void> {
   const labels = `apricote.de/created-by=hcloud-upload-image,${uploadLabel(settings.cluster.name)}`;
   const remove = async (kind: "servers" | "ssh_keys"): Promise<number> => {
     const ids = await idsOf(project, kind, { label_selector: labels });
     for (const id of ids) {
-      await request(project, "DELETE", `${kind}/${id}`, {
+      await project.request("DELETE", `${kind}/${id}`, {
         accepted: ["conflict", "locked", "not_found"],
       });
     }

@@ -1,6 +1,4 @@
 import { type Check, ok, problem } from "../checks/check";
-import { requireSecret } from "../../stack/secrets";
-import { primaryIps } from "../../stack/vendors/hetzner";
 
 /** Checks that each `primaryIpv4` exists, outlives its server, and is protected. The program does not manage these addresses. */
 export const addresses: Check = {
@@ -13,7 +11,7 @@ export const addresses: Check = {
         : [],
     );
     if (given.length === 0) return [];
-    const existing = await primaryIps(context, await requireSecret(context, "hcloudToken"));
+    const existing = await context.hetzner.primaryIps();
     return given.map(({ id, address, name, path }) => {
       const found = existing.find((one) => one.id === id);
       if (found?.ip !== address) {

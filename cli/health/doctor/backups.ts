@@ -1,65 +1,23 @@
-import { z } from "zod";
-import { bucketFolder } from "../../../components/platform/bucketUpload";
 import { inventoryOf } from "../../../config/backups/inventory";
-import { rcloneCodes } from "../../stack/bucket/rclone";
-import { withBucketAccess } from "../../stack/bucket/access";
+import { RcloneError } from "../../stack/bucket/bucket";
 import { maximumAgeHours } from "../../backups/age";
 import { type BackupJob, backupJobs } from "../../backups/jobs";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import type { CheckContext } from "../../stack/checkContext";
 import { UnavailableError } from "../../base/unavailableError";
-import { requireSecret } from "../../stack/secrets";
 import { isUndeployed } from "./undeployed";
 import { sharedFolders } from "./bucket";
 
-const filesSchema = z.array(z.object({ Size: z.number(), ModTime: z.string() }));
-
-/** The backups in the bucket. Their times are those of the S3 service. @throws UnavailableError */
-async function listBackups(
-  context: CheckContext,
-  { settings, pattern }: BackupJob,
-): Promise<z.infer<typeof filesSchema>> {
-  const folder = bucketFolder(settings);
-  const keys = {
-    accessKeyId: await requireSecret(context, "backupAccessKeyId"),
-    secretKey: await requireSecret(context, "backupSecretKey"),
-  };
-  const args = ["lsjson", "--files-only", "--use-server-modtime", "--include", pattern, folder];
-  const { code, stdout, stderr } = await withBucketAccess(settings, keys, (variables) =>
-    context.run(
-      "rclone",
-      [
-        ...args,
-        ...(pattern.includes("/") ? ["--recursive"] : []),
-        "--retries=1",
-        "--low-level-retries=2",
-        "--log-level=ERROR",
-      ],
-      { variables },
-    ),
-  );
-  if (code === rcloneCodes.directoryNotFound) return [];
-  if (code === 0) return filesSchema.parse(JSON.parse(stdout));
-  const reason = stderr.trim().split("\n").at(-1) ?? "";
-  throw new UnavailableError(
-    `${settings.bucket} at ${settings.endpoint} cannot be listed: ${reason}`,
-    "check the endpoint, hybrid:backupAccessKeyId and hybrid:backupSecretKey",
-  );
-}
-
 async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding> {
-  const { name, settings, command, schedule } = job;
+  const { name, settings, pattern, command, schedule } = job;
   const subject = `${name} in ${settings.bucket}/${settings.prefix}`;
   const limit = maximumAgeHours(settings.cron, context.now);
   if (limit === undefined) {
     const fix = "set cron to five fields that match a date, in UTC, such as '23 3 * * *'";
     return problem(subject, `the schedule never runs, got '${settings.cron}'`, fix);
   }
-  const newest = (await listBackups(context, job))
-    .filter(({ Size }) => Size > 0)
-    .map(({ ModTime }) => Date.parse(ModTime))
-    .reduce((one, other) => Math.max(one, other), Number.NEGATIVE_INFINITY);
-  if (newest === Number.NEGATIVE_INFINITY) {
+  const newest = (await context.bucket.folder(settings).files(pattern)).at(-1)?.time.getTime();
+  if (newest === undefined) {
     if ((await context.state.outputs())["kubeconfig"] === undefined)
       return ok(subject, "no backup, because the cluster is not deployed yet");
     return schedule !== undefined && (await isUndeployed(context, schedule))
@@ -96,8 +54,9 @@ export const backups: Check = {
   run: async (context) => {
     const findings = backupJobs(context.settings).map((job) =>
       checkAge(context, job).catch((error: unknown) => {
-        if (error instanceof UnavailableError) return unknown(job.name, error.problem, error.fix);
-        throw error;
+        if (!(error instanceof UnavailableError)) throw error;
+        const finding = error instanceof RcloneError && error.isMissing ? problem : unknown;
+        return finding(job.name, error.problem, error.fix);
       }),
     );
     return [...missingJobs(context), ...sharedFolders(context), ...(await Promise.all(findings))];

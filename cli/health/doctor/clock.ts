@@ -25,9 +25,9 @@ async function checkClock(address: string): Promise<Finding> {
   }
 }
 
-const addresses = ({ endpoints, settings }: CheckContext): ReadonlySet<string> =>
+const addresses = ({ hetzner, settings }: CheckContext): ReadonlySet<string> =>
   new Set([
-    ...(hasSite(settings, "vps") ? [`${endpoints.hetzner}/servers`] : []),
+    ...(hasSite(settings, "vps") ? [`${hetzner.endpoint}/servers`] : []),
     ...(hasSite(settings, "home") ? [settings.sites.home.proxmox.endpoint] : []),
     ...backupJobs(settings).map((job) => job.settings.endpoint),
   ]);

@@ -1,6 +1,5 @@
 import { type Check, ok, problem } from "../checks/check";
 import { requireSecret, setSecretCommand } from "../../stack/secrets";
-import { tokenPermissions } from "../../stack/vendors/hetzner";
 
 const keys = ["hcloudToken", "hcloudCsiToken"] as const;
 
@@ -11,7 +10,8 @@ export const hetznerTokens: Check = {
   run: (context) =>
     Promise.all(
       keys.map(async (key) => {
-        const permissions = await tokenPermissions(context, await requireSecret(context, key));
+        const token = await requireSecret(context, key);
+        const permissions = await context.hetzner.withToken(token).permissions();
         if (permissions === "read and write") return ok(key, permissions);
         const seen = permissions === "read" ? "is read-only" : "is invalid";
         const fix = `create a token with read and write permissions, then ${setSecretCommand(context, key)}`;

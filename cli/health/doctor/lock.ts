@@ -6,14 +6,14 @@ import type { CheckContext } from "../../stack/checkContext";
 import { projectName } from "../../stack/project/pulumiFiles";
 
 async function checkLocks(
-  { directory, stack }: CheckContext,
+  { directory, stack, bucket }: CheckContext,
   backendUrl: string,
 ): Promise<Finding> {
   if (backendFilesRemote(backendUrl) === undefined) {
     return unknown("lock", `locks at ${backendUrl} cannot be listed`, "pulumi stack ls");
   }
   try {
-    const locks = await listLocks(backendUrl, projectName(directory), stack);
+    const locks = await listLocks(bucket, backendUrl, projectName(directory), stack);
     if (locks.length === 0) return ok("lock", "the stack is not locked");
     return problem(
       "lock",

@@ -4,15 +4,7 @@ import { hasSite } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import { type Check, type Finding, ok, problem } from "../checks/check";
 import type { CheckContext } from "../../stack/checkContext";
-import { requireSecret } from "../../stack/secrets";
-import {
-  clusterHosts,
-  type Datastore,
-  datastoresOn,
-  hasQdevice,
-  type Host,
-  hostAddresses,
-} from "../../stack/vendors/proxmox";
+import type { Datastore, Host } from "../../stack/vendors/proxmox";
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
 
@@ -66,26 +58,21 @@ function datastoreProblems(
 /** @param createsVms false for a host to which only HA moves VMs */
 async function checkHost(
   context: CheckContext,
-  token: string,
   { name, online }: Host,
   createsVms: boolean,
 ): Promise<readonly Finding[]> {
   if (!online) return [problem(name, "is offline", `start it, or see ${guide}#a-host-is-lost`)];
   const { proxmox } = context.settings.sites.home;
   const image: Use = { key: "imageDatastore", id: proxmox.imageDatastore, content: "import" };
-  const found = await datastoresOn(context, token, name);
+  const found = await context.proxmox.datastores(name);
   const problems = [...(createsVms ? [image] : []), ...diskUses(proxmox)].flatMap((use) =>
     datastoreProblems(name, use, found, proxmox.ha),
   );
   return problems.length > 0 ? problems : [ok(name, "is online, and has the datastores")];
 }
 
-async function checkQuorum(
-  context: CheckContext,
-  token: string,
-  { length }: readonly Host[],
-): Promise<Finding> {
-  const survives = length >= 3 || (length === 2 && (await hasQdevice(context, token)));
+async function checkQuorum(context: CheckContext, { length }: readonly Host[]): Promise<Finding> {
+  const survives = length >= 3 || (length === 2 && (await context.proxmox.hasQdevice()));
   if (survives) return ok("quorum", "survives the loss of one host");
   return problem(
     "quorum",
@@ -95,15 +82,14 @@ async function checkQuorum(
 }
 
 /** Proxmox CSI attaches volumes through the endpoint. A floating address is in no host's configuration. */
-async function checkEndpoint(
-  context: CheckContext,
-  token: string,
-  hosts: readonly Host[],
-): Promise<Finding> {
+async function checkEndpoint(context: CheckContext, hosts: readonly Host[]): Promise<Finding> {
   const { hostname } = new URL(context.settings.sites.home.proxmox.endpoint);
   const resolved = await lookup(hostname.replace(/^\[(.*)\]$/, "$1"), { all: true });
   for (const { name } of hosts.filter(({ online }) => online)) {
-    const own = await hostAddresses(context, token, name);
+    const own = (await context.proxmox.interfaces(name)).flatMap((one) => [
+      one.address,
+      one.address6,
+    ]);
     if (!resolved.every(({ address }) => own.includes(address))) continue;
     return problem(
       "endpoint",
@@ -118,8 +104,7 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
   const { settings } = context;
   if (!hasSite(settings, "home")) return [];
   const { ha } = settings.sites.home.proxmox;
-  const token = await requireSecret(context, "proxmoxApiToken");
-  const hosts = await clusterHosts(context, token);
+  const hosts = await context.proxmox.hosts();
   const [named, existing] = [hostsOfStack(settings), hosts.map(({ name }) => name)];
   const missing = named
     .filter((name) => !existing.includes(name))
@@ -134,8 +119,8 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
   const findings = await Promise.all([
     ...hosts
       .filter(({ name }) => ha || named.includes(name))
-      .map((host) => checkHost(context, token, host, named.includes(host.name))),
-    ...(ha ? [checkQuorum(context, token, hosts), checkEndpoint(context, token, hosts)] : []),
+      .map((host) => checkHost(context, host, named.includes(host.name))),
+    ...(ha ? [checkQuorum(context, hosts), checkEndpoint(context, hosts)] : []),
   ]);
   return [...missing, ...findings.flat()];
 }

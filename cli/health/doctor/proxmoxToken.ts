@@ -1,8 +1,7 @@
 import { type Check, type Finding, ok, problem } from "../checks/check";
 import type { CheckContext } from "../../stack/checkContext";
 import { UntrustedCertificateError } from "../../base/http/request";
-import { requireSecret, setSecretCommand } from "../../stack/secrets";
-import { tokenPrivileges } from "../../stack/vendors/proxmox";
+import { setSecretCommand } from "../../stack/secrets";
 
 /** The privileges of the role that docs/production.md creates. */
 export const requiredPrivileges = [
@@ -39,7 +38,7 @@ export const haPrivilege = "Sys.Console";
 const key = "proxmoxApiToken";
 
 async function checkPrivileges(context: CheckContext): Promise<Finding> {
-  const privileges = await tokenPrivileges(context, await requireSecret(context, key));
+  const privileges = await context.proxmox.privileges();
   if (privileges === undefined) {
     const fix = `pveum user token add hybrid@pve pulumi --privsep 0, then ${setSecretCommand(context, key)}`;
     return problem(key, "does not exist in Proxmox VE", fix);

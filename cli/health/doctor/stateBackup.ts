@@ -59,11 +59,14 @@ export async function checkDestinations(
     handle(problem, "configure backups: docs/state-backup.md"),
   );
   if ("outcome" in settings) return { findings: [settings] };
-  const { all, problems } = await destinationsOf(directory, stack, settings);
+  const { all, problems } = await destinationsOf(context, settings);
   const findings = await Promise.all(
     all.map((one) =>
       compareTimes(context, one, updated).catch(
-        handle(unknown, one.isBucket ? "check hybrid:backup" : "check 'remote' in backup.yaml"),
+        handle(
+          unknown,
+          one.store.isBucket ? "check hybrid:backup" : "check 'remote' in backup.yaml",
+        ),
       ),
     ),
   );
@@ -76,10 +79,10 @@ export async function checkDestinations(
   };
 }
 
-async function checkSheet({ directory, stack }: CheckContext): Promise<readonly Finding[]> {
-  const fix = `hybrid sheet --stack ${stack}, and keep the page away from this machine`;
+async function checkSheet(context: CheckContext): Promise<readonly Finding[]> {
+  const fix = `hybrid sheet --stack ${context.stack}, and keep the page away from this machine`;
   try {
-    const seen = await sheetProblem(directory, stack);
+    const seen = await sheetProblem(context);
     return seen === undefined ? [] : [problem("keys", seen, fix)];
   } catch (error) {
     return [unknown("keys", firstLines(messageOf(error)), fix)];

@@ -7,8 +7,6 @@ import type { CheckContext } from "../../stack/checkContext";
 import { UnavailableError } from "../../base/unavailableError";
 import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";
 import { requireSecret } from "../../stack/secrets";
-import { hetznerVolumes } from "../../stack/vendors/hetzner";
-import { proxmoxDisks } from "../../stack/vendors/proxmox";
 
 /** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
 export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {
@@ -26,12 +24,14 @@ export async function persistentVolumes(context: CheckContext): Promise<readonly
 
 const loadDisks: Readonly<Record<keyof Disks, (context: CheckContext) => Promise<Disks>>> = {
   hetzner: async (context) => ({
-    hetzner: await hetznerVolumes(context, await requireSecret(context, "hcloudCsiToken")),
+    hetzner: await context.hetzner
+      .withToken(await requireSecret(context, "hcloudCsiToken"))
+      .volumes(),
     proxmox: [],
   }),
   proxmox: async (context) => ({
     hetzner: [],
-    proxmox: await proxmoxDisks(context, await requireSecret(context, "proxmoxApiToken")),
+    proxmox: await context.proxmox.volumeDisks(),
   }),
 };
 

@@ -1,36 +1,59 @@
-import type { BucketSettings } from "../../../config/bucketSchema";
-import { MissingProgramError, run, type RunResult } from "../../../config/processes";
-import { BackupError } from "./backupError";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { RunResult } from "../../../config/processes";
+import { maskSecrets } from "../../base/terminal/printable";
+import type { RunProgram } from "../context";
 
-/** Exit codes of rclone. */
-export const rcloneCodes = { directoryNotFound: 3 } as const;
+export interface RcloneCall {
+  readonly args: readonly string[];
+  readonly input?: Buffer | undefined;
+  readonly signal: AbortSignal | undefined;
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Trusted in place of the public roots. */
+  readonly roots?: string | undefined;
+  /** Masked in `stderr`. */
+  readonly secrets?: readonly string[];
+}
 
-/** In S3, a folder without files is an empty list. So `directoryNotFound` is a 404 for the bucket itself. */
-export const missingBucket = ({ bucket, endpoint }: BucketSettings): string =>
-  `${bucket} at ${endpoint} was not found. Fix: check its name and endpoint. If it is lost for good, create an empty one`;
-
-const flags = ["--ask-password=false", "--stats=0", "--log-level=ERROR"];
-
-/**
- * The environment for rclone. Some versions exit if `AWS_CA_BUNDLE` is set, so its value is passed in
- * rclone's own variable.
- */
+/** Some versions of rclone exit if `AWS_CA_BUNDLE` is set, so its value is passed in rclone's own variable. */
 export function rcloneEnvironment(): NodeJS.ProcessEnv {
   const { AWS_CA_BUNDLE: authorities, ...rest } = process.env;
   return authorities === undefined ? rest : { RCLONE_CA_CERT: authorities, ...rest };
 }
 
-/** Runs rclone with the user's configuration, whatever its exit code. */
-export const rclone = (
-  args: readonly string[],
-  input?: Buffer,
-  signal?: AbortSignal,
-  variables: NodeJS.ProcessEnv = {},
-): Promise<RunResult> =>
-  run("rclone", [...flags, ...args], {
-    input,
-    env: { ...rcloneEnvironment(), ...variables },
-    ...(signal && { signal }),
-  }).catch((error: unknown) => {
-    throw error instanceof MissingProgramError ? new BackupError(error.message) : error;
-  });
+async function withRoots<Result>(
+  roots: string | undefined,
+  use: (variables: NodeJS.ProcessEnv) => Promise<Result>,
+): Promise<Result> {
+  if (!roots) return use({});
+  const folder = mkdtempSync(path.join(tmpdir(), "hybrid-bucket-"));
+  const remove = (): void => {
+    rmSync(folder, { recursive: true, force: true });
+  };
+  process.once("exit", remove);
+  try {
+    const file = path.join(folder, "ca.pem");
+    writeFileSync(file, roots);
+    return await use({ RCLONE_CA_CERT: file });
+  } finally {
+    process.off("exit", remove);
+    remove();
+  }
+}
+
+/** Runs rclone, whatever its exit code. */
+export async function runRclone(run: RunProgram, call: RcloneCall): Promise<RunResult> {
+  const { args, input, signal, variables, roots, secrets = [] } = call;
+  signal?.throwIfAborted();
+  const result = await withRoots(roots, (trust) =>
+    run("rclone", [...args, "--ask-password=false", "--stats=0", "--log-level=ERROR"], {
+      input,
+      env: rcloneEnvironment(),
+      variables: { ...variables, ...trust },
+      ...(signal && { signal }),
+    }),
+  );
+  if (result.code !== 0) signal?.throwIfAborted();
+  return { ...result, stderr: maskSecrets(result.stderr.trim(), secrets) };
+}

@@ -1,114 +1,27 @@
 import { z } from "zod";
+import { type Json, textAt } from "../../../config/json";
 import { isRecord } from "../../../config/values";
-import type { CheckContext } from "../checkContext";
-import { UnavailableError } from "../../base/unavailableError";
 import { type HttpResponse, jsonBody, sendRequest } from "../../base/http/request";
+import { UnavailableError } from "../../base/unavailableError";
+import type { StackContext } from "../context";
+import { requireSecret } from "../secrets";
 
-/** The official tools of Hetzner use the same variable. */
-export const hetznerEndpoint = (env = process.env): string =>
-  env["HCLOUD_ENDPOINT"] ?? "https://api.hetzner.cloud/v1";
+type Method = "GET" | "POST" | "PUT" | "DELETE";
 
-/** What a request needs of a `CheckContext`. */
-export type HetznerAccess = Pick<CheckContext, "endpoints"> & { readonly signal?: AbortSignal };
-
-const errorSchema = z.object({ error: z.object({ code: z.string() }) });
-
-/** Error code of a response, such as `unauthorized`; undefined for a successful one. */
-function errorCode(address: string, response: HttpResponse): string | undefined {
-  if (response.status < 400) return undefined;
-  return (
-    errorSchema.safeParse(jsonBody(address, response)).data?.error.code ?? `${response.status}`
-  );
-}
-
-const bearer = (token: string): string => `Bearer ${token}`;
-
-type TokenPermissions = "read and write" | "read" | "none";
-
-/**
- * Permissions of a token, determined without a change: the function sends an empty update for a server ID
- * that cannot exist. Hetzner rejects a read-only token before it looks for the server.
- *
- * @throws UnavailableError if the responses do not show the permissions
- */
-export async function tokenPermissions(
-  { endpoints, signal }: HetznerAccess,
-  token: string,
-): Promise<TokenPermissions> {
-  const authorization = bearer(token);
-  const list = `${endpoints.hetzner}/servers?per_page=1`;
-  const readError = errorCode(list, await sendRequest(list, { authorization, signal }));
-  if (readError === "unauthorized") return "none";
-  const fix = "check https://status.hetzner.com, then run the command again";
-  if (readError !== undefined) {
-    throw new UnavailableError(`Hetzner rejects the list of servers: ${readError}`, fix);
-  }
-  const server = `${endpoints.hetzner}/servers/0`;
-  const update = { method: "PUT", authorization, body: "{}", signal } as const;
-  const writeError = errorCode(server, await sendRequest(server, update));
-  if (writeError === "token_readonly") return "read";
-  if (writeError === "not_found" || writeError === "invalid_input") return "read and write";
-  const message = `Hetzner's response does not show the permissions: ${writeError ?? "HTTP 200"}`;
-  throw new UnavailableError(message, fix);
-}
-
-/** @param command that shows the same by hand. @throws UnavailableError */
-async function get<T>(
-  { endpoints, signal }: HetznerAccess,
-  token: string,
-  path: string,
-  schema: z.ZodType<T>,
-  [subject, command]: readonly [string, string],
-): Promise<T> {
-  const address = `${endpoints.hetzner}/${path}`;
-  const response = await sendRequest(address, { authorization: bearer(token), signal });
-  const code = errorCode(address, response);
-  const parsed = schema.safeParse(jsonBody(address, response));
-  if (code === undefined && parsed.success) return parsed.data;
-  throw new UnavailableError(
-    `Hetzner does not list the ${subject}: ${code ?? "unexpected response"}`,
-    `HCLOUD_TOKEN=… ${command}`,
-  );
-}
+type Collection =
+  | "firewalls"
+  | "images"
+  | "placement_groups"
+  | "primary_ips"
+  | "server_types"
+  | "servers"
+  | "volumes";
 
 const metaSchema = z.object({
   meta: z
     .object({ pagination: z.object({ next_page: z.number().nullish() }).optional() })
     .optional(),
 });
-
-/** The entries of all pages. @param filter such as `&type=snapshot` */
-export async function list<T>(
-  access: HetznerAccess,
-  token: string,
-  key:
-    | "firewalls"
-    | "images"
-    | "placement_groups"
-    | "primary_ips"
-    | "server_types"
-    | "servers"
-    | "volumes",
-  entry: z.ZodType<T>,
-  filter = "",
-): Promise<readonly T[]> {
-  const schema = z.preprocess(
-    (body) => (isRecord(body) ? { meta: body["meta"], entries: body[key] } : body),
-    metaSchema.extend({ entries: z.array(entry) }),
-  );
-  const command = `hcloud ${key.slice(0, -1).replace("_", "-")} list`;
-  const entries: T[] = [];
-  for (let page: number | null | undefined = 1; page;) {
-    const path = `${key}?per_page=50&page=${page}${filter}`;
-    const body: z.infer<typeof schema> = await get(access, token, path, schema, [
-      key.replace("_", " "),
-      command,
-    ]);
-    entries.push(...body.entries);
-    page = body.meta?.pagination?.next_page;
-  }
-  return entries;
-}
 
 const volumeSchema = z.object({
   id: z.number(),
@@ -119,25 +32,12 @@ const volumeSchema = z.object({
 
 export type HetznerVolume = z.infer<typeof volumeSchema>;
 
-/** All volumes of the Hetzner project. @throws UnavailableError */
-export const hetznerVolumes = (
-  access: HetznerAccess,
-  token: string,
-): Promise<readonly HetznerVolume[]> => list(access, token, "volumes", volumeSchema);
-
 const primaryIpSchema = z.object({
   id: z.number(),
   ip: z.string(),
   auto_delete: z.boolean(),
   protection: z.object({ delete: z.boolean() }),
 });
-
-/** All primary IPs of the Hetzner project. @throws UnavailableError */
-export const primaryIps = (
-  access: HetznerAccess,
-  token: string,
-): Promise<readonly z.infer<typeof primaryIpSchema>[]> =>
-  list(access, token, "primary_ips", primaryIpSchema);
 
 const serverTypeSchema = z.object({
   name: z.string(),
@@ -165,24 +65,153 @@ export interface ServerOffer {
   readonly currency: string;
 }
 
-/** The offers that are neither sold out nor deprecated. @throws UnavailableError */
-export async function serverOffers(
-  access: HetznerAccess,
-  token: string,
-): Promise<readonly ServerOffer[]> {
-  const types = await list(access, token, "server_types", serverTypeSchema);
-  const what = ["prices", "hcloud server-type describe cx33"] as const;
-  const { currency } = (await get(access, token, "pricing", pricingSchema, what)).pricing;
-  return types.flatMap(({ name: type, prices, locations }) =>
-    prices
-      .filter(({ location }) =>
-        locations.some((one) => one.name === location && one.available && !one.deprecation),
-      )
-      .map(({ location, price_monthly }) => ({
-        type,
-        location,
-        monthly: price_monthly.net,
-        currency,
-      })),
-  );
+/** The only client of the Hetzner Cloud API. Ctrl-C ends its lists, but no single request: a clean-up needs these. */
+export class Hetzner {
+  public constructor(
+    private readonly context: Pick<StackContext, "stack" | "secrets" | "interruption">,
+    private readonly givenToken?: string,
+    /** The official tools of Hetzner use the same variable. */
+    public readonly endpoint = process.env["HCLOUD_ENDPOINT"] ?? "https://api.hetzner.cloud/v1",
+  ) {}
+
+  /** A client with another token than `hybrid:hcloudToken`. */
+  public withToken(token: string): Hetzner {
+    return new Hetzner(this.context, token, this.endpoint);
+  }
+
+  /** @throws UnavailableError if the secret is not set */
+  public async token(): Promise<string> {
+    return this.givenToken ?? requireSecret(this.context, "hcloudToken");
+  }
+
+  /** @returns the response, whatever its status */
+  public async send(
+    method: Method,
+    path: string,
+    body?: Json,
+    signal?: AbortSignal,
+  ): Promise<HttpResponse> {
+    return sendRequest(`${this.endpoint}/${path}`, {
+      method,
+      authorization: `Bearer ${await this.token()}`,
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+      signal,
+    });
+  }
+
+  /** @returns the body, and the error code of a failure, such as `unauthorized` */
+  async #ask(...request: Parameters<Hetzner["send"]>): Promise<{ reply: Json; code?: string }> {
+    const response = await this.send(...request);
+    const { status } = response;
+    const reply = status === 204 ? null : (jsonBody(this.endpoint, response) as Json);
+    return status < 400
+      ? { reply }
+      : { reply, code: textAt(reply, "error", "code") || `${status}` };
+  }
+
+  /** @returns the body @throws Error with Hetzner's error code, unless it is `accepted` */
+  public async request(
+    method: Method,
+    path: string,
+    { body, accepted = [] }: { readonly body?: Json; readonly accepted?: readonly string[] } = {},
+  ): Promise<Json> {
+    const { reply, code } = await this.#ask(method, path, body);
+    if (code === undefined || accepted.includes(code)) return reply;
+    throw new Error(`Hetzner rejects ${method} /${path.split("?")[0]}: ${code}`);
+  }
+
+  /**
+   * The permissions of the token, determined without a change: an empty update for a server ID that cannot
+   * exist. Hetzner rejects a read-only token before it looks for the server.
+   *
+   * @throws UnavailableError if the responses do not show the permissions
+   */
+  public async permissions(): Promise<"read and write" | "read" | "none"> {
+    const { interruption } = this.context;
+    const read = await this.#ask("GET", "servers?per_page=1", undefined, interruption);
+    if (read.code === "unauthorized") return "none";
+    const fix = "check https://status.hetzner.com, then run the command again";
+    if (read.code !== undefined) {
+      throw new UnavailableError(`Hetzner rejects the list of servers: ${read.code}`, fix);
+    }
+    const { code = "HTTP 200" } = await this.#ask("PUT", "servers/0", {}, interruption);
+    if (code === "token_readonly") return "read";
+    if (code === "not_found" || code === "invalid_input") return "read and write";
+    throw new UnavailableError(`Hetzner's response does not show the permissions: ${code}`, fix);
+  }
+
+  /** @param command shows the same by hand @throws UnavailableError */
+  async #get<T>(path: string, schema: z.ZodType<T>, subject: string, command: string): Promise<T> {
+    const { reply, code } = await this.#ask("GET", path, undefined, this.context.interruption);
+    const parsed = schema.safeParse(reply);
+    if (code === undefined && parsed.success) return parsed.data;
+    throw new UnavailableError(
+      `Hetzner does not list the ${subject}: ${code ?? "unexpected response"}`,
+      `HCLOUD_TOKEN=… ${command}`,
+    );
+  }
+
+  /** The entries of all pages. @param filter such as `&type=snapshot` @throws UnavailableError */
+  public async list<T>(key: Collection, entry: z.ZodType<T>, filter = ""): Promise<readonly T[]> {
+    const schema = z.preprocess(
+      (body) => (isRecord(body) ? { meta: body["meta"], entries: body[key] } : body),
+      metaSchema.extend({ entries: z.array(entry) }),
+    );
+    const command = `hcloud ${key.slice(0, -1).replace("_", "-")} list`;
+    const entries: T[] = [];
+    for (let page: number | null | undefined = 1; page;) {
+      const path = `${key}?per_page=50&page=${page}${filter}`;
+      const body: z.infer<typeof schema> = await this.#get(
+        path,
+        schema,
+        key.replace("_", " "),
+        command,
+      );
+      entries.push(...body.entries);
+      page = body.meta?.pagination?.next_page;
+    }
+    return entries;
+  }
+
+  /** The ID of an object by its name, or of a primary IP by its address. */
+  public readonly findId = async (
+    key: Collection,
+    value: string,
+    field: "ip" | "name" = "name",
+  ): Promise<number | undefined> => {
+    const response = await this.send("GET", `${key}?${field}=${encodeURIComponent(value)}`);
+    if (response.status === 200)
+      return (jsonBody(this.endpoint, response) as Record<string, { id: number }[]>)[key]?.[0]?.id;
+    throw new UnavailableError(
+      `${this.endpoint}/${key}: expected a list, got HTTP ${response.status}`,
+      "check hybrid:hcloudToken",
+    );
+  };
+
+  public volumes(): Promise<readonly HetznerVolume[]> {
+    return this.list("volumes", volumeSchema);
+  }
+
+  public primaryIps(): Promise<readonly z.infer<typeof primaryIpSchema>[]> {
+    return this.list("primary_ips", primaryIpSchema);
+  }
+
+  /** The offers that are neither sold out nor deprecated. */
+  public async offers(): Promise<readonly ServerOffer[]> {
+    const types = await this.list("server_types", serverTypeSchema);
+    const command = "hcloud server-type describe cx33";
+    const { currency } = (await this.#get("pricing", pricingSchema, "prices", command)).pricing;
+    return types.flatMap(({ name: type, prices, locations }) =>
+      prices
+        .filter(({ location }) =>
+          locations.some((one) => one.name === location && one.available && !one.deprecation),
+        )
+        .map(({ location, price_monthly }) => ({
+          type,
+          location,
+          monthly: price_monthly.net,
+          currency,
+        })),
+    );
+  }
 }

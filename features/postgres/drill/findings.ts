@@ -1,10 +1,8 @@
 import { readFileSync } from "node:fs";
-import type { CheckContext } from "../../../cli/stack/checkContext";
 import { backups } from "../../../cli/health/doctor/backups";
 import { run } from "../../../config/processes";
 import type { Context } from "../../../lab/pods/podDrill";
 import { plainEndpoint } from "../../../lab/volumes/bucket";
-import { fakePulumi } from "../../../tests/support/fakePulumi";
 import doctor from "../doctor";
 import { settingsWith } from "./deployment";
 import { fakeContext } from "../../../tests/support/runHybrid";
@@ -12,11 +10,9 @@ import { fakeContext } from "../../../tests/support/runHybrid";
 /** What the doctor reports about a subject, with `N` for each number. */
 export async function findingsOf(context: Context, subject: string): Promise<readonly string[]> {
   const kubeconfig = readFileSync(context.stage.kubeconfigFile, "utf8");
-  const parts = {
+  const parts = fakeContext({
     settings: settingsWith(),
-    now: new Date(),
     // The drill has no state.
-    pulumi: fakePulumi(() => ({ code: 255 }), fakeContext().pulumi),
     state: Object.assign(fakeContext().state, { outputs: () => Promise.resolve({ kubeconfig }) }),
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
     run: (name, args, { variables = {} } = {}) => {
@@ -27,7 +23,7 @@ export async function findingsOf(context: Context, subject: string): Promise<rea
       const { PATH, KUBECACHEDIR } = process.env;
       return run(name, args, { env: { PATH, KUBECACHEDIR, ...Object.fromEntries(own) } });
     },
-  } satisfies Partial<CheckContext> as unknown as CheckContext;
+  });
   return (await Promise.all([...doctor, backups].map((check) => check.run(parts))))
     .flat()
     .filter((one) => one.subject.startsWith(subject))

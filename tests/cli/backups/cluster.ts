@@ -15,6 +15,8 @@ import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { settingsInput } from "../../support/settings";
+import { extended } from "../../../cli/stack/context";
+import { fakeContext } from "../../support/runHybrid";
 
 export const bucket = { bucket: "backups", endpoint: "https://s3.example.net" };
 export const wiki = {
@@ -68,16 +70,17 @@ export class BackupCluster {
   }
 
   public get context(): BackupContext {
-    return {
+    return extended(fakeContext(), {
       directory: "/nonexistent",
       stack: "main",
       settings: this.settings,
       cluster: this,
       kubeconfig: "",
       interruption: this.interruption.signal,
-      secrets: () => Promise.resolve({}),
+      secrets: () =>
+        Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
       run: () => Promise.reject(new Error("no program")),
-    };
+    });
   }
 
   public set(path: string, change: Json): void {

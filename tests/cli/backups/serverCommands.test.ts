@@ -12,6 +12,7 @@ import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
 import { ran } from "../../support/runHybrid";
+import { extended, type RunProgram } from "../../../cli/stack/context";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
 
@@ -19,15 +20,16 @@ it("a purge trusts the private root of a NAS", async () => {
   const { certificatePem: ca } = await certificateAuthority(undefined, ["127.0.0.1"]);
   const { context } = new BackupCluster(stackWith({ backup: { ...bucket, ca } }));
   const trusted = new Set<string>();
-  await backups.find({
-    ...context,
-    name: "wiki",
-    run: (_program, _args, { variables } = {}) => {
-      const file = variables?.["RCLONE_CA_CERT"];
-      trusted.add(file === undefined ? "public roots" : readFileSync(file, "utf8").trim());
-      return ran({ code: 0, stdout: "", stderr: "" });
-    },
-  });
+  await backups.find(
+    extended(context, {
+      name: "wiki",
+      run: (_program: string, _args: unknown, { variables }: Parameters<RunProgram>[2] = {}) => {
+        const file = variables?.["RCLONE_CA_CERT"];
+        trusted.add(file === undefined ? "public roots" : readFileSync(file, "utf8").trim());
+        return ran({ code: 0, stdout: "", stderr: "" });
+      },
+    }),
+  );
   expect([...trusted]).toEqual([ca.trim()]);
 });
 
@@ -37,8 +39,8 @@ it("a missing bucket is not an empty one, for a purge and for a list of backups"
   const { appBackups } = context.settings;
   if (appBackups === undefined) throw new Error("no bucket");
   const message = "backups at https://s3.example.net was not found";
-  await expect(backups.find({ ...context, name: "wiki", run })).rejects.toThrow(message);
-  await expect(bucketFiles({ ...context, run }, appBackups, "*")).rejects.toThrow(message);
+  await expect(backups.find(extended(context, { name: "wiki", run }))).rejects.toThrow(message);
+  await expect(bucketFiles(extended(context, { run }), appBackups, "*")).rejects.toThrow(message);
 });
 
 it.each([
@@ -50,7 +52,7 @@ it.each([
   async (code, stdout, end) => {
     const { context } = new BackupCluster(stackWith({ backup: bucket }));
     const run = (_program: string, args: readonly string[]) => {
-      expect(args.at(-1)).toMatch(/\/_repositories\/wiki\.bucket$/);
+      expect(args[1]).toMatch(/\/_repositories\/wiki\.bucket$/);
       return ran({ code, stdout, stderr: "" });
     };
     const ofBucket = holder("wiki", "bucket", {
@@ -59,7 +61,7 @@ it.each([
         return Promise.resolve([]);
       },
     });
-    const listed = confirmedBackups({ ...context, run }, ofBucket, () => undefined);
+    const listed = confirmedBackups(extended(context, { run }), ofBucket, () => undefined);
     expect(await listed.then(() => "no backup", String)).toContain(end);
   },
 );

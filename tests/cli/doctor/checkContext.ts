@@ -1,11 +1,11 @@
 import type { Finding } from "../../../cli/health/checks/check";
 import type { CheckContext } from "../../../cli/stack/checkContext";
-import type { RunProgram, StackContext } from "../../../cli/stack/context";
+import { extended, type RunProgram, type StackContext } from "../../../cli/stack/context";
 import { StackState } from "../../../cli/stack/state/stackState";
 import { checks } from "../../../cli/health/doctor";
 import { type CheckResult, runChecks } from "../../../cli/health/checks/runChecks";
 import { thisMachine } from "../../../cli/base/machine";
-import { fakeContext, fakeMachine } from "../../support/runHybrid";
+import { fakeContext, fakeMachine, hetznerAt } from "../../support/runHybrid";
 import { type Answer, fakePulumi } from "../../support/fakePulumi";
 import { type Overrides, settings, type SettingsInput } from "../../support/settings";
 import { root } from "../../../config/root";
@@ -41,7 +41,7 @@ export function checkContext(input: ContextInput): StackContext {
   const pulumi = fakePulumi(input.pulumi ?? (() => ({ code: 255 })), real.pulumi);
   const state = new StackState(() => pulumi, real);
   state.outputs = () => Promise.resolve(input.outputs ?? {});
-  return fakeContext({
+  const context = fakeContext({
     directory: root,
     settings: stackSettings,
     now: input.now ?? new Date(),
@@ -49,7 +49,11 @@ export function checkContext(input: ContextInput): StackContext {
     state,
     run: input.run ?? real.run,
     pulumi,
-    endpoints: { hetzner: `${input.origin}/v1` },
+  });
+  return extended(context, {
+    get hetzner() {
+      return hetznerAt(`${input.origin}/v1`, undefined, this as StackContext);
+    },
   });
 }
 

@@ -16,6 +16,7 @@ import { stateText } from "../../support/fakePulumi";
 import { checkContext, type ContextInput, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub, type World } from "./vendorStub";
 import { ran } from "../../support/runHybrid";
+import { extended } from "../../../cli/stack/context";
 
 const hour = 3_600_000;
 const recipient = `age1${"q".repeat(58)}`;
@@ -385,10 +386,9 @@ describe("the check of the pins", () => {
 
 describe("the doctor", () => {
   it("continues if a check cannot run, and exits with 2", async () => {
-    const context = {
-      ...checkContext({ origin: stub.origin }),
+    const context = extended(checkContext({ origin: stub.origin }), {
       secrets: () => Promise.reject(new UnavailableError("not logged in", "pulumi login")),
-    };
+    });
     const found = await runChecks(
       context,
       checks.filter(({ name }) => ["hetzner", "proxmox", "prices"].includes(name)),

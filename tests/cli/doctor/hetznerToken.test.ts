@@ -1,8 +1,7 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tokenPermissions } from "../../../cli/stack/vendors/hetzner";
-import { checkContext } from "./checkContext";
+import { hetznerAt } from "../../support/runHybrid";
 
 interface Reply {
   readonly status: number;
@@ -35,10 +34,7 @@ afterAll(() => {
 });
 
 const permissions = () =>
-  tokenPermissions(
-    checkContext({ origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }),
-    "token",
-  );
+  hetznerAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`, "token").permissions();
 
 describe("the permissions of a Hetzner token", () => {
   it.each([

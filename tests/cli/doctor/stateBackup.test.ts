@@ -4,6 +4,7 @@ import path from "node:path";
 import { objectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
 import { recordSheet } from "../../../cli/backups/sheet/record";
 import { checkContext, runCheck } from "./checkContext";
+import { fakeContext } from "../../support/runHybrid";
 
 const checksum = "0".repeat(64);
 const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
@@ -72,7 +73,7 @@ describe("the check of the state backups", () => {
     writeFileSync(stackFile, "encryptionsalt: v1:a\n");
     const ofKeys = async () => (await findings("2026-11-21T09:59:00Z"))[1]?.seen;
     expect(await ofKeys()).toContain("no sheet was printed");
-    await recordSheet(directory, "test");
+    await recordSheet(fakeContext({ directory }));
     expect(await ofKeys()).toBeUndefined();
     writeFileSync(stackFile, "encryptionsalt: v1:b\n");
     expect(await ofKeys()).toContain("has changed since the sheet");

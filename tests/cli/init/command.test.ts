@@ -4,7 +4,7 @@ import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { parse } from "yaml";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
-import { loadSettings } from "../../../cli/backups/state/settings";
+import { loadBackupSettings } from "../../../cli/backups/state/settings";
 import { Stacks } from "../../../cli/deploy/interview/backend";
 import { Draft } from "../../../cli/commands/init/draft";
 import { initProject } from "../../../cli/commands/init/initProject";
@@ -20,6 +20,7 @@ import { fillToolCache } from "../../support/toolCache";
 import { VendorStub } from "../doctor/vendorStub";
 import { keys, Pty } from "./pty";
 import { tokens, useWorld } from "./vendors";
+import { fakeContext, hetznerAt } from "../../support/runHybrid";
 
 const world = useWorld();
 
@@ -47,6 +48,8 @@ async function init(options: Options, variables: NodeJS.ProcessEnv = {}): Promis
     dialog: { say, warn: say, show: (some) => void lines.push(...some) },
     interruption: new AbortController().signal,
     installPulumi: () => Promise.resolve(env),
+    hetzner: hetznerAt(world().hetzner),
+    proxmox: fakeContext().proxmox,
   });
   return lines.join("\n");
 }
@@ -116,7 +119,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
   const certificate = new X509Certificate(value("sealingCertificate"));
   expect(certificate.checkPrivateKey(createPrivateKey(value("sealingPrivateKey")))).toBe(true);
 
-  const { recipients } = await loadSettings(directory, {}, "backup");
+  const { recipients } = await loadBackupSettings(directory, {}, "backup");
   const identities = await readIdentities(read("keys/age-identity.txt"));
   expect(await decrypt((await encrypt("state", recipients)).ciphertext, identities)).toBe("state");
 
@@ -218,11 +221,11 @@ it("keeps the backup.yaml of a clone, whose backups work without an edit", async
   const { directory } = world();
   const template = readFileSync(path.join(root, "backup.yaml"), "utf8");
   writeFileSync(at("backup.yaml"), template);
-  await expect(loadSettings(directory, {}, "backup")).rejects.toThrow("2 problems");
+  await expect(loadBackupSettings(directory, {}, "backup")).rejects.toThrow("2 problems");
   await writeBackupSettings(directory);
   expect(read("backup.yaml")).toBe(template);
   const recipients = /age1\w+/.exec(read("keys/age-identity.txt"))?.slice(0, 1);
-  const load = (): Promise<unknown> => loadSettings(directory, {}, "backup");
+  const load = (): Promise<unknown> => loadBackupSettings(directory, {}, "backup");
   expect(await load()).toMatchObject({ remote: at("backups"), recipients });
 
   const own = await identityToRecipient(await generateX25519Identity());

@@ -25,6 +25,7 @@ import { packViolations } from "../../features/packViolations";
 import { exampleNames } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";
 import { publicAddress, tokens, useWorld } from "./vendors";
+import { fakeContext, hetznerAt } from "../../support/runHybrid";
 
 const world = useWorld();
 
@@ -51,7 +52,10 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
     interruption,
   });
   const document = new StackDocument(shape);
-  const secrets = await askCluster(interview, document, stack);
+  const secrets = await askCluster(interview, document, stack, {
+    hetzner: hetznerAt(world().hetzner),
+    proxmox: fakeContext().proxmox,
+  });
   const { directory } = world();
   const settings = parseSettings(document.text(directory), stack, dialog.warn, directory, features);
   return { settings, sections: document.sections, secrets, warnings, document, said: dialog.say };

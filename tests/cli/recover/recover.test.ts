@@ -14,7 +14,7 @@ import {
 import { removeCorruptAttributes, unlock } from "../../../cli/stack/state/lock";
 import { kubernetesAuthority } from "../../../cli/deploy/recovery/machineSecrets";
 import { withBootstrap } from "../../../cli/deploy/recovery/bootstrap";
-import { hetznerApi } from "../../../cli/deploy/recovery/vendors";
+import { hetznerAt } from "../../support/runHybrid";
 import { isRepeated } from "../../../cli/stack/state/stateEdits";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
@@ -169,7 +169,7 @@ describe("the Hetzner API", () => {
   afterAll(() => server.close());
 
   it("finds a resource by its name", async () => {
-    const find = hetznerApi("good", endpoint);
+    const find = hetznerAt(endpoint, "good").findId;
     expect(await find("servers", "existing")).toBe(7);
     expect(await find("servers", "not existing")).toBeUndefined();
     expect(requests.at(-1)).toEqual({
@@ -184,13 +184,13 @@ describe("the Hetzner API", () => {
     const address = `http://127.0.0.1:${(closed.address() as AddressInfo).port}`;
     closed.close();
     await once(closed, "close");
-    await expect(hetznerApi("good", address)("servers", "existing")).rejects.toThrow(
-      /^http:\S+ does not respond: .*ECONNREFUSED.* Fix: check the network$/,
+    await expect(hetznerAt(address, "good").findId("servers", "existing")).rejects.toThrow(
+      /^\S+ does not respond: .*ECONNREFUSED.* Fix: curl /,
     );
   });
 
   it("rejects a wrong token, and the error names the secret", async () => {
-    await expect(hetznerApi("bad", endpoint)("servers", "existing")).rejects.toThrow(
+    await expect(hetznerAt(endpoint, "bad").findId("servers", "existing")).rejects.toThrow(
       "got HTTP 401. Fix: check hybrid:hcloudToken",
     );
   });

@@ -3,6 +3,7 @@ import type { Recovery } from "../../../cli/backups/loss/record";
 import { run } from "../../../cli/commands/restore/run";
 import { checkSkipped } from "../../../cli/commands/restore/skipped";
 import { readSheet } from "../../../cli/backups/sheet/readSheet";
+import { fakeContext } from "../../support/runHybrid";
 
 it("names what --skip gives up, and refuses another name", () => {
   const plan = { stores: [{ name: "vault" }], waiting: [{ name: "wiki" }] } as unknown as Recovery;
@@ -16,5 +17,7 @@ it("refuses --proxmox-insecure without a lost home", async () => {
 });
 
 it("refuses a folder as the sheet", async () => {
-  await expect(readSheet(__dirname)).rejects.toThrow("Fix: correct the path");
+  await expect(readSheet(fakeContext().terminal, __dirname)).rejects.toThrow(
+    "Fix: correct the path",
+  );
 });

@@ -14,7 +14,8 @@ import type { Settings } from "../../../config/schema";
 import { features } from "../../../features";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../support/examples";
-import { ran } from "../../support/runHybrid";
+import { fakeContext, ran } from "../../support/runHybrid";
+import { extended } from "../../../cli/stack/context";
 
 const [night, morning] = ["2026-11-21T03:13:00.000Z", "2026-11-21T09:00:00.000Z"];
 
@@ -53,21 +54,22 @@ const files: Readonly<Record<string, string>> = {
   ),
 };
 
-const bucketWithout = (missing = /^$/, code = 0): BucketContext => ({
-  directory: ".",
-  stack: "mine",
-  settings: settingsWith([wiki]),
-  identity: undefined,
-  interruption: new AbortController().signal,
-  secrets: () => Promise.resolve({}),
-  run: (_command, args) => {
-    const folder = (args.at(-1) ?? "").replace("store:backups/old/", "").replace(/\/?$/, "/");
-    const listed = Object.entries(files)
-      .filter(([name]) => name.startsWith(folder) && !missing.test(name))
-      .map(([name, time]) => ({ Path: name.slice(folder.length), ModTime: time, Size: 1 }));
-    return ran({ code, stdout: JSON.stringify(listed), stderr: "timeout" });
-  },
-});
+const bucketWithout = (missing = /^$/, code = 0): BucketContext =>
+  extended(fakeContext(), {
+    directory: ".",
+    stack: "mine",
+    settings: settingsWith([wiki]),
+    identity: undefined,
+    interruption: new AbortController().signal,
+    secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
+    run: (_command: string, args: readonly string[]) => {
+      const folder = (args[1] ?? "").replace("store:backups/old/", "").replace(/\/?$/, "/");
+      const listed = Object.entries(files)
+        .filter(([name]) => name.startsWith(folder) && !missing.test(name))
+        .map(([name, time]) => ({ Path: name.slice(folder.length), ModTime: time, Size: 1 }));
+      return ran({ code, stdout: JSON.stringify(listed), stderr: "timeout" });
+    },
+  });
 
 function claim(id: string, metadata: JsonObject = {}): JsonObject {
   const [namespace = "", name = ""] = id.split("/");

@@ -3,9 +3,11 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { listLocks } from "../../../cli/backups/state/locks";
 import { Remote } from "../../../cli/backups/state/remote";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 /* With the real rclone. */
 
+const { bucket } = fakeContext({}, fakeMachine({ programs: { rclone: "real" } }));
 const status = { list: 200, file: 200 };
 let key: string | undefined;
 
@@ -35,7 +37,7 @@ beforeEach(() => {
 const endpoint = (): string => `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
 const remote = (): Remote =>
-  Remote.ofBucket({
+  Remote.ofBucket(bucket, {
     settings: {
       bucket: "backups",
       prefix: "main/state",
@@ -62,7 +64,7 @@ it("a lock that is listed and refused is not absent", async () => {
   key = ".pulumi/locks/organization/hybrid/main/a.json";
   const keys = { AWS_ACCESS_KEY_ID: "key-id", AWS_SECRET_ACCESS_KEY: "key-secret" };
   const replaced = jest.replaceProperty(process, "env", { ...process.env, ...keys });
-  const locks = listLocks(`s3://state?region=eu&endpoint=${endpoint()}`, "hybrid", "main");
+  const locks = listLocks(bucket, `s3://state?region=eu&endpoint=${endpoint()}`, "hybrid", "main");
   await expect(locks).rejects.toThrow("cannot be read");
   replaced.restore();
 });

@@ -7,12 +7,13 @@ import {
   authenticationKeyOf,
   isAuthentic,
 } from "../../../cli/backups/state/authentication";
-import { writeProject } from "../../../cli/backups/state/fetchProject";
+import { writeFetchedProject } from "../../../cli/backups/state/fetchProject";
 import { projectContent } from "../../../cli/backups/state/projectContent";
 import { expiredBackups } from "../../../cli/backups/state/retention";
 import { formatSheet, parseSheet, type Sheet } from "../../../cli/backups/sheet/sheet";
 import { fakeBackend, stateText } from "../../support/fakePulumi";
 import { privateRoot } from "../../support/privateRoot";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 /* `make drill NAME=state` runs the commands, with a passphrase. */
 
@@ -82,7 +83,7 @@ describe("the project in a backup", () => {
   it("replaces a file that differs only with --replace", () => {
     write({ "index.ts": "newer" });
     const fetch = (replaces: boolean) => () => {
-      writeProject(archive, { sheet, replaces }, { directory, log: jest.fn() });
+      writeFetchedProject(fakeContext({ directory }), archive, { sheet, replaces });
     };
     const text = (): string => readFileSync(path.join(directory, "index.ts"), "utf8");
     expect(fetch(false)).toThrow("index.ts: exist, and differ");
@@ -92,10 +93,10 @@ describe("the project in a backup", () => {
   });
 
   it("keeps the keys of another project, and says that they are not those of the sheet", () => {
-    const log = jest.fn();
     const fetch = (): string => {
-      writeProject(archive, { sheet, replaces: true }, { directory, log: log.mockClear() });
-      return log.mock.calls.join("\n");
+      const machine = fakeMachine();
+      writeFetchedProject(fakeContext({ directory }, machine), archive, { sheet, replaces: true });
+      return machine.printed.stdout;
     };
     expect(fetch() + fetch()).not.toContain("warning");
     write({ "keys/age-identity.txt": "AGE-SECRET-KEY-2\n" });

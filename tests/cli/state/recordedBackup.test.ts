@@ -1,39 +1,42 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { readIdentities } from "../../../cli/backups/state/encryption";
-import { fetchArchive } from "../../../cli/backups/state/fetchProject";
-import { readObjectPath } from "../../../cli/backups/state/objectName";
-import type { BackupStore } from "../../../cli/backups/state/remote";
-import { restore } from "../../../cli/backups/state/restore";
-import { parseSheet } from "../../../cli/backups/sheet/sheet";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import { fakeBackend } from "../../support/fakePulumi";
+import { formatSheet, parseSheet } from "../../../cli/backups/sheet/sheet";
+import { run } from "../../../config/processes";
+import { pulumiProgram } from "../../support/fakePulumi";
 import { recordedFile, recordedText, releasesWith } from "../../support/recordedState";
+import {
+  type CommandResult,
+  type FakeProgram,
+  type MachineInput,
+  runHybrid,
+} from "../../support/runHybrid";
 
-const notExpected = (): Promise<never> => Promise.reject(new Error("not expected"));
+let directory = "";
+let imported = "";
 
-/** A read-only remote in a directory. */
-const readOnlyRemote = (root: string): BackupStore => ({
-  root,
-  list: () =>
-    Promise.resolve(
-      readdirSync(root, { recursive: true, encoding: "utf8" }).flatMap((name) => {
-        const backup = readObjectPath(name);
-        return backup === undefined ? [] : [{ ...backup, path: name, sizeBytes: 0 }];
-      }),
-    ),
-  download: (name) => Promise.resolve(readFileSync(path.join(root, name))),
-  upload: notExpected,
-  accept: notExpected,
-  remove: notExpected,
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), "hybrid-recorded-backup-"));
+  imported = "";
+});
+afterEach(() => {
+  rmSync(directory, { recursive: true });
 });
 
-/** A Pulumi CLI without stacks that stores an imported state. */
-function emptyPulumi(): PulumiCli {
-  let state = "";
-  return fakeBackend([], (_, { input = state }) => ({ stdout: (state = input.toString()) }));
-}
+const textOf = (name: string): string => readFileSync(path.join(directory, name), "utf8");
+
+/** A backend without stacks that stores an imported state. */
+const pulumi = pulumiProgram([], (_, { input = imported }) => ({
+  stdout: (imported = input.toString()),
+}));
+
+const restore = (options: readonly string[], input: MachineInput = {}): Promise<CommandResult> =>
+  runHybrid(["state", "restore", "--stack", "prod", ...options], {
+    directory,
+    env: { PULUMI_CONFIG_PASSPHRASE: "recorded" },
+    ...input,
+    programs: { pulumi, rclone: "real", ...input.programs },
+  });
 
 /** Secrets are reduced to their length, because each encryption has a new nonce. */
 function resourcesOf(state: string): readonly unknown[] {
@@ -44,72 +47,58 @@ function resourcesOf(state: string): readonly unknown[] {
 }
 
 describe.each(releasesWith("age-identity.txt"))("a state backup of version %s", (release) => {
-  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-recorded-backup-"));
-  const stackFile = path.join(directory, "Pulumi.prod.yaml");
+  const remote = recordedFile(release, "backups");
+  const identity = ["--identity", recordedFile(release, "age-identity.txt")];
 
-  afterAll(() => {
-    rmSync(directory, { recursive: true });
+  beforeEach(() => {
+    writeFileSync(path.join(directory, "package.json"), "{}");
+    writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
   });
 
-  async function restoreWith(
-    isBucket: boolean,
-    answer?: boolean,
-    besideBucket = false,
-  ): Promise<PulumiCli> {
-    writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
-    const pulumi = emptyPulumi();
-    const identities = await readIdentities(
-      readFileSync(recordedFile(release, "age-identity.txt"), "utf8"),
+  /** The stack gets a bucket, which is the folder `content`. Its key is on the sheet. */
+  function addBucket(content: string): MachineInput {
+    const bucket = { bucket: "backups", endpoint: "https://127.0.0.1:1" };
+    const config = { "hybrid:cluster": { name: "main" }, "hybrid:backup": bucket };
+    const stackFile = { encryptionsalt: "v1:a:v1:b:c", config };
+    writeFileSync(path.join(directory, "Pulumi.prod.yaml"), JSON.stringify(stackFile));
+    mkdirSync(path.join(directory, "keys"), { recursive: true });
+    const keys = { accessKeyId: "id", secretKey: "key", identity: "none", passphrase: "none" };
+    writeFileSync(
+      path.join(directory, "keys", "prod.sheet.txt"),
+      formatSheet({ project: "hybrid", stack: "prod", prefix: "main", ...bucket, ...keys }),
     );
-    const store = readOnlyRemote(recordedFile(release, "backups"));
-    const keep = { count: 1, days: 0 };
-    const emptyBucket = {
-      store: { ...store, list: () => Promise.resolve([]) },
-      keep,
-      isBucket: true,
-    };
-    await restore(
-      {
-        stack: "prod",
-        at: new Date(),
-        identities,
-        keys: { passphrases: [] },
-        replaces: false,
-        forgetsPending: false,
-      },
-      {
-        pulumi,
-        directory,
-        log: () => undefined,
-        sources: {
-          all: [{ store, keep, isBucket }, ...(besideBucket ? [emptyBucket] : [])],
-          problems: [],
-        },
-        confirm: answer === undefined ? undefined : () => Promise.resolve(answer),
-      },
-    );
-    return pulumi;
+    const rclone: FakeProgram = (args, options) =>
+      run(
+        "rclone",
+        args.map((arg) => arg.replace("store:backups/main/state", content)),
+        options,
+      );
+    return { programs: { rclone } };
   }
 
   it("is refused in the bucket, after a no, and in a script of a stack with a bucket", async () => {
-    await expect(restoreWith(true, true)).rejects.toThrow("is forged");
-    await expect(restoreWith(false, false)).rejects.toThrow("not confirmed");
-    await expect(restoreWith(false, undefined, true)).rejects.toThrow(
+    const declined = await restore([...identity, "--remote", remote], {
+      isTerminal: true,
+      input: "no\n",
+    });
+    expect(declined.stderr).toContain("not confirmed");
+    expect(readdirSync(directory)).toEqual(["Pulumi.yaml", "package.json"]);
+    const agreed = { isTerminal: true, input: "yes\n" };
+    expect((await restore(identity, { ...addBucket(remote), ...agreed })).stderr).toContain(
+      "is forged",
+    );
+    writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify({ remote }));
+    expect((await restore(identity, addBucket(directory))).stderr).toContain(
       "run the command on a terminal",
     );
-    expect(readdirSync(directory)).toEqual(["Pulumi.yaml"]);
+    expect(imported).toBe("");
   });
 
   it("restores the whole state and the stack file", async () => {
-    const pulumi = await restoreWith(false);
-    const restored = resourcesOf(await pulumi.stateText());
-    expect(restored.length).toBeGreaterThan(100);
-    expect(restored).toEqual(
-      resourcesOf(readFileSync(recordedFile(release, "state.json"), "utf8")),
-    );
-    expect(readFileSync(stackFile, "utf8")).toBe(
-      readFileSync(recordedFile(release, "Pulumi.prod.yaml"), "utf8"),
-    );
+    expect(await restore([...identity, "--remote", remote])).toMatchObject({ code: 0, stderr: "" });
+    expect(resourcesOf(imported).length).toBeGreaterThan(100);
+    expect(resourcesOf(imported)).toEqual(resourcesOf(recordedText(release, "state.json")));
+    expect(textOf("Pulumi.prod.yaml")).toBe(recordedText(release, "Pulumi.prod.yaml"));
   });
 });
 
@@ -122,12 +111,19 @@ describe.each(releasesWith("sheet.txt"))("the sheet and the state backup of %s",
   });
 
   it("give the whole state, the stack file and the project", async () => {
-    const sheet = { ...keys, remote: recordedFile(release, "backups") };
-    const { state, files, content } = await fetchArchive({ sheet, at: new Date() }, jest.fn());
-    expect(resourcesOf(state)).toEqual(resourcesOf(recordedText(release, "state.json")));
-    expect(files["Pulumi.prod.yaml"]).toBe(recordedText(release, "Pulumi.prod.yaml"));
-    expect(atob(content?.files["index.ts"]?.base64 ?? "")).toBe(
-      recordedText(release, "index.ts.txt"),
-    );
+    const remote = recordedFile(release, "backups");
+    const { project, stack, identity, passphrase } = keys;
+    const input = formatSheet({ project, stack, identity, passphrase, remote });
+    const fetched = await runHybrid("state fetch", {
+      directory,
+      input,
+      programs: { rclone: "real" },
+    });
+    expect(fetched).toMatchObject({ code: 0, stderr: "" });
+    expect(textOf("Pulumi.prod.yaml")).toBe(recordedText(release, "Pulumi.prod.yaml"));
+    expect(textOf("index.ts")).toBe(recordedText(release, "index.ts.txt"));
+    writeFileSync(path.join(directory, "package.json"), "{}");
+    expect(await restore(["--remote", remote])).toMatchObject({ code: 0, stderr: "" });
+    expect(resourcesOf(imported)).toEqual(resourcesOf(recordedText(release, "state.json")));
   });
 });

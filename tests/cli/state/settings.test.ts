@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import { loadSettings } from "../../../cli/backups/state/settings";
+import { loadBackupSettings } from "../../../cli/backups/state/settings";
 import { root } from "../../../config/root";
 import { withoutExampleMarks } from "../exampleLines";
 
@@ -25,7 +25,7 @@ afterAll(() => {
 const errorOf = (
   ...args: [options: { remote?: string }, command: "backup" | "restore", problems?: string[]]
 ): Promise<string> =>
-  loadSettings(directory, ...args).then(
+  loadBackupSettings(directory, ...args).then(
     () => "no error",
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   );
@@ -33,7 +33,7 @@ const errorOf = (
 describe("backup.yaml", () => {
   it("has defaults for its optional keys", async () => {
     write(`remote: gdrive:state\nrecipients: [${recipient}]\n`);
-    expect(await loadSettings(directory, {}, "backup")).toEqual({
+    expect(await loadBackupSettings(directory, {}, "backup")).toEqual({
       remote: "gdrive:state",
       recipients: [recipient],
       keep: { count: 30, days: 90 },
@@ -42,16 +42,18 @@ describe("backup.yaml", () => {
 
   it("is overridden by REMOTE, unless REMOTE is empty", async () => {
     write(`remote: gdrive:state\nrecipients: [${recipient}]\n`);
-    expect(await loadSettings(directory, { remote: "s3:b/p" }, "backup")).toMatchObject({
+    expect(await loadBackupSettings(directory, { remote: "s3:b/p" }, "backup")).toMatchObject({
       remote: "s3:b/p",
     });
-    expect(await loadSettings(directory, { remote: "" }, "backup")).toMatchObject({
+    expect(await loadBackupSettings(directory, { remote: "" }, "backup")).toMatchObject({
       remote: "gdrive:state",
     });
   });
 
   it("is not required for a restore", async () => {
-    expect(await loadSettings(directory, { remote: "/srv/backups" }, "restore")).toMatchObject({
+    expect(
+      await loadBackupSettings(directory, { remote: "/srv/backups" }, "restore"),
+    ).toMatchObject({
       remote: "/srv/backups",
     });
   });
@@ -108,7 +110,7 @@ describe("backup.yaml", () => {
     expect(variants.length).toBeGreaterThan(0);
     for (const text of variants) {
       write(text);
-      expect(await loadSettings(directory, {}, "backup")).toMatchObject({
+      expect(await loadBackupSettings(directory, {}, "backup")).toMatchObject({
         remote: "gdrive:hybrid-state",
         recipients: [recipient],
       });

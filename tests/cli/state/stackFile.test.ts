@@ -8,7 +8,7 @@ import {
   restoreStackFile,
   secretsProviderOf,
 } from "../../../cli/backups/state/stackFile";
-import type { PulumiCli } from "../../../config/pulumi/cli";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-stack-file-"));
 const file = path.join(directory, "Pulumi.prod.yaml");
@@ -22,13 +22,13 @@ const archive: Archive = {
   files: { "Pulumi.prod.yaml": text },
 };
 
-const logged: string[] = [];
+let machine = fakeMachine();
 const restore = (from = archive): void => {
-  restoreStackFile(from, { directory, log: (line) => logged.push(line) });
+  restoreStackFile(from, fakeContext({ directory }, machine));
 };
 
 beforeEach(() => {
-  logged.length = 0;
+  machine = fakeMachine({ programs: { pulumi: () => ({}) } });
   rmSync(file, { force: true });
 });
 afterAll(() => {
@@ -52,7 +52,7 @@ describe("the stack file of a backup", () => {
     writeFileSync(file, `${text}# newer\n`);
     restore();
     expect(readFileSync(file, "utf8")).toContain("# newer");
-    expect(logged.join()).toContain("differs from the backup");
+    expect(machine.printed.stdout).toContain("differs from the backup");
   });
 
   it.each(["encryptionsalt: v1:b\n", "secretsprovider: awskms://key\nencryptedkey: abc\n", ""])(
@@ -67,7 +67,7 @@ describe("the stack file of a backup", () => {
   it("is compared by its text, whatever its encoding", () => {
     writeFileSync(file, Buffer.from(`\uFEFF${text}`, "utf16le"));
     restore();
-    expect(logged).toEqual([]);
+    expect(machine.printed.output).toBe("");
   });
 
   it("is not created if the backup contains none", () => {
@@ -79,7 +79,7 @@ describe("the stack file of a backup", () => {
 it("restores the missing files beside the stack file, inside the project only", () => {
   const project = path.join(directory, "project");
   const restoreAll = (files: Archive["files"]): void => {
-    restoreFilesBeside({ ...archive, files }, { directory: project, log: () => undefined });
+    restoreFilesBeside({ ...archive, files }, fakeContext({ directory: project }));
   };
   restoreAll({ "zones/a.zone": "a", "../outside": "b", "Pulumi.yaml": "c" });
   restoreAll({ "zones/a.zone": "older" });
@@ -89,14 +89,13 @@ it("restores the missing files beside the stack file, inside the project only", 
 });
 
 it("creates no stack while Pulumi would change a value of its file", async () => {
-  const run = jest.fn(() => Promise.resolve({ code: 0, stdout: "", stderr: "" }));
-  const context = { pulumi: { run } as unknown as PulumiCli, directory, log: () => undefined };
+  const context = fakeContext({ directory, stack: "prod" }, machine);
   writeFileSync(file, "config: {apps: [{env: {VERSION: 1.10}}]}\n");
-  await expect(createStack("prod", context)).rejects.toThrow('write "1.10"');
-  expect(run).not.toHaveBeenCalled();
+  await expect(createStack(context)).rejects.toThrow('write "1.10"');
+  expect(machine.calls).toEqual([]);
   writeFileSync(file, 'config: {apps: [{env: {VERSION: "1.10"}}]}\n');
-  await createStack("prod", context);
-  expect(run).toHaveBeenCalledTimes(1);
+  await createStack(context);
+  expect(machine.calls).toEqual(["pulumi stack init prod --non-interactive --no-select"]);
 });
 
 describe("the secrets provider", () => {

@@ -1,14 +1,9 @@
-import { rootCertificates } from "node:tls";
-import { isDeepStrictEqual } from "node:util";
-import { bucketFolder, bucketVariables } from "../../../../components/platform/bucketUpload";
 import { backupFolder, backupPrefix } from "../../../../config/backups/destination";
 import { type BackupFolder, backupSchedules } from "../../../../config/backups/schema";
 import { writtenBuckets } from "../../../../config/backups/writtenBuckets";
 import type { BucketSettings } from "../../../../config/bucketSchema";
 import type { Settings } from "../../../../config/schema";
-import { rclone } from "../../../stack/bucket/rclone";
-import { maskSecrets } from "../../../base/terminal/printable";
-import { withBucketAccess } from "../../../stack/bucket/access";
+import { RcloneError } from "../../../stack/bucket/bucket";
 import type { RestoreRun } from "../context";
 import type { StackKeys } from "./keys";
 
@@ -60,48 +55,23 @@ const keysOf = ({ secrets }: StackKeys) => ({
 export async function copyBackups(
   from: StackKeys,
   to: StackKeys,
-  { progress, interruption }: RestoreRun,
+  { progress, doctor }: RestoreRun,
 ): Promise<void> {
   for (const kind of kinds.filter((name) => name !== "state" && name !== "etcd")) {
     const [source, target] = [folderOf(from.settings, kind), folderOf(to.settings, kind)];
     if (source === undefined || target === undefined) continue;
     progress.status(kind);
-    const ofSource = Object.entries(bucketVariables(source, keysOf(from))).map(
-      ([name, value]) => [name.replace("_STORE_", "_OLD_"), value] as const,
-    );
-    // rclone has one list of roots for both.
-    const ca =
-      (source.ca ?? target.ca) &&
-      [source, target].map((folder) => folder.ca ?? rootCertificates.join("\n")).join("\n");
-    // Within one remote, the S3 service copies the data itself.
-    const isOneRemote = isDeepStrictEqual(
-      bucketVariables(source, keysOf(from)),
-      bucketVariables(target, keysOf(to)),
-    );
-    const origin = isOneRemote ? bucketFolder(source) : `old:${source.bucket}/${source.prefix}`;
-    const args = [
-      "copy",
-      "--s3-no-check-bucket",
-      "--exclude=_repositories/*/locks/*",
-      origin,
-      bucketFolder(target),
-    ];
-    const { code, stderr } = await withBucketAccess(
-      { ...target, ...(ca && { ca }) },
-      keysOf(to),
-      (variables) =>
-        rclone(args, undefined, interruption, {
-          ...variables,
-          ...Object.fromEntries(ofSource),
-          RCLONE_CONFIG: "/dev/null",
-        }),
-    );
-    interruption.throwIfAborted();
-    if (code === 0) continue;
-    const cause = maskSecrets(
-      stderr.trim(),
-      [from, to].flatMap((stack) => Object.values(keysOf(stack))),
-    );
-    throw new Error(`${placeOf(source)}: cannot be copied to ${placeOf(target)}: ${cause}`);
+    await doctor.bucket
+      .copy(
+        { settings: source, keys: keysOf(from) },
+        { settings: target, keys: keysOf(to) },
+        "--exclude=_repositories/*/locks/*",
+      )
+      .catch((error: unknown) => {
+        if (!(error instanceof RcloneError)) throw error;
+        throw new Error(
+          `${placeOf(source)}: cannot be copied to ${placeOf(target)}: ${error.output}`,
+        );
+      });
   }
 }

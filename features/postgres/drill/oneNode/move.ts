@@ -6,6 +6,9 @@ import { createServer } from "node:tls";
 import type { BackupContext } from "../../../../cli/backups/data/holder";
 import { findHolders, searchesOf } from "../../../../cli/backups/data/searches";
 import { backUpInNewPlace } from "../../../../cli/deploy/up/firstBaseBackups";
+import { thisMachine } from "../../../../cli/base/machine";
+import { extended, type RunProgram } from "../../../../cli/stack/context";
+import { openContext } from "../../../../cli/stack/openContext";
 import { Connection } from "../../../../components/kubernetes/connection";
 import { run } from "../../../../config/processes";
 import type { Settings } from "../../../../config/schema";
@@ -36,17 +39,15 @@ async function serveNas(): Promise<string> {
 
 function backupContextOf({ stage }: Context, settings: Settings): BackupContext {
   const { PATH, KUBECACHEDIR } = process.env;
-  return {
-    directory: ".",
-    stack: "drill",
+  const place = { directory: ".", stack: "drill", interruption: stage.signal };
+  return extended(openContext(place, thisMachine), {
     settings,
     cluster: Connection.fromKubeconfig(readFileSync(stage.kubeconfigFile, "utf8")),
     kubeconfig: stage.kubeconfigFile,
-    interruption: stage.signal,
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
-    run: (name, args, { variables } = {}) =>
-      run(name, args, { env: { PATH, KUBECACHEDIR, ...variables } }),
-  };
+    run: ((name, args, { variables } = {}) =>
+      run(name, args, { env: { PATH, KUBECACHEDIR, ...variables } })) satisfies RunProgram,
+  });
 }
 
 async function deploy(context: Context): Promise<void> {

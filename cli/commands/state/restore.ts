@@ -1,0 +1,79 @@
+import { existsSync, readFileSync } from "node:fs";
+import { messageOf } from "../../../config/messageOf";
+import { decodeText } from "../../../config/stackText";
+import { readIdentities } from "../../backups/state/encryption";
+import { restoreAccess, restoreState } from "../../backups/state/restore";
+import { loadBackupSettings } from "../../backups/state/settings";
+import { hasBucket } from "../../backups/state/stackBucket";
+import { exitCodes } from "../../base/command/exitCodes";
+import { parseTime } from "../../base/time";
+import { BackupError } from "../../stack/bucket/backupError";
+import type { Invocation } from "../../stack/command";
+import { identityFile } from "../../stack/passphrase";
+
+type StateRestore = Invocation<{
+  readonly remote: string | undefined;
+  readonly identity: string | undefined;
+  readonly at: string | undefined;
+  readonly replace: boolean;
+  readonly forgetPending: boolean;
+}>;
+
+function identityProblems(file: string): readonly string[] {
+  if (file === "") {
+    return [
+      "--identity: missing. Fix: --identity <file>, with the identity file of one of the recipients",
+    ];
+  }
+  if (existsSync(file)) return [];
+  return [`--identity: expected an existing file, got "${file}". Fix: correct the path`];
+}
+
+export async function run(invocation: StateRestore): Promise<number> {
+  const { directory, stack, options } = invocation;
+  const identity = options.identity ?? [identityFile(directory)].find(existsSync) ?? "";
+  const at = parseTime(options.at);
+  const problems = [
+    ...(stack === "" ? ["--stack: missing. Fix: --stack <name>"] : []),
+    ...identityProblems(identity),
+    ...(at instanceof Date ? [] : [at.problem]),
+  ];
+  const settings = await loadBackupSettings(
+    directory,
+    { remote: options.remote, hasBucket: hasBucket(directory, stack) },
+    "restore",
+    problems,
+  );
+  if (!(at instanceof Date)) throw new BackupError(at.problem);
+  const identities = await readIdentities(decodeText(readFileSync(identity))).catch(
+    (error: unknown) => {
+      throw new BackupError(`${identity}: ${messageOf(error)}`);
+    },
+  );
+  await restoreState(invocation, {
+    ...(await restoreAccess(invocation, settings)),
+    identities,
+    at,
+    replaces: options.replace,
+    forgetsPending: options.forgetPending,
+  });
+  return previewRestored(invocation);
+}
+
+/** Runs a preview. It shows what changed in the program or the cluster after the backup. */
+async function previewRestored({ stack, pulumi, terminal }: StateRestore): Promise<number> {
+  terminal.print("running a preview …");
+  const args = ["preview", "--expect-no-changes", "--diff", "--color=never"];
+  const { code, stdout, stderr } = await pulumi.run(args);
+  if (code === 0) {
+    terminal.print("the preview has no changes");
+    return exitCodes.success;
+  }
+  terminal.print(stdout.trimEnd());
+  terminal.note(
+    `${stderr}The state of '${stack}' is restored, but the preview above shows changes or an error. It shows what\n` +
+      "changed in the program or the cluster after the backup. If it creates resources that already exist:\n" +
+      `  hybrid recover --stack ${stack}`,
+  );
+  return exitCodes.incomplete;
+}
