@@ -137,14 +137,14 @@ describe("a failed connection", () => {
     const directory = mkdtempSync(path.join(tmpdir(), "hybrid-address-"));
     writeFileSync(path.join(directory, "Pulumi.main.yaml"), exampleText("one-vps"));
     jest.replaceProperty(process, "env", world().env);
-    const printed = jest.spyOn(process.stderr, "write").mockReturnValue(true);
-    const command = { directory, stack: "main", interruption: signal };
+    const machine = fakeMachine();
+    const command = fakeContext({ directory, stack: "main" }, machine);
     const connect = async (): Promise<number> => ((await connectionError(server, 6_443)) ? 1 : 0);
     try {
       expect([await withAddressNote(command, () => 1), world().requests]).toEqual([1, []]);
       expect(await withAddressNote(command, connect)).toBe(1);
-      expect(printed.mock.calls).toEqual([[expect.stringContaining(publicAddress)]]);
-      const failing = withAddressNote({ ...command, stack: "" }, () =>
+      expect(machine.printed.stderr).toContain(publicAddress);
+      const failing = withAddressNote(fakeContext({ directory, stack: "" }), () =>
         connect().then(() => Promise.reject(new Error("no API"))),
       );
       await expect(failing).rejects.toThrow(

@@ -8,7 +8,7 @@ import { statusScreen } from "../../cli/health/status/screen";
 import { stopsDeployment } from "../../cli/deploy/up/checks";
 import { guardPlan } from "../../cli/deploy/up/guard";
 import { changedInputs, projectInputs } from "../../cli/deploy/up/inputs";
-import { type Result, resultScreen } from "../../cli/deploy/up/result";
+import { type UpResult, resultScreen } from "../../cli/deploy/up/result";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
 import { conditions, StatusCluster } from "../support/statusCluster";
@@ -84,7 +84,7 @@ describe("the result", () => {
     change?.(api);
     return statusThrough(api, { stack: "main", settings, isDeployed: true });
   };
-  const screen = (stackFile: string, more: Partial<Result> = {}): string =>
+  const screen = (stackFile: string, more: Partial<UpResult> = {}): string =>
     resultScreen({
       directory,
       stack: "main",

@@ -2,6 +2,9 @@ import type { Plan } from "../../cli/deploy/guard/plan";
 import { DeploymentWatch } from "../../cli/deploy/up/watch";
 import type { Call } from "../../components/kubernetes/connection";
 import type { Json, JsonObject } from "../../config/json";
+import type { Administrator } from "../../cli/stack/cluster/openAdministrator";
+import { Progress } from "../../cli/base/terminal/progress";
+import { fakeContext } from "../support/runHybrid";
 
 const image = "ghcr.io/me/wiki:1.0.O";
 const resolving = `failed to pull and unpack image "${image}": failed to resolve reference "${image}"`;
@@ -37,13 +40,13 @@ function watched(object: typeof deployment & JsonObject = deployment) {
   };
   const said: string[] = [];
   const stop = jest.fn();
-  const watch = new DeploymentWatch({
-    plan: { resources: [{ type, name: "wiki", after: { inputs: object } }] } as unknown as Plan,
-    connect: () =>
-      Promise.resolve({ ask, askText: () => Promise.resolve(cluster.log), close: jest.fn() }),
-    say: (text) => said.push(text),
-    stop,
+  const impatient = { ask, askText: () => Promise.resolve(cluster.log) };
+  const context = fakeContext({
+    administrator: () => Promise.resolve({ cluster: { impatient } } as unknown as Administrator),
+    progress: new Progress({ screen: { write: (text) => said.push(text.trimEnd()) } }),
   });
+  const plan = { resources: [{ type, name: "wiki", after: { inputs: object } }] };
+  const watch = new DeploymentWatch(context, plan as unknown as Plan, stop);
   const step = (text: string): void => {
     watch.steps.read(` ~  ${text}\n`);
   };

@@ -1,8 +1,11 @@
+// @lazyImports
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
-import type { Invocation } from "../../stack/command";
+import type { StackContext } from "../../stack/context";
 import { selectStack } from "../../stack/selectStack";
+import { wantedOf } from "../../stack/wantedSettings";
+import { explainFailures } from "./diagnosis";
 
-type Command = Pick<Invocation, "directory" | "stack" | "interruption">;
+type Command = Pick<StackContext, "directory" | "stack" | "interruption" | "terminal">;
 
 /** What a command adds if connections to the nodes have failed, and the firewall refuses this machine. */
 export async function addressNote({
@@ -12,14 +15,10 @@ export async function addressNote({
 }: Command): Promise<string | undefined> {
   const failed = takeFailedConnections();
   if (failed.length === 0 || interruption.aborted) return undefined;
-  const [{ explainFailures }, { settingsOf }] = await Promise.all([
-    import("./diagnosis"),
-    import("../../stack/settings"),
-  ]);
   try {
     // Some commands need only a kubeconfig, and have no --stack.
     const name = stack || selectStack(directory);
-    return await explainFailures(name, settingsOf(directory, name), failed, interruption);
+    return await explainFailures(name, wantedOf(directory, name).settings, failed, interruption);
   } catch {
     // A missing or invalid stack file must not hide the result of the command.
     return undefined;
@@ -34,7 +33,7 @@ export async function withAddressNote(
   try {
     const code = await run();
     const note = await addressNote(command);
-    if (note !== undefined) process.stderr.write(`\n${note}\n`);
+    if (note !== undefined) command.terminal.note(`\n${note}`);
     return code;
   } catch (error) {
     const note = await addressNote(command);

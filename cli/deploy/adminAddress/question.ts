@@ -1,7 +1,7 @@
 import type { Terminal } from "../../base/terminal/terminal";
 
 /** Without `replaced`, the new address is added. */
-export interface Choice {
+export interface AddressChoice {
   readonly replaced?: string;
 }
 
@@ -14,7 +14,7 @@ export async function askForChoice(
   terminal: Terminal,
   adminCidrs: readonly string[],
   cidr: string,
-): Promise<Choice | undefined> {
+): Promise<AddressChoice | undefined> {
   const single = adminCidrs.filter((one) => one.endsWith("/32") && !one.includes(":"));
   const where = "in the stack file and in the firewall";
   if (single.length > 1) {

@@ -12,7 +12,7 @@ import { NotYet } from "../../base/wait";
 import type { UpContext } from "../up/context";
 import { addressTowards, isAdmitted, refusalFix, refusalText, talosPort } from "./diagnosis";
 import { admits, changeAdminRules, readFirewall, withAdminChange } from "./firewall";
-import { askForChoice, type Choice } from "./question";
+import { askForChoice, type AddressChoice } from "./question";
 import { withAdminCidr } from "./stackFileEdit";
 
 /* `hybrid up` cannot deploy a new admin address through a firewall that refuses it, so it opens the firewall first. */
@@ -36,7 +36,11 @@ export async function silentServers({ deployment }: ExportedState): Promise<read
   return (await isAnyReachable(servers)) ? [] : servers;
 }
 
-function editStackFile({ directory, stack }: UpContext, cidr: string, { replaced }: Choice): void {
+function editStackFile(
+  { directory, stack }: UpContext,
+  cidr: string,
+  { replaced }: AddressChoice,
+): void {
   const name = `Pulumi.${stack}.yaml`;
   const text = withAdminCidr(readStackFile(directory, stack), cidr, replaced);
   if (text === undefined) {
@@ -49,7 +53,7 @@ function editStackFile({ directory, stack }: UpContext, cidr: string, { replaced
 }
 
 /** @returns undefined if the owner does not agree, and the cluster can be deployed without its servers */
-async function choiceFor(context: UpContext, address: string): Promise<Choice | undefined> {
+async function choiceFor(context: UpContext, address: string): Promise<AddressChoice | undefined> {
   const { stack, settings, progress, terminal } = context;
   const { adminCidrs } = settings.network;
   const refusal = refusalText(address, adminCidrs);
@@ -92,7 +96,7 @@ export async function recoverAccess(
 
   const { adminCidrs, kubernetesCidrs } = settings.network;
   const cidr = adminCidrs.find((one) => contains(one, address)) ?? `${address}/32`;
-  let choice: Choice | undefined = {};
+  let choice: AddressChoice | undefined = {};
   if (isAdmitted(adminCidrs, address)) {
     await context.terminal.requireConsent(
       `The firewall at Hetzner refuses this machine. Open it to ${cidr}, which the stack file lists?`,

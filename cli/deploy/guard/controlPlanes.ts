@@ -1,10 +1,11 @@
+import { resourceType } from "../../../config/resourceTypes";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";
-import { configurationType, restartCause, serverType, staysOff, vmType } from "./restarts";
+import { configurationType, restartCause, serverType, staysOff } from "./restarts";
 
 const nodeType = "hybrid:cluster:TalosNode";
 const bootstrapType = "talos:machine/bootstrap:Bootstrap";
-const machineTypes: readonly string[] = [serverType, vmType];
+const machineTypes: readonly string[] = [serverType, resourceType.homeVm];
 
 /** A control plane with its server or VM and the resource that applies its machine config. */
 export interface ControlPlane {

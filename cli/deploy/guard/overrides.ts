@@ -43,7 +43,7 @@ export function readOverrides(content: Uint8Array): readonly Override[] {
 const matches = (urn: string, { resource }: Override): boolean =>
   urn === resource || urn.endsWith(`$${resource}`) || urn.endsWith(`::${resource}`);
 
-export interface Verdict {
+export interface GuardVerdict {
   readonly refused: readonly Violation[];
   readonly overridden: readonly { readonly violation: Violation; readonly by: Override }[];
   /** Expired overrides have no effect. */
@@ -57,7 +57,7 @@ export function applyOverrides(
   violations: readonly Violation[],
   overrides: readonly Override[],
   today: string,
-): Verdict {
+): GuardVerdict {
   const isExpired = ({ expires }: Override): boolean => expires < today.slice(0, 10);
   const valid = overrides.filter((override) => !isExpired(override));
   const overrideOf = ({ rule, resource }: Violation): Override | undefined =>
@@ -80,4 +80,4 @@ export function applyOverrides(
   };
 }
 
-export const isRefused = ({ refused }: Verdict): boolean => refused.length > 0;
+export const isRefused = ({ refused }: GuardVerdict): boolean => refused.length > 0;

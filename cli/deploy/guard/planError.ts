@@ -4,5 +4,5 @@ export class PlanError extends Error {
 }
 
 /** The command that creates a complete plan. */
-export const previewCommand =
+export const planCommand =
   "pulumi preview --stack <stack> --policy-pack policies --json --show-sames > plan.json";

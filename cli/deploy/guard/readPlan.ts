@@ -6,7 +6,7 @@ import { features } from "../../../features";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { maskedSecret } from "../../stack/state/engineValues";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
-import { PlanError, previewCommand } from "./planError";
+import { PlanError, planCommand } from "./planError";
 
 const urnSchema = z.string().regex(/^urn:pulumi:[^:]+::/, "a URN");
 const urnsSchema = z.array(urnSchema);
@@ -52,17 +52,17 @@ type Step = Preview["steps"][number];
 const plaintextSecret = new RegExp(`"${signatureKey}"[^{}]*"plaintext"`);
 
 function parseJson(text: string): unknown {
-  if (text.trim() === "") throw new PlanError(`is empty. Fix: ${previewCommand}`);
+  if (text.trim() === "") throw new PlanError(`is empty. Fix: ${planCommand}`);
   try {
     return JSON.parse(text);
   } catch {
     const start = text.trimStart();
-    if (!start.startsWith("{")) throw new PlanError(`is not JSON. Fix: ${previewCommand}`);
+    if (!start.startsWith("{")) throw new PlanError(`is not JSON. Fix: ${planCommand}`);
     const isStream = /^\{.*\}\n\{/.test(start);
     throw new PlanError(
       isStream
-        ? `is a stream of events. Fix: unset PULUMI_ENABLE_STREAMING_JSON_PREVIEW && ${previewCommand}`
-        : `is incomplete, or contains other text besides the JSON. Fix: ${previewCommand}`,
+        ? `is a stream of events. Fix: unset PULUMI_ENABLE_STREAMING_JSON_PREVIEW && ${planCommand}`
+        : `is incomplete, or contains other text besides the JSON. Fix: ${planCommand}`,
     );
   }
 }
@@ -70,15 +70,15 @@ function parseJson(text: string): unknown {
 /** Rejects other JSON documents of the engine. */
 function rejectOtherDocuments(value: unknown): void {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new PlanError(`is not a preview. Fix: ${previewCommand}`);
+    throw new PlanError(`is not a preview. Fix: ${planCommand}`);
   }
   const documents = [
     [
       "resourcePlans",
       "is a saved plan. Fix: pass it with --saved-plan, in addition to the JSON plan",
     ],
-    ["deployment", `is an exported state. Fix: ${previewCommand}`],
-    ["checkpoint", `is a state file. Fix: ${previewCommand}`],
+    ["deployment", `is an exported state. Fix: ${planCommand}`],
+    ["checkpoint", `is a state file. Fix: ${planCommand}`],
   ] as const;
   for (const [key, message] of documents) if (key in value) throw new PlanError(message);
 }
@@ -92,7 +92,7 @@ function rejectSecrets(text: string, { config }: Preview): void {
   if (!hasSecret && !plaintextSecret.test(text)) return;
   throw new PlanError(
     "contains plaintext secrets. Fix: delete it, and rotate these secrets if others could read it. " +
-      `Then create the plan without --show-secrets: ${previewCommand}`,
+      `Then create the plan without --show-secrets: ${planCommand}`,
   );
 }
 
@@ -108,7 +108,7 @@ function rejectIncomplete({ steps, diagnostics, changeSummary }: Preview): void 
   if (unchanged < (changeSummary["same"] ?? 0)) {
     throw new PlanError(
       "lacks the unchanged resources, so the number of voting control planes is unknown. " +
-        `Fix: use --show-sames: ${previewCommand}`,
+        `Fix: use --show-sames: ${planCommand}`,
     );
   }
 }
@@ -199,7 +199,7 @@ export function readPlan(text: string): Plan {
     const [issue] = result.error.issues;
     const details = issue === undefined ? "" : `${z.core.toDotPath(issue.path)}: ${issue.message}`;
     throw new PlanError(
-      `is not a preview of Pulumi 3.259 or a compatible version: ${details}. Fix: ${previewCommand}`,
+      `is not a preview of Pulumi 3.259 or a compatible version: ${details}. Fix: ${planCommand}`,
     );
   }
   const { data } = result;

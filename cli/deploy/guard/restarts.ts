@@ -1,3 +1,4 @@
+import { resourceType } from "../../../config/resourceTypes";
 import type { PlannedResource } from "./plan";
 
 /** Inputs that change without a restart. Inputs that are not listed count as a restart. */
@@ -75,14 +76,13 @@ export const proxmoxDevices = [
 const talosNoRestart = ["timeouts", "onDestroy", "clientConfiguration"];
 
 export const serverType = "hcloud:index/server:Server";
-export const vmType = "proxmoxve:index/vmLegacy:VmLegacy";
 export const configurationType = "talos:machine/configurationApply:ConfigurationApply";
 
 function noRestartProperties({ type, after }: PlannedResource): readonly string[] {
   switch (type) {
     case serverType:
       return hetznerNoRestart;
-    case vmType:
+    case resourceType.homeVm:
       return after?.inputs["rebootAfterUpdate"] === false
         ? [...proxmoxNoRestart, ...proxmoxNextBoot, ...proxmoxDevices]
         : proxmoxNoRestart;
@@ -105,4 +105,4 @@ export function restartCause(resource: PlannedResource): string | undefined {
 
 /** Whether the plan stops a VM and does not start it again. */
 export const staysOff = ({ type, after }: PlannedResource): boolean =>
-  type === vmType && after?.inputs["started"] === false;
+  type === resourceType.homeVm && after?.inputs["started"] === false;

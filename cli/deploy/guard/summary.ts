@@ -1,5 +1,5 @@
 import { versionChanges, versionLines } from "../preview/versionChanges";
-import type { Verdict } from "./overrides";
+import type { GuardVerdict } from "./overrides";
 import { isRefused } from "./overrides";
 import type { Action, Plan } from "./plan";
 import { outdatedOrderDates, type PlanCost } from "./prices";
@@ -7,7 +7,7 @@ import { changedEntries, type ClusterOutages } from "./violations";
 
 interface SummaryInput {
   readonly plan: Plan;
-  readonly verdict: Verdict;
+  readonly verdict: GuardVerdict;
   readonly cost: PlanCost;
   readonly clusters: readonly ClusterOutages[];
   /** ISO 8601. */
@@ -82,7 +82,7 @@ export function outageLines(clusters: readonly ClusterOutages[]): readonly strin
 }
 
 /** Refused changes first, then the most severe actions. */
-function changeLines({ resources }: Plan, { refused }: Verdict): readonly string[] {
+function changeLines({ resources }: Plan, { refused }: GuardVerdict): readonly string[] {
   const rank = (urn: string, action: Action): number =>
     actions.indexOf(action) +
     (refused.some(({ resource }) => resource === urn) ? 0 : actions.length);
@@ -104,7 +104,7 @@ const shortName = (urn: string): string => {
 };
 
 /** Overrides for all refused changes in YAML, without their reasons. */
-export const overrideEntries = ({ refused }: Verdict, today: string): readonly string[] =>
+export const overrideEntries = ({ refused }: GuardVerdict, today: string): readonly string[] =>
   refused
     .filter(({ rule }) => rule !== "address")
     .flatMap(({ rule, resource }) => [
@@ -114,7 +114,7 @@ export const overrideEntries = ({ refused }: Verdict, today: string): readonly s
       `  expires: "${today.slice(0, 10)}"`,
     ]);
 
-function suggestedOverrides(verdict: Verdict, today: string): readonly string[] {
+function suggestedOverrides(verdict: GuardVerdict, today: string): readonly string[] {
   const entries = overrideEntries(verdict, today);
   if (entries.length === 0) return [];
   return [

@@ -9,7 +9,7 @@ import { largestOverlap, type Outage } from "./outages";
 import { isReplacedOrDeleted, isRetained, type Plan } from "./plan";
 import { priceLoss } from "./prices";
 import { isVolume, protectedLoss, volumeLoss } from "./protectedTypes";
-import { proxmoxDevices, serverType, vmType } from "./restarts";
+import { proxmoxDevices, serverType } from "./restarts";
 import { StepOrder } from "./stepOrder";
 
 /** The rules that an override can name, the most severe first. */
@@ -46,7 +46,7 @@ function losses({ resources }: Plan): readonly Violation[] {
     const verb = action === "delete" ? "deletes" : "replaces";
     const describe = (loss: string): string =>
       isRetained(resource) ? `stops managing ${loss}; nothing is deleted` : `${verb} ${loss}`;
-    if (type === vmType && action === "update" && changed.includes("disks")) {
+    if (type === resourceType.homeVm && action === "update" && changed.includes("disks")) {
       const message =
         "changes the disks of a VM: a disk that is removed or gets another interface is deleted";
       return [{ rule: "volume", resource: urn, name, message }];
@@ -124,7 +124,7 @@ const deviceCount = (devices: unknown): number =>
 /** The outputs of a VM have all its devices, also those that were added by hand. */
 const removedHardware = ({ resources }: Plan): readonly Violation[] =>
   resources.flatMap(({ urn, name, type, action, changed, before, after }): readonly Violation[] => {
-    if (type !== vmType || action !== "update") return [];
+    if (type !== resourceType.homeVm || action !== "update") return [];
     const removed = proxmoxDevices.filter(
       (kind) =>
         changed.includes(kind) &&

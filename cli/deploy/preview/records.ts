@@ -81,7 +81,7 @@ export function managedLines(
 }
 
 /** What lies between the target of the records and the Gateway. Empty if clients connect to a VPS. */
-export function entryLines(settings: Settings, outputs: Json): readonly string[] {
+export function entryNodeLines(settings: Settings, outputs: Json): readonly string[] {
   const { dns, gateway } = settings;
   const direct = {
     ...settings,

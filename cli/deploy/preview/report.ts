@@ -12,7 +12,7 @@ import {
 } from "./events";
 import { downgradeWarnings, versionLines } from "./versionChanges";
 import { fixesIn, offeredSection } from "./fixes";
-import { entryLines, homeLines, managedLines, recordLines } from "./records";
+import { entryNodeLines, homeLines, managedLines, recordLines } from "./records";
 import { table } from "../../base/terminal/table";
 import { costPolicy } from "../../stack/state/engineOutput";
 
@@ -65,7 +65,7 @@ function hostnameSections(
   ];
   return [
     ...records,
-    ...(records.length === 0 ? [] : entryLines(settings, outputs).map(indented)),
+    ...(records.length === 0 ? [] : entryNodeLines(settings, outputs).map(indented)),
     ...section("Names to create in your router", homeLines(settings, homeHostnames).map(indented)),
   ];
 }

@@ -37,7 +37,10 @@ async function remainingTasks(context: UpContext, isLocal: boolean) {
 }
 
 /** Backs up the state. It reports a failure in its result, because the deployment before it counts all the same. */
-export async function backUpState(context: UpContext, hasChanged: boolean): Promise<BackupResult> {
+export async function backUpAfterRun(
+  context: UpContext,
+  hasChanged: boolean,
+): Promise<BackupResult> {
   const { directory, stack, progress, interruption } = context;
   const task = (cause: string): string =>
     `${risk}\n${indented(cause)}\nAfter the fix: hybrid state backup --stack ${stack}`;

@@ -4,10 +4,10 @@ import { runChecks } from "../../health/checks/runChecks";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { removeCorruptAttributes } from "../../stack/state/lock";
 import { engineFailure, policyPack, runEngine } from "../../stack/state/runEngine";
-import { backUpState } from "./backup";
+import { backUpAfterRun } from "./backup";
 import type { UpContext } from "./context";
 import type { Prepared } from "./prepare";
-import { DeploymentWatch, providerConnection } from "./watch";
+import { DeploymentWatch } from "./watch";
 
 /** Saves what a run that did not end has created. @returns the lines that say how to continue */
 async function saveIncompleteRun(context: UpContext, next: string): Promise<readonly string[]> {
@@ -26,7 +26,7 @@ async function saveIncompleteRun(context: UpContext, next: string): Promise<read
   const fix = `Fix: ${problems.length > 0 ? `${recover}, then ` : ""}${next}`;
   const state = await context.state.overview().catch(() => undefined);
   if (state?.deployment.resources.length === 0) return [fix];
-  const { remote, task = "" } = await backUpState(context, true);
+  const { remote, task = "" } = await backUpAfterRun(context, true);
   // They help to find the cause. A state without a control plane has none.
   await writeCredentials(directory, stack, settings).catch(() => undefined);
   return [
@@ -68,15 +68,8 @@ export async function deploy(
   };
   interruption.addEventListener("abort", announce);
   let interruptEngine = (): boolean => false;
-  const watch = new DeploymentWatch({
-    plan,
-    connect: (signal) => providerConnection(context, signal),
-    say: (text) => {
-      progress.say(text);
-    },
-    // A second interrupt would kill the engine.
-    stop: () => interruption.aborted || interruptEngine(),
-  });
+  // A second interrupt would kill the engine.
+  const watch = new DeploymentWatch(context, plan, () => interruption.aborted || interruptEngine());
   const options: RunOptions = {
     onStart: (engine) => (interruptEngine = () => engine.kill("SIGINT")),
     onOutput: (text) => {

@@ -7,7 +7,7 @@ import { writeCredentials } from "../../stack/cluster/credentials";
 import { claimFolder } from "../../stack/bucket/owner";
 import { clusterStatus } from "../../health/status/clusterStatus";
 import { hasFailedDeployment } from "../../health/status/report";
-import { backUpState } from "./backup";
+import { backUpAfterRun } from "./backup";
 import type { UpContext } from "./context";
 import { takeFirstBaseBackups } from "./firstBaseBackups";
 import type { Prepared } from "./prepare";
@@ -35,7 +35,7 @@ export async function finish(
   { hasChanges, findings, plan }: Pick<Prepared, "hasChanges" | "findings" | "plan">,
 ): Promise<number> {
   const { directory, stack, settings, progress, interruption } = context;
-  const backup = await backUpState(context, hasChanges);
+  const backup = await backUpAfterRun(context, hasChanges);
   try {
     interruption.throwIfAborted();
     const outputs = await progress.phase("writing the credentials", async () => {

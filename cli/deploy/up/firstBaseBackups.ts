@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../config/messageOf";
 import { valueAt } from "../../../config/values";
+import { NotYet, type Wait } from "../../base/wait";
 import { failedOf, forEachHolder, type Task } from "../../backups/data/each";
 import type { Holder, Log } from "../../backups/data/holder";
 import { findHolders, searchesOf } from "../../backups/data/searches";
@@ -28,31 +28,30 @@ export function movesArchive({ resources }: Pick<Plan, "resources">): boolean {
 }
 
 /** The instances may have to restart, and for some seconds their archiver still uses the former place. */
-const patience = { pauseMilliseconds: 15_000, limitMilliseconds: 600_000 };
+const patience = { pollSeconds: 15, seconds: 600 };
 
 /** Takes base backups until one is in the bucket of the stack file. */
 export async function backUpInNewPlace(
   { list, backUp }: Pick<Holder, "list" | "backUp">,
   log: Log,
-  signal: AbortSignal,
-  { pauseMilliseconds, limitMilliseconds } = patience,
+  wait: Wait,
 ): Promise<void> {
-  const deadline = Date.now() + limitMilliseconds;
   // This machine may not reach the bucket. The operator's word must then do.
   const earlier = await list(log).catch(() => undefined);
   const isNew = ({ id }: { readonly id: string }): boolean =>
     !earlier?.some((one) => one.id === id);
-  for (;;) {
-    await sleep(pauseMilliseconds, undefined, { signal });
-    try {
-      await backUp(log);
-      if (earlier === undefined || (await list(log)).some(isNew)) return;
-      throw new Error("the base backup is not in the new place. Fix: hybrid doctor");
-    } catch (error) {
-      if (signal.aborted || Date.now() > deadline) throw error;
-      log("waiting for the instances to use the new bucket");
+  let hasPaused = false;
+  const attempt = async (): Promise<true | NotYet> => {
+    if (!hasPaused) {
+      hasPaused = true;
+      return new NotYet();
     }
-  }
+    await backUp(log);
+    const isThere = earlier === undefined || (await list(log)).some(isNew);
+    return isThere || new NotYet("the base backup is not there");
+  };
+  const what = "the instances to use the new bucket";
+  await wait.until(attempt, { ...patience, what, fix: "hybrid doctor", tolerates: () => true });
 }
 
 /** @returns whether each cluster has a base backup in its place, as far as this plan has changed that */
@@ -63,7 +62,7 @@ export async function takeFirstBaseBackups(context: UpContext, plan: Plan): Prom
   const task: Task<void> = {
     title: "taking base backups of PostgreSQL",
     width: 3,
-    work: (holder, log) => backUpInNewPlace(holder, log, interruption),
+    work: (holder, log) => backUpInNewPlace(holder, log, context.wait),
   };
   const cause = await inOwnCluster(context, async (cluster) => {
     const { holders, failures } = await findHolders(cluster, [], searches);

@@ -13,7 +13,7 @@ import { isRejected, type PreviewEvents, readEvents } from "../preview/events";
 import { previewReport } from "../preview/report";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { UpContext } from "./context";
-import { refresh } from "./refresh";
+import { refreshTargets } from "./refresh";
 
 export interface Preview {
   readonly events: PreviewEvents;
@@ -111,7 +111,7 @@ export async function refreshMovedVms(context: UpContext, { movedVms }: Preview)
   const { settings, progress } = context;
   const moved = settings.nodes.map(({ name }) => name).filter((name) => movedVms.includes(name));
   if (moved.length === 0) return false;
-  await refresh(
+  await refreshTargets(
     context,
     "refreshing the VMs that have moved",
     moved.map((name) => `**:VmLegacy::${name}`),

@@ -12,7 +12,7 @@ import type { UpContext } from "./context";
 import { describeResource, resourcesIn, type Unrecorded } from "./unrecorded";
 
 /** Refreshes the resources whose URNs match. @param fix ends the message of a failure */
-export async function refresh(
+export async function refreshTargets(
   context: UpContext,
   title: string,
   urns: readonly string[],
@@ -82,7 +82,7 @@ export async function refreshObjects(
   }
   try {
     if (read.length > 0)
-      await refresh(context, "reading the objects of the cluster", read, "hybrid doctor");
+      await refreshTargets(context, "reading the objects of the cluster", read, "hybrid doctor");
   } finally {
     // Even half a refresh erases the trace of a cancelled update, and misses the fields that it has added.
     if (changed.length > 0) await repeatUpdates(pulumi, urnsOf(changed));

@@ -13,7 +13,7 @@ import { statusScreen } from "../../health/status/screen";
 import type { BackupResult } from "./backup";
 import { indented, type UpContext } from "./context";
 
-export interface Result extends Pick<UpContext, "directory" | "stack" | "settings"> {
+export interface UpResult extends Pick<UpContext, "directory" | "stack" | "settings"> {
   readonly outputs: Json;
   /** Or why the cluster could not be read. */
   readonly status: Status | string;
@@ -22,7 +22,7 @@ export interface Result extends Pick<UpContext, "directory" | "stack" | "setting
   readonly findings: readonly CheckResult[];
 }
 
-function clusterLines({ settings, status, backup }: Result): readonly string[] {
+function clusterLines({ settings, status, backup }: UpResult): readonly string[] {
   return [
     typeof status === "string"
       ? `Cluster ${settings.cluster.name}: unknown\n  ${status}`
@@ -35,7 +35,7 @@ const withLines = (title: string, lines: readonly string[]): readonly string[] =
   lines.length === 0 ? [] : [[title, ...lines.map(indented)].join("\n")];
 
 /** An issued certificate proves that the records or the delegation exist. */
-function dnsTasks({ settings, stack, outputs, status }: Result): readonly string[] {
+function dnsTasks({ settings, stack, outputs, status }: UpResult): readonly string[] {
   const textsOf = (name: string): readonly (readonly [string, string])[] =>
     Object.entries(objectAt(outputs, name)).map(([key, value]) => [key, templateText(value)]);
   const zones = settings.dns.zones.map(({ name }) => name).join(", ");
@@ -77,7 +77,7 @@ function dnsTasks({ settings, stack, outputs, status }: Result): readonly string
 /** Where `hybrid up` writes the stack output `vaultSetup`, below the project. */
 export const vaultSetupFile = (stack: string): string => `dist/vault-setup-${stack}.sh`;
 
-function vaultTasks({ settings, stack, outputs }: Result): readonly string[] {
+function vaultTasks({ settings, stack, outputs }: UpResult): readonly string[] {
   const url = settings.vault.external?.url;
   if (url === undefined || textAt(outputs, "vaultSetup") === "") return [];
   return withLines(
@@ -86,7 +86,7 @@ function vaultTasks({ settings, stack, outputs }: Result): readonly string[] {
   );
 }
 
-function keyTasks({ directory, stack }: Result): readonly string[] {
+function keyTasks({ directory, stack }: UpResult): readonly string[] {
   const files = [passphraseFile(directory, stack), identityFile(directory)]
     .filter((file) => existsSync(file))
     .map((file) => path.relative(directory, file));
@@ -96,7 +96,7 @@ function keyTasks({ directory, stack }: Result): readonly string[] {
   ];
 }
 
-function bucketTasks({ findings }: Result): readonly string[] {
+function bucketTasks({ findings }: UpResult): readonly string[] {
   if (findings.length === 0) return [];
   return [
     "The cluster has data without backups. Set hybrid:backup (docs/backups.md#set-a-bucket).",
@@ -104,7 +104,7 @@ function bucketTasks({ findings }: Result): readonly string[] {
 }
 
 /** What runs, and what only the owner can do. */
-export function resultScreen(result: Result): string {
+export function resultScreen(result: UpResult): string {
   const { task } = result.backup;
   const tasks = [
     ...dnsTasks(result),

@@ -1,5 +1,5 @@
 import {
-  Connection,
+  type Connection,
   isNotFound,
   UnreachableError,
 } from "../../../components/kubernetes/connection";
@@ -13,7 +13,6 @@ import type { Plan } from "../guard/plan";
 import { isRepeated } from "../../stack/state/stateEdits";
 import { once } from "../../base/once";
 import type { UpContext } from "./context";
-import { providerKubeconfig } from "./watch";
 
 /*
  * The Kubernetes plugin records nothing of an update that is cancelled during its wait, and a killed engine records
@@ -136,12 +135,10 @@ export async function findUnrecorded(
 ): Promise<Unrecorded> {
   const resources = resourcesIn(state, context.settings.cluster.name);
   if (resources.length === 0) return nothing;
-  let cluster: Connection | undefined;
   try {
-    cluster = Connection.fromKubeconfig(
-      providerKubeconfig(await context.state.decrypted(), context.settings.cluster.name),
-    );
-    return mayConnectTo(cluster.server) ? await compareWithCluster(cluster, resources) : nothing;
+    const { cluster, controlPlanes } = await context.administrator();
+    if (!controlPlanes.every(({ address }) => mayConnectTo(`https://${address}`))) return nothing;
+    return await compareWithCluster(cluster.impatient, resources);
   } catch (error) {
     // The checks report a cluster that does not respond.
     if (!(error instanceof UnreachableError) && !context.interruption.aborted)
@@ -149,8 +146,6 @@ export async function findUnrecorded(
         `warning: cannot look for cancelled updates: ${messageOf(error)}. Fix: if a run was cancelled, repeat this command`,
       );
     return nothing;
-  } finally {
-    cluster?.close();
   }
 }
 

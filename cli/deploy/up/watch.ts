@@ -1,11 +1,10 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { Connection } from "../../../components/kubernetes/connection";
 import { type Json, textAt } from "../../../config/json";
 import { type ExportedState, unwrapSecrets } from "../../../config/pulumi/state";
 import type { StackContext } from "../../stack/context";
 import type { Plan, PlannedResource } from "../guard/plan";
 import { EngineSteps } from "../../stack/state/engineOutput";
 import type { ClusterReader } from "../../health/pods/podReport";
+import { NotYet } from "../../base/wait";
 import { WaitReport } from "./waitReport";
 
 const pollSeconds = 2;
@@ -15,8 +14,6 @@ const reconnectSeconds = 30;
 /** Time for the engine to start the steps that follow a completed one. */
 const idleSeconds = 4;
 
-type Reader = ClusterReader & Pick<Connection, "close">;
-
 /** The kubeconfig of the provider in a decrypted state. The stack has no outputs before its first deployment ends. */
 export function providerKubeconfig({ deployment }: ExportedState, cluster: string): string {
   const provider = deployment.resources.find(({ urn }) =>
@@ -25,22 +22,7 @@ export function providerKubeconfig({ deployment }: ExportedState, cluster: strin
   return textAt(unwrapSecrets(provider?.inputs) as Json, "kubeconfig");
 }
 
-/** Reads the state afresh, because the engine is writing it. */
-export const providerConnection = async (
-  { pulumi, settings }: Pick<StackContext, "pulumi" | "settings">,
-  signal: AbortSignal,
-): Promise<Reader> =>
-  Connection.fromKubeconfig(
-    providerKubeconfig(await pulumi.with({ signal }).decryptedState(), settings.cluster.name),
-  );
-
-export interface WatchOptions {
-  readonly plan: Plan;
-  readonly connect: (signal: AbortSignal) => Promise<Reader>;
-  readonly say: (text: string) => void;
-  /** Interrupts the engine. It is called at most once. */
-  readonly stop: () => void;
-}
+type WatchContext = Pick<StackContext, "state" | "administrator" | "progress" | "wait">;
 
 /** The engine prints the type without its version: `kubernetes:apps/v1:Deployment` can be `kubernetes:apps:Deployment`. */
 const unversioned = (step: string): string => step.replace(/\/[^:\s]*:/, ":");
@@ -55,13 +37,19 @@ export class DeploymentWatch {
   readonly #planned: ReadonlyMap<string, PlannedResource>;
   readonly #waits = new Map<string, { readonly start: number; readonly report: WaitReport }>();
   readonly #end = new AbortController();
-  #api: Reader | undefined;
+  #api: ClusterReader | undefined;
+  #connecting: Promise<unknown> | undefined;
   #nextConnection = 0;
   #idle = { status: "", since: 0 };
 
-  public constructor(private readonly options: WatchOptions) {
+  /** @param stop interrupts the engine. It is called at most once */
+  public constructor(
+    private readonly context: WatchContext,
+    plan: Plan,
+    private readonly stop: () => void,
+  ) {
     this.#planned = new Map(
-      options.plan.resources
+      plan.resources
         .filter(({ type, after }) => type.startsWith("kubernetes:") && after !== undefined)
         .map((resource) => [unversioned(`${resource.type} ${resource.name}`), resource]),
     );
@@ -75,19 +63,17 @@ export class DeploymentWatch {
 
   /** Watches while the engine runs. */
   public async during<T>(engine: Promise<T>): Promise<T> {
-    const { signal } = this.#end;
-    const watch = async (): Promise<never> => {
-      for (;;) {
-        await sleep(pollSeconds * 1_000, undefined, { signal });
-        await this.poll(performance.now() / 1_000);
-      }
-    };
-    watch().catch(() => this.#api?.close());
+    const { wait } = this.context;
+    const look = (): Promise<NotYet> =>
+      this.poll(wait.clock.milliseconds() / 1_000).then(() => new NotYet());
+    const options = { what: "the engine", seconds: Infinity, pollSeconds, isSilent: true };
+    wait.until(look, { ...options, signal: this.#end.signal }).catch(() => undefined);
     try {
       return await engine;
     } finally {
       this.#end.abort();
-      this.#api?.close();
+      // The files of the administrator must exist before the clean-up of the command.
+      await this.#connecting;
     }
   }
 
@@ -98,7 +84,7 @@ export class DeploymentWatch {
       // A cluster that does not respond must not end the run.
       const fresh = await this.#observe(step, now).catch(() => []);
       if (this.#end.signal.aborted) return;
-      for (const text of fresh) this.options.say(text);
+      for (const text of fresh) this.context.progress.say(text);
     }
     // An interruption cancels every step in progress, such as a Helm upgrade or the order of a server.
     const { pending, status } = this.steps;
@@ -108,7 +94,7 @@ export class DeploymentWatch {
     if (now - this.#idle.since < idleSeconds) return;
     this.wrongImages = [...new Set(images)];
     this.hasOtherFailures = this.steps.failed.size > 0;
-    this.options.stop();
+    this.stop();
   }
 
   async #observe(step: string, now: number): Promise<readonly string[]> {
@@ -119,7 +105,11 @@ export class DeploymentWatch {
     if (now - wait.start < quietSeconds) return [];
     if (this.#api === undefined && now >= this.#nextConnection) {
       this.#nextConnection = now + reconnectSeconds;
-      this.#api = await this.options.connect(this.#end.signal);
+      // The engine is writing the state, which gets the control planes during a first deployment.
+      this.context.state.forget();
+      const connecting = this.context.administrator();
+      this.#connecting = connecting.catch(() => undefined);
+      this.#api = (await connecting).cluster.impatient;
     }
     return this.#api ? wait.report.observe(this.#api, now - wait.start) : [];
   }

@@ -3,6 +3,7 @@ import type { PlannedResource } from "../../../cli/deploy/guard/plan";
 import { backUpInNewPlace, movesArchive } from "../../../cli/deploy/up/firstBaseBackups";
 import { storeSpec } from "../../../features/postgres/backups";
 import { recordedText } from "../../support/recordedState";
+import { fakeContext } from "../../support/runHybrid";
 
 const urns = recordedText("f328bef9", "state.json").match(/(?<="urn": ?")[^"]+/g) ?? [];
 const bucket = {
@@ -34,7 +35,7 @@ it.each([
 });
 
 /** An archiver whose backups have these results in turn. The new place has a backup of long ago. */
-function backUpWith(results: readonly string[], limitMilliseconds = 60_000): Promise<number> {
+function backUpWith(results: readonly string[]): Promise<number> {
   const stored: Backup[] = [{ id: "old", time: "" }];
   let attempts = 0;
   const backUp = (): Promise<void> => {
@@ -43,13 +44,10 @@ function backUpWith(results: readonly string[], limitMilliseconds = 60_000): Pro
     return result === "fails" ? Promise.reject(new Error("no plugin")) : Promise.resolve();
   };
   const holder = { backUp, list: () => Promise.resolve([...stored]) };
-  const patience = { pauseMilliseconds: 0, limitMilliseconds };
-  return backUpInNewPlace(holder, () => undefined, new AbortController().signal, patience).then(
-    () => attempts,
-  );
+  return backUpInNewPlace(holder, () => undefined, fakeContext().wait).then(() => attempts);
 }
 
 it("repeats a base backup until it is in the new place, and gives up with the cause", async () => {
   expect(await backUpWith(["fails", "former place", "new place"])).toBe(3);
-  await expect(backUpWith(["fails"], -1)).rejects.toThrow("no plugin");
+  await expect(backUpWith(Array<string>(99).fill("fails"))).rejects.toThrow("no plugin");
 });

@@ -5,6 +5,8 @@ import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import type { BackupContext } from "../../../../cli/backups/data/holder";
 import { findHolders, searchesOf } from "../../../../cli/backups/data/searches";
+import { thisMachine } from "../../../../cli/base/machine";
+import { Wait } from "../../../../cli/base/wait";
 import { backUpInNewPlace } from "../../../../cli/deploy/up/firstBaseBackups";
 import { thisMachine } from "../../../../cli/base/machine";
 import { extended, type RunProgram } from "../../../../cli/stack/context";
@@ -78,7 +80,8 @@ export const move: Drill<RealNodeStage> = {
     const [holder] = found.holders;
     if (holder?.prepareRestore === undefined) throw new Error("wiki has no database");
     const log = console.log;
-    await context.step("as hybrid up", () => backUpInNewPlace(holder, log, context.stage.signal));
+    const wait = new Wait(thisMachine.clock, context.stage.signal, log);
+    await context.step("as hybrid up", () => backUpInNewPlace(holder, log, wait));
 
     await wiki("INSERT INTO moved VALUES ('after')");
     const time = new Date(Date.now() + 1_000).toISOString();
