@@ -51,8 +51,11 @@ function invocationOf(
   const typedIn = process.cwd();
   const directory =
     definition.project === false ? typedIn : enterProject(definition.stack === "optional");
-  const located = (file: string): string =>
-    file === "-" || directory === typedIn ? file : path.resolve(typedIn, file);
+  const located = (file: string): string => {
+    const local = path.resolve(typedIn, file);
+    const isOnOtherHost = /^[^/]+:./.test(file) && !existsSync(local);
+    return file === "-" || isOnOtherHost || directory === typedIn ? file : local;
+  };
   const values = optionsOf(definition).map(([name, { isPath }]) => {
     const value = options[name];
     if (!isPath || value === undefined || typeof value === "boolean") return [name, value];

@@ -8,10 +8,10 @@ import { namespace, serverName } from "./requests";
 import { shellScript } from "./server";
 
 /** The buckets that SeaweedFS has now; none while it does not run. A client can create one without Kubernetes. */
-async function listedBuckets({ run, kubeconfig }: BackupContext): Promise<readonly string[]> {
+async function listedBuckets({ cluster }: BackupContext): Promise<readonly string[]> {
   const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
   const command = [...exec, "sh", "-c", shellScript("s3.bucket.list")];
-  const { stdout } = await run("kubectl", command, { variables: { KUBECONFIG: kubeconfig } });
+  const { stdout } = await cluster.kubectl(command, { readsOnly: true });
   return stdout.match(/\S+(?=\s+size:)/g) ?? [];
 }
 

@@ -24,11 +24,11 @@ async function savedBuckets(
   at: string | undefined,
   log: Log,
 ): Promise<readonly string[]> {
-  const { cluster, interruption } = context;
+  const { cluster } = context;
   const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(owner)}`;
   const template = await cluster.ask({ method: "GET", path });
   const all = await listSeries(
-    new Application(namespace, cluster, interruption, log),
+    new Application(context, namespace, log),
     { template },
     "bucket",
     "",

@@ -10,15 +10,14 @@ type Shell = (context: PurgeContext, command: string) => Promise<string>;
 
 const inNamespace = `/api/v1/namespaces/${namespace}`;
 
-const inServer: Shell = async ({ run, kubeconfig }, command) => {
+const inServer: Shell = async ({ cluster }, command) => {
   const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
-  const { code, stdout, stderr } = await run(
-    "kubectl",
-    [...exec, "sh", "-c", shellScript(command)],
-    {
-      variables: { KUBECONFIG: kubeconfig },
-    },
-  );
+  const { code, stdout, stderr } = await cluster.kubectl([
+    ...exec,
+    "sh",
+    "-c",
+    shellScript(command),
+  ]);
   if (code !== 0 || stderr.includes("error:")) throw new Error(`SeaweedFS: ${stderr.trim()}`);
   return stdout;
 };

@@ -48,7 +48,7 @@ function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
   const { context, own, bucket, store } = archive;
   const sessionWith = async (log: Log): Promise<Session> => {
     await ensureTools(["kubectl"], context.interruption);
-    return new Session(context.kubeconfig, context.interruption, log);
+    return new Session(context.cluster, context.interruption, log);
   };
   const sourceAt = ({ time }: Backup): Source => ({
     bucket,

@@ -58,7 +58,7 @@ async function restore(
   log: Log,
 ): Promise<void> {
   await ensureTools(["kubectl"], context.interruption);
-  const session = new Session(context.kubeconfig, context.interruption, log);
+  const session = new Session(context.cluster, context.interruption, log);
   const { name, parameters } = archiverOf(cluster);
   const found = await readObject(context.cluster, pathOf("clusters", cluster.name));
   if (valueAt(found, "spec", "bootstrap", "recovery") === undefined) {

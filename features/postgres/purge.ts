@@ -13,7 +13,7 @@ const clusterPath = (name: string): string =>
 /** Its user, with the database and the former ones that restores have left. */
 async function inSharedCluster(context: PurgeContext): Promise<readonly Leftover[]> {
   if ((await readObject(context.cluster, clusterPath(sharedCluster))) === null) return [];
-  const session = new Session(context.kubeconfig, context.interruption);
+  const session = new Session(context.cluster, context.interruption);
   const sql = (statement: string) => session.sql(sharedCluster, [statement]);
   const dropping = (what: string, statement: string): Leftover => ({
     what,

@@ -1,36 +1,43 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PlannedObject } from "../../config/features/plan";
 import { type JsonObject, objectsAt } from "../../config/json";
-import { run } from "../../config/processes";
+import { run, type RunOptions, type RunResult } from "../../config/processes";
 import { inPrimary } from "./backups";
 import { namespace } from "./databases";
 
 const pollMilliseconds = 2_000;
 const progressSeconds = 30;
 
+interface Kubectl {
+  kubectl(args: readonly string[], options: RunOptions): Promise<RunResult>;
+}
+
 /** kubectl for the objects and the instances of the clusters. */
 export class Session {
   /**
+   * @param cluster or the value of KUBECONFIG
    * @param signal ends every call and wait
    * @param log receives the progress
    */
   public constructor(
-    private readonly kubeconfig: string,
+    private readonly cluster: Kubectl | string,
     public readonly signal?: AbortSignal,
     public readonly log: (line: string) => void = console.log,
   ) {}
 
   /** For the steps that must complete after Ctrl-C too. */
   public get uninterrupted(): Session {
-    return new Session(this.kubeconfig, undefined, this.log);
+    return new Session(this.cluster, undefined, this.log);
   }
 
   /** @param input standard input, which can contain secrets @throws Error with the message of kubectl */
   public async kubectl(args: readonly string[], input = ""): Promise<string> {
-    const { signal } = this;
-    const env = { ...process.env, KUBECONFIG: this.kubeconfig };
-    const options = { env, input, interrupts: "nobody", ...(signal && { signal }) } as const;
-    const { code, stdout, stderr } = await run("kubectl", ["-n", namespace, ...args], options);
+    const { signal, cluster } = this;
+    const words = ["-n", namespace, ...args];
+    const options = { input, interrupts: "nobody", ...(signal && { signal }) } as const;
+    const { code, stdout, stderr } = await (typeof cluster === "string"
+      ? run("kubectl", words, { ...options, env: { ...process.env, KUBECONFIG: cluster } })
+      : cluster.kubectl(words, options));
     signal?.throwIfAborted();
     if (code !== 0) throw new Error(`kubectl ${args[0] ?? ""}: ${stderr.trim()}`);
     return stdout.trim();

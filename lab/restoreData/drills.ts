@@ -133,12 +133,12 @@ const before: Drill<RealNodeStage> = {
 };
 
 /** A row that the backup of the volume does not know, and that the archive has. */
-async function addLaterRow(context: Context, { kubeconfig }: DataContext): Promise<void> {
+async function addLaterRow(context: Context, { cluster }: DataContext): Promise<void> {
   const insert = `psql -qc "INSERT INTO notes (text) VALUES ('later')"`;
   context.check("a later row", await shellOf(context, "wiki", "deployment/wiki")(insert), "");
   context.check(
     "it is archived",
-    await archiveNow(new Session(kubeconfig), { name: sharedCluster }),
+    await archiveNow(new Session(cluster), { name: sharedCluster }),
     true,
   );
 }

@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { contextOfKubeconfig } from "../drills/commandContext";
 import { backupContext } from "../../cli/backups/data/context";
 import { exitCodes } from "../../cli/base/command/exitCodes";
 import type { DataContext } from "../../cli/backups/loss/loss";
 import { identityFile } from "../../cli/stack/passphrase";
 import { sheetFile } from "../../cli/backups/sheet/sheet";
 import { settingsOf } from "../../cli/stack/settings";
-import { Connection } from "../../components/kubernetes/connection";
 import { ageKey, ageKeyPair } from "../../config/backups/ageIdentity";
 import { deriveKey } from "../../config/keys/derive";
 import { readSeed } from "../../config/keys/seed";
@@ -89,14 +89,11 @@ export interface Project {
 /** Reads the stack file and the state, and connects to the present cluster. */
 export async function openProject({ stage }: Context): Promise<Project> {
   const seed = (await readSeed(pulumi)) ?? "";
-  const kubeconfig = stage.kubeconfigFile;
-  const given = {
+  const given = contextOfKubeconfig(stage.kubeconfigFile, {
     directory,
     stack,
-    kubeconfig,
-    cluster: Connection.fromKubeconfigFiles(kubeconfig),
     interruption: stage.signal,
-  };
+  });
   const { identity } = ageKeyPair(deriveKey(seed, ...ageKey).toString("hex"));
   process.chdir(directory);
   return { seed, data: { ...backupContext(given, settingsOf(directory, stack)), identity } };

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync } from "node:fs";
+import { contextOfKubeconfig } from "../drills/commandContext";
 import { Application } from "../../cli/stack/cluster/application";
 import { runStep } from "../../cli/stack/cluster/job";
 import { serverTemplate } from "../../cli/backups/server/jobs";
@@ -145,7 +146,11 @@ export class VolumeStage implements DaemonStage {
     const log = (line: string): void => {
       appendFileSync(`${podDirectory}/commands.log`, `${line}\n`);
     };
-    const app = new Application(backupNamespace, this.api, this.signal, log);
+    const app = new Application(
+      contextOfKubeconfig(this.kubeconfigFile, { interruption: this.signal }),
+      backupNamespace,
+      log,
+    );
     const { job: before } = (await readMaintenance(this.api)) ?? {};
     await runStep(app, {
       title: "maintenance",

@@ -1,13 +1,11 @@
-import { type Cluster, findApp } from "../../cli/commands/app/deployedApp";
 import { sinceOf, tailOf } from "../../cli/commands/app/logOptions";
-import { type LogEntry, LogReader, type LogSelection } from "../../cli/commands/app/logReader";
 import { forTerminal } from "../../cli/commands/app/logs";
-import { restart } from "../../cli/commands/app/restart";
-import { containerFor } from "../../cli/commands/app/shell";
-import { Progress } from "../../cli/base/terminal/progress";
-import { ApiError, type Call } from "../../components/kubernetes/connection";
-import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
-import { root } from "../../config/root";
+import { ApiError } from "../../components/kubernetes/connection";
+import { type JsonObject, objectAt } from "../../config/json";
+import { closeFakes, deployedProject, type FakeAnswer, FakeCluster } from "../support/fakeCluster";
+import { type CommandInput, runHybrid } from "../support/runHybrid";
+
+afterEach(closeFakes);
 
 /* What the drill on the real node lacks: Knative, external pods, a lost node, and races. */
 
@@ -21,7 +19,7 @@ const pod = (
   containers: Readonly<Record<string, JsonObject>>,
   metadata: JsonObject = {},
 ) => ({
-  metadata: { name, uid: name, ...metadata },
+  metadata: { name, uid: name, labels: { "app.kubernetes.io/name": "wiki" }, ...metadata },
   spec: { nodeName: "home-0", containers: Object.keys(containers).map((one) => ({ name: one })) },
   status: {
     conditions: [{ type: "Ready", status: "True" }],
@@ -32,96 +30,132 @@ const pod = (
   },
 });
 
+const groups: Readonly<Record<string, string>> = {
+  deployments: "apis/apps/v1",
+  statefulsets: "apis/apps/v1",
+  cronjobs: "apis/batch/v1",
+  services: "apis/serving.knative.dev/v1",
+};
+const pathOf = (object: string): string =>
+  `/${groups[object.replace(/\/.*/, "")] ?? "api/v1"}/namespaces/wiki/${object}`;
+
 /** @param objects by their path below the namespace. `logs` are by container, with `-previous` for the earlier run */
 async function appWith(
-  objects: Record<string, Json>,
+  objects: Record<string, JsonObject>,
   logs: Record<string, readonly string[]> = {},
 ) {
-  const changes: Call[] = [];
-  const logOf = (query: Call["query"] = {}): readonly string[] => {
+  const api = await FakeCluster.start();
+  for (const [path, object] of Object.entries(objects)) api.set(pathOf(path), object);
+  api.answer = ({ path, query }) => {
+    if (!path.endsWith("/log")) return undefined;
     const lines = logs[`${query["container"]}${query["previous"] === "true" ? "-previous" : ""}`];
     if (lines === undefined) throw new ApiError(500, "", "dial tcp: i/o timeout");
-    return lines.map((line) => line.replace(/^(\d) /, "2026-11-21T15:30:00.$1+01:00 "));
+    return lines
+      .map((line) => line.replace(/^(\d) (.*)/, "2026-11-21T15:30:00.$1+01:00 $2\n"))
+      .join("");
   };
-  const cluster: Cluster = {
-    ask: (call) => {
-      const found = objects[call.path.replace(/.*\/namespaces\/wiki\//, "")];
-      if (call.method !== "GET") changes.push(call);
-      else if (found === undefined) return Promise.reject(new ApiError(404, "NotFound", ""));
-      return Promise.resolve(found ?? null);
-    },
-    askText: ({ query }) => Promise.resolve().then(() => logOf(query).join("\n")),
-    lines: async function* (_, query) {
-      yield* await Promise.resolve(logOf(query));
-    },
+  const directory = deployedProject(api);
+  const hybrid = async (line: string, more: Partial<CommandInput> = {}) => {
+    const result = await runHybrid(line, { directory, onPause: api.onPause, ...more });
+    return {
+      ...result,
+      lines: result.output
+        .split("\n")
+        .slice(0, -1)
+        .map((one) => one.replace(/ +\|/, ":")),
+    };
   };
-  return { app: await findApp(cluster, "wiki", root), changes };
+  return { api, hybrid };
 }
 
-const server = { "deployments/wiki": { metadata: { name: "wiki" }, spec: { replicas: 1 } } };
-const all: LogSelection = {
-  container: undefined,
-  since: undefined,
-  tail: undefined,
-  previous: false,
-};
-const textOf = ({ container, text }: LogEntry): string => `${container.name}: ${text}`;
-const { signal } = new AbortController();
-const silent = new Progress({ screen: { write: () => undefined } });
+const server = { "deployments/wiki": { spec: { replicas: 1 } } };
 
 describe("logs", () => {
-  const crash = "wiki: ended with exit code 137 (out of memory)";
-  const pods = {
-    items: [pod("a", { wiki: { ...running("2"), lastState: crashed("1") }, db: running("3") })],
-  };
+  const crash = "container wiki: ended with exit code 137 (out of memory)";
+  const restarted = { ...running("2"), lastState: crashed("1") };
   const logs = { "wiki-previous": ["1 before"], db: ["2 query", "5 last"], wiki: ["4 after"] };
 
   it.each([
-    [{}, ["wiki: before", crash, "db: query", "wiki: after", "db: last"]],
-    [{ tail: 2 }, ["wiki: after", "db: last"]],
-    [{ tail: 0 }, []],
-    [{ since: new Date("2026-11-21T14:30:00.3Z") }, ["wiki: after", "db: last"]],
-    [{ previous: true }, ["wiki: before", crash]],
-    [{ container: "db" }, ["db: query", "db: last"]],
-  ])("merges runs and containers by time, with %j", async (selection, expected) => {
-    const { app } = await appWith({ ...server, pods }, logs);
-    const reader = new LogReader(app, { ...all, ...selection });
-    expect((await reader.history(await reader.containers())).map(textOf)).toEqual(expected);
+    ["", ["wiki: before", crash, "db: query", "wiki: after", "db: last"]],
+    [" --tail 2", ["wiki: after", "db: last"]],
+    [" --tail 0", ["wiki: no lines"]],
+    [" --since 2026-11-21T14:30:00.3Z", ["wiki: after", "db: last"]],
+    [" --previous", ["wiki: before", crash]],
+    [" --container db", ["query", "last"]],
+  ])("merges runs and containers by time, with '%s'", async (options, expected) => {
+    const { hybrid } = await appWith(
+      { ...server, "pods/a": pod("a", { wiki: restarted, db: running("3") }) },
+      logs,
+    );
+    expect((await hybrid(`app logs wiki${options}`)).lines).toEqual(expected);
   });
 
   it("reports a node without an answer and a wrong image, and omits Knative's container", async () => {
     const waiting = { state: { waiting: { reason: "ImagePullBackOff" } } };
-    const items = [pod("a", { wiki: running("1"), db: waiting, "queue-proxy": running("2") })];
-    const { app } = await appWith({ "services/wiki-server": {}, pods: { items } });
-    const reader = new LogReader(app, all);
-    expect((await reader.history(await reader.containers())).map(textOf)).toEqual([
-      "wiki: no log from the node home-0: dial tcp: i/o timeout",
-      "db: has not started: ImagePullBackOff",
-    ]);
-    expect(reader.isIncomplete).toBe(true);
+    const only = pod("a", { wiki: running("1"), db: waiting, "queue-proxy": running("2") });
+    const { hybrid } = await appWith({ "services/wiki-server": {}, "pods/a": only });
+    expect(await hybrid("app logs wiki")).toMatchObject({
+      code: 1,
+      lines: [
+        "container wiki: no log from the node home-0: dial tcp: i/o timeout",
+        "container db: has not started: ImagePullBackOff",
+      ],
+    });
   });
 
-  it("follows into the next run, and repeats no line of a stream that was cut", async () => {
-    const objects: Record<string, Json> = {
-      ...server,
-      pods: { items: [pod("a", { wiki: running("1") })] },
-    };
-    const growing: Record<string, readonly string[]> = { wiki: ["1 old"] };
-    const reader = new LogReader((await appWith(objects, growing)).app, all);
-    await reader.history(await reader.containers());
-    growing["wiki"] = ["1 old", "2 new"];
-    const printed: string[] = [];
+  /** Follows a log that has one line. @param change runs when the first stream opens, and can answer it */
+  async function followed(
+    change: (api: FakeCluster, logs: Record<string, readonly string[]>) => FakeAnswer,
+  ) {
+    const growing = { wiki: ["1 old"] };
+    const { api, hybrid } = await appWith(
+      { ...server, "pods/a": pod("a", { wiki: running("1") }) },
+      growing,
+    );
+    const { answer } = api;
     const end = new AbortController();
-    const print = (entry: LogEntry): void => {
-      printed.push(textOf(entry));
-      objects["pods"] = {
-        items: [pod("a", { wiki: { ...running("2"), lastState: crashed("1") } })],
-      };
-      Object.assign(growing, { "wiki-previous": ["1 old", "2 new", "3 dying"], wiki: ["4 again"] });
-      if (entry.text === "again") end.abort();
+    let streams = 0;
+    api.answer = (request) => {
+      if (request.query["follow"] !== "true") return answer(request);
+      streams += 1;
+      // A stream opens only after the end of the one before it.
+      if (streams === 3) end.abort();
+      return (streams === 1 ? change(api, growing) : undefined) ?? answer(request);
     };
-    await expect(reader.follow(print, end.signal, 1)).rejects.toThrow("aborted");
-    expect(printed).toEqual(["wiki: new", "wiki: dying", crash, "wiki: again"]);
+    return hybrid("app logs wiki --follow", { interruption: end.signal });
+  }
+
+  it("follows into the next run, and repeats no line", async () => {
+    const { lines } = await followed((api, growing) => {
+      api.set(pathOf("pods/a"), pod("a", { wiki: restarted }));
+      Object.assign(growing, { "wiki-previous": ["1 old", "2 dying"], wiki: ["4 again"] });
+      return "";
+    });
+    expect(lines.slice(0, 4)).toEqual(["old", "dying", crash, "again"]);
+  });
+
+  it.each([60, 900])("follows on after the connection was cut for %d s", async (seconds) => {
+    const { stdout, stderr } = await followed((api, growing) => {
+      growing["wiki"] = ["1 old", "2 meanwhile"];
+      api.cut(seconds);
+      return undefined;
+    });
+    expect([stdout, stderr]).toEqual(["old\nmeanwhile\n", expect.stringContaining("waiting for")]);
+  });
+
+  it("opens a stream again that has died without an error", async () => {
+    const { stdout } = await followed((_, growing) => {
+      growing["wiki"] = ["1 old", "2 meanwhile"];
+      return { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) };
+    });
+    expect(stdout).toBe("old\nmeanwhile\n");
+  });
+
+  it("stops following when the stream is refused", async () => {
+    const { code, stderr } = await followed(() => {
+      throw new ApiError(403, "Forbidden", "forbidden");
+    });
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/403|forbidden/)]);
   });
 
   it("keeps colours and tabs for a terminal, and no other control sequence", () => {
@@ -153,55 +187,75 @@ describe("logs", () => {
   });
 });
 
-it("opens the shell of external pods in the one with the label, not in the login's proxy", async () => {
-  const labels = { "app.kubernetes.io/name": "wiki" };
-  const items = [
-    pod("web-1", { web: running("1") }, { labels }),
-    pod("web-0", { web: running("0") }, { labels, deletionTimestamp: "2026-11-21T12:00:00Z" }),
-    pod("db-0", { db: running("2") }),
-    pod("hybrid-proxy-a", { proxy: running("3") }),
-  ];
-  const { app } = await appWith({ "secrets/hybrid-env": {}, pods: { items } });
-  const podFor = async (name?: string) =>
-    textAt((await containerFor(app, name)).pod, "metadata", "name");
-  expect([await podFor(), await podFor("db")]).toEqual(["web-1", "db-0"]);
+describe("shell", () => {
+  it("opens in the external pod with the label, not in the login's proxy", async () => {
+    const { hybrid } = await appWith({
+      "secrets/hybrid-env": {},
+      "pods/web-1": pod("web-1", { web: running("1") }),
+      "pods/web-0": pod(
+        "web-0",
+        { web: running("0") },
+        { deletionTimestamp: "2026-11-21T12:00:00Z" },
+      ),
+      "pods/db-0": pod("db-0", { db: running("2") }, { labels: {} }),
+      "pods/hybrid-proxy-a": pod("hybrid-proxy-a", { proxy: running("3") }, { labels: {} }),
+    });
+    const podFor = async (options: string) =>
+      (
+        await hybrid(`app shell wiki${options} -- ls`, { programs: { kubectl: () => ({}) } })
+      ).calls[0]?.split(" ")[3];
+    expect([await podFor(""), await podFor(" -c db")]).toEqual(["web-1", "db-0"]);
+  });
+
+  it("repeats its search for bash after a broken connection, and never the owner's command", async () => {
+    const { hybrid } = await appWith({ ...server, "pods/a": pod("a", { wiki: running("1") }) });
+    const broken = { code: 1, stderr: "error: lost connection to pod" };
+    const answers = [broken, {}, broken];
+    const { code, calls } = await hybrid("app shell wiki", {
+      programs: { kubectl: () => answers.shift() ?? {} },
+    });
+    expect([code, ...calls.map((call) => call.replace(/.* -- /, ""))]).toEqual([
+      1,
+      "sh -c command -v bash",
+      "sh -c command -v bash",
+      "bash",
+    ]);
+  });
 });
 
 describe("restart", () => {
-  const targets = (changes: readonly Call[]) =>
-    changes.map(({ method, path }) => `${method} ${path.replace(/.*\/wiki\//, "")}`);
-
   it("changes every workload of external pods that has some, and waits for all", async () => {
-    const workload = (name: string, replicas: number) => ({
-      metadata: { name },
-      spec: { replicas },
-    });
-    let polls = 0;
-    const objects: Record<string, Json> = {
+    const { api, hybrid } = await appWith({
       "secrets/hybrid-env": {},
-      deployments: { items: [workload("web", 1), workload("off", 0)] },
-      statefulsets: { items: [workload("db", 1)] },
-      daemonsets: {},
-      get pods(): Json {
-        const metadata = objectAt(changes[0]?.body, "spec", "template", "metadata");
-        return { items: [pod("web", {}, metadata), pod("db", {}, ++polls > 1 ? metadata : {})] };
-      },
+      "deployments/web": { spec: { replicas: 1 } },
+      "deployments/off": { spec: { replicas: 0 } },
+      "statefulsets/db": { spec: { replicas: 1 } },
+    });
+    const names = ["web", "db"];
+    const onPause = (): void => {
+      const metadata = objectAt(
+        api.objects.get(pathOf("deployments/web")),
+        "spec",
+        "template",
+        "metadata",
+      );
+      const name = names.shift() ?? "";
+      api.set(pathOf(`pods/${name}`), pod(name, {}, metadata));
     };
-    const { app, changes } = await appWith(objects);
-    await restart(app, 1, silent, signal);
-    expect([targets(changes), polls]).toEqual([
+    const { code } = await hybrid("app restart wiki", { onPause });
+    expect([code, api.changes, names]).toEqual([
+      0,
       ["PATCH deployments/web", "PATCH statefulsets/db"],
-      2,
+      [],
     ]);
   });
 
   it.each([
-    [[], []],
-    [[pod("a", {})], ["DELETE pods/a"]],
-  ])("deletes the pods of a Knative Service, and wakes none", async (items, expected) => {
-    const { app, changes } = await appWith({ "services/wiki-server": {}, pods: { items } });
-    await restart(app, 1, silent, signal);
-    expect(targets(changes)).toEqual(expected);
+    [{}, []],
+    [{ "pods/a": pod("a", {}) }, ["DELETE pods/a"]],
+  ])("deletes the pods of a Knative Service, and wakes none", async (pods, expected) => {
+    const { api, hybrid } = await appWith({ "services/wiki-server": {}, ...pods });
+    expect([(await hybrid("app restart wiki")).code, api.changes]).toEqual([0, expected]);
   });
 
   it.each([
@@ -214,8 +268,8 @@ describe("restart", () => {
       "Fix: hybrid app restore wiki",
     ],
   ])("changes nothing of %j", async (objects, message) => {
-    const { app, changes } = await appWith(objects);
-    await expect(restart(app, 1, silent, signal)).rejects.toThrow(message);
-    expect(changes).toEqual([]);
+    const { api, hybrid } = await appWith(objects);
+    expect((await hybrid("app restart wiki")).stderr).toContain(message);
+    expect(api.changes).toEqual([]);
   });
 });

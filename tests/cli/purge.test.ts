@@ -9,15 +9,15 @@ import {
   requireOwnBackups,
   requireUnusedNamespace,
 } from "../../cli/commands/app/purge/refusals";
-import { ApiError, type Call } from "../../components/kubernetes/connection";
+import { extended } from "../../cli/stack/context";
 import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
 import type { Json } from "../../config/json";
 import { parseState } from "../../config/pulumi/state";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { recordedText } from "../support/recordedState";
-import { fakeContext, ran } from "../support/runHybrid";
-import { extended } from "../../cli/stack/context";
+import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
+import { fakeContext, fakeMachine, runHybrid } from "../support/runHybrid";
 
 /* `make drill NAME=remove-app` runs the whole command. */
 
@@ -31,25 +31,24 @@ const settings = parseSettings(
   () => [],
 );
 
+afterEach(closeFakes);
+
 /** @param objects the responses to GET, by path @param output of a program, by its arguments */
-function contextWith(
+async function contextWith(
   objects: Readonly<Record<string, Json>> = {},
   output: (args: string) => string = () => "",
-): PurgeContext {
-  const ask = ({ path: key }: Call): Promise<Json> =>
-    key in objects
-      ? Promise.resolve(objects[key] ?? null)
-      : Promise.reject(new ApiError(404, "NotFound", key));
-  return extended(fakeContext(), {
-    name: "wiki",
-    stack: "prod",
+): Promise<PurgeContext> {
+  const api = await FakeCluster.start();
+  api.answer = (request) => objects[request.path];
+  const program = (args: readonly string[]) => ({ stdout: output(args.join(" ")) });
+  const machine = fakeMachine({ programs: { kubectl: program, rclone: program } });
+  const parts = {
+    directory: deployedProject(api),
+    stack: "main",
     settings,
-    kubeconfig: "",
-    interruption: new AbortController().signal,
-    cluster: { ask, askText: () => Promise.resolve("") },
     secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
-    run: (_: string, args: readonly string[]) => ran({ stdout: output(args.join(" ")) }),
-  });
+  };
+  return extended(fakeContext(parts, machine), { name: "wiki" });
 }
 
 describe("it refuses", () => {
@@ -82,7 +81,8 @@ describe("it refuses", () => {
     const namespace = "/api/v1/namespaces/wiki";
     const own = { [namespace]: { metadata: { labels: readsSecretsLabel } } };
     const items = [{ metadata: { name: "server" } }];
-    const check = (objects: Record<string, Json>) => requireUnusedNamespace(contextWith(objects));
+    const check = async (objects: Record<string, Json>) =>
+      requireUnusedNamespace(await contextWith(objects));
     await expect(check(own)).resolves.toBeUndefined();
     await expect(check({ [namespace]: {} })).rejects.toThrow("no application has created");
     await expect(
@@ -91,9 +91,9 @@ describe("it refuses", () => {
   });
 
   it("a namespace with the workload of an operator, but not with the last pods of the entry", async () => {
-    const check = (list: string, kind: string): Promise<void> =>
+    const check = async (list: string, kind: string): Promise<void> =>
       requireUnusedNamespace(
-        contextWith({
+        await contextWith({
           "/api/v1/namespaces/wiki": { metadata: { labels: readsSecretsLabel } },
           [list]: { items: [{ metadata: { name: "db", ownerReferences: [{ kind }] } }] },
         }),
@@ -154,7 +154,8 @@ it("finds only what belongs to the application", async () => {
     "/apis/apps/v1/namespaces/seaweedfs/deployments/seaweedfs": {},
   };
   const found = async (output: (args: string) => string): Promise<readonly string[]> => {
-    const all = await Promise.all(searches().map(({ find }) => find(contextWith(objects, output))));
+    const context = await contextWith(objects, output);
+    const all = await Promise.all(searches().map(({ find }) => find(context)));
     return all.flat().map(({ what }) => what.replace(/ at http.*/, ""));
   };
   const volumes = ["volume data (5 GiB, a)", "volume wiki-db-1 (5 GiB, a)"];
@@ -192,10 +193,9 @@ describe("a purge", () => {
     find: () => Promise.resolve(all),
   });
   const run = (all: readonly LeftoverSearch[], keepsBackups = false): Promise<number> =>
-    purge(contextWith(), {
+    purge(extended(fakeContext({ stack: "prod" }), { name: "wiki" }), {
       searches: all,
       keepsBackups,
-      progress: { phase: (_, work) => work(), say: () => undefined },
       requireConsent: () => {
         events.push("question");
         return Promise.resolve();
@@ -224,3 +224,31 @@ describe("a purge", () => {
     expect(events).toEqual(["question", "volume"]);
   });
 });
+
+it.each([
+  ["yes", 0, ["DELETE namespaces/wiki"]],
+  ["no", 1, []],
+])(
+  "after '%s', it ends with %d in the cluster of the state, also through a cut",
+  async (input, code, changes) => {
+    const [own, other] = [
+      await FakeCluster.start({ controlPlanes: ["talos-vps-cp-0", "talos-vps-cp-1"] }),
+      await FakeCluster.start({ stack: "other" }),
+    ];
+    own.down.add(0);
+    own.afterChange = () => {
+      own.cut(60);
+    };
+    own.set("/api/v1/namespaces/wiki", { metadata: { labels: readsSecretsLabel } });
+    const stdout = JSON.stringify({ version: 3, deployment: { resources: own.resources } });
+    const result = await runHybrid("app purge wiki", {
+      directory: deployedProject(other),
+      env: { KUBECONFIG: "kubeconfig" },
+      input,
+      onPause: own.onPause,
+      programs: { pulumi: () => ({ stdout }) },
+    });
+    expect([result.code, own.changes, other.requests]).toEqual([code, changes, []]);
+    expect(result.output).toMatch(/using the cluster of the stack main[^]*for good\?/);
+  },
+);

@@ -2,8 +2,9 @@ import { readFileSync } from "node:fs";
 import { backups } from "../../cli/backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { inheritance } from "../../cli/deploy/up/reusedNames";
+import { extended } from "../../cli/stack/context";
 import { privateRoot } from "../support/privateRoot";
-import { ran } from "../support/runHybrid";
+import { fakeContext, ran } from "../support/runHybrid";
 
 /* `make drill NAME=lasting-keys` runs the whole command. */
 
@@ -34,13 +35,9 @@ it("finds the backups on a NAS with a private root", async () => {
         : { code: 1, stdout: "", stderr: "certificate signed by unknown authority" },
     );
   const appBackups = { bucket: "b", prefix: "apps", endpoint: "https://nas.example.org", ca };
-  const onNas = {
-    ...context,
-    settings: { appBackups },
-    secrets: () => Promise.resolve({}),
-    run,
-    interruption: new AbortController().signal,
-  } as PurgeContext;
+  const secrets = () => Promise.resolve({ backupAccessKeyId: "id", backupSecretKey: "secret" });
+  const settings = { appBackups } as PurgeContext["settings"];
+  const onNas = extended(fakeContext({ settings, secrets, run }), { name: "wiki" });
   expect(await inheritance(onNas, jest.fn(), [backups])).toContain(
     "  backups in b/apps/wiki at https://nas.example.org",
   );

@@ -1,4 +1,5 @@
 import { Application } from "../../cli/stack/cluster/application";
+import { Workloads } from "../../cli/backups/data/workloads";
 import { plannedPlacement } from "../../cli/commands/map/plannedPlacement";
 import { registry } from "../../cli/health/verify/checks/registry";
 import { hostnamesOf } from "../../cli/health/verify/hostnames";
@@ -19,6 +20,8 @@ import {
   sectionsWith,
   settingsWith,
 } from "../../features/serverless/tests/stack";
+import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
+import { fakeContext } from "../support/runHybrid";
 
 const data = { volumes: { "/data": 1 }, user: 1_000 };
 const appBackups = { endpoint: "https://s3.example.net", bucket: "backups", region: "auto" };
@@ -34,6 +37,8 @@ const stack = (stopped: boolean) =>
     ],
   });
 const [running, stopped] = [stack(false), stack(true)];
+
+afterEach(closeFakes);
 
 let before: readonly JsonObject[];
 let after: readonly JsonObject[];
@@ -87,23 +92,36 @@ it("has a backup that needs no pod of the application", () => {
 });
 
 it.each([
-  [false, [{ suspend: false }, { suspend: false }, { replicas: 1 }]],
-  [true, [{ suspend: false }, { suspend: true }, { replicas: 0 }]],
-])("with stopped: %s, a restore ends with %j for backup, job and server", async (is, expected) => {
-  const patches: unknown[] = [];
-  const ask = ({ method, body = null }: Call) => {
-    if (method === "PATCH") patches.push(valueAt(body, "spec"));
-    return Promise.resolve(cronJob(is ? after : before, "wiki", "backup") ?? null);
-  };
-  const log = jest.spyOn(console, "log").mockImplementation();
-  await new Application(
-    "wiki",
-    { ask } as unknown as Connection,
-    new AbortController().signal,
-  ).start();
-  log.mockRestore();
-  expect(patches).toEqual(expected);
-});
+  [false, [{ suspend: false }, { replicas: 1 }]],
+  [true, [{ suspend: false }, { replicas: 0 }]],
+])(
+  "with stopped: %s, a restore or a copy ends with %j for backup and server",
+  async (is, expected) => {
+    const api = await FakeCluster.start();
+    const objects = is ? after : before;
+    const paths = [
+      "batch/v1/namespaces/wiki/cronjobs/backup",
+      "apps/v1/namespaces/wiki/deployments/wiki",
+    ];
+    const found = [cronJob(objects, "wiki", "backup"), ...ofKind(objects, "Deployment", "wiki")];
+    const app = new Application(
+      fakeContext({ directory: deployedProject(api), stack: "main" }),
+      "wiki",
+      jest.fn(),
+    );
+    for (const isApplication of [false, true]) {
+      paths.forEach((path, index) => {
+        api.set(`/apis/${path}`, found[index] ?? {});
+      });
+      const workloads = new Workloads(app, { isApplication });
+      await workloads.stop();
+      await workloads.start();
+      expect(paths.map((path) => valueAt(api.objects.get(`/apis/${path}`), "spec"))).toMatchObject(
+        expected,
+      );
+    }
+  },
+);
 
 it("is neither probed, nor requested by verify, nor counted in memory and on the map", () => {
   const routes = [

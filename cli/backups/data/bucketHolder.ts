@@ -84,7 +84,7 @@ async function prepareRestore(
 /** One of the cluster's own buckets. The CronJob of its owner is the template of all Jobs. */
 export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boolean): Holder {
   const { owner, bucket, namespace } = own;
-  const app = (log: Log) => new Application(namespace, context.cluster, context.interruption, log);
+  const app = (log: Log) => new Application(context, namespace, log);
   const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(owner)}`;
   const template = (): Promise<Json> => context.cluster.ask({ method: "GET", path });
   return {

@@ -1,20 +1,23 @@
-import type { Connection } from "../../../components/kubernetes/connection";
-import type { CheckContext } from "../../stack/checkContext";
+import type { StackContext } from "../../stack/context";
 
 /* How the commands list, take and restore the backups of one kind of data. */
 
 /** Receives a line of progress. Several holders work at a time, so none prints by itself. */
 export type Log = (line: string) => void;
 
-export interface BackupContext extends Pick<
-  CheckContext,
-  "directory" | "stack" | "settings" | "secrets" | "run" | "bucket" | "pulumi"
-> {
-  readonly cluster: Pick<Connection, "ask" | "askText">;
-  /** The files for kubectl, as in KUBECONFIG. */
-  readonly kubeconfig: string;
-  readonly interruption: AbortSignal;
-}
+export type BackupContext = Pick<
+  StackContext,
+  | "directory"
+  | "stack"
+  | "settings"
+  | "secrets"
+  | "run"
+  | "bucket"
+  | "pulumi"
+  | "cluster"
+  | "wait"
+  | "interruption"
+>;
 
 export interface Backup {
   /** `--at` takes its start. */

@@ -25,12 +25,8 @@ interface Part {
 
 const fix = "'hybrid doctor --only copies' checks the bucket";
 
-async function runJob(
-  { cluster, interruption }: BackupContext,
-  template: Json,
-  log: Log,
-): Promise<void> {
-  const namespace = new Application(namespaceOf(template), cluster, interruption, log);
+async function runJob(context: BackupContext, template: Json, log: Log): Promise<void> {
+  const namespace = new Application(context, namespaceOf(template), log);
   await runStep(namespace, { title: "taking a snapshot", template, fix, givesUp: true });
 }
 

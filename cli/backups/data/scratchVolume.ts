@@ -1,12 +1,12 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { parseQuantity } from "../../../config/quantity";
 import { nameOf } from "../../stack/cluster/objects";
-import type { PurgeContext } from "../leftovers/leftover";
 import { volumesOf } from "../leftovers/volumes";
 import { list, readObject, remove, waitUntilGone } from "../../stack/cluster/apiObjects";
-import type { BackupContext, Log } from "./holder";
+import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
+import { Application } from "../../stack/cluster/application";
+import { JobGoesOnError } from "../../stack/cluster/job";
 
 /** Always the same, so that the next test finds what a killed one has left. */
 export const scratchClaim = "hybrid--backup-test";
@@ -19,7 +19,7 @@ const claimsPath = (namespace: string): string =>
   `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
 
 /** A killed test leaves its Job, whose pod keeps the claim even after its end. */
-async function removeJobs(context: PurgeContext): Promise<void> {
+async function removeJobs(context: Application): Promise<void> {
   const jobs = `/apis/batch/v1/namespaces/${context.name}/jobs`;
   const mountsIt = (job: Json): boolean =>
     objectsAt(job, "spec", "template", "spec", "volumes").some(
@@ -30,16 +30,22 @@ async function removeJobs(context: PurgeContext): Promise<void> {
 }
 
 /** Deletes the claim and its disk, which the storage class would retain. */
-async function removeScratchVolume(context: PurgeContext): Promise<void> {
+async function removeScratchVolume(context: Application): Promise<void> {
   const path = `${claimsPath(context.name)}/${scratchClaim}`;
   const disks = () => volumesOf(context, context.name, (claim) => claim === scratchClaim);
   const node = "volume.kubernetes.io/selected-node";
   // A disk that is created after the deletion of its claim would stay.
-  for (let second = 0; second < creationSeconds && (await disks()).length === 0; second += 1) {
-    if (textAt(await readObject(context.cluster, path), "metadata", "annotations", node) === "")
-      break;
-    await sleep(1_000);
-  }
+  const isBeingCreated = async (): Promise<boolean> =>
+    (await disks()).length === 0 &&
+    textAt(await readObject(context.cluster, path), "metadata", "annotations", node) !== "";
+  await context.wait
+    .until(async () => (await isBeingCreated()) && new NotYet(), {
+      what: "the disk of the scratch volume",
+      seconds: creationSeconds,
+    })
+    .catch((error: unknown) => {
+      if (!(error instanceof WaitTimeoutError)) throw error;
+    });
   await removeJobs(context);
   await remove(context, path);
   await waitUntilGone(context, path, "a pod still uses it, perhaps on a node that is down");
@@ -47,12 +53,10 @@ async function removeScratchVolume(context: PurgeContext): Promise<void> {
 }
 
 export interface ScratchRequest {
-  readonly namespace: string;
   /** The claim whose storage class it gets. */
   readonly like: string;
   /** Of the files that it must hold. By default, it is as large as `like`. */
   readonly sizeBytes?: number | undefined;
-  readonly log: Log;
 }
 
 function claimLike(original: Json, sizeBytes = Infinity): Json {
@@ -71,27 +75,30 @@ function claimLike(original: Json, sizeBytes = Infinity): Json {
   };
 }
 
-/** Runs `work` with an empty claim. Afterwards its disk is gone, also after a failure or Ctrl-C. */
+/** Runs `work` with an empty claim. Afterwards its disk is gone, also after a failure or Ctrl-C, unless its Job goes on. */
 export async function withScratchVolume(
-  context: BackupContext,
-  { namespace, like, sizeBytes, log }: ScratchRequest,
+  app: Application,
+  { like, sizeBytes }: ScratchRequest,
   work: (claim: string) => Promise<unknown>,
 ): Promise<void> {
-  const { cluster } = context;
-  const uninterrupted = { ...context, name: namespace, interruption: new AbortController().signal };
-  const path = claimsPath(namespace);
+  const { name, cluster, log } = app;
+  const { signal: interruption } = new AbortController();
+  const wait = new Wait(app.wait.clock, interruption, log);
+  const uninterrupted = new Application({ cluster, wait, interruption }, name, log);
+  const path = claimsPath(name);
   const original = await cluster.ask({ method: "GET", path: `${path}/${like}` });
   await removeScratchVolume(uninterrupted);
-  context.interruption.throwIfAborted();
-  try {
-    await cluster.ask({ method: "POST", path, body: claimLike(original, sizeBytes) });
-    await work(scratchClaim);
-  } finally {
-    log("deleting the scratch volume …");
-    await removeScratchVolume(uninterrupted).catch((error: unknown) => {
-      throw new Error(
-        `${namespace}: the disk of the claim ${scratchClaim} is not deleted: ${messageOf(error)}. Fix: the next test deletes it`,
-      );
-    });
-  }
+  app.interruption.throwIfAborted();
+  const [outcome] = await Promise.allSettled([
+    cluster.create(path, claimLike(original, sizeBytes)).then(() => work(scratchClaim)),
+  ]);
+  if (outcome.status === "rejected" && outcome.reason instanceof JobGoesOnError)
+    throw outcome.reason;
+  log("deleting the scratch volume …");
+  await removeScratchVolume(uninterrupted).catch((error: unknown) => {
+    throw new Error(
+      `${name}: the disk of the claim ${scratchClaim} is not deleted: ${messageOf(error)}. Fix: the next test deletes it`,
+    );
+  });
+  if (outcome.status === "rejected") throw outcome.reason;
 }

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import {
   type Json,
@@ -10,18 +9,16 @@ import {
   valueAt,
 } from "../../../config/json";
 import { controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
-import type { BackupContext, Holder, Log } from "./holder";
+import { NotYet } from "../../base/wait";
+import type { Application } from "../../stack/cluster/application";
+import { isVolumeBackup } from "../../stack/cluster/cronJob";
 
-/** What must not run during a restore. */
-export interface Users {
-  /** False after a restore that did not finish. */
-  isRunning(): Promise<boolean>;
-  stop(): Promise<void>;
-  /** Also works after Ctrl-C. */
-  start(): Promise<void>;
+export interface WorkloadSelection {
+  /** Only the workloads that mount one of them. By default, all of the namespace. */
+  readonly claims?: readonly string[];
+  /** Only the workload of an application with volumes, and its backups. `start` also starts them if they did not run. */
+  readonly isApplication?: boolean;
 }
-
-type Selection = NonNullable<Holder["users"]>;
 
 interface Workload {
   readonly path: string;
@@ -40,6 +37,8 @@ const fluxPauses = {
 
 const annotationOf = ({ object }: Workload, key: string): string =>
   textAt(object, "metadata", "annotations", key);
+
+const isMarked = (one: Workload): boolean => annotationOf(one, restoringAnnotation) !== "";
 
 const replicasOf = ({ object, isCronJob }: Workload): number =>
   isCronJob
@@ -61,24 +60,29 @@ function mounts({ object, isCronJob }: Workload, claim: string): boolean {
   );
 }
 
-/** Deployments, StatefulSets and CronJobs. An annotation on each records what `start` sets back. */
-export class Workloads implements Users {
+/**
+ * Stops and starts what must not run during a restore or a copy: Deployments, StatefulSets and CronJobs. An annotation
+ * on each records what `start` sets back.
+ */
+export class Workloads {
   public constructor(
-    private readonly context: Pick<BackupContext, "cluster" | "interruption">,
-    private readonly selection: Selection,
-    private readonly log: Log,
+    private readonly app: Application,
+    private readonly selection: WorkloadSelection = {},
   ) {}
 
+  /** False after a restore that did not finish. One of 0.4.0 has only suspended the backups. */
   public async isRunning(): Promise<boolean> {
     return !(await this.#workloads()).some(
-      (one) => annotationOf(one, restoringAnnotation) !== "" && replicasOf(one) === 0,
+      (one) => (isMarked(one) || isVolumeBackup(one.object)) && replicasOf(one) === 0,
     );
   }
 
+  /** Returns when their pods have ended. A backup among them can run for hours. */
   public async stop(): Promise<void> {
+    await this.app.cluster.announce();
     const workloads = await this.#workloads();
     for (const one of workloads.filter((workload) => replicasOf(workload) > 0)) {
-      this.log(`stopping ${nameOf(one.object)} …`);
+      if (!isVolumeBackup(one.object)) this.app.log(`stopping ${nameOf(one.object)} …`);
       const pauses = Object.entries(fluxPauses)
         .filter(([label]) => label in objectAt(one.object, "metadata", "labels"))
         .map(([, key]) => key)
@@ -88,68 +92,76 @@ export class Workloads implements Users {
         ...Object.fromEntries(pauses.map((key) => [key, "disabled"])),
       });
     }
-    for (let reported = ""; ;) {
-      const pods = await this.#list("api/v1", "pods");
-      const names = pods
-        .filter((pod) => this.#isInTheWay(pod, workloads))
-        .map(nameOf)
-        .join(", ");
-      if (names === "") return;
-      if (names !== reported) this.log(`  waiting for the end of ${names}`);
+    let reported = "";
+    const look = async (): Promise<NotYet | undefined> => {
+      const pods = (await this.app.pods()).filter((pod) => this.#isInTheWay(pod, workloads));
+      const names = pods.map(nameOf).join(", ");
+      if (names === "") return undefined;
+      if (names !== reported) this.app.log(`  waiting for the end of ${names}`);
       reported = names;
-      await sleep(500, undefined, { signal: this.context.interruption });
-    }
+      return new NotYet(names);
+    };
+    await this.app.wait.until(look, { what: "the end of pods", seconds: Infinity });
   }
 
+  /** Also works after Ctrl-C. A workload whose entry has `stopped: true` stays stopped. */
   public async start(): Promise<void> {
     for (const one of await this.#workloads()) {
-      const [count = "", ...keys] = annotationOf(one, restoringAnnotation).split(" ");
+      const mark = annotationOf(one, restoringAnnotation) || (this.#isOwn(one) ? "1" : "");
+      const [count = "", ...keys] = mark.split(" ");
       if (!/^\d+$/.test(count)) continue;
       const pauses = Object.values(fluxPauses).filter((key) => keys.includes(key));
       const removed = Object.fromEntries(
         [restoringAnnotation, ...pauses].map((key) => [key, null]),
       );
-      const isStopped = annotationOf(one, stoppedAnnotation) === "true";
+      const isBackup = isVolumeBackup(one.object);
+      const isStopped = !isBackup && annotationOf(one, stoppedAnnotation) === "true";
       await this.#patch(one, isStopped ? 0 : Number(count), removed);
-      if (!isStopped) this.log(`${nameOf(one.object)} starts again`);
+      const end = isStopped
+        ? "stays stopped, because its entry has 'stopped: true'"
+        : "starts again";
+      if (!isBackup) this.app.log(`${nameOf(one.object)} ${end}`);
     }
+  }
+
+  #isOwn({ object }: Workload): boolean {
+    const { isApplication = false } = this.selection;
+    return isApplication && (nameOf(object) === this.app.name || isVolumeBackup(object));
   }
 
   #isInTheWay(pod: JsonObject, workloads: readonly Workload[]): boolean {
     const hasEnded = ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"));
     if (hasEnded || nodeNameOf(pod) === "") return false;
-    const { claims } = this.selection;
-    if (claims) return mountedBy(objectAt(pod, "spec")).some((claim) => claims.includes(claim));
+    const { claims, isApplication } = this.selection;
+    const mounted = mountedBy(objectAt(pod, "spec")).filter(Boolean);
+    if (claims || isApplication) return mounted.some((claim) => claims?.includes(claim) ?? true);
     // A ReplicaSet or a Job has the name of its owner, and a suffix.
     const controller = textAt(controllerOf(pod), "name");
     const names = [controller, controller.replace(/-[^-]+$/, "")];
     return workloads.some(({ object }) => names.includes(nameOf(object)));
   }
 
-  /** Without those of an operator, such as Knative, which would start them again. */
+  /** Without those of an operator, such as Knative, which would start them again. The backups are first. */
   async #workloads(): Promise<readonly Workload[]> {
-    const { namespace, claims } = this.selection;
+    const { claims, isApplication } = this.selection;
     const kinds = [
-      ["apis/apps/v1", "deployments"],
-      ["apis/apps/v1", "statefulsets"],
-      ["apis/batch/v1", "cronjobs"],
+      ["apps", "deployments"],
+      ["apps", "statefulsets"],
+      ["batch", "cronjobs"],
     ] as const;
-    const lists = kinds.map(async ([api, resource]) =>
-      (await this.#list(api, resource)).map((object) => ({
+    const lists = kinds.map(async ([group, resource]) =>
+      (await this.app.cluster.list(this.app.path(group, resource))).map((object) => ({
         object,
-        path: `/${api}/namespaces/${namespace}/${resource}/${nameOf(object)}`,
+        path: this.app.path(group, `${resource}/${nameOf(object)}`),
         isCronJob: resource === "cronjobs",
       })),
     );
     return (await Promise.all(lists))
       .flat()
       .filter(({ object }) => controllerOf(object) === undefined)
-      .filter((one) => claims?.some((claim) => mounts(one, claim)) ?? true);
-  }
-
-  async #list(api: string, resource: string): Promise<readonly JsonObject[]> {
-    const path = `/${api}/namespaces/${this.selection.namespace}/${resource}`;
-    return objectsAt(await this.context.cluster.ask({ method: "GET", path }), "items");
+      .filter((one) => claims?.some((claim) => mounts(one, claim)) ?? true)
+      .filter((one) => !isApplication || this.#isOwn(one) || isMarked(one))
+      .toSorted((a, b) => Number(isVolumeBackup(b.object)) - Number(isVolumeBackup(a.object)));
   }
 
   async #patch(
@@ -157,7 +169,7 @@ export class Workloads implements Users {
     replicas: number,
     annotations: JsonObject,
   ): Promise<void> {
-    await this.context.cluster.ask({
+    await this.app.cluster.ask({
       method: "PATCH",
       path,
       query: { fieldManager },

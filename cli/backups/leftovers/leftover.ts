@@ -1,5 +1,4 @@
-import type { Connection } from "../../../components/kubernetes/connection";
-import type { CheckContext } from "../../stack/checkContext";
+import type { StackContext } from "../../stack/context";
 
 /** Something that a removed application has left. */
 export interface Leftover {
@@ -12,15 +11,19 @@ export interface Leftover {
 }
 
 export interface PurgeContext extends Pick<
-  CheckContext,
-  "settings" | "secrets" | "run" | "stack" | "bucket"
+  StackContext,
+  | "stack"
+  | "settings"
+  | "secrets"
+  | "run"
+  | "bucket"
+  | "cluster"
+  | "wait"
+  | "progress"
+  | "interruption"
 > {
   /** Of the application, and of its namespace. */
   readonly name: string;
-  readonly cluster: Pick<Connection, "ask" | "askText">;
-  /** A file for kubectl. */
-  readonly kubeconfig: string;
-  readonly interruption: AbortSignal;
 }
 
 /** Looks for one kind of leftover, and changes no data. */

@@ -1,6 +1,7 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { list, readObject, remove, waitUntilGone } from "../../stack/cluster/apiObjects";
-import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
+import type { ClusterWork } from "../../stack/cluster/application";
+import type { Leftover, LeftoverSearch } from "./leftover";
 
 const volumesPath = "/api/v1/persistentvolumes";
 
@@ -9,7 +10,7 @@ const isProvisioned = (volume: JsonObject): boolean =>
   textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by") !== "";
 
 /** Deletes the claim first: an interrupted run must not leave a bound volume that its claim takes with it. */
-function leftoverOf(context: PurgeContext, volume: JsonObject): Leftover {
+function leftoverOf(context: ClusterWork, volume: JsonObject): Leftover {
   const path = `${volumesPath}/${textAt(volume, "metadata", "name")}`;
   const claim = objectAt(volume, "spec", "claimRef");
   const claimPath = `/api/v1/namespaces/${textAt(claim, "namespace")}/persistentvolumeclaims/${textAt(claim, "name")}`;
@@ -33,7 +34,7 @@ function leftoverOf(context: PurgeContext, volume: JsonObject): Leftover {
 
 /** The disks of some claims of a namespace, also of claims that no longer exist. */
 export async function volumesOf(
-  context: PurgeContext,
+  context: ClusterWork,
   namespace: string,
   isOwn: (claim: string) => boolean = () => true,
 ): Promise<readonly Leftover[]> {

@@ -4,7 +4,7 @@ import type { Backup, BackupContext } from "../data/holder";
 import { namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 
 /** Reads the bucket from this machine. It needs no cluster. */
-export interface BucketContext extends Omit<BackupContext, "cluster" | "kubeconfig"> {
+export interface BucketContext extends Omit<BackupContext, "cluster"> {
   /** The age identity that follows from the seed; undefined if the state has none. */
   readonly identity: string | undefined;
 }

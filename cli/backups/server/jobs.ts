@@ -5,8 +5,8 @@ import { runStep, type Step } from "../../stack/cluster/job";
 import { maintenanceCronJob } from "./maintenance";
 
 /** The template of the jobs beside the backup server. */
-export async function serverTemplate({ name, connection }: Application): Promise<Json> {
-  const template = await maintenanceCronJob(connection);
+export async function serverTemplate({ name, cluster }: Application): Promise<Json> {
+  const template = await maintenanceCronJob(cluster);
   if (template !== undefined) return template;
   throw new Error(
     `${name}: expected a backup server, got none. Fix: set hybrid:backup, and run 'hybrid up'`,
@@ -15,7 +15,7 @@ export async function serverTemplate({ name, connection }: Application): Promise
 
 /** Runs a script of `components/backup/scripts.ts` on the repository of an application. */
 export const runBesideServer = (app: Application, step: Step): Promise<readonly string[]> =>
-  runStep(new Application(backupNamespace, app.connection, app.interruption, app.log), {
+  runStep(new Application(app, backupNamespace, app.log), {
     ...step,
     givesUp: true,
     variables: { ...step.variables, REPOSITORY: app.name },

@@ -1,6 +1,7 @@
-import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
+import type { Connection } from "../../../components/kubernetes/connection";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { readObject } from "../../stack/cluster/apiObjects";
 
 type Requests = Pick<Connection, "ask">;
 
@@ -33,13 +34,8 @@ export const endOf = (job: Json, cronJob: string) =>
     : [];
 
 /** Undefined without a backup server. */
-export const maintenanceCronJob = (connection: Requests): Promise<Json | undefined> =>
-  connection
-    .ask({ method: "GET", path: `${batch}/cronjobs/${maintenanceName}` })
-    .catch((error: unknown) => {
-      if (isNotFound(error)) return undefined;
-      throw error;
-    });
+export const maintenanceCronJob = async (connection: Requests): Promise<Json | undefined> =>
+  (await readObject(connection, `${batch}/cronjobs/${maintenanceName}`)) ?? undefined;
 
 async function endOfScript(connection: Requests, job: string): Promise<JsonObject> {
   const pods = await connection.ask({

@@ -23,7 +23,7 @@ const readsOldRepositories = (template: Json | undefined): boolean =>
 /** A user who may only use the application's namespace gets none. */
 async function oldSnapshots(app: Application): Promise<readonly JsonObject[]> {
   try {
-    const template = await maintenanceCronJob(app.connection);
+    const template = await maintenanceCronJob(app.cluster);
     if (template === undefined || !readsOldRepositories(template)) return [];
     const [line = "{}"] = await runBesideServer(app, {
       title: "listing the backups of earlier releases",

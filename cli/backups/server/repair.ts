@@ -9,7 +9,7 @@ import { mergeJson } from "../../../config/json";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { runStep, type Step } from "../../stack/cluster/job";
-import { confirm } from "../../base/terminal/confirm";
+import type { Terminal } from "../../base/terminal/terminal";
 import { readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
 import { runBesideServer, serverTemplate } from "./jobs";
@@ -114,11 +114,15 @@ async function dropLoss(app: Application, run: Run, consent: Consent): Promise<v
  *
  * @returns whether it belongs to an application with volumes, which upload what they still have
  */
-export async function repairRepository(app: Application, yes = false): Promise<boolean> {
+export async function repairRepository(
+  app: Application,
+  terminal: Terminal,
+  yes: boolean,
+): Promise<boolean> {
   // Reading all backups can outlast the deadline of the maintenance.
   const spec = { jobTemplate: { spec: { activeDeadlineSeconds: null } } };
   const template = mergeJson(await serverTemplate(app), { spec });
-  const cronJob = await readObject(app.connection, app.path("batch", "cronjobs/backup"));
+  const cronJob = await readObject(app.cluster, app.path("batch", "cronjobs/backup"));
   const backup = isVolumeBackup(cronJob) ? cronJob : undefined;
   const run: Run = async (step, word) => {
     const results = word === undefined ? {} : { results: new RegExp(`^${word} `) };
@@ -126,7 +130,7 @@ export async function repairRepository(app: Application, yes = false): Promise<b
   };
   const consent: Consent = async (question) => {
     if (yes) app.log(`${question} yes`);
-    if (yes || (process.stdin.isTTY && (await confirm(question, app.interruption)))) return;
+    if (yes || (terminal.isInteractive && (await terminal.confirm(question)))) return;
     throw new Error(
       `${app.name}: not confirmed, so its backups stay damaged. Fix: answer yes on a terminal, or run: hybrid app backup ${app.name} --repair --yes`,
     );
@@ -139,7 +143,7 @@ export async function repairRepository(app: Application, yes = false): Promise<b
     }
     await dropLoss(app, run, consent);
   }
-  await recordRepair(app.connection, app.name);
+  await recordRepair(app.cluster, app.name);
   app.log(`the backups of ${app.name} are ${isDamaged ? "repaired" : "intact"}`);
   return backup !== undefined;
 }

@@ -8,7 +8,6 @@ import { volumeName } from "../../../components/apps/names";
 import { type Json, mergeJson, objectAt, objectsAt } from "../../../config/json";
 import type {
   Backup,
-  BackupContext,
   Holder,
   HolderSearch,
   Log,
@@ -18,11 +17,12 @@ import type {
 import { withScratchVolume } from "../data/scratchVolume";
 import { fetchOldSnapshot } from "../server/oldRepository";
 import { namespaceOf } from "../../stack/cluster/objects";
-import { readObject } from "../../stack/cluster/apiObjects";
+import { type Api, readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
-import { Application } from "../../stack/cluster/application";
+import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { claimsOf, runStep, type Step } from "../../stack/cluster/job";
+import { Workloads } from "../data/workloads";
 import { bucketFix, listSnapshots } from "./snapshots";
 
 /* The volumes of an application. Its CronJobs `backup` and `restore` are the templates of all Jobs. */
@@ -128,12 +128,12 @@ function withClaim(template: Json, claimName: string): Json {
 }
 
 /** Restores one volume at a time, and compares the result with the backup. */
-async function test(context: BackupContext, app: Application, backup: Backup): Promise<void> {
+async function test(app: Application, backup: Backup): Promise<void> {
   const template = await app.cronJob("restore");
   const id = await readableId(app, backup);
   for (const claim of claimsOf(template)) {
-    const request = { namespace: app.name, like: claim, sizeBytes: backup.sizeBytes, log: app.log };
-    await withScratchVolume(context, request, async (scratch) => {
+    const request = { like: claim, sizeBytes: backup.sizeBytes };
+    await withScratchVolume(app, request, async (scratch) => {
       const lines = await runStep(app, {
         template: withClaim(template, scratch),
         claims: [claim],
@@ -154,17 +154,15 @@ async function test(context: BackupContext, app: Application, backup: Backup): P
   }
 }
 
-/** What the volumes need, except for their test: no stack file. */
-type ClusterContext = Pick<BackupContext, "cluster" | "interruption">;
-
-export function volumeHolder({ cluster, interruption }: ClusterContext, name: string): Holder {
-  const app = (log: Log): Application => new Application(name, cluster, interruption, log);
+export function volumeHolder(context: ClusterWork, name: string): Holder {
+  const app = (log: Log): Application => new Application(context, name, log);
   return {
     owner: name,
     kind: "volumes",
     list: (log) => listSnapshots(app(log)),
     backUp: async (log) => {
-      if (await app(log).isRunning()) return backUpVolumes(app(log));
+      if (await new Workloads(app(log), { isApplication: true }).isRunning())
+        return backUpVolumes(app(log));
       throw new Error(
         `${name}: its restore is running or was interrupted, so its files may be incomplete. Fix: hybrid app restore ${name}`,
       );
@@ -175,7 +173,7 @@ export function volumeHolder({ cluster, interruption }: ClusterContext, name: st
 
 /** The applications whose volumes have a backup, also those in TypeScript. */
 export async function appsWithBackups(
-  { cluster }: ClusterContext,
+  { cluster }: Api,
   owner?: string,
 ): Promise<readonly string[]> {
   if (owner === undefined) {
@@ -192,7 +190,6 @@ export const appVolumes: HolderSearch = {
   find: async (context, owner) =>
     (await appsWithBackups(context, owner)).map((name) => ({
       ...volumeHolder(context, name),
-      test: (backup, log) =>
-        test(context, new Application(name, context.cluster, context.interruption, log), backup),
+      test: (backup, log) => test(new Application(context, name, log), backup),
     })),
 };

@@ -4,8 +4,7 @@ import { jsonOption } from "../../base/command/options";
 export const appPasswordCommand = defineCommand({
   name: "app password",
   summary: "print the address and the first password of a ready-made application",
-  details:
-    "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig. It does not know a password that you changed in the application.",
+  details: "It does not know a password that you changed in the application.",
   arguments: [{ name: "<app>", description: "its name in hybrid:apps, harbor or monitoring" }],
   options: { json: jsonOption },
   stack: true,
@@ -16,12 +15,11 @@ export const appPasswordCommand = defineCommand({
 });
 
 const app = { name: "<app>", description: "its name in hybrid:apps" };
-const cluster = "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.";
 
 export const appLogsCommand = defineCommand({
   name: "app logs",
   summary: "print the logs of an application",
-  details: `It merges all containers and setup steps, each with the run before its last crash. ${cluster}`,
+  details: "It merges all containers and setup steps, each with the run before its last crash.",
   arguments: [app],
   options: {
     follow: { short: "f", description: "keep printing new lines, also those of new pods" },
@@ -31,6 +29,8 @@ export const appLogsCommand = defineCommand({
     container: { short: "c", value: "name", description: "only this container or setup step" },
     previous: { short: "p", description: "only the last run that has crashed" },
   },
+  stack: "optional",
+  printsReport: true,
   stopsAtOnce: true,
   examples: [
     "hybrid app logs wiki -f --tail 50",
@@ -42,7 +42,7 @@ export const appLogsCommand = defineCommand({
 export const appShellCommand = defineCommand({
   name: "app shell",
   summary: "open a shell in an application, or run a command there",
-  details: `It passes standard input, and returns the exit code of the command. ${cluster}`,
+  details: "It passes standard input, and returns the exit code of the command.",
   arguments: [
     app,
     { name: "[command...]", description: "follows --; by default bash, or else sh" },
@@ -52,6 +52,8 @@ export const appShellCommand = defineCommand({
     interactive: { short: "i", description: "accepted as in Docker; it is always on" },
     tty: { short: "t", description: "accepted as in Docker; it is on in a terminal" },
   },
+  stack: "optional",
+  printsReport: true,
   needs: () => ({ tools: ["kubectl"] }),
   examples: ["hybrid app shell wiki", "hybrid app shell wiki -c worker -- ls -l /data"],
   load: () => import("./shell"),
@@ -60,8 +62,9 @@ export const appShellCommand = defineCommand({
 export const appRestartCommand = defineCommand({
   name: "app restart",
   summary: "replace the pods of an application, and wait until the new ones are ready",
-  details: `It also starts an application that kubectl has scaled to 0. ${cluster}`,
+  details: "It also starts an application that kubectl has scaled to 0.",
   arguments: [app],
+  stack: "optional",
   examples: ["hybrid app restart wiki"],
   load: () => import("./restart"),
 });

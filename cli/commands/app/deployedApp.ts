@@ -1,17 +1,16 @@
-import type { Connection } from "../../../components/kubernetes/connection";
 import { variablesSecret } from "../../../config/apps/external";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type Json, type JsonObject, textAt, valueAt } from "../../../config/json";
 import { nearest } from "../../../config/nearest";
 import { knativeServiceName, servingApi } from "../../../config/planning/scaleToZero";
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { namesIn } from "../../stack/stackEntries";
 import { readObject } from "../../stack/cluster/apiObjects";
+import type { Cluster } from "../../stack/cluster/cluster";
+import type { Invocation } from "../../stack/command";
 
 /* An application as the cluster has it. So the commands also serve one in TypeScript, and need no valid stack file. */
-
-export type Cluster = Pick<Connection, "ask" | "askText" | "lines">;
 
 export interface DeployedApp {
   readonly cluster: Cluster;
@@ -24,8 +23,8 @@ export interface DeployedApp {
 export const pathOf = (api: string, app: string, resource: string): string =>
   `/${api === "v1" ? "api" : "apis"}/${api}/namespaces/${app}/${resource}`;
 
-function unknownApp(name: string, directory: string): Error {
-  const names = namesIn(directory, "apps");
+function unknownApp({ args: [name = ""], directory, stack }: Invocation): Error {
+  const names = namesIn(directory, "apps", stack || undefined);
   if (names.includes(name)) return new Error(`${name}: is not deployed. Fix: hybrid up`);
   const meant = nearest(name, names);
   const choice = meant === undefined ? `choose from ${names.join(", ")}` : `write ${meant}`;
@@ -34,13 +33,13 @@ function unknownApp(name: string, directory: string): Error {
   );
 }
 
-/** @param directory of the stack files, whose names the error lists */
-export async function findApp(
-  cluster: Cluster,
-  name: string,
-  directory: string,
-): Promise<DeployedApp> {
-  if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw unknownApp(name, directory);
+/** The application that the first argument names. */
+export async function findApp(invocation: Invocation): Promise<DeployedApp> {
+  const {
+    cluster,
+    args: [name = ""],
+  } = invocation;
+  if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw unknownApp(invocation);
   // A role for reading logs may lack Secrets and Knative.
   const [secret, server, job, knative] = await Promise.all([
     readObject(cluster, pathOf("v1", name, `secrets/${variablesSecret}`), [403]),
@@ -52,7 +51,7 @@ export async function findApp(
   if (server !== null) return { cluster, name, kind: "server", workload: server };
   if (knative !== null) return { cluster, name, kind: "knative", workload: knative };
   if (job !== null) return { cluster, name, kind: "job", workload: job };
-  throw unknownApp(name, directory);
+  throw unknownApp(invocation);
 }
 
 const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimestamp");
@@ -60,9 +59,8 @@ const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimest
 /** Without those of its backups, the oldest first. */
 export async function podsOf({ cluster, name, kind }: DeployedApp): Promise<readonly JsonObject[]> {
   const labelSelector = kind === "external" ? undefined : `app.kubernetes.io/name=${name}`;
-  const path = pathOf("v1", name, "pods");
-  const list = await cluster.ask({ method: "GET", path, query: { labelSelector } });
-  return objectsAt(list, "items").toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)));
+  const pods = await cluster.list(pathOf("v1", name, "pods"), { labelSelector });
+  return pods.toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)));
 }
 
 export const hasStoppedEntry = ({ workload }: DeployedApp): boolean =>

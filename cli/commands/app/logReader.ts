@@ -1,8 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { queueProxy } from "../../../config/planning/scaleToZero";
+import { NotYet } from "../../base/wait";
+import type { StackContext } from "../../stack/context";
 import { nodeNameOf } from "../../stack/cluster/objects";
 import {
   type ContainerRun,
@@ -31,6 +32,9 @@ export interface LogSelection {
 }
 
 const keyOf = ({ pod, name }: PodContainer): string => `${textAt(pod, "metadata", "uid")}/${name}`;
+
+/** A stream whose connection has died looks like a quiet one, so it is opened again after this time. */
+const quietSeconds = 60;
 
 /** Sorts after every time. */
 const atTheEnd = "9";
@@ -70,22 +74,38 @@ export class LogReader {
     return lastOmitted ? entries.slice(entries.indexOf(lastOmitted) + 1) : entries;
   }
 
-  /** Continues after `history`, also with later runs and pods. */
+  /** Continues after `history`, also with later runs and pods, and after an outage of any length. */
   public async follow(
     print: (entry: LogEntry) => void,
-    signal: AbortSignal,
-    pollMilliseconds = 1_000,
-  ): Promise<never> {
-    const open = new Set<string>();
-    for (;;) {
+    { wait, interruption }: Pick<StackContext, "wait" | "interruption">,
+  ): Promise<void> {
+    const open = new Map<string, { readonly end: AbortController; heardAt: number }>();
+    let refusal: Error | undefined;
+    const look = async (): Promise<NotYet> => {
+      if (refusal) throw refusal;
+      for (const { end, heardAt } of open.values())
+        if (wait.clock.milliseconds() - heardAt > quietSeconds * 1_000) end.abort();
       for (const container of await this.containers()) {
         const key = keyOf(container);
         if (open.has(key)) continue;
-        open.add(key);
-        void this.#stream(container, print, signal).finally(() => open.delete(key));
+        const stream = { end: new AbortController(), heardAt: wait.clock.milliseconds() };
+        open.set(key, stream);
+        const heard = (entry: LogEntry): void => {
+          stream.heardAt = wait.clock.milliseconds();
+          print(entry);
+        };
+        void this.#stream(container, heard, AbortSignal.any([interruption, stream.end.signal]))
+          .catch((error: unknown) => (refusal = error as Error))
+          .finally(() => open.delete(key));
       }
-      await sleep(pollMilliseconds, undefined, { signal });
-    }
+      return new NotYet();
+    };
+    await wait.until(look, {
+      what: "new lines",
+      seconds: Infinity,
+      pollSeconds: 1,
+      isSilent: true,
+    });
   }
 
   #since(container: PodContainer): string {
@@ -119,6 +139,7 @@ export class LogReader {
   }
 
   #unreadable(container: PodContainer, error: unknown): readonly LogEntry[] {
+    if (error instanceof ApiError && [401, 403].includes(error.status)) throw error;
     // The pod or the run has just been removed.
     if (error instanceof ApiError && [400, 404].includes(error.status)) return [];
     this.isIncomplete = true;
@@ -181,7 +202,8 @@ export class LogReader {
       }
       this.#obstacle(container).forEach(print);
     } catch (error) {
-      if (!signal.aborted) this.#unreadable(container, error).forEach(print);
+      // Any other error is one of the connection, and the next stream continues.
+      if (error instanceof ApiError) this.#unreadable(container, error).forEach(print);
     }
   }
 }

@@ -1,7 +1,7 @@
-import { type AppInvocation, withApplication } from "../../stack/cluster/application";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { nameOf } from "../../stack/cluster/objects";
+import type { Terminal } from "../../base/terminal/terminal";
 import { printable } from "../../base/terminal/printable";
 import { containersNamed, type PodContainer } from "./containers";
 import { findApp, withoutPod } from "./deployedApp";
@@ -27,7 +27,11 @@ export function forTerminal(text: string): string {
 }
 
 /** Names the container of each line if there are several, and its pod if there are several of those. */
-function printer(first: readonly PodContainer[], hasTimes: boolean): (entry: LogEntry) => void {
+function printer(
+  { note, streams: { stdout } }: Terminal,
+  first: readonly PodContainer[],
+  hasTimes: boolean,
+): (entry: LogEntry) => void {
   const pods = new Set(first.map(({ pod }) => nameOf(pod)));
   const labelOf = ({ pod, name }: PodContainer): string =>
     pods.size > 1 ? `${name} ${nameOf(pod).slice(-5)}` : name;
@@ -35,43 +39,37 @@ function printer(first: readonly PodContainer[], hasTimes: boolean): (entry: Log
   return ({ container, time, text, isNote }) => {
     pods.add(nameOf(container.pod));
     if (isNote) {
-      process.stderr.write(`container ${labelOf(container)}: ${printable(text)}\n`);
+      note(`container ${labelOf(container)}: ${printable(text)}`);
       return;
     }
     const prefix =
       first.length === 1 && pods.size === 1 ? "" : `${labelOf(container).padEnd(width)} | `;
-    const shown = process.stdout.isTTY ? forTerminal(text) : text;
-    process.stdout.write(`${prefix}${hasTimes ? `${time} ` : ""}${shown}\n`);
+    const shown = stdout.isTTY ? forTerminal(text) : text;
+    stdout.write(`${prefix}${hasTimes ? `${time} ` : ""}${shown}\n`);
   };
 }
 
-export async function run(
-  invocation: AppInvocation<Options> & Pick<Invocation, "directory">,
-): Promise<number> {
-  const { options, directory, interruption } = invocation;
+export async function run(invocation: Invocation<Options>): Promise<number> {
+  const { options, terminal } = invocation;
   const { follow, previous } = options;
   if (follow && previous) {
     throw new UsageError("--previous: excludes --follow. Fix: give one of them");
   }
   const selection = { ...options, since: sinceOf(options.since), tail: tailOf(options.tail) };
   // The reader of a pipe, such as head, has enough.
-  process.stdout.on("error", (error: NodeJS.ErrnoException) =>
+  terminal.streams.stdout.on("error", (error: NodeJS.ErrnoException) =>
     process.exit(error.code === "EPIPE" ? exitCodes.success : exitCodes.failure),
   );
-  let code: number = exitCodes.success;
-  await withApplication(invocation, async ({ name, connection }) => {
-    const app = await findApp(connection, name, directory);
-    const reader = new LogReader(app, selection);
-    const containers = await reader.containers(containersNamed);
-    if (containers.length === 0 && !follow) throw new Error(withoutPod(app));
-    if (containers.length === 0) console.error(`${withoutPod(app)}\nwaiting for a pod …`);
-    const print = printer(containers, options.timestamps);
-    const entries = await reader.history(containers);
-    entries.forEach(print);
-    if (follow) await reader.follow(print, interruption);
-    if (entries.length === 0)
-      console.error(`${name}: ${previous ? "no container has crashed" : "no lines"}`);
-    if (reader.isIncomplete) code = exitCodes.failure;
-  });
-  return code;
+  const app = await findApp(invocation);
+  const reader = new LogReader(app, selection);
+  const containers = await reader.containers(containersNamed);
+  if (containers.length === 0 && !follow) throw new Error(withoutPod(app));
+  if (containers.length === 0) terminal.note(`${withoutPod(app)}\nwaiting for a pod …`);
+  const print = printer(terminal, containers, options.timestamps);
+  const entries = await reader.history(containers);
+  entries.forEach(print);
+  if (follow) await reader.follow(print, invocation);
+  if (entries.length === 0)
+    terminal.note(`${app.name}: ${previous ? "no container has crashed" : "no lines"}`);
+  return reader.isIncomplete ? exitCodes.failure : exitCodes.success;
 }

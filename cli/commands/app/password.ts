@@ -1,4 +1,3 @@
-import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
 import type { ResolvedApp } from "../../../config/apps/app";
 import { isExternal, serviceOf } from "../../../config/apps/external";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
@@ -8,9 +7,7 @@ import { entryOf, factsOf } from "../../../config/planning/readyMadeSettings";
 import { formatValue } from "../../../config/problem";
 import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
 import type { Settings } from "../../../config/schema";
-import { loadSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
-import { type AppInvocation, withApplication } from "../../stack/cluster/application";
+import { type Api, readObject } from "../../stack/cluster/apiObjects";
 import type { Invocation } from "../../stack/command";
 import { table } from "../../base/terminal/table";
 
@@ -22,23 +19,19 @@ export interface FirstLogin {
   readonly note?: string;
 }
 
-type Cluster = Pick<Connection, "ask">;
-
-const deployed = (
-  cluster: Cluster,
+async function deployed(
+  cluster: Api["cluster"],
   api: string,
   namespace: string,
   object: string,
-): Promise<Json> =>
-  cluster
-    .ask({ method: "GET", path: `/${api}/v1/namespaces/${namespace}/${object}` })
-    .catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-      throw new Error(`${namespace}: expected ${object} in the cluster, got none. Fix: hybrid up`);
-    });
+): Promise<Json> {
+  const found = await readObject(cluster, `/${api}/v1/namespaces/${namespace}/${object}`);
+  if (found !== null) return found;
+  throw new Error(`${namespace}: expected ${object} in the cluster, got none. Fix: hybrid up`);
+}
 
 async function secretValue(
-  cluster: Cluster,
+  cluster: Api["cluster"],
   { namespace, name, key }: PlannedAccount["secret"],
 ): Promise<string> {
   const secret = await deployed(cluster, "api", namespace, `secrets/${name}`);
@@ -47,7 +40,7 @@ async function secretValue(
 
 /** The value of a variable in the main container; undefined if it has none. */
 async function deployedValue(
-  cluster: Cluster,
+  cluster: Api["cluster"],
   entry: Settings["apps"][number],
   variable: string,
 ): Promise<string | undefined> {
@@ -82,7 +75,7 @@ function targetNamed(settings: Settings, name: string): ResolvedApp | PlannedAcc
 async function firstLoginOfApp(
   settings: Settings,
   { entry, app }: ResolvedApp,
-  cluster: Cluster,
+  cluster: Api["cluster"],
 ): Promise<FirstLogin> {
   const {
     name,
@@ -120,7 +113,7 @@ async function firstLoginOfApp(
 export async function firstLoginOf(
   settings: Settings,
   name: string,
-  cluster: Cluster,
+  cluster: Api["cluster"],
 ): Promise<FirstLogin> {
   const target = targetNamed(settings, name);
   if (!("secret" in target)) return firstLoginOfApp(settings, target, cluster);
@@ -128,15 +121,11 @@ export async function firstLoginOf(
   return { ...account, password: await secretValue(cluster, secret) };
 }
 
-export function run(
-  invocation: AppInvocation<{ readonly json: boolean }> & Pick<Invocation, "directory" | "stack">,
-): Promise<number> {
-  const settings = loadSettings(invocation.directory, invocation.stack, features);
-  targetNamed(settings, invocation.args[0] ?? "");
-  return withApplication(invocation, async ({ name, connection }) => {
-    const login = await firstLoginOf(settings, name, connection);
-    const { note = "", ...values } = login;
-    const text = `${table(Object.entries(values))}\n${note}`.trimEnd();
-    console.log(invocation.options.json ? JSON.stringify(login, null, 2) : text);
-  });
+export async function run(invocation: Invocation<{ readonly json: boolean }>): Promise<number> {
+  const { settings, cluster, terminal, args, options } = invocation;
+  const login = await firstLoginOf(settings, args[0] ?? "", cluster);
+  const { note = "", ...values } = login;
+  if (options.json) terminal.json(login);
+  else terminal.print(`${table(Object.entries(values))}\n${note}`.trimEnd());
+  return 0;
 }

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { restoringAnnotation } from "../../../config/apps/stopped";
 import {
@@ -9,17 +8,12 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
-import {
-  type AppInvocation,
-  pollMilliseconds,
-  withApplication,
-} from "../../stack/cluster/application";
 import type { Invocation } from "../../stack/command";
 import { entryName, stackEntries } from "../../stack/stackEntries";
 import { isActive, nameOf } from "../../stack/cluster/objects";
 import { readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
-import { Progress } from "../../base/terminal/progress";
+import { NotYet } from "../../base/wait";
 import { failureOf, runsOf } from "./containerLog";
 import { containersIn, obstacleOf, type PodContainer } from "./containers";
 import {
@@ -55,11 +49,10 @@ async function deletePods(app: DeployedApp, pods: readonly JsonObject[]): Promis
 
 /** Its workloads that have pods, with their number. */
 async function workloadsOf({ cluster, name, kind, workload }: DeployedApp) {
-  const listed = async (resource: string) => {
-    const path = pathOf("apps/v1", name, resource);
-    const items = objectsAt(await cluster.ask({ method: "GET", path }), "items");
-    return items.map((object) => [resource, object] as const);
-  };
+  const listed = async (resource: string) =>
+    (await cluster.list(pathOf("apps/v1", name, resource))).map(
+      (object) => [resource, object] as const,
+    );
   const all =
     kind === "external"
       ? (await Promise.all(["deployments", "statefulsets", "daemonsets"].map(listed))).flat()
@@ -127,16 +120,14 @@ const startSecondsOf = (pod: Json): number =>
 async function waitForPods(
   app: DeployedApp,
   { isNew, count }: Replacement,
-  progress: Progress,
-  signal: AbortSignal,
+  { progress, wait }: Invocation,
 ): Promise<void> {
-  const start = Date.now();
-  for (;;) {
-    await sleep(pollMilliseconds, undefined, { signal });
+  const start = wait.clock.milliseconds();
+  const look = async (): Promise<NotYet | undefined> => {
     const pods = await podsOf(app);
     const fresh = pods.filter(isNew).filter(isActive);
     const waiting = fresh.filter((pod) => !isReady(pod));
-    if (waiting.length === 0 && fresh.length >= count) return;
+    if (waiting.length === 0 && fresh.length >= count) return undefined;
     const containers = waiting.flatMap(containersIn);
     for (const container of containers) {
       const fault = faultOf(container);
@@ -152,45 +143,36 @@ async function waitForPods(
           `${fresh.length - waiting.length} of ${Math.max(count, fresh.length)} new pods are ready`);
     progress.status(printable(state));
     const limit = baseSeconds + Math.max(1, count) * Math.max(0, ...pods.map(startSecondsOf));
-    if (Date.now() - start > 1_000 * limit) {
-      throw new Error(
-        `${app.name}: is not ready after ${limit} s: ${printable(state)}. Fix: 'hybrid status' names the cause`,
-      );
-    }
-  }
+    if (wait.clock.milliseconds() - start <= 1_000 * limit) return new NotYet();
+    throw new Error(
+      `${app.name}: is not ready after ${limit} s: ${printable(state)}. Fix: 'hybrid status' names the cause`,
+    );
+  };
+  await wait.until(look, { what: "the new pods", seconds: Infinity, isSilent: true });
 }
 
-/** Replaces the pods of an application, and waits for the new ones. @param replicas of its entry */
-export async function restart(
-  app: DeployedApp,
-  replicas: number,
-  progress: Progress,
-  signal: AbortSignal,
-): Promise<void> {
+/** Replaces the pods of an application, and waits for the new ones. */
+export async function run(invocation: Invocation): Promise<number> {
+  const { directory, stack, progress, interruption } = invocation;
+  const app = await findApp(invocation);
   const { name, kind } = app;
   if (hasStoppedEntry(app)) throw new Error(withoutPod(app));
   if (kind === "job") throw new Error(`${withoutPod(app)}. Each run starts anew`);
   const awake = kind === "knative" ? (await podsOf(app)).filter(isActive) : undefined;
   if (awake?.length === 0) {
     progress.say(`${name} sleeps. The next request starts a new pod.`);
-    return;
+    return 0;
   }
+  const entry = stackEntries(directory, "apps", stack || undefined).find(
+    (one) => entryName(one) === name,
+  );
+  const replicas = Number(entry?.["replicas"]) || 1;
   const replacement = await (awake ? deletePods(app, awake) : rollOut(app, replicas));
   await progress
-    .phase(`restarting ${name}`, () => waitForPods(app, replacement, progress, signal))
+    .phase(`restarting ${name}`, () => waitForPods(app, replacement, invocation))
     .catch((error: unknown) => {
-      throw signal.aborted ? new Error(`interrupted; the restart of ${name} goes on`) : error;
+      throw interruption.aborted ? new Error(`interrupted; the restart of ${name} goes on`) : error;
     });
   progress.say(`${name} is restarted`);
+  return 0;
 }
-
-export const run = (
-  invocation: AppInvocation<object> & Pick<Invocation, "directory">,
-): Promise<number> =>
-  withApplication(invocation, async ({ name, connection }) => {
-    const { directory, interruption } = invocation;
-    const app = await findApp(connection, name, directory);
-    const entry = stackEntries(directory, "apps").find((one) => entryName(one) === name);
-    const replicas = Number(entry?.["replicas"]) || 1;
-    await restart(app, replicas, new Progress(), interruption);
-  });

@@ -1,12 +1,11 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { externalProxy } from "../../../config/apps/external";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
-import { run as runProgram } from "../../../config/processes";
-import { type AppInvocation, withApplication } from "../../stack/cluster/application";
 import type { Invocation } from "../../stack/command";
 import { isActive, nameOf } from "../../stack/cluster/objects";
-import { kubeconfigFiles } from "../../stack/cluster/kubeconfigFiles";
 import { printable } from "../../base/terminal/printable";
+import { NotYet } from "../../base/wait";
+import { isBrokenExec } from "./brokenExec";
 import { containersIn, containersNamed, obstacleOf, type PodContainer } from "./containers";
 import { type DeployedApp, findApp, podsOf, withoutPod } from "./deployedApp";
 
@@ -18,7 +17,7 @@ function mainContainerOf(pod: JsonObject): readonly PodContainer[] {
 }
 
 /** A running container. It prefers a pod with the application's label, then a ready one, then the newest. */
-export async function containerFor(app: DeployedApp, wanted?: string): Promise<PodContainer> {
+async function containerFor(app: DeployedApp, wanted?: string): Promise<PodContainer> {
   const pods = (await podsOf(app)).filter(isActive);
   if (pods.length === 0) throw new Error(withoutPod(app));
   const rank = ({ pod }: PodContainer): number =>
@@ -39,31 +38,37 @@ export async function containerFor(app: DeployedApp, wanted?: string): Promise<P
   );
 }
 
+/** It never repeats the command: after a broken connection, nobody knows what that has done. */
 export async function run(
-  invocation: AppInvocation<{ readonly container: string | undefined }> &
-    Pick<Invocation, "directory">,
+  invocation: Invocation<{ readonly container: string | undefined }>,
 ): Promise<number> {
-  const { args, options, directory, interruption: signal } = invocation;
-  const env = { ...process.env, KUBECONFIG: kubeconfigFiles() };
-  let code = 0;
-  await withApplication(invocation, async ({ name, connection }) => {
-    const app = await findApp(connection, name, directory);
-    const container = await containerFor(app, options.container);
-    const exec = ["exec", `--namespace=${name}`, nameOf(container.pod), "-c", container.name];
-    const bestShell = async (): Promise<string> => {
-      const probe = ["--", "sh", "-c", "command -v bash"];
-      const found = await runProgram("kubectl", [...exec, ...probe], { env, signal });
-      if (!found.stderr.includes('"sh": executable file not found'))
-        return found.code === 0 ? "bash" : "sh";
+  const { args, options, cluster, terminal, wait, interruption: signal } = invocation;
+  const app = await findApp(invocation);
+  const { name } = app;
+  const container = await containerFor(app, options.container);
+  const exec = ["exec", `--namespace=${name}`, nameOf(container.pod), "-c", container.name];
+  const bestShell = async (): Promise<string | NotYet> => {
+    const found = await cluster.kubectl([...exec, "--", "sh", "-c", "command -v bash"], { signal });
+    if (found.stderr.includes('"sh": executable file not found')) {
       throw new Error(
         `${name}: the image of the container ${container.name} has no shell. Fix: name one of its programs: hybrid app shell ${name} -- <program>`,
       );
-    };
-    const command = args.length > 1 ? args.slice(1) : [await bestShell()];
-    // A terminal would change the bytes of a pipe or a file.
-    const streams = process.stdin.isTTY && process.stdout.isTTY ? "-it" : "-i";
-    const words = [...exec, streams, "--quiet", "--", ...command];
-    ({ code } = await runProgram("kubectl", words, { env, signal, stdio: "inherit" }));
-  });
-  return code;
+    }
+    if (found.code === 0) return "bash";
+    return isBrokenExec(found.stderr) ? new NotYet(found.stderr.trim()) : "sh";
+  };
+  const command =
+    args.length > 1
+      ? args.slice(1)
+      : [
+          await wait.until(bestShell, {
+            what: `a connection to ${name}`,
+            seconds: 60,
+            pollSeconds: 2,
+          }),
+        ];
+  // A terminal would change the bytes of a pipe or a file.
+  const streams = terminal.isInteractive && terminal.streams.stdout.isTTY ? "-it" : "-i";
+  const words = [...exec, streams, "--quiet", "--", ...command];
+  return (await cluster.kubectl(words, { signal, stdio: "inherit" })).code;
 }

@@ -1,6 +1,5 @@
 import { exitCodes } from "../../base/command/exitCodes";
-import { printableLines } from "../../base/terminal/printable";
-import type { Progress } from "../../base/terminal/progress";
+import type { Invocation } from "../../stack/command";
 import { failedOf, forEachHolder, type Outcome, ownersOf } from "../../backups/data/each";
 import { gapLines, notDeployed } from "../../backups/data/gaps";
 import { listDocument, listScreen } from "./list";
@@ -10,12 +9,7 @@ import { titleOf } from "../../backups/data/text";
 
 /* What `hybrid backup` and `hybrid backups` print, and their exit codes. */
 
-export interface Command {
-  /** The arguments. */
-  readonly names: readonly string[];
-  readonly progress: Progress;
-  readonly interruption: AbortSignal;
-}
+type Command = Pick<Invocation, "args" | "progress" | "interruption">;
 
 const failureLines = ({ failures }: Scope): readonly string[] =>
   failures.map((cause) => `cannot look for ${cause}`);
@@ -23,7 +17,7 @@ const failureLines = ({ failures }: Scope): readonly string[] =>
 /** @param verb such as `backed up` @param again the command without its names */
 function conclude(
   scope: Scope,
-  { names, progress }: Command,
+  { args: names, progress }: Command,
   outcomes: readonly Outcome<unknown>[],
   [verb, again]: readonly [string, string],
 ): number {
@@ -62,7 +56,7 @@ export async function testScope(scope: Scope, command: Command, at = "latest"): 
 
 export async function listScope(
   scope: Scope,
-  { names, progress, interruption }: Command,
+  { args: names, progress, interruption }: Command,
   isJson: boolean,
 ): Promise<{ readonly text: string; readonly code: number }> {
   const holders = scope.holders.toSorted(
@@ -83,7 +77,7 @@ export async function listScope(
     : listScreen(listed, scope.gaps, names.length > 0);
   const isComplete = failedOf(listed).length === 0 && scope.failures.length === 0;
   return {
-    text: printableLines(text),
+    text,
     code: isComplete ? exitCodes.success : exitCodes.incomplete,
   };
 }

@@ -8,12 +8,11 @@ const names = [
       "an application, a tenant, a namespace, or state, etcd, vault or dns; by default all",
   },
 ];
-const cluster = "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.";
 
 export const backupCommand = defineCommand({
   name: "backup",
   summary: "back up everything now, or test a backup",
-  details: `${cluster} One failure does not stop the others, and gives the exit code 1.`,
+  details: "One failure does not stop the others, and gives the exit code 1.",
   stack: true,
   arguments: names,
   options: {
@@ -32,11 +31,12 @@ export const backupCommand = defineCommand({
 export const backupsCommand = defineCommand({
   name: "backups",
   summary: "list the backups with their age and size, and what has none",
-  details: `${cluster} With a name, it lists each backup, and not only the newest.`,
+  details: "With a name, it lists each backup, and not only the newest.",
   stack: true,
   arguments: names,
   options: { json: jsonOption },
+  printsReport: true,
   needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "optional" }),
   examples: ["hybrid backups", "hybrid backups wiki"],
-  load: async () => ({ run: (await import("./run")).runList }),
+  load: async () => ({ run: (await import("./run")).runBackups }),
 });

@@ -87,7 +87,7 @@ export async function openStack(invocation: RestoreInvocation): Promise<RestoreR
 
 /** @param resources of the decrypted state */
 export function bucketContextOf(
-  { directory, stack, settings, interruption, doctor }: RestoreRun,
+  { directory, stack, settings, interruption, wait, doctor }: RestoreRun,
   resources: readonly Resource[],
 ): BucketContext {
   const seed = seedIn(resources);
@@ -104,6 +104,7 @@ export function bucketContextOf(
     run: doctor.run,
     bucket: doctor.bucket,
     pulumi: doctor.pulumi,
+    wait,
   };
 }
 

@@ -25,16 +25,9 @@ import { withAccess } from "./survey";
 
 /* The steps after the question. Each of them can be repeated. */
 
-async function dataContextOf(
-  run: RestoreRun,
-  { api, resources, credentialFiles }: Stack,
-): Promise<DataContext> {
-  const cluster = await api.readyConnection();
-  return {
-    ...bucketContextOf(run, resources),
-    cluster,
-    kubeconfig: credentialFiles["KUBECONFIG"] ?? "",
-  };
+async function dataContextOf(run: RestoreRun, { resources }: Stack): Promise<DataContext> {
+  const { cluster } = await run.open().administrator();
+  return { ...bucketContextOf(run, resources), cluster };
 }
 
 async function prepareState(

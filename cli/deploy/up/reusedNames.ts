@@ -1,4 +1,3 @@
-import { Connection } from "../../../components/kubernetes/connection";
 import { messageOf } from "../../../config/messageOf";
 import { aboutApp } from "../../../config/planning/appChanges";
 import { resourceType } from "../../../config/resourceTypes";
@@ -49,15 +48,13 @@ export async function reusedNames(context: UpContext, plan: Plan): Promise<reado
   const names = addedApps(plan);
   const { kubeconfig } = names.length === 0 ? {} : await state.outputs();
   if (typeof kubeconfig !== "string") return [];
-  const cluster = Connection.fromKubeconfig(kubeconfig);
+  const cluster = (await context.administrator()).cluster.impatient;
   const log = (text: string): void => {
     progress.say(`warning: ${text}`);
   };
-  const ofName = (name: string) => inheritance({ ...context, name, cluster, kubeconfig: "" }, log);
-  const lines = await progress
-    .phase("looking for data of the new applications", () => Promise.all(names.map(ofName)))
-    .finally(() => {
-      cluster.close();
-    });
+  const ofName = (name: string) => inheritance({ ...context, name, cluster }, log);
+  const lines = await progress.phase("looking for data of the new applications", () =>
+    Promise.all(names.map(ofName)),
+  );
   return lines.flat();
 }

@@ -1,9 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
-import { Connection } from "../../../components/kubernetes/connection";
 import { appsIn } from "../../../config/apps/resolved";
 import { inventoryOf } from "../../../config/backups/inventory";
+import { extended } from "../../stack/context";
 import { backupContext } from "../../backups/data/context";
 import { failedOf, ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf, notDeployed } from "../../backups/data/gaps";
@@ -16,7 +13,6 @@ import type { Plan } from "../guard/plan";
 import { imagesOf, versionChanges } from "../preview/versionChanges";
 import { canAsk, type UpContext } from "./context";
 import { goBackText, type Update } from "./goBack";
-import { providerKubeconfig } from "./watch";
 
 /* The backup of each application whose version a deployment changes. */
 
@@ -128,22 +124,11 @@ export async function backUpFound(
 
 /** Runs `work` in the cluster of the stack. $KUBECONFIG can be that of another one. */
 export async function inOwnCluster<Result>(
-  { directory, stack, settings, state, interruption }: UpContext,
+  context: UpContext,
   work: (context: BackupContext) => Promise<Result>,
 ): Promise<Result> {
-  const text = providerKubeconfig(await state.decrypted(), settings.cluster.name);
-  const cluster = Connection.fromKubeconfig(text);
-  const folder = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
-  try {
-    const kubeconfig = path.join(folder, "kubeconfig");
-    writeFileSync(kubeconfig, text, { mode: 0o600 });
-    return await work(
-      backupContext({ directory, stack, cluster, kubeconfig, interruption }, settings),
-    );
-  } finally {
-    cluster.close();
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const { cluster } = await context.administrator();
+  return work(backupContext(extended(context, { cluster }), context.settings));
 }
 
 /**

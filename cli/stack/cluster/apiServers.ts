@@ -61,9 +61,9 @@ export class ApiServers {
     return this.#connections;
   }
 
-  public async announce(): Promise<void> {
+  public async announce(changesData: boolean): Promise<void> {
     const { name, doubt } = await this.#identified();
-    if (doubt !== undefined) throw doubt;
+    if (doubt !== undefined && changesData) throw doubt;
     if (!this.#isNamed) this.note(`using ${name} at ${this.#connections[0]?.server ?? ""}`);
     this.#isNamed = true;
   }

@@ -48,11 +48,17 @@ export class Cluster {
     private readonly servers: ApiServers,
     private readonly context: Means,
     private readonly isPatient = true,
+    private readonly changesData = true,
   ) {}
 
   /** The same cluster for a look that must not wait: each API server gets one try. */
   public get impatient(): Cluster {
-    return new Cluster(this.servers, this.context, false);
+    return new Cluster(this.servers, this.context, false, this.changesData);
+  }
+
+  /** The same cluster for Jobs that only list backups. Like a look, they need no selected stack. */
+  public get forListing(): Cluster {
+    return new Cluster(this.servers, this.context, this.isPatient, false);
   }
 
   /** A POST and a JSON patch are sent only once; `create` is safe to repeat. @throws ApiError, UnreachableError */
@@ -137,7 +143,7 @@ export class Cluster {
 
   /** Proves the cluster's identity, and names it on standard error, once. Each write does so; a question can come first. */
   public announce(): Promise<void> {
-    return this.servers.announce();
+    return this.servers.announce(this.changesData);
   }
 
   /** The arguments and variables of `kubectl` for an API server that answers now, for a caller that starts it in a pipe. */

@@ -1,4 +1,4 @@
-import { backupLabel } from "../../../components/apps/volumeBackup";
+import { backupLabel } from "../../../components/backup/names";
 import { type Json, objectAt } from "../../../config/json";
 import { nameOf } from "./objects";
 

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { fieldManager } from "../../../config/fieldManager";
+import { randomBytes } from "node:crypto";
+import { isNotFound } from "../../../components/kubernetes/connection";
 import {
   type Json,
   type JsonObject,
@@ -10,9 +10,12 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
-import { isActive, nodeNameOf } from "./objects";
+import { messageOf } from "../../../config/messageOf";
+import { isTransient, NotYet } from "../../base/wait";
+import { remove } from "./apiObjects";
+import { isActive, nameOf, nodeNameOf } from "./objects";
 import { printable } from "../../base/terminal/printable";
-import { type Application, pollMilliseconds } from "./application";
+import type { Application } from "./application";
 
 /** One run of restic in the cluster. */
 export interface Step {
@@ -33,6 +36,8 @@ export interface Step {
 }
 
 const startLimitSeconds = 300;
+/** How long the looks at a Job may fail. */
+const blindSeconds = 300;
 
 const jobSpec = (template: Json) => objectAt(template, "spec", "jobTemplate", "spec");
 
@@ -54,7 +59,7 @@ async function affinityOf(app: Application, { template }: Step): Promise<JsonObj
   return (await app.pods(selector)).some(isPlaced) ? affinity : others;
 }
 
-function jobOf(step: Step, affinity: JsonObject): Json {
+function jobOf(step: Step, jobName: string, affinity: JsonObject): Json {
   const { template, script, claims = claimsOf(template), variables = {} } = step;
   const pod = objectAt(jobSpec(template), "template");
   const unused = claimsOf(template).filter((claim) => !claims.includes(claim));
@@ -85,8 +90,14 @@ function jobOf(step: Step, affinity: JsonObject): Json {
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: { generateName: `${name}-`, ownerReferences: script === undefined ? [owner] : [] },
-    spec: { ...jobSpec(template), backoffLimit: 0, template: { ...pod, spec } },
+    metadata: { name: jobName, ownerReferences: script === undefined ? [owner] : [] },
+    spec: {
+      // Kubernetes deletes the Job that has outlived its command.
+      ...(script !== undefined && { ttlSecondsAfterFinished: 86_400 }),
+      ...jobSpec(template),
+      backoffLimit: 0,
+      template: { ...pod, spec },
+    },
   };
 }
 
@@ -102,7 +113,7 @@ const statusesOf = (pod: Json | undefined): readonly JsonObject[] =>
   ["initContainerStatuses", "containerStatuses"].flatMap((key) => objectsAt(pod, "status", key));
 
 const hasStarted = (pod: Json | undefined): boolean =>
-  textAt(pod, "status", "phase") === "Running" ||
+  ["Running", "Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) ||
   statusesOf(pod).some((status) => valueAt(status, "state", "running") !== undefined);
 
 /** The container that has failed. Undefined selects the main one. */
@@ -112,61 +123,100 @@ const failedContainer = (pod: Json | undefined): string | undefined =>
     "name",
   ) || undefined;
 
-/**
- * Runs a step to its end, and prints its log meanwhile. Ctrl-C ends its pod.
- *
- * @returns the lines that match `results`
- */
-export async function runStep(app: Application, step: Step): Promise<readonly string[]> {
-  const { connection, interruption } = app;
-  interruption.throwIfAborted();
-  app.log(`${step.title} …`);
-  const jobs = app.path("batch", "jobs");
-  const job = await connection.ask({
-    method: "POST",
-    path: jobs,
-    query: { fieldManager },
-    body: jobOf(step, await affinityOf(app, step)),
-  });
-  const name = textAt(job, "metadata", "name");
-  const path = `${jobs}/${name}`;
+/** The command has lost sight of a Job, and has left it alone. */
+export class JobGoesOnError extends Error {}
+
+class StartError extends Error {}
+
+/** Prints the log of a Job until its end. @returns the lines that match `results`, or the error of the step */
+async function watch(
+  app: Application,
+  step: Step,
+  name: string,
+): Promise<readonly string[] | Error> {
+  const { cluster, wait } = app;
   const isResult = (line: string): boolean => step.results?.test(line) === true;
   const printed = new Set([""]);
-  let deadline = step.givesUp ? Date.now() + startLimitSeconds * 1_000 : Infinity;
-  let hasEnded = false;
-  try {
-    for (;;) {
-      await sleep(pollMilliseconds, undefined, { signal: interruption });
-      const status = objectAt(await connection.ask({ method: "GET", path }), "status");
-      const hasSucceeded = numberAt(status, "succeeded") > 0;
-      const [pod] = await app.pods(`batch.kubernetes.io/job-name=${name}`);
-      const logPath = app.path("core", `pods/${textAt(pod, "metadata", "name")}/log`);
-      const log = await connection
-        .askText({ method: "GET", path: logPath, query: { container: failedContainer(pod) } })
-        .catch((error: unknown) => {
-          if (hasSucceeded && step.results !== undefined) throw error;
-          return "";
+  const running = new NotYet();
+  const lookOnce = async () => {
+    const job = await cluster.ask({ method: "GET", path: app.path("batch", `jobs/${name}`) });
+    const [succeeded, failed] = ["succeeded", "failed"].map((key) => numberAt(job, "status", key));
+    const [pod] = await app.pods(`batch.kubernetes.io/job-name=${name}`);
+    const path = app.path("core", `pods/${nameOf(pod ?? null)}/log`);
+    const log = await cluster
+      .askText({ method: "GET", path, query: { container: failedContainer(pod) } })
+      .catch((error: unknown) => {
+        if (succeeded && step.results !== undefined) throw error;
+        return "";
+      });
+    const lines = log.split("\n").slice(0, -1);
+    for (const line of [obstacleOf(pod), ...lines]) {
+      if (!printed.has(line) && !isResult(line)) app.log(`  ${printable(line)}`);
+      printed.add(line);
+    }
+    if (succeeded) return lines.filter(isResult);
+    if (failed)
+      return new Error(`${app.name}: ${step.title} failed, see the log above. Fix: ${step.fix}`);
+    return hasStarted(pod) ? running : new NotYet(obstacleOf(pod));
+  };
+  const look = async () => {
+    const options = { what: `the status of the Job ${name}`, seconds: blindSeconds };
+    return (await wait.until(async () => ({ seen: await lookOnce() }), options)).seen;
+  };
+  const limit = wait.clock.milliseconds() + (step.givesUp ? startLimitSeconds * 1_000 : Infinity);
+  const early = await wait.until(
+    async () => {
+      const seen = await look();
+      if (seen === running) return undefined;
+      if (!(seen instanceof NotYet) || wait.clock.milliseconds() < limit) return seen;
+      return new StartError(
+        `${app.name}: ${step.title} has not started after ${startLimitSeconds} s. Fix: 'hybrid status' shows a node that is down; otherwise see: kubectl -n ${app.name} get events`,
+      );
+    },
+    { what: `the pod of the Job ${name}`, seconds: Infinity },
+  );
+  // The log shows the progress, and the Job has a deadline.
+  return early ?? wait.until(look, { what: step.title, seconds: Infinity, isSilent: true });
+}
+
+/**
+ * Runs a step to its end, and prints its log meanwhile. Ctrl-C ends its pod, and an error of the connection does not.
+ *
+ * @returns the lines that match `results`
+ * @throws JobGoesOnError
+ */
+export async function runStep(app: Application, step: Step): Promise<readonly string[]> {
+  const { interruption } = app;
+  interruption.throwIfAborted();
+  await app.cluster.announce();
+  app.log(`${step.title} …`);
+  // Ctrl-C can come before the response that would have the name.
+  const name = `${nameOf(step.template)}-${randomBytes(4).toString("hex")}`;
+  const job = jobOf(step, name, await affinityOf(app, step));
+  const path = app.path("batch", `jobs/${name}`);
+  const deleteJob = (): Promise<void> => remove(app, path, { propagationPolicy: "Background" });
+  let isCreated = false;
+  const result = await app.cluster
+    .create(app.path("batch", "jobs"), job)
+    .then(() => {
+      isCreated = true;
+      return watch(app, step, name);
+    })
+    .catch(async (error: unknown) => {
+      const kubectl = `kubectl -n ${app.name}`;
+      if (interruption.aborted) {
+        await deleteJob().catch(() => {
+          app.log(`the Job ${name} may go on. Fix: ${kubectl} delete job ${name}`);
         });
-      const lines = log.split("\n").slice(0, -1);
-      for (const line of [obstacleOf(pod), ...lines]) {
-        if (!printed.has(line) && !isResult(line)) app.log(`  ${printable(line)}`);
-        printed.add(line);
+        throw error;
       }
-      hasEnded = hasSucceeded || numberAt(status, "failed") > 0;
-      if (hasSucceeded) return lines.filter(isResult);
-      if (hasEnded) {
-        throw new Error(`${app.name}: ${step.title} failed, see the log above. Fix: ${step.fix}`);
-      }
-      if (hasStarted(pod)) deadline = Infinity;
-      if (Date.now() > deadline) {
-        throw new Error(
-          `${app.name}: ${step.title} has not started after ${startLimitSeconds} s. Fix: 'hybrid status' shows a node that is down; otherwise see: kubectl -n ${app.name} get events`,
-        );
-      }
-    }
-  } finally {
-    if (step.script !== undefined || !hasEnded) {
-      await connection.ask({ method: "DELETE", path, body: { propagationPolicy: "Background" } });
-    }
-  }
+      if (isNotFound(error) || !(isCreated || isTransient(error))) throw error;
+      throw new JobGoesOnError(
+        `${app.name}: ${step.title}: ${messageOf(error)}\nThe Job ${name} ${isCreated ? "goes on" : "may run"}. Fix: when '${kubectl} get job ${name}' shows that it has ended, repeat the command`,
+        { cause: error },
+      );
+    });
+  if (step.script !== undefined || result instanceof StartError) await deleteJob();
+  if (result instanceof Error) throw result;
+  return result;
 }

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
+import { Workloads } from "../../../cli/backups/data/workloads";
+import { contextOfKubeconfig } from "../commandContext";
 import { Application } from "../../../cli/stack/cluster/application";
 import { Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
@@ -131,7 +133,11 @@ async function updateLogin(context: DrillContext, client: ApiClient, edit: Edit)
   await context.step("the login is switched off", () => succeeds(context, edit));
 }
 
-async function takeUpdates(context: DrillContext, connection: Connection): Promise<void> {
+async function takeUpdates(
+  context: DrillContext,
+  connection: Connection,
+  kubeconfigFile: string,
+): Promise<void> {
   const client = new ApiClient(connection);
   const [first, second] = ["lab-vps-cp-0", "lab-vps-cp-1"];
   const wikiClaims = await claimsOf(client, "wiki");
@@ -159,7 +165,12 @@ async function takeUpdates(context: DrillContext, connection: Connection): Promi
     context.check("the volume of before the removal", await claimsOf(client, "wiki"), wikiClaims);
   });
   const last = { apps: [wiki("1.0.2"), blog(volume)] };
-  const restored = new Application("wiki", connection, context.stage.signal);
+  const app = new Application(
+    contextOfKubeconfig(kubeconfigFile, { interruption: context.stage.signal }),
+    "wiki",
+    () => undefined,
+  );
+  const restored = new Workloads(app, { isApplication: true });
   await context.step("a new version after an interrupted restore", async () => {
     await restored.stop();
     await fails(context, last, "hybrid app restore wiki");
@@ -188,7 +199,7 @@ export const updates: Drill = {
     const { adminKubeconfig = "" } = supervisorStatus(context.stage.lab.directory) ?? {};
     const connection = Connection.fromKubeconfig(readFileSync(adminKubeconfig, "utf8"));
     try {
-      await takeUpdates(context, connection);
+      await takeUpdates(context, connection, adminKubeconfig);
     } finally {
       connection.close();
     }

@@ -59,6 +59,7 @@ function simulated(node: NodeSettings, index: number): SimulatedNode {
 export class LiveCluster {
   /** Errors of the simulated operators. */
   public readonly errors: string[] = [];
+  public kubeconfigFile = "";
   readonly #lab = new TestLab();
   readonly #store = new Store(`${this.#lab.directory}/world`);
   readonly #operators = new AbortController();
@@ -71,6 +72,7 @@ export class LiveCluster {
     this.#lab.setDesired({ cluster: newCluster(), apiAddresses: [], nodes });
     this.#lab.start();
     const { adminKubeconfig = "" } = await this.#lab.phase("ready");
+    this.kubeconfigFile = adminKubeconfig;
     this.#kubeconfig = readFileSync(adminKubeconfig, "utf8");
     const watched = WatchedClient.fromKubeconfig(this.#kubeconfig);
     this.#clients = { plain: ApiClient.fromKubeconfig(this.#kubeconfig), watched };

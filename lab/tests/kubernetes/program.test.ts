@@ -1,3 +1,5 @@
+import { Workloads } from "../../../cli/backups/data/workloads";
+import { contextOfKubeconfig } from "../../drills/commandContext";
 import { Application } from "../../../cli/stack/cluster/application";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
 import { objectAt, objectsAt, textAt } from "../../../config/json";
@@ -223,7 +225,12 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
 
   it("reject a change of an application while a restore has stopped it", async () => {
     const connection = cluster.connect();
-    const wiki = new Application("wiki", connection, new AbortController().signal);
+    const app = new Application(
+      contextOfKubeconfig(cluster.kubeconfigFile),
+      "wiki",
+      () => undefined,
+    );
+    const wiki = new Workloads(app, { isApplication: true });
     try {
       await rejectUnfinishedRestore(connection, "wiki");
       await wiki.stop();

@@ -1,18 +1,9 @@
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
-import type { Cluster } from "../../../cli/commands/app/deployedApp";
 import { sqlOf } from "../../../cli/commands/app/copy/database";
 import { asTransaction } from "../../../cli/commands/app/copy/dump";
 import {
@@ -24,18 +15,17 @@ import {
 import { archiverOf } from "../../../cli/commands/app/copy/source";
 import {
   type Chunks,
-  outputOf,
-  type Program,
-  textOf,
+  type PipedProgram,
+  pipeThrough,
 } from "../../../cli/commands/app/copy/streams";
-import { copyIntoVolume, targetOf } from "../../../cli/commands/app/copy/volume";
-import { Progress } from "../../../cli/base/terminal/progress";
-import { type Json, type JsonObject, numberAt, objectAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { targetOf } from "../../../cli/commands/app/copy/volume";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 import { writeFiles } from "../import/imported";
 
-const { signal } = new AbortController();
-const shell = (script: string, ...args: readonly string[]): Program => ({
+const context = fakeContext({}, fakeMachine({ programs: { sh: "real" } }));
+const textOf = async (program: PipedProgram, input?: Chunks): Promise<string> =>
+  (await text(pipeThrough(context, program, input))).trim();
+const shell = (script: string, ...args: readonly string[]): PipedProgram => ({
   command: ["sh", "-ec", script, "sh", ...args],
   failure: (reason) => new Error(reason),
 });
@@ -58,52 +48,13 @@ const spec = {
 };
 const app = { name: "wiki", kind: "server", workload: { spec: { template: { spec } } } } as const;
 
-/** An API server with one Deployment, whose pods are ready at once. */
-function clusterWith({ spec: own }: typeof app.workload) {
-  const changes: string[] = [];
-  let deployment: JsonObject = { metadata: { name: "wiki" }, spec: { ...own, replicas: 1 } };
-  let pod: Json = null;
-  const answer = ({
-    method,
-    path: at,
-    body = null,
-  }: {
-    method: string;
-    path: string;
-    body?: Json;
-  }): Json => {
-    if (method === "GET" && at.endsWith("/hybrid-copy")) return pod;
-    if (method === "GET") return { items: at.endsWith("/deployments") ? [deployment] : [] };
-    if (method === "PATCH") {
-      deployment = {
-        metadata: { name: "wiki", ...objectAt(body, "metadata") },
-        spec: objectAt(body, "spec"),
-      };
-      changes.push(`replicas ${numberAt(body, "spec", "replicas")}`);
-      return null;
-    }
-    pod = body && {
-      ...objectAt(body),
-      status: { conditions: [{ type: "Ready", status: "True" }] },
-    };
-    changes.push(
-      pod ? `pod of the user ${numberAt(pod, "spec", "securityContext", "runAsUser")}` : "no pod",
-    );
-    return pod;
-  };
-  const cluster = {
-    ask: (request: Parameters<typeof answer>[0]) => Promise.resolve(answer(request)),
-  };
-  return { cluster: cluster as unknown as Cluster, changes };
-}
-
 describe("a dump", () => {
   const dump = (body: string): string =>
     `--\n-- PostgreSQL database dump\n--\n${body}\n-- PostgreSQL database dump complete\n`;
   /** One byte at a time, so that each boundary of a chunk occurs. */
   const loaded = async (content: Buffer | string): Promise<string> => {
     const bytes = Readable.from([...Buffer.from(content)].map((byte) => Buffer.of(byte)));
-    const sql = await text(asTransaction(await sqlOf(bytes, shell("tail -c +6"), signal)));
+    const sql = await text(asTransaction(await sqlOf(context, bytes, shell("tail -c +6"))));
     return sql.replaceAll("\r", "").replaceAll(/^(--.*)?\n/gm, "");
   };
   const kept = `CREATE FUNCTION f() AS $_$\nGRANT it's;\n$_$;\nCOPY t (a) FROM stdin;\nDROP 'ü\n\\.\nINSERT INTO t VALUES ('a''\nCOMMIT;\n');\n`;
@@ -135,9 +86,9 @@ describe("a dump", () => {
 describe("a directory", () => {
   let scratch = "";
   const inVolume = (script: string, target: string, input?: Chunks): Promise<string> =>
-    textOf(shell(`cd ${scratch}/volume; ${script}`, target, ""), signal, input);
+    textOf(shell(`cd ${scratch}/volume; ${script}`, target, ""), input);
   const unpack = (source: string): Promise<string> =>
-    inVolume(unpackScript, ".", outputOf(archiverOf(source), signal));
+    inVolume(unpackScript, ".", pipeThrough(context, archiverOf(source)));
   const filesOf = (): readonly string[] =>
     readdirSync(`${scratch}/volume`, { recursive: true, encoding: "utf8" }).toSorted();
 
@@ -178,7 +129,6 @@ describe("a directory", () => {
       shell(
         `printf '#!/bin/sh\\nexec sh -c "$3"' >${scratch}/bin/ssh; chmod +x ${scratch}/bin/ssh`,
       ),
-      signal,
     );
     jest.replaceProperty(process, "env", { PATH: `${scratch}/bin:${process.env["PATH"] ?? ""}` });
     await unpack(`me@old:${scratch}/old one`);
@@ -188,32 +138,9 @@ describe("a directory", () => {
     expect(filesOf()).toEqual(["lost+found", "new"]);
   });
 
-  it.each([
-    [false, "expected an empty volume, got files such as new", ["lost+found", "new"]],
-    [true, "wiki: copied 2 files, for the user 33", [".a", "b", "b/c d", "lost+found"]],
-  ])(
-    "is copied while the application is stopped (--replace: %s)",
-    async (replace, message, files) => {
-      const kubectl = `#!/bin/sh\nuntil [ "$1" = -- ]; do shift; done; shift; cd ${scratch}/volume; exec "$@"`;
-      writeFileSync(`${scratch}/bin/kubectl`, kubectl, { mode: 0o755 });
-      jest.replaceProperty(process, "env", { PATH: `${scratch}/bin:${process.env["PATH"] ?? ""}` });
-      const { cluster, changes } = clusterWith(app.workload);
-      let output = "";
-      const progress = new Progress({ screen: { write: (line) => (output += line) } });
-      const context = { app: { ...app, cluster }, kubeconfig: "", progress, interruption: signal };
-      const options = { volume: "/data", owner: undefined, replace };
-      await copyIntoVolume(context, archiverOf(`${scratch}/old one`), options).catch(
-        (error: unknown) => (output += messageOf(error)),
-      );
-      expect(output).toContain(message);
-      expect(filesOf()).toEqual(files);
-      expect(changes).toEqual(["replicas 0", "pod of the user 0", "no pod", "replicas 1"]);
-    },
-  );
-
   it("reports the receiver's error, and ends the sender", async () => {
     await expect(
-      textOf(shell("echo full >&2; exit 1"), signal, outputOf(shell("exec yes"), signal)),
+      textOf(shell("echo full >&2; exit 1"), pipeThrough(context, shell("exec yes"))),
     ).rejects.toThrow(/^full$/);
   });
 

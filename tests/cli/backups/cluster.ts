@@ -1,22 +1,28 @@
-import type { Backup, BackupContext, Holder } from "../../../cli/backups/data/holder";
+import type { Backup, Holder } from "../../../cli/backups/data/holder";
 import { Progress } from "../../../cli/base/terminal/progress";
+import type { StackContext } from "../../../cli/stack/context";
+import { deploymentSpec } from "../../../components/apps/pod";
 import { backupJob, restoreJob } from "../../../components/apps/volumeBackup";
-import { ApiError, type Call } from "../../../components/kubernetes/connection";
 import { appsIn } from "../../../config/apps/resolved";
-import {
-  type Json,
-  type JsonObject,
-  mergeJson,
-  objectAt,
-  objectsAt,
-  textAt,
-} from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
+import {
+  deployedProject,
+  FakeCluster,
+  type FakeClusterOptions,
+  type FakeRequest,
+  fakeStackFile,
+} from "../../support/fakeCluster";
+import {
+  type CommandInput,
+  type CommandResult,
+  fakeContext,
+  fakeMachine,
+  runHybrid,
+} from "../../support/runHybrid";
 import { settingsInput } from "../../support/settings";
-import { extended } from "../../../cli/stack/context";
-import { fakeContext } from "../../support/runHybrid";
 
 export const bucket = { bucket: "backups", endpoint: "https://s3.example.net" };
 export const wiki = {
@@ -36,103 +42,98 @@ export function stackWith(sections: object): Settings {
 /** The log of a Job. An error makes it fail, and undefined keeps it waiting. */
 type Run = (pod: JsonObject) => string | Error | undefined;
 
-const isCollection = (path: string): boolean =>
-  /\/namespaces\/[^/]+\/[^/]+$|^\/api\/v1\/\w+$|^\/apis\/[^/]+\/[^/]+\/\w+$/.test(path);
+/** By path, the Deployments of the applications, and their CronJobs as the program renders them. */
+export function appObjects(settings: Settings): ReadonlyMap<string, JsonObject> {
+  const { appBackups } = settings;
+  const objects = new Map<string, JsonObject>();
+  const set = (path: string, spec: object): void => {
+    objects.set(path, JSON.parse(JSON.stringify({ spec })) as JsonObject);
+  };
+  for (const app of appsIn(settings)) {
+    const { name } = app;
+    set(`/apis/apps/v1/namespaces/${name}/deployments/${name}`, deploymentSpec(app, {}));
+    if (appBackups === undefined || Object.keys(app.volumes).length === 0) continue;
+    set(`/apis/batch/v1/namespaces/${name}/cronjobs/backup`, backupJob(app, appBackups));
+    set(`/apis/batch/v1/namespaces/${name}/cronjobs/restore`, restoreJob(app, appBackups));
+  }
+  return objects;
+}
 
-/** Objects by their path. A Job ends when it is created. */
+/** A project whose stack `main` is deployed in a fake cluster. A Job ends when it is created. */
 export class BackupCluster {
-  public readonly objects = new Map<string, JsonObject>();
-  /** Each request that changes something, as `<method> <resource>/<name>`. */
-  public readonly changes: string[] = [];
   public readonly interruption = new AbortController();
   public run: Run = () => "";
-  /** Stands in for controllers. */
-  public afterChange: (call: Call) => void = () => undefined;
-  #log = "";
+  /** Stands in for other controllers. */
+  public afterChange: FakeCluster["afterChange"] = () => undefined;
+  /** Answers before the logs of the Jobs and the objects do. */
+  public answer: FakeCluster["answer"] = () => undefined;
+  readonly #logs = new Map<string, string>();
 
-  /** It has the CronJobs of the applications as the program renders them. */
-  public constructor(public readonly settings: Settings) {
-    const { appBackups } = settings;
-    for (const app of appsIn(settings)) {
-      const { name } = app;
-      this.set(`/apis/apps/v1/namespaces/${name}/deployments/${name}`, {
-        spec: { replicas: app.replicas },
-      });
-      if (appBackups === undefined || Object.keys(app.volumes).length === 0) continue;
-      for (const [job, render] of [
-        ["backup", backupJob],
-        ["restore", restoreJob],
-      ] as const) {
-        const spec = JSON.parse(JSON.stringify(render(app, appBackups))) as Json;
-        this.set(`/apis/batch/v1/namespaces/${name}/cronjobs/${job}`, { spec });
-      }
-    }
-  }
-
-  public get context(): BackupContext {
-    return extended(fakeContext(), {
-      directory: "/nonexistent",
-      stack: "main",
-      settings: this.settings,
-      cluster: this,
-      kubeconfig: "",
-      interruption: this.interruption.signal,
-      secrets: () =>
-        Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
-      run: () => Promise.reject(new Error("no program")),
-    });
-  }
-
-  public set(path: string, change: Json): void {
-    const metadata = {
-      name: path.replace(/.*\//, ""),
-      namespace: /namespaces\/([^/]+)/.exec(path)?.[1] ?? "",
+  private constructor(
+    public readonly api: FakeCluster,
+    public readonly settings: Settings,
+    public readonly directory: string,
+  ) {
+    for (const [path, object] of appObjects(settings)) api.set(path, object);
+    api.answer = async (request) => (await this.answer(request)) ?? this.#logs.get(request.path);
+    api.afterChange = (request, path) => {
+      if (path.includes("/jobs/")) this.#runJob(request, path);
+      this.afterChange(request, path);
     };
-    this.objects.set(path, mergeJson(this.objects.get(path) ?? { metadata }, change) as JsonObject);
   }
 
-  public ask(call: Call): Promise<Json> {
-    return Promise.resolve().then(() =>
-      call.method === "GET" ? this.#read(call.path) : this.#change(call),
+  public static async start(
+    sections: object,
+    options?: FakeClusterOptions,
+  ): Promise<BackupCluster> {
+    const api = await FakeCluster.start(options);
+    return new BackupCluster(
+      api,
+      stackWith(sections),
+      deployedProject(api, fakeStackFile(sections)),
     );
   }
 
-  public askText(): Promise<string> {
-    return Promise.resolve(this.#log);
+  public context(machine = fakeMachine()): StackContext {
+    const { directory, settings, interruption } = this;
+    const secrets = () =>
+      Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" });
+    const parts = {
+      directory,
+      stack: "main",
+      settings,
+      secrets,
+      interruption: interruption.signal,
+    };
+    return fakeContext(parts, machine);
   }
 
-  #read(path: string): Json {
-    if (!isCollection(path)) return this.objects.get(path) ?? this.#missing();
-    const isIn = (own: string): boolean =>
-      [own, own.replace(/\/namespaces\/[^/]+/, "")].some(
-        (one) => one.replace(/\/[^/]+$/, "") === path,
-      );
-    return { items: [...this.objects].filter(([own]) => isIn(own)).map(([, object]) => object) };
+  public hybrid(
+    line: string | readonly string[],
+    more: Partial<CommandInput> = {},
+  ): Promise<CommandResult> {
+    const { directory, interruption, api } = this;
+    return runHybrid(line, {
+      directory,
+      interruption: interruption.signal,
+      onPause: api.onPause,
+      ...more,
+    });
   }
 
-  #missing(): never {
-    throw new ApiError(404, "NotFound", "not found");
-  }
-
-  #change(call: Call): Json {
-    const { method, body = null } = call;
-    const name =
-      textAt(body, "metadata", "name") ||
-      `${textAt(body, "metadata", "generateName")}${this.changes.length}`;
-    const path = method === "POST" ? `${call.path}/${name}` : call.path.replace(/\/scale$/, "");
-    if (method !== "POST" && !this.objects.has(path)) this.#missing();
-    this.changes.push(`${method} ${path.split("/").slice(-2).join("/")}`);
-    if (method === "DELETE") this.objects.delete(path);
-    else this.set(path, body);
-    if (textAt(body, "kind") === "Job") {
-      const result = this.run(objectAt(body, "spec", "template", "spec"));
-      this.#log = `${result instanceof Error ? result.message : (result ?? "")}\n`;
-      if (result !== undefined)
-        this.set(path, { status: { [result instanceof Error ? "failed" : "succeeded"]: 1 } });
-    }
-    const result = this.objects.get(path) ?? null;
-    this.afterChange(call);
-    return result;
+  #runJob({ method, body }: FakeRequest, path: string): void {
+    const [namespace = "", , name = ""] = path.split("/").slice(-3);
+    const pod = `/api/v1/namespaces/${namespace}/pods/${name}`;
+    if (method === "DELETE") this.api.objects.delete(pod);
+    if (method !== "POST") return;
+    const result = this.run(objectAt(body, "spec", "template", "spec"));
+    const [count, phase] =
+      result instanceof Error ? ["failed", "Failed"] : ["succeeded", "Succeeded"];
+    this.api.set(pod, { metadata: { labels: { "batch.kubernetes.io/job-name": name } } });
+    if (result === undefined) return;
+    this.#logs.set(`${pod}/log`, `${result instanceof Error ? result.message : result}\n`);
+    this.api.set(pod, { status: { phase } });
+    this.api.set(path, { status: { [count]: 1 } });
   }
 }
 

@@ -22,7 +22,10 @@ import { tenantLabel } from "../../../config/tenantLabel";
 import { storeSpec } from "../../../features/postgres/backups";
 import type { Postgres } from "../../../features/postgres/schema";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
+import { closeFakes } from "../../support/fakeCluster";
+import { fakeContext } from "../../support/runHybrid";
 import {
+  appObjects,
   backupAt,
   BackupCluster,
   bucket,
@@ -34,11 +37,12 @@ import {
 import { fakeMachine } from "../../support/runHybrid";
 import { upContext } from "../../support/upContext";
 
-jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
-
 const withDatabase = { ...wiki, database: "postgres" };
 const cache = { ...wiki, name: "cache", skipBackup: ["/data"] };
-const settings = stackWith({ backup: bucket, apps: [withDatabase, cache] });
+afterEach(closeFakes);
+
+const sections = { backup: bucket, apps: [withDatabase, cache] };
+const settings = stackWith(sections);
 const { signal: interruption } = new AbortController();
 const failing = (): Promise<never> =>
   Promise.reject(new Error("the bucket is full. Fix: enlarge it"));
@@ -53,8 +57,8 @@ const parts = ["state", "etcd", "objects", "vault", "dns"].map((owner) =>
 
 async function commandWith(searches: readonly HolderSearch[], ...names: readonly string[]) {
   const { progress, printed } = recordedProgress();
-  const scope = await scopeOf(new BackupCluster(settings).context, names, searches);
-  return { printed, args: [scope, { names, progress, interruption }] as const };
+  const scope = await scopeOf(fakeContext({ settings }), names, searches);
+  return { printed, args: [scope, { args: names, progress, interruption }] as const };
 }
 
 describe("hybrid backup", () => {
@@ -152,18 +156,18 @@ describe("hybrid backup", () => {
   });
 
   it("finds what the cluster backs up, and refuses the databases of another stack", async () => {
-    const cluster = new BackupCluster(settings);
+    const cluster = await BackupCluster.start(sections);
     const own = settings.features?.find(({ key }) => key === "postgres")?.own;
     const { backup } = own as Postgres;
     const store = "/apis/barmancloud.cnpg.io/v1/namespaces/databases/objectstores/backups";
-    cluster.set(store, {
+    cluster.api.set(store, {
       spec: backup === undefined ? {} : (storeSpec(backup) as unknown as JsonObject),
     });
-    cluster.set("/apis/postgresql.cnpg.io/v1/namespaces/databases/clusters/postgres", {});
-    cluster.set("/apis/batch/v1/namespaces/etcd-backup/cronjobs/etcd-snapshot", {});
-    cluster.set("/apis/batch/v1/namespaces/chart/cronjobs/backup", {});
+    cluster.api.set("/apis/postgresql.cnpg.io/v1/namespaces/databases/clusters/postgres", {});
+    cluster.api.set("/apis/batch/v1/namespaces/etcd-backup/cronjobs/etcd-snapshot", {});
+    cluster.api.set("/apis/batch/v1/namespaces/chart/cronjobs/backup", {});
     const found = async (name: string) => {
-      const { holders, failures } = await findHolders(cluster.context, [name]);
+      const { holders, failures } = await findHolders(cluster.context(), [name]);
       return [...holders.map(({ kind }) => kind), ...failures];
     };
     expect(await Promise.all(["wiki", "etcd", "vault", "chart"].map(found))).toEqual([
@@ -172,7 +176,7 @@ describe("hybrid backup", () => {
       [],
       [],
     ]);
-    cluster.set(store, { spec: { configuration: { destinationPath: "s3://other" } } });
+    cluster.api.set(store, { spec: { configuration: { destinationPath: "s3://other" } } });
     expect(await found("wiki")).toEqual([
       "volumes",
       expect.stringContaining("got one that uses s3://other"),
@@ -226,7 +230,7 @@ describe("hybrid status", () => {
 
   async function statusOf(change: (api: StatusCluster) => void, stack = settings) {
     const api = new StatusCluster(stack);
-    for (const [path, object] of new BackupCluster(stack).objects) {
+    for (const [path, object] of appObjects(stack)) {
       if (path.includes("cronjobs"))
         api.set("cronJobs", path.replace(/.*namespaces\/(\w+)\/cronjobs/, "$1"), object);
     }

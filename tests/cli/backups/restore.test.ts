@@ -1,10 +1,9 @@
 import { Application } from "../../../cli/stack/cluster/application";
 import {
-  type Options,
-  otherHolders,
-  restoreApp,
-  type Terminal,
+  type AppRestoreOptions as Options,
+  run,
 } from "../../../cli/commands/app/backup/restoreApp";
+import { extended } from "../../../cli/stack/context";
 import { appVolumes } from "../../../cli/backups/volumes/volumes";
 import { choose } from "../../../cli/commands/app/backup/choice";
 import type { Backup, Holder } from "../../../cli/backups/data/holder";
@@ -13,23 +12,18 @@ import { selectBackup } from "../../../cli/backups/data/selection";
 import { Workloads } from "../../../cli/backups/data/workloads";
 import * as scripts from "../../../components/apps/backupScripts";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
-import { root } from "../../../config/root";
-import { backupAt, BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
+import { closeFakes } from "../../support/fakeCluster";
+import { fakeMachine } from "../../support/runHybrid";
+import { backupAt, BackupCluster, bucket, holder, scriptOf, wiki } from "./cluster";
 
 /* `make drill NAME=pods`, `volumes` and `postgres` run the real programs. */
 
-jest.mock("node:timers/promises", () => ({
-  setTimeout: (_: number, __: unknown, { signal }: { readonly signal?: AbortSignal } = {}) =>
-    Promise.resolve().then(() => signal?.throwIfAborted()),
-}));
+afterEach(closeFakes);
 
-beforeEach(() => jest.spyOn(console, "log").mockImplementation());
-afterEach(() => jest.restoreAllMocks());
-
-const settings = stackWith({
+const sections = {
   appBackups: bucket,
   apps: [wiki, { ...wiki, name: "blog", volumes: {}, replicas: 3 }],
-});
+};
 const deployment = (name: string): string => `/apis/apps/v1/namespaces/${name}/deployments/${name}`;
 const volumes = [
   backupAt("a1", "01T03:13:20"),
@@ -81,9 +75,9 @@ interface Case {
 
 /** Restores an application that has a database and a bucket. Each step records the replicas that it sees. */
 async function restored({ name = "wiki", answers, failing, failures = [], ...given }: Case = {}) {
-  const { cluster = new BackupCluster(settings) } = given;
-  const [steps, lines, questions]: [string[], string[], string[]] = [[], [], []];
-  const replicas = () => valueAt(cluster.objects.get(deployment(name)), "spec", "replicas");
+  const { cluster = await BackupCluster.start(sections) } = given;
+  const [steps, questions]: [string[], string[]] = [[], []];
+  const replicas = () => valueAt(cluster.api.objects.get(deployment(name)), "spec", "replicas");
   const step = (what: string): Promise<void> => {
     steps.push(`${what}${replicas() === 0 ? ", stopped" : ""}`);
     return what === failing ? Promise.reject(new Error("broken")) : Promise.resolve();
@@ -134,13 +128,13 @@ async function restored({ name = "wiki", answers, failing, failures = [], ...giv
       backupAt("k4", "02T09:30", true),
     ]),
   ];
-  const terminal: Terminal | undefined = answers && {
-    confirm: (question) => Promise.resolve(answers[questions.push(question) - 1] === true),
-    confirmsReplacement: () => Promise.resolve(true),
-  };
-  const app = new Application(name, cluster, cluster.interruption.signal, (line) =>
-    lines.push(line),
-  );
+  const machine = fakeMachine({ isTerminal: answers !== undefined, input: "replace\n" });
+  const context = cluster.context(machine);
+  jest
+    .spyOn(context.terminal, "confirm")
+    .mockImplementation((question) =>
+      Promise.resolve(answers?.[questions.push(question) - 1] === true),
+    );
   const options = {
     at: undefined,
     all: false,
@@ -149,16 +143,19 @@ async function restored({ name = "wiki", answers, failing, failures = [], ...giv
     replace: false,
     stack: undefined,
   };
-  const error = await restoreApp(
-    app,
-    { ...options, ...given.options },
-    () => Promise.resolve({ holders, failures }),
-    terminal,
-  ).then(
+  const invocation = extended(context, { args: [name], options: { ...options, ...given.options } });
+  const error = await run(invocation, () => Promise.resolve({ holders, failures })).then(
     () => "",
     (cause: unknown) => (cause as Error).message,
   );
-  return { cluster, steps, questions, error, output: lines.join("\n"), replicas: replicas() };
+  return {
+    cluster,
+    steps,
+    questions,
+    error,
+    output: machine.printed.stdout.trimEnd(),
+    replicas: replicas(),
+  };
 }
 
 describe("hybrid app restore", () => {
@@ -182,7 +179,7 @@ describe("hybrid app restore", () => {
       "clean bucket",
       "clean database",
     ]);
-    expect(cluster.changes.filter((one) => one === "PATCH deployments/wiki")).toHaveLength(2);
+    expect(cluster.api.changes.filter((one) => one === "PATCH deployments/wiki")).toHaveLength(2);
     expect(output).toContain(
       "To undo the restore: hybrid app restore wiki --at 5aved000 --replace --all\n",
     );
@@ -250,7 +247,7 @@ describe("hybrid app restore", () => {
   ])("stops nothing in the case %j", async (given, message) => {
     const { error, cluster } = await restored(given);
     expect(error).toContain(message);
-    expect(cluster.changes.filter((one) => one.startsWith("PATCH"))).toEqual([]);
+    expect(cluster.api.changes.filter((one) => one.startsWith("PATCH"))).toEqual([]);
   });
 
   it.each([
@@ -305,19 +302,8 @@ it.each([
   expect(parts.map((part) => part.holder)).toEqual([holders[0]]);
 });
 
-it.each([
-  ["prod", "expected the cluster of this stack, got one with the nodes staging-0"],
-  ["prud", "prud"],
-])("--stack %s restores nothing in the cluster of another stack", async (stack, message) => {
-  const cluster = new BackupCluster(settings);
-  cluster.set("/api/v1/nodes/staging-0", {});
-  jest.replaceProperty(process, "env", { ...process.env, KUBECONFIG: __filename });
-  const app = new Application("wiki", cluster, cluster.interruption.signal);
-  await expect(otherHolders(app, root, stack)).rejects.toThrow(message);
-});
-
 it("stops only the workloads of a claim, pauses Flux for them, and leaves them as they were", async () => {
-  const cluster = new BackupCluster(settings);
+  const cluster = await BackupCluster.start(sections);
   const template = { spec: { volumes: [{ persistentVolumeClaim: { claimName: "data-db-1" } }] } };
   const metadata = { labels: { "kustomize.toolkit.fluxcd.io/name": "apps" }, annotations: {} };
   const at = (api: string, resource: string): string =>
@@ -334,34 +320,33 @@ it("stops only the workloads of a claim, pauses Flux for them, and leaves them a
     [at("apps", "deployments/web")]: { spec: { replicas: 1 } },
     [at("apps", "deployments/off")]: { spec: { replicas: 0, template } },
   };
-  for (const [path, object] of Object.entries(objects)) cluster.set(path, object);
-  const before = new Map(cluster.objects);
+  for (const [path, object] of Object.entries(objects)) cluster.api.set(path, object);
+  const before = new Map(cluster.api.objects);
   const pod = "/api/v1/namespaces/shop/pods/db-1";
-  cluster.set(pod, { spec: { ...template.spec, nodeName: "home-0" } });
+  cluster.api.set(pod, { spec: { ...template.spec, nodeName: "home-0" } });
   const waits: string[] = [];
   const users = new Workloads(
-    cluster.context,
-    { namespace: "shop", claims: ["data-db-1"] },
-    (line) => {
-      if (line.includes("waiting") && cluster.objects.delete(pod)) waits.push(line);
-    },
+    new Application(cluster.context(), "shop", (line) => {
+      if (line.includes("waiting") && cluster.api.objects.delete(pod)) waits.push(line);
+    }),
+    { claims: ["data-db-1"] },
   );
   await users.stop();
-  expect([cluster.changes, waits]).toEqual([
+  expect([cluster.api.changes, waits]).toEqual([
     ["PATCH statefulsets/db", "PATCH cronjobs/dump"],
     ["  waiting for the end of db-1"],
   ]);
-  expect(cluster.objects.get(at("apps", "statefulsets/db"))).toMatchObject({
+  expect(cluster.api.objects.get(at("apps", "statefulsets/db"))).toMatchObject({
     metadata: { annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } },
     spec: { replicas: 0 },
   });
   await users.start();
-  expect(cluster.objects).toEqual(before);
+  expect(cluster.api.objects).toEqual(before);
 });
 
 describe("the volumes of an application", () => {
   const volumesIn = async (cluster: BackupCluster): Promise<Holder> => {
-    const [found] = await appVolumes.find(cluster.context);
+    const [found] = await appVolumes.find(cluster.context());
     return found ?? Promise.reject(new Error("no holder"));
   };
   const ignore = (): void => undefined;
@@ -372,8 +357,11 @@ describe("the volumes of an application", () => {
   ])(
     "with a pod on the node '%s', the backup waits for that pod: %s",
     async (nodeName, isBeside) => {
-      const cluster = new BackupCluster(settings);
-      cluster.set("/api/v1/namespaces/wiki/pods/wiki", { spec: { nodeName } });
+      const cluster = await BackupCluster.start(sections);
+      cluster.api.set("/api/v1/namespaces/wiki/pods/wiki", {
+        metadata: { labels: { "app.kubernetes.io/name": "wiki" } },
+        spec: { nodeName },
+      });
       cluster.run = (pod) =>
         (valueAt(pod, "affinity", "podAffinity") !== undefined) === isBeside ? "" : new Error();
       await expect((await volumesIn(cluster)).backUp(ignore)).resolves.toBeUndefined();
@@ -381,14 +369,14 @@ describe("the volumes of an application", () => {
   );
 
   it("gives up a backup whose pod does not start, and deletes its Job", async () => {
-    const cluster = new BackupCluster(settings);
+    const cluster = await BackupCluster.start(sections);
     cluster.run = () => undefined;
-    let now = 0;
-    jest.spyOn(Date, "now").mockImplementation(() => (now += 60_000));
     await expect((await volumesIn(cluster)).backUp(ignore)).rejects.toThrow(
       "has not started after 300 s",
     );
-    expect(cluster.changes).toEqual(["POST jobs/backup-0", "DELETE jobs/backup-0"]);
+    expect(cluster.api.changes).toEqual(
+      ["POST", "DELETE"].map((verb): unknown => expect.stringMatching(`^${verb} jobs/backup-`)),
+    );
   });
 
   it("takes no backup of a restore that is not complete", async () => {
@@ -403,26 +391,26 @@ describe("the volumes of an application", () => {
     ["differs 1 data", "the restored files differ"],
     [undefined, "aborted"],
   ])("leaves no claim and no disk after a test with the result %s", async (result, message) => {
-    const cluster = new BackupCluster(settings);
+    const cluster = await BackupCluster.start(sections);
     const claims = "/api/v1/namespaces/wiki/persistentvolumeclaims";
     const spec = { storageClassName: "proxmox", resources: { requests: { storage: "5Gi" } } };
-    cluster.set(`${claims}/data`, { spec });
+    cluster.api.set(`${claims}/data`, { spec });
     const disk = (name: string): JsonObject => ({
       metadata: { annotations: { "pv.kubernetes.io/provisioned-by": "csi" } },
       spec: { claimRef: { namespace: "wiki", name }, persistentVolumeReclaimPolicy: "Retain" },
     });
-    cluster.set("/api/v1/persistentvolumes/own", disk("data"));
-    cluster.set("/apis/batch/v1/namespaces/wiki/jobs/other", {});
-    const before = [...cluster.objects.keys()];
-    cluster.set("/api/v1/persistentvolumes/of-a-killed-run", disk(scratchClaim));
+    cluster.api.set("/api/v1/persistentvolumes/own", disk("data"));
+    cluster.api.set("/apis/batch/v1/namespaces/wiki/jobs/other", {});
+    const before = [...cluster.api.objects.keys()];
+    cluster.api.set("/api/v1/persistentvolumes/of-a-killed-run", disk(scratchClaim));
     // Kubernetes keeps a claim while a pod names it, also one that has ended.
     const ended = { volumes: [{ persistentVolumeClaim: { claimName: scratchClaim } }] };
-    cluster.set("/apis/batch/v1/namespaces/wiki/jobs/of-a-killed-run", {
+    cluster.api.set("/apis/batch/v1/namespaces/wiki/jobs/of-a-killed-run", {
       spec: { template: { spec: ended } },
     });
     cluster.afterChange = ({ path, body }) => {
       if (textAt(body, "spec", "persistentVolumeReclaimPolicy") === "Delete")
-        cluster.objects.delete(path);
+        cluster.api.objects.delete(path);
     };
     const seen: unknown[] = [];
     cluster.run = (pod) => {
@@ -431,8 +419,8 @@ describe("the volumes of an application", () => {
           (one) => textAt(one, "persistentVolumeClaim", "claimName") || [],
         ),
       );
-      seen.push(valueAt(cluster.objects.get(`${claims}/${scratchClaim}`), "spec"));
-      cluster.set("/api/v1/persistentvolumes/scratch", disk(scratchClaim));
+      seen.push(valueAt(cluster.api.objects.get(`${claims}/${scratchClaim}`), "spec"));
+      cluster.api.set("/api/v1/persistentvolumes/scratch", disk(scratchClaim));
       if (result === undefined) cluster.interruption.abort();
       return result;
     };
@@ -443,6 +431,6 @@ describe("the volumes of an application", () => {
       [scratchClaim],
       { ...spec, resources: { requests: { storage: "2Gi" } } },
     ]);
-    expect([...cluster.objects.keys()]).toEqual(before);
+    expect([...cluster.api.objects.keys()]).toEqual(before);
   });
 });

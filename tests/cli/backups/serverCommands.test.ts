@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { Application } from "../../../cli/stack/cluster/application";
-import { repairRepository } from "../../../cli/backups/server/repair";
 import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
 import { bucketFiles } from "../../../cli/backups/data/bucketFiles";
 import { backups } from "../../../cli/backups/leftovers/backups";
@@ -11,14 +10,18 @@ import { findDamageScript, findLossScript } from "../../../components/backup/scr
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
-import { ran } from "../../support/runHybrid";
 import { extended, type RunProgram } from "../../../cli/stack/context";
+import { closeFakes } from "../../support/fakeCluster";
+import { fakeContext, ran } from "../../support/runHybrid";
 
-jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
+afterEach(closeFakes);
 
 it("a purge trusts the private root of a NAS", async () => {
   const { certificatePem: ca } = await certificateAuthority(undefined, ["127.0.0.1"]);
-  const { context } = new BackupCluster(stackWith({ backup: { ...bucket, ca } }));
+  const context = fakeContext({
+    settings: stackWith({ backup: { ...bucket, ca } }),
+    secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
+  });
   const trusted = new Set<string>();
   await backups.find(
     extended(context, {
@@ -34,7 +37,10 @@ it("a purge trusts the private root of a NAS", async () => {
 });
 
 it("a missing bucket is not an empty one, for a purge and for a list of backups", async () => {
-  const { context } = new BackupCluster(stackWith({ backup: bucket }));
+  const context = fakeContext({
+    settings: stackWith({ backup: bucket }),
+    secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
+  });
   const run = () => ran({ code: 3, stdout: "", stderr: "directory not found" });
   const { appBackups } = context.settings;
   if (appBackups === undefined) throw new Error("no bucket");
@@ -50,7 +56,11 @@ it.each([
 ])(
   "a restore asks the bucket if the server has no repository: %d %s",
   async (code, stdout, end) => {
-    const { context } = new BackupCluster(stackWith({ backup: bucket }));
+    const context = fakeContext({
+      settings: stackWith({ backup: bucket }),
+      secrets: () =>
+        Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
+    });
     const run = (_program: string, args: readonly string[]) => {
       expect(args[1]).toMatch(/\/_repositories\/wiki\.bucket$/);
       return ran({ code, stdout, stderr: "" });
@@ -66,21 +76,21 @@ it.each([
   },
 );
 
-function clusterWithServer(sections: object): BackupCluster {
-  const settings = stackWith({ ...sections, apps: [wiki] });
-  const cluster = new BackupCluster(settings);
+async function clusterWithServer(sections: object): Promise<BackupCluster> {
+  const cluster = await BackupCluster.start({ ...sections, apps: [wiki] });
+  const { settings } = cluster;
   if (settings.appBackups === undefined) throw new Error("no bucket");
   const spec: object = maintenanceJob(["home"], settings.appBackups, settings);
-  cluster.set("/apis/batch/v1/namespaces/hybrid-backup/cronjobs/maintenance", {
+  cluster.api.set("/apis/batch/v1/namespaces/hybrid-backup/cronjobs/maintenance", {
     spec: spec as Json,
   });
   return cluster;
 }
 
 it("unreadable backups of 0.3.0 are an error, unless there are newer ones", async () => {
-  const cluster = clusterWithServer({ appBackups: bucket });
+  const cluster = await clusterWithServer({ appBackups: bucket });
   cluster.run = () => '{"repository":"wiki","old":true,"error":"Access Denied"}';
-  const app = new Application("wiki", cluster, cluster.interruption.signal, () => undefined);
+  const app = new Application(cluster.context(), "wiki", () => undefined);
   const own = [{ id: "a" }];
   expect(await withOldSnapshots(app, () => Promise.resolve(own))).toEqual(own);
   await expect(withOldSnapshots(app, () => Promise.resolve([]))).rejects.toThrow("Access Denied");
@@ -89,9 +99,9 @@ it("unreadable backups of 0.3.0 are an error, unless there are newer ones", asyn
 describe("a repair", () => {
   /** @returns the cluster, the packs that each Job drops, the deadlines beside the server, and the output */
   async function repair(name: string, packs: readonly string[], loss: readonly string[] = []) {
-    const cluster = clusterWithServer({ backup: bucket });
+    const cluster = await clusterWithServer({ backup: bucket });
     const ofChart = { spec: { containers: [{ name: "own", image: "ghcr.io/me/dump:1" }] } };
-    cluster.set("/apis/batch/v1/namespaces/blog/cronjobs/backup", {
+    cluster.api.set("/apis/batch/v1/namespaces/blog/cronjobs/backup", {
       spec: { jobTemplate: { spec: { template: ofChart } } },
     });
     const deadlines = new Set<unknown>();
@@ -108,11 +118,9 @@ describe("a repair", () => {
       if (scriptOf(pod) !== findDamageScript) return "";
       return packs.map((id) => `damage pack ${id}`).join("\n");
     };
-    const lines: string[] = [];
-    const app = new Application(name, cluster, cluster.interruption.signal, (line) => {
-      lines.push(line);
-    });
-    await repairRepository(app, true);
+    const { code, stdout } = await cluster.hybrid(`app backup ${name} --repair --yes`);
+    expect(code).toBe(0);
+    const lines = stdout.split("\n");
     return { cluster, dropped, deadlines, lines };
   }
 
@@ -121,12 +129,13 @@ describe("a repair", () => {
     ["blog", false],
   ])("of %s starts its CronJob 'backup': %s", async (name, isStarted) => {
     const { cluster } = await repair(name, ["a"]);
-    expect(cluster.changes.some((one) => one.startsWith("POST jobs/backup-"))).toBe(isStarted);
+    expect(cluster.api.changes.some((one) => one.startsWith("POST jobs/backup-"))).toBe(isStarted);
   });
 
-  it("of an intact repository only reads it", async () => {
+  it("of an intact repository only reads it, before the backup", async () => {
     const { cluster } = await repair("wiki", []);
-    expect(cluster.changes.filter((one) => one.startsWith("POST"))).toHaveLength(1);
+    const started = cluster.api.changes.flatMap((one) => /^POST jobs\/(\w+)/.exec(one)?.[1] ?? []);
+    expect(started).toEqual(["maintenance", "backup"]);
   });
 
   it("has no deadline: it reads thirty times as much as the maintenance", async () => {

@@ -1,7 +1,10 @@
 import { checkOtherBackups } from "../../../cli/health/doctor/otherBackups";
 import { reportsPath } from "../../../config/backups/reports";
 import type { Json, JsonObject } from "../../../config/json";
-import { BackupCluster, bucket, stackWith } from "../backups/cluster";
+import { closeFakes } from "../../support/fakeCluster";
+import { BackupCluster, bucket } from "../backups/cluster";
+
+afterEach(closeFakes);
 
 const now = new Date("2026-03-10T12:00:00Z");
 const [today, old] = ["2026-03-10T03:20:00Z", "2026-03-01T03:20:00Z"];
@@ -14,9 +17,9 @@ const cronJob = (name: string, lastSuccessfulTime: string, labels: JsonObject = 
 });
 
 async function findings(objects: Readonly<Record<string, JsonObject>>) {
-  const cluster = new BackupCluster(stackWith({ backup: bucket }));
-  for (const [path, object] of Object.entries(objects)) cluster.set(path, object);
-  const all = await checkOtherBackups(cluster, now);
+  const cluster = await BackupCluster.start({ backup: bucket });
+  for (const [path, object] of Object.entries(objects)) cluster.api.set(path, object);
+  const all = await checkOtherBackups(cluster.context().cluster, now);
   return all.map(({ outcome, subject, seen, fix = "" }) => [outcome, subject, seen, fix].join("|"));
 }
 

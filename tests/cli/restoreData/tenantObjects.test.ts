@@ -3,9 +3,9 @@ import { savedObjects } from "../../../cli/commands/restore/data/storage";
 import { restoreObjects } from "../../../cli/commands/restore/data/tenantObjects";
 import { ApiError, type Call } from "../../../components/kubernetes/connection";
 import type { Json } from "../../../config/json";
+import { fakeContext } from "../../support/runHybrid";
 
 jest.mock("../../../cli/commands/restore/data/storage");
-jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
 
 const namespace = "tenant-alice";
 
@@ -34,7 +34,7 @@ async function restored(
     created.push(path.replace(/.*\//, ""));
     return Promise.resolve({});
   };
-  const context = { cluster: { ask }, interruption: new AbortController().signal } as DataContext;
+  const context = { cluster: { ask }, wait: fakeContext().wait } as DataContext;
   return { created, refusals: await restoreObjects(context, "objects", namespace, false) };
 }
 
@@ -43,7 +43,7 @@ describe("the restore of a tenant's objects", () => {
     const download = jest.mocked(savedObjects).mockReset().mockResolvedValue(new Map());
     download.mockRejectedValueOnce(new Error("timeout"));
     const ask: DataContext["cluster"]["ask"] = () => Promise.resolve({});
-    const context = { cluster: { ask } } as DataContext;
+    const context = { cluster: { ask }, wait: fakeContext().wait } as DataContext;
     await expect(restoreObjects(context, "old", namespace, false)).rejects.toThrow("timeout");
     await restoreObjects(context, "old", namespace, false);
     await restoreObjects(context, "old", "tenant-bob", true);

@@ -3,7 +3,7 @@ import { statusScreen } from "../../../cli/health/status/screen";
 import { root } from "../../../config/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import { BackupCluster } from "../backups/cluster";
+import { appObjects } from "../backups/cluster";
 import { readmeBlock } from "../../support/readme";
 import { ago, StatusCluster } from "../../support/statusCluster";
 
@@ -16,7 +16,7 @@ const linesOf = (screen: string): readonly string[] =>
 it("the README shows lines of the status of its stack file", async () => {
   const settings = parseSettings(readmeBlock("yaml"), "main", undefined, root, features);
   const api = new StatusCluster(settings);
-  for (const [path, object] of new BackupCluster(settings).objects) {
+  for (const [path, object] of appObjects(settings)) {
     const [, namespace] = /namespaces\/(\w+)\/cronjobs\/backup$/.exec(path) ?? [];
     if (namespace !== undefined)
       api.set("cronJobs", `${namespace}/backup`, object, {

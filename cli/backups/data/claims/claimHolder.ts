@@ -164,8 +164,8 @@ export function claimHolder(jobs: ClaimJobs): Holder {
 
   async function test(backup: Backup, log: Log): Promise<void> {
     await existingClaim(log);
-    const request = { namespace, like: name, sizeBytes: backup.sizeBytes, log };
-    await withScratchVolume(context, request, async (claimName) => {
+    const request = { like: name, sizeBytes: backup.sizeBytes };
+    await withScratchVolume(jobs.app(log), request, async (claimName) => {
       const lines = await runStep(jobs.app(log), {
         template: await writable(log, true, { claimName }),
         variables: { SNAPSHOT: backup.id, OVERWRITE: "always" },

@@ -24,7 +24,7 @@ export class ClaimJobs {
   }
 
   public app(log: Log, namespace = this.found.namespace): Application {
-    return new Application(namespace, this.context.cluster, this.context.interruption, log);
+    return new Application(this.context, namespace, log);
   }
 
   /** A pod of `pods.ts` in the form that `runStep` takes. @param more is merged into its spec */
@@ -68,7 +68,7 @@ export class ClaimJobs {
   ): Promise<void> {
     const app = this.app(log, backupNamespace);
     const path = app.path("batch", `cronjobs/${claimsJobName(this.found.site)}`);
-    const template = await readObject(app.connection, path);
+    const template = await readObject(app.cluster, path);
     if (template === null) {
       throw new Error(
         `${nameOf(this.namespace)}: its site has no job for backups yet. Fix: hybrid up`,

@@ -1,9 +1,8 @@
 import type { GroupDefinition } from "../../../base/command/definition";
 import { defineCommand } from "../../../stack/command";
-import { jsonOption, stackOption, yesOption } from "../../../base/command/options";
+import { jsonOption, yesOption } from "../../../base/command/options";
 
 const app = [{ name: "<app>", description: "its name in hybrid:apps" }];
-const details = "It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.";
 
 export const appGroup: GroupDefinition = {
   name: "app",
@@ -13,31 +12,31 @@ export const appGroup: GroupDefinition = {
 export const appBackupCommand = defineCommand({
   name: "app backup",
   summary: "back up the volumes of an application now",
-  details,
+  stack: "optional",
   arguments: app,
   options: {
     repair: { description: "first read all backups, show the damage, and ask before dropping it" },
     yes: { ...yesOption, description: "do not ask; --repair needs it without a terminal" },
   },
   examples: ["hybrid app backup wiki"],
-  load: async () => ({ run: (await import("./run")).runBackup }),
+  load: async () => ({ run: (await import("./run")).runAppBackup }),
 });
 
 export const appBackupsCommand = defineCommand({
   name: "app backups",
   summary: "list the backups of an application",
-  details,
+  stack: "optional",
   arguments: app,
   options: { json: jsonOption },
   examples: ["hybrid app backups wiki"],
-  load: async () => ({ run: (await import("./run")).runList }),
+  load: async () => ({ run: (await import("./run")).runAppBackups }),
 });
 
 export const appRestoreCommand = defineCommand({
   name: "app restore",
   summary: "restore the volumes, the database and the bucket of an application",
   details:
-    `${details} It stops the application meanwhile, saves the current data first, and asks before it replaces a file. ` +
+    "It stops the application meanwhile, saves the current data first, and asks before it replaces a file. " +
     "On a terminal it offers the database and the bucket; a script needs --all for them.",
   arguments: [
     {
@@ -45,9 +44,8 @@ export const appRestoreCommand = defineCommand({
       description: "its name in hybrid:apps, or another name from 'hybrid backups'",
     },
   ],
+  stack: "optional",
   options: {
-    // The volumes need no stack, so a missing one is no error.
-    stack: stackOption,
     at: {
       value: "backup",
       description: "the id, the day or the time of a backup; by default the newest",

@@ -2,15 +2,15 @@ import { messageOf } from "../../../../config/messageOf";
 import type { Choice } from "./choice";
 import type { Log, PreparedRestore } from "../../../backups/data/holder";
 import { shortId, titleOf } from "../../../backups/data/text";
-import type { Users } from "../../../backups/data/workloads";
+import type { Workloads } from "../../../backups/data/workloads";
 
-export interface Restore {
+interface Restore {
   /** As the owner types it. */
   readonly command: string;
   readonly name: string;
   readonly choice: Choice;
   readonly volume: string | undefined;
-  readonly users: readonly Users[];
+  readonly users: readonly Workloads[];
   /** `--replace` */
   readonly isConfirmed: boolean;
   /** Whether the owner wants newer data replaced. @throws Error to cancel */
@@ -42,7 +42,7 @@ async function save(
   const saved: string[] = [];
   for (const part of prepared) saved.push(await part.save());
   restore.interruption.throwIfAborted();
-  // The others follow the time of the first.
+  // The other parts follow the time of the first part.
   const undo = commandOf(restore, saved[0] ?? "");
   log(
     isRepeated
@@ -55,20 +55,32 @@ async function save(
 async function write(restore: Restore, prepared: readonly PreparedRestore[]): Promise<void> {
   const { name, choice, users, log } = restore;
   const wereRunning = await Promise.all(users.map((one) => one.isRunning()));
+  const staysStopped =
+    (why: string) =>
+    (error: unknown): never => {
+      const again = commandOf(restore, choice.parts[0]?.backup.id ?? "");
+      log(`${name} stays stopped, because ${why}. Fix: ${again}`);
+      throw error;
+    };
+  const start = async (all: readonly Workloads[], state: string): Promise<void> => {
+    for (const one of all)
+      await one.start().catch(staysStopped(`its start has failed; its data is ${state}`));
+  };
   const replaces = await save(restore, prepared, wereRunning.includes(false)).catch(
     async (error: unknown) => {
-      for (const [index, one] of users.entries()) if (wereRunning[index]) await one.start();
+      // The first error is the cause.
+      await start(
+        users.filter((_, index) => wereRunning[index]),
+        "unchanged",
+      ).catch(() => undefined);
       throw error;
     },
   );
-  try {
-    for (const part of prepared) await part.write(replaces || part.compare === undefined);
-  } catch (error) {
-    const again = commandOf(restore, choice.parts[0]?.backup.id ?? "");
-    log(`${name} stays stopped, because its data may be incomplete. Fix: ${again}`);
-    throw error;
-  }
-  for (const one of users) await one.start();
+  for (const part of prepared)
+    await part
+      .write(replaces || part.compare === undefined)
+      .catch(staysStopped("its data may be incomplete"));
+  await start(users, "restored");
 }
 
 /**

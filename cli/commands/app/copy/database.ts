@@ -9,13 +9,23 @@ import { formatValue } from "../../../../config/problem";
 import { inPrimary } from "../../../../features/postgres/backups";
 import { cnpgApi, namespace } from "../../../../features/postgres/databases";
 import { Session } from "../../../../features/postgres/session";
-import { pathOf } from "../deployedApp";
+import { type DeployedApp, pathOf } from "../deployedApp";
 import { UsageError } from "../../../base/command/exitCodes";
 import { readObject } from "../../../stack/cluster/apiObjects";
 import { printable } from "../../../base/terminal/printable";
-import type { CopyContext } from "./context";
+import type { StackContext } from "../../../stack/context";
 import { asTransaction } from "./dump";
-import { type Chunks, counted, outputOf, type Program, textOf } from "./streams";
+import {
+  BrokenStreamError,
+  type Chunks,
+  confirmation,
+  confirmedOutput,
+  counted,
+  kubectlProgram,
+  type PipeContext,
+  type PipedProgram,
+  pipeThrough,
+} from "./streams";
 
 /** Tables, views and sequences, but for those of PostgreSQL and of extensions. */
 const ownRelations = `SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -26,11 +36,10 @@ ORDER BY 1 LIMIT 3`;
 /** It logs in with the password in the first line, so that the dump cannot become the superuser. */
 const asRole =
   'IFS= read -r PGPASSWORD; export PGPASSWORD; exec psql -X -qAt -v ON_ERROR_STOP=1 -h 127.0.0.1 -U "$1" -d "$1"';
-const confirmation = "loaded";
 
 /** @throws UsageError */
-export function dumpOf(source: string, signal: AbortSignal): () => Chunks {
-  if (source === "-") return () => addAbortSignal(signal, process.stdin);
+export function dumpOf({ terminal, interruption }: StackContext, source: string): () => Chunks {
+  if (source === "-") return () => addAbortSignal(interruption, terminal.streams.stdin);
   if (existsSync(source) && !statSync(source).isDirectory()) {
     const file = path.resolve(source);
     return () => createReadStream(file);
@@ -69,15 +78,23 @@ async function* unzipped(chunks: Chunks): Chunks {
 }
 
 /** The SQL of a dump in any form. @param restorer converts the custom format */
-export async function sqlOf(dump: Chunks, restorer: Program, signal: AbortSignal): Promise<Chunks> {
+export async function sqlOf(
+  context: PipeContext,
+  dump: Chunks,
+  restorer: PipedProgram,
+): Promise<Chunks> {
   const [head, chunks] = await peek(dump);
-  if (head.startsWith("\x1f\x8b")) return sqlOf(unzipped(chunks), restorer, signal);
-  return head === "PGDMP" ? outputOf(restorer, signal, chunks) : chunks;
+  if (head.startsWith("\x1f\x8b")) return sqlOf(context, unzipped(chunks), restorer);
+  return head === "PGDMP" ? pipeThrough(context, restorer, chunks) : chunks;
 }
 
 /** Loads a dump into the empty database of an application, as its role. */
-export async function loadDump(context: CopyContext, dump: () => Chunks): Promise<void> {
-  const { app, kubeconfig, progress, interruption } = context;
+export async function loadDump(
+  context: StackContext,
+  app: DeployedApp,
+  dump: () => Chunks,
+): Promise<void> {
+  const { progress, interruption } = context;
   const read = (api: string, resource: string) =>
     readObject(app.cluster, pathOf(api, namespace, resource));
   const [database, role] = await Promise.all(
@@ -94,7 +111,7 @@ export async function loadDump(context: CopyContext, dump: () => Chunks): Promis
   }
   const secret = await read("v1", `secrets/${textAt(role, "spec", "passwordSecret", "name")}`);
   const password = Buffer.from(textAt(secret, "data", "password"), "base64").toString();
-  const session = new Session(kubeconfig, interruption);
+  const session = new Session(app.cluster, interruption);
   const existing = await session.sql(cluster, [ownRelations], name);
   if (existing.length > 0) {
     const empty = inPrimary(cluster, "psql", "-d", name, "-c", `'DROP OWNED BY ${name}'`).join(" ");
@@ -102,13 +119,13 @@ export async function loadDump(context: CopyContext, dump: () => Chunks): Promis
       `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the entry with 'stopped: true', and delete them with: kubectl ${empty}`,
     );
   }
-  const inCluster = (fix: (reason: string) => string, ...command: readonly string[]): Program => ({
-    command: ["kubectl", ...inPrimary(cluster, ...command)],
-    env: { KUBECONFIG: kubeconfig },
-    failure: (reason) =>
-      new Error(`${app.name}: nothing was loaded: ${reason}\nFix: ${fix(reason)}`),
-  });
-  const restorer = inCluster(
+  const inCluster = (fix: (reason: string) => string, ...command: readonly string[]) =>
+    kubectlProgram(
+      context,
+      inPrimary(cluster, ...command),
+      (reason) => new Error(`${app.name}: nothing was loaded: ${reason}\nFix: ${fix(reason)}`),
+    );
+  const restorer = await inCluster(
     () =>
       "write the dump again, without the option -t of 'docker exec'. From a newer PostgreSQL, use --format=plain",
     "pg_restore",
@@ -116,7 +133,7 @@ export async function loadDump(context: CopyContext, dump: () => Chunks): Promis
     "--no-privileges",
     "--file=-",
   );
-  const loader = inCluster(
+  const loader = await inCluster(
     (reason) =>
       reason.includes("extension")
         ? "list the extension in 'database.extensions' of the entry, and run 'hybrid up'"
@@ -138,14 +155,16 @@ export async function loadDump(context: CopyContext, dump: () => Chunks): Promis
     yield Buffer.from(
       `${password}\n${canRestrict ? `\\restrict ${randomBytes(16).toString("hex")}\n` : ""}`,
     );
-    yield* asTransaction(await sqlOf(counted(dump(), progress), restorer, interruption));
+    yield* asTransaction(await sqlOf(context, counted(dump(), progress), restorer));
     yield Buffer.from(`SET client_min_messages = error;\nANALYZE;\nSELECT '${confirmation}';\n`);
   }
-  const output = await progress.phase("loading", () => textOf(loader, interruption, script()));
-  if (!output.endsWith(confirmation)) {
-    throw new Error(
-      `${app.name}: the connection ended before the end of the dump. Fix: repeat the command`,
-    );
-  }
+  await progress
+    .phase("loading", () => confirmedOutput(context, loader, script()))
+    .catch((error: unknown) => {
+      if (!(error instanceof BrokenStreamError)) throw error;
+      throw new Error(
+        `${app.name}: the connection ended before the end of the dump (${error.message}), so the database has all of it or nothing. Fix: repeat the command, which refuses a database with tables`,
+      );
+    });
   progress.say(`${app.name}: loaded the dump into ${name}`);
 }

@@ -4,13 +4,13 @@ export const appCopyCommand = defineCommand({
   name: "app copy",
   summary: "copy a directory into a volume of an application, or a dump into its empty database",
   details:
-    "Deploy the application with 'stopped: true' first, so that it creates no data of its own. One that runs is stopped while its volume is filled. A transfer that fails changes nothing. It uses the cluster of $KUBECONFIG, or else of the file kubeconfig.",
-  // It enters the project itself, because `host:directory` is no relative path.
-  project: false,
+    "Deploy the application with 'stopped: true' first, so that it creates no data of its own. One that runs is stopped while its volume is filled. A transfer that fails changes nothing.",
+  stack: "optional",
   arguments: [
     { name: "<app>", description: "its name in hybrid:apps" },
     {
       name: "<source>",
+      isPath: true,
       description:
         "a directory, or [user@]host:directory for ssh; with --database a file of pg_dump, or - for standard input",
     },

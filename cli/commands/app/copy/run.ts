@@ -1,11 +1,7 @@
 import { formatValue } from "../../../../config/problem";
-import { projectDirectory } from "../../../../config/root";
-import { findApp, hasStoppedEntry } from "../deployedApp";
-import { type AppInvocation, withApplication } from "../../../stack/cluster/application";
+import { type DeployedApp, findApp, hasStoppedEntry } from "../deployedApp";
 import { UsageError } from "../../../base/command/exitCodes";
-import { kubeconfigFiles } from "../../../stack/cluster/kubeconfigFiles";
-import { Progress } from "../../../base/terminal/progress";
-import type { CopyContext } from "./context";
+import type { Invocation } from "../../../stack/command";
 import { dumpOf, loadDump } from "./database";
 import { archiverOf } from "./source";
 import { copyIntoVolume } from "./volume";
@@ -26,32 +22,30 @@ function ownerOf(written: string): number {
 }
 
 /** Checks the arguments before anything is stopped. @throws UsageError */
-function workOf({
-  args: [, source = ""],
-  options,
-  interruption,
-}: AppInvocation<Options>): (context: CopyContext) => Promise<void> {
+function workOf(invocation: Invocation<Options>): (app: DeployedApp) => Promise<void> {
+  const {
+    args: [, source = ""],
+    options,
+  } = invocation;
   const { database, volume, replace } = options;
   if (database) {
     const other = (["volume", "owner", "replace"] as const).find((key) => Boolean(options[key]));
     if (other !== undefined)
       throw new UsageError(`--database: excludes --${other}. Fix: omit one of them`);
-    const dump = dumpOf(source, interruption);
-    return (context) => loadDump(context, dump);
+    const dump = dumpOf(invocation, source);
+    return (app) => loadDump(invocation, app, dump);
   }
   const archiver = archiverOf(source);
   const owner = options.owner === undefined ? undefined : ownerOf(options.owner);
-  return (context) => copyIntoVolume(context, archiver, { volume, owner, replace });
+  return (app) => copyIntoVolume(invocation, app, archiver, { volume, owner, replace });
 }
 
-export function run(invocation: AppInvocation<Options>): Promise<number> {
+export async function run(invocation: Invocation<Options>): Promise<number> {
   const work = workOf(invocation);
-  process.chdir(projectDirectory());
-  return withApplication(invocation, async ({ name, connection, interruption }) => {
-    const app = await findApp(connection, name, process.cwd());
-    const progress = new Progress();
-    await work({ app, kubeconfig: kubeconfigFiles(), progress, interruption });
-    if (hasStoppedEntry(app))
-      progress.say("After the last copy, remove 'stopped: true', and run 'hybrid up'.");
-  });
+  const app = await findApp(invocation);
+  await app.cluster.announce();
+  await work(app);
+  if (hasStoppedEntry(app))
+    invocation.progress.say("After the last copy, remove 'stopped: true', and run 'hybrid up'.");
+  return 0;
 }

@@ -3,7 +3,7 @@ import path from "node:path";
 import { formatValue } from "../../../../config/problem";
 import { UsageError } from "../../../base/command/exitCodes";
 import { shellWord } from "../../../base/terminal/shell";
-import type { Program } from "./streams";
+import type { PipedProgram } from "./streams";
 
 const tar = (directory: string) =>
   ["tar", "--numeric-owner", "-C", directory, "-cf", "-", "."] as const;
@@ -13,7 +13,7 @@ const tar = (directory: string) =>
  *
  * @throws UsageError
  */
-export function archiverOf(source: string): Program {
+export function archiverOf(source: string): PipedProgram {
   const failure = (reason: string): Error =>
     new Error(
       `${source}: cannot be read completely, so nothing has changed: ${reason}\nFix: stop the old container, and copy as a user who can read all files, such as root`,

@@ -1,20 +1,26 @@
 import { PassThrough, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { run } from "../../../../config/processes";
 import { printableLines } from "../../../base/terminal/printable";
 import type { Progress } from "../../../base/terminal/progress";
+import type { StackContext } from "../../../stack/context";
+import { isBrokenExec } from "../brokenExec";
 
 /* Programs as parts of a pipe. Their data never stays in memory. */
 
 export type Chunks = AsyncIterable<Buffer>;
 
-export interface Program {
+export type PipeContext = Pick<StackContext, "run" | "interruption">;
+
+/** The connection to a pod has ended before its command has confirmed its end. */
+export class BrokenStreamError extends Error {}
+
+export interface PipedProgram {
   readonly command: readonly [string, ...string[]];
   readonly env?: NodeJS.ProcessEnv;
   /** The terminal does not send it the signal. */
   readonly ignoresCtrlC?: boolean;
-  /** The error for the end of its standard error. */
-  readonly failure: (reason: string) => Error;
+  /** The error for the end of its standard error, and for all of it. */
+  readonly failure: (reason: string, stderr: string) => Error;
 }
 
 const lastLines = (text: string): string =>
@@ -32,11 +38,12 @@ const lastLines = (text: string): string =>
  *
  * @throws the error of the input, or else that of the program
  */
-export async function* outputOf(
-  { command, env, failure, ignoresCtrlC }: Program,
-  signal: AbortSignal,
+export async function* pipeThrough(
+  { run, interruption }: PipeContext,
+  { command, env, failure, ignoresCtrlC }: PipedProgram,
   input?: Chunks,
 ): Chunks {
+  const signal = ignoresCtrlC ? new AbortController().signal : interruption;
   const output = new PassThrough();
   const stop = new AbortController();
   let inputError: unknown;
@@ -73,22 +80,47 @@ export async function* outputOf(
     const { code, stderr } = await ended;
     signal.throwIfAborted();
     if (inputError !== undefined) throw inputError as Error;
-    if (code !== 0) throw failure(lastLines(stderr) || `exit code ${code}`);
+    if (code !== 0) throw failure(lastLines(stderr) || `exit code ${code}`, stderr);
   } finally {
     stop.abort();
   }
 }
 
-/** Runs a program to its end. @returns its standard output */
-export async function textOf(
-  program: Program,
-  signal: AbortSignal,
+/** The last line that a command in a pod prints. */
+export const confirmation = "hybrid-copy-done";
+
+/** `kubectl exec` as a part of a pipe. @param failure the error of its command */
+export async function kubectlProgram(
+  { cluster }: Pick<StackContext, "cluster">,
+  args: readonly string[],
+  failure: (reason: string) => Error,
+): Promise<PipedProgram> {
+  const call = await cluster.kubectlCall(args);
+  return {
+    command: ["kubectl", ...call.args],
+    env: call.variables,
+    failure: (reason, stderr) =>
+      isBrokenExec(stderr) ? new BrokenStreamError(reason) : failure(reason),
+  };
+}
+
+/**
+ * Runs a command in a pod to its end. kubectl can report success after a broken connection.
+ *
+ * @returns its standard output before `confirmation`
+ * @throws BrokenStreamError
+ */
+export async function confirmedOutput(
+  context: PipeContext,
+  program: PipedProgram,
   input?: Chunks,
 ): Promise<string> {
   let text = "";
-  for await (const chunk of outputOf(program, signal, input))
-    text = (text + chunk.toString()).slice(-10_000);
-  return text.trim();
+  for await (const chunk of pipeThrough(context, program, input))
+    text = (text + chunk.toString()).slice(-10_000).trimStart();
+  if (!text.trimEnd().endsWith(confirmation))
+    throw new BrokenStreamError("no confirmation has arrived");
+  return text.trimEnd().slice(0, -confirmation.length).trimEnd();
 }
 
 /** Shows how much has passed. */

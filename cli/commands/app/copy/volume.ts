@@ -1,11 +1,10 @@
 import path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { images } from "../../../../catalog/images";
 import { isReady } from "../../../../components/kubernetes/readiness";
-import { fieldManager } from "../../../../config/fieldManager";
 import {
   type Json,
   type JsonObject,
+  mergeJson,
   numberAt,
   objectAt,
   objectsAt,
@@ -17,22 +16,32 @@ import { ownersName, volumeName } from "../../../../config/planning/appNames";
 import { formatValue } from "../../../../config/problem";
 import { containersIn, obstacleOf } from "../containers";
 import { type DeployedApp, pathOf } from "../deployedApp";
-import { pollMilliseconds } from "../../../stack/cluster/application";
-import { Workloads } from "../../../backups/data/workloads";
 import { UsageError } from "../../../base/command/exitCodes";
-import { readObject } from "../../../stack/cluster/apiObjects";
+import { remove } from "../../../stack/cluster/apiObjects";
 import { printable } from "../../../base/terminal/printable";
-import type { CopyContext } from "./context";
+import { Workloads } from "../../../backups/data/workloads";
+import { isTransient, NotYet } from "../../../base/wait";
+import { Application } from "../../../stack/cluster/application";
+import type { StackContext } from "../../../stack/context";
+import {
+  BrokenStreamError,
+  type Chunks,
+  confirmation,
+  confirmedOutput,
+  counted,
+  kubectlProgram,
+  type PipedProgram,
+  pipeThrough,
+} from "./streams";
 import { cleanScript, listScript, moveScript, unpackScript } from "./scripts";
-import { type Chunks, counted, outputOf, type Program, textOf } from "./streams";
 
-export interface VolumeOptions {
+interface VolumeOptions {
   readonly volume: string | undefined;
   readonly owner: number | undefined;
   readonly replace: boolean;
 }
 
-export interface Target {
+interface Target {
   readonly claim: string;
   /** Relative to the root of the volume. */
   readonly directory: string;
@@ -44,6 +53,9 @@ const podName = "hybrid-copy";
 /** A pod that a killed command has left ends after this time. */
 const lifeSeconds = 7 * 86_400;
 const startSeconds = 600;
+/** On the pod, from the first deletion in the volume until a copy is complete. */
+const incompleteMark = "hybrid.cluster/incomplete";
+const attempts = 3;
 
 const readOnlyFix =
   "make the old directories writable for their owner, with chmod -R u+w. Nothing has changed";
@@ -140,41 +152,38 @@ function podOf(app: DeployedApp, claim: string, user: number): JsonObject {
   };
 }
 
-async function deletePod({ cluster, name }: DeployedApp): Promise<void> {
-  const pod = pathOf("v1", name, `pods/${podName}`);
-  if ((await readObject(cluster, pod)) === null) return;
-  await cluster.ask({ method: "DELETE", path: pod });
-  for (let count = 0; count < 60 && (await readObject(cluster, pod)) !== null; count += 1)
-    await sleep(pollMilliseconds);
-}
-
 async function startPod(
-  { app, progress, interruption: signal }: CopyContext,
-  body: JsonObject,
+  { cluster, progress, wait }: StackContext,
+  name: string,
+  body: Json,
 ): Promise<void> {
-  const pods = pathOf("v1", app.name, "pods");
-  await app.cluster.ask({ method: "POST", path: pods, query: { fieldManager }, body });
-  for (const start = Date.now(); ;) {
-    await sleep(pollMilliseconds, undefined, { signal });
-    const pod = objectAt(await app.cluster.ask({ method: "GET", path: `${pods}/${podName}` }));
-    if (isReady(pod)) return;
+  const pods = pathOf("v1", name, "pods");
+  await cluster.create(pods, body);
+  const fix = "'hybrid status' names the cause";
+  const look = async (): Promise<NotYet | undefined> => {
+    const pod = objectAt(await cluster.ask({ method: "GET", path: `${pods}/${podName}` }));
+    if (isReady(pod)) return undefined;
     const obstacle = printable(containersIn(pod).map(obstacleOf).join(""));
     progress.status(obstacle);
-    if (Date.now() - start > 1_000 * startSeconds || textAt(pod, "status", "phase") === "Failed") {
-      throw new Error(
-        `${app.name}: the pod of the copy does not start: ${obstacle}. Fix: 'hybrid status' names the cause`,
-      );
-    }
-  }
+    if (textAt(pod, "status", "phase") !== "Failed") return new NotYet(obstacle);
+    throw new Error(`${name}: the pod of the copy does not start: ${obstacle}. Fix: ${fix}`);
+  };
+  await wait.until(look, {
+    what: `the pod of the copy into ${name}`,
+    seconds: startSeconds,
+    fix,
+    isSilent: true,
+  });
 }
 
-/** Copies the archive of a directory into a volume. */
+/** Copies the archive of a directory into a volume. After a broken connection, it starts over. */
 export async function copyIntoVolume(
-  context: CopyContext,
-  archiver: Program,
+  context: StackContext,
+  app: DeployedApp,
+  archiver: PipedProgram,
   options: VolumeOptions,
 ): Promise<void> {
-  const { app, kubeconfig, progress, interruption } = context;
+  const { cluster, progress } = context;
   const { claim, directory, user } = targetOf(app, options.volume);
   const owner = options.owner ?? (user > 0 ? user : undefined);
   // Where root is allowed, it sets any owner. Elsewhere, the files belong to the user who writes them.
@@ -185,92 +194,112 @@ export async function copyIntoVolume(
     );
   }
   const writer = allowsRoot ? 0 : (owner ?? user);
-  const uninterrupted = new AbortController().signal;
-  const inPod = (
+  const inPod = async (
     script: string,
     fix: string,
-    signal: AbortSignal,
-    input?: Chunks,
+    more: { readonly input?: Chunks; readonly ignoresCtrlC?: true } = {},
   ): Promise<string> => {
+    const { input, ignoresCtrlC = false } = more;
     const exec = ["exec", ...(input ? ["-i"] : []), `--namespace=${app.name}`, podName, "--"];
     const command = [
-      "kubectl",
-      ...exec,
       "sh",
       "-ec",
-      script,
+      `${script}\necho ${confirmation}`,
       "sh",
       directory,
       String(owner ?? ""),
-    ] as const;
+    ];
     const failure = (reason: string): Error =>
       new Error(
         `${app.name}: the copy failed: ${reason}\nFix: ${input && reason.includes("Permission denied") ? readOnlyFix : fix}`,
       );
-    return textOf(
-      { command, env: { KUBECONFIG: kubeconfig }, failure, ignoresCtrlC: signal === uninterrupted },
-      signal,
-      input,
-    );
+    const program = await kubectlProgram(context, [...exec, ...command], failure);
+    return confirmedOutput(context, { ...program, ignoresCtrlC }, input);
   };
+  const pod = pathOf("v1", app.name, `pods/${podName}`);
+  const workloads = new Workloads(
+    new Application(context, app.name, (line) => {
+      progress.say(line);
+    }),
+  );
+  // A copy that was killed has left its pod, and the same mark as a restore.
+  const leftover = await cluster.find(pod);
+  const wasRunning = await workloads.isRunning();
+  if (leftover === undefined && !wasRunning) {
+    throw new Error(
+      `${app.name}: its restore is running or was interrupted. Fix: hybrid app restore ${app.name}`,
+    );
+  }
+  const mark = { metadata: { annotations: { [incompleteMark]: "true" } } };
+  let isIntact = wasRunning || textAt(leftover, "metadata", "annotations", incompleteMark) === "";
+  let isChecked = options.replace;
 
-  const unpack = async (): Promise<void> => {
-    const existing = options.replace
-      ? ""
-      : await inPod(listScript, "repeat the command", interruption);
+  const deletePod = async (): Promise<void> => {
+    await remove(context, pod);
+    const options = { what: "the end of the pod of the copy", seconds: 60, signal: null };
+    await context.wait.until(async () => (await cluster.find(pod)) && new NotYet(), {
+      ...options,
+      fix: "'hybrid status' shows a node that is down",
+    });
+  };
+  /** A new pod ends the processes that a broken connection has left. @returns the number of files */
+  const copy = async (): Promise<string> => {
+    await deletePod();
+    const body = mergeJson(podOf(app, claim, writer), isIntact ? {} : mark);
+    await progress.phase("mounting the volume", () => startPod(context, app.name, body));
+    const existing = isChecked ? "" : await inPod(listScript, "repeat the command");
     if (existing !== "") {
       const names = printable(existing.replaceAll(/^\.\//gm, "").replaceAll("\n", ", "));
       throw new Error(
         `${app.name}: expected an empty volume, got files such as ${names}. Fix: add --replace, which deletes them`,
       );
     }
+    isChecked = true;
+    const input = counted(pipeThrough(context, archiver), progress);
+    const fix = "if the volume is full, enlarge it in the stack file. Nothing has changed";
     await progress
-      .phase("copying", () => {
-        const fix = "if the volume is full, enlarge it in the stack file. Nothing has changed";
-        return inPod(
-          unpackScript,
-          fix,
-          interruption,
-          counted(outputOf(archiver, interruption), progress),
-        );
-      })
+      .phase("copying", () => inPod(unpackScript, fix, { input }))
       .catch(async (error: unknown) => {
-        // The next copy removes what stays.
-        await inPod(cleanScript, "", uninterrupted).catch(() => "");
+        // The next copy removes the files that stay.
+        if (!isTransient(error))
+          await inPod(cleanScript, "", { ignoresCtrlC: true }).catch(() => "");
         throw error;
       });
+    await cluster.ask({
+      method: "PATCH",
+      path: pod,
+      contentType: "application/merge-patch+json",
+      body: mark,
+    });
+    isIntact = false;
+    const count = await inPod(moveScript, "repeat it with --replace", { ignoresCtrlC: true });
+    isIntact = true;
+    return count;
   };
-  const workloads = new Workloads(
-    { cluster: app.cluster, interruption },
-    { namespace: app.name },
-    (line) => {
-      progress.say(line);
-    },
-  );
-  // A copy that was killed has left its pod, and the same mark as a restore.
-  const leftover = await readObject(app.cluster, pathOf("v1", app.name, `pods/${podName}`));
-  if (leftover === null && !(await workloads.isRunning())) {
-    throw new Error(
-      `${app.name}: its restore is running or was interrupted. Fix: hybrid app restore ${app.name}`,
-    );
-  }
-  let isIntact = true;
+  const repeated = (left: number): Promise<string> =>
+    copy().catch((error: unknown) => {
+      if (!(error instanceof BrokenStreamError)) throw error;
+      const cause = `${app.name}: the connection of the copy has broken: ${error.message}`;
+      if (left === 0) throw new Error(`${cause}\nFix: repeat the command`);
+      progress.say(`${cause}\nThe copy starts again.`);
+      return repeated(left - 1);
+    });
+  const staysStopped = (why: string, option = ""): void => {
+    progress.say(`${app.name} stays stopped, because ${why}. Fix: repeat the command${option}`);
+  };
   try {
     await workloads.stop();
-    await deletePod(app);
-    await progress.phase("mounting the volume", () => startPod(context, podOf(app, claim, writer)));
-    await unpack();
-    isIntact = false;
-    const fix =
-      "repeat it with --replace. The application stays stopped, because the volume may be incomplete";
-    const count = await inPod(moveScript, fix, uninterrupted);
-    isIntact = true;
+    const count = await repeated(attempts - 1);
     const owners = owner === undefined ? "with their old owners" : `for the user ${owner}`;
     progress.say(`${app.name}: copied ${count} files, ${owners}`);
   } finally {
     if (isIntact) {
-      await deletePod(app);
-      await workloads.start();
-    }
+      // The pod goes last: the next copy knows by it that no restore has stopped the application.
+      await workloads.start().catch((error: unknown) => {
+        staysStopped("its start has failed");
+        throw error;
+      });
+      await deletePod();
+    } else staysStopped("the volume may be incomplete", " with --replace");
   }
 }

@@ -2,12 +2,11 @@ import { featureFile } from "../../../../config/features/featureFile";
 import { messageOf } from "../../../../config/messageOf";
 import { features } from "../../../../features";
 import { exitCodes } from "../../../base/command/exitCodes";
-import type { Progress } from "../../../base/terminal/progress";
 import { backups } from "../../../backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../../backups/leftovers/leftover";
 import { volumes } from "../../../backups/leftovers/volumes";
 
-/** Also those of the features that are off: a provider ends with its last user, and its data stays. */
+/** The searches of the core and of all features, also of those that are off: a provider ends with its last user, and its data stays. */
 export const searches = (): readonly LeftoverSearch[] => [
   volumes,
   ...Object.keys(features).flatMap(
@@ -16,18 +15,17 @@ export const searches = (): readonly LeftoverSearch[] => [
   backups,
 ];
 
-export interface PurgeOptions {
+interface PurgeOptions {
   readonly searches: readonly LeftoverSearch[];
   readonly keepsBackups: boolean;
-  readonly progress: Pick<Progress, "phase" | "say">;
   /** @throws Error unless the owner agrees */
   readonly requireConsent: (question: string) => Promise<void>;
 }
 
 /** Lists what an application has left, asks, and deletes it. @returns the exit code */
 export async function purge(context: PurgeContext, options: PurgeOptions): Promise<number> {
-  const { name, stack, interruption } = context;
-  const { progress, keepsBackups } = options;
+  const { name, stack, progress, interruption } = context;
+  const { keepsBackups } = options;
   const again = `hybrid app purge ${name} --stack ${stack}${keepsBackups ? " --keep-backups" : ""}`;
   const found: Leftover[] = [];
   const unchecked: string[] = [];
@@ -42,7 +40,7 @@ export async function purge(context: PurgeContext, options: PurgeOptions): Promi
     }
   });
   const kept = found.filter(({ isBackup }) => isBackup && keepsBackups);
-  // After a failure, the backups are still there.
+  // The backups go last, so that they outlast a failure.
   const doomed = [
     ...found.filter(({ isBackup }) => !isBackup),
     ...found.filter(({ isBackup }) => isBackup && !keepsBackups),

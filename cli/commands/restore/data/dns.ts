@@ -4,7 +4,6 @@ import {
   dumpSuffix,
   galeraPrimary,
 } from "../../../../components/dns/names";
-import { run } from "../../../../config/processes";
 import { namespaceOf } from "../../../stack/cluster/objects";
 import { ensureTools } from "../../../base/tools/ensureTools";
 import { readSealed, timedFiles } from "../../../backups/loss/files";
@@ -15,12 +14,11 @@ import type { Store } from "../../../backups/loss/store";
 const client = "MYSQL_PWD=$MARIADB_ROOT_PASSWORD exec mariadb --binary-mode -uroot";
 
 async function kubectl(
-  { kubeconfig, interruption }: DataContext,
+  { cluster, interruption }: DataContext,
   args: readonly string[],
   input = "",
 ): Promise<void> {
-  const env = { ...process.env, KUBECONFIG: kubeconfig };
-  const { code, stderr } = await run("kubectl", args, { env, input, signal: interruption });
+  const { code, stderr } = await cluster.kubectl(args, { input, signal: interruption });
   if (code === 0) return;
   // MariaDB prints the statement before its error, and that can have the key of a zone.
   const cause = /^ERROR \d+ \(\w+\)/m.exec(stderr)?.[0] ?? stderr.trim().split("\n").at(-1) ?? "";

@@ -55,7 +55,7 @@ async function runPod(
     metadata: { name: "vault-restore" },
     spec: { jobTemplate: { spec: { activeDeadlineSeconds: 3_600, template: pod } } },
   };
-  const app = new Application(vaultNamespace, context.cluster, context.interruption, log);
+  const app = new Application(context, vaultNamespace, log);
   await runStep(app, {
     title,
     template,

@@ -1,18 +1,14 @@
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
+import { extended } from "../../../../cli/stack/context";
+import { contextOfKubeconfig } from "../../../../lab/drills/commandContext";
 import type { BackupContext } from "../../../../cli/backups/data/holder";
 import { findHolders, searchesOf } from "../../../../cli/backups/data/searches";
 import { thisMachine } from "../../../../cli/base/machine";
 import { Wait } from "../../../../cli/base/wait";
 import { backUpInNewPlace } from "../../../../cli/deploy/up/firstBaseBackups";
-import { thisMachine } from "../../../../cli/base/machine";
-import { extended, type RunProgram } from "../../../../cli/stack/context";
-import { openContext } from "../../../../cli/stack/openContext";
-import { Connection } from "../../../../components/kubernetes/connection";
-import { run } from "../../../../config/processes";
 import type { Settings } from "../../../../config/schema";
 import type { Drill } from "../../../../lab/drills/drill";
 import { becomesReady, type Context } from "../../../../lab/pods/podDrill";
@@ -40,15 +36,9 @@ async function serveNas(): Promise<string> {
 }
 
 function backupContextOf({ stage }: Context, settings: Settings): BackupContext {
-  const { PATH, KUBECACHEDIR } = process.env;
-  const place = { directory: ".", stack: "drill", interruption: stage.signal };
-  return extended(openContext(place, thisMachine), {
+  return extended(contextOfKubeconfig(stage.kubeconfigFile, { interruption: stage.signal }), {
     settings,
-    cluster: Connection.fromKubeconfig(readFileSync(stage.kubeconfigFile, "utf8")),
-    kubeconfig: stage.kubeconfigFile,
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
-    run: ((name, args, { variables } = {}) =>
-      run(name, args, { env: { PATH, KUBECACHEDIR, ...variables } })) satisfies RunProgram,
   });
 }
 
