@@ -96,7 +96,10 @@ async function deploy(
       return settledView(kubeconfig, options);
     });
     const mapFile = path.resolve(directory, "map.html");
-    const objects = await readCluster(Connection.fromKubeconfigFiles(kubeconfigFile), interruption);
+    const connection = Connection.fromKubeconfigFiles(kubeconfigFile);
+    const objects = await readCluster(connection).finally(() => {
+      connection.close();
+    });
     writeFileSync(mapFile, mapPage(clusterMap(settings, objects, [mapNote])));
     progress.say(
       summary(view, {

@@ -4,6 +4,8 @@ import { exitCodeOf } from "../cli/base/command/exitCodes";
 import { labStack } from "../cli/stack/selectStack";
 import { runMain } from "../cli/base/command/runMain";
 import { printStatus } from "../cli/health/status/printStatus";
+import { Terminal } from "../cli/base/terminal/terminal";
+import { Connection } from "../components/kubernetes/connection";
 import { projectDirectory } from "../config/root";
 import { defaultNetworks, LabError, labDirectory } from "./lab";
 import { readSource, readSourceRecord } from "./stackFile/source";
@@ -19,5 +21,10 @@ runMain(() => {
     networks: defaultNetworks,
     file: readSourceRecord(labDirectory).file,
   });
-  return printStatus({ stack: labStack, settings }, kubeconfig, process.argv.includes("--json"));
+  const cluster = Connection.fromKubeconfigFiles(kubeconfig);
+  const terminal = new Terminal(process, new AbortController().signal);
+  const json = process.argv.includes("--json");
+  return printStatus({ cluster, terminal }, { stack: labStack, settings }, json).finally(() => {
+    cluster.close();
+  });
 }, exitCodeOf);

@@ -1,19 +1,12 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { decodeText } from "../../config/yamlText";
 import { recipientOf } from "./state/identity";
 import { UsageError } from "../base/command/exitCodes";
-import { identityFile, keysFolder, passphraseFile } from "../stack/passphrase";
+import { identityFile, passphraseFile } from "../stack/passphrase";
+import { privateMode } from "../stack/keysFolder";
 import { createFile } from "../base/files/newFile";
-
-export const privateMode = 0o600;
-
-/** The folder ignores itself, whatever the `.gitignore` of the project says. */
-export function createKeysFolder(directory: string): void {
-  mkdirSync(path.join(directory, keysFolder), { recursive: true, mode: 0o700 });
-  createFile(path.join(directory, keysFolder, ".gitignore"), "*\n");
-}
 
 export interface Passphrase {
   readonly text: string;

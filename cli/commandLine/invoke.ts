@@ -1,6 +1,7 @@
 // @lazyImports
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { interruptSignals } from "../../config/processes";
 import { projectDirectory } from "../../config/root";
 import { startLabProgram } from "../base/lab/labProgram";
 import { requireLinux } from "../base/lab/linux";
@@ -76,11 +77,26 @@ function invocationOf(
   });
 }
 
+/** The clean-ups of a command. They also run before the signal that ends a command at once. */
+function cleanUps(stopsAtOnce: boolean) {
+  const pending: (() => void)[] = [];
+  const signals = stopsAtOnce ? interruptSignals : [];
+  const end = (signal?: NodeJS.Signals): void => {
+    for (const name of signals) process.off(name, end);
+    for (const cleanUp of pending.splice(0)) cleanUp();
+    if (signal !== undefined) process.kill(process.pid, signal);
+  };
+  const atEnd = (cleanUp: () => void): void => {
+    if (pending.push(cleanUp) === 1) for (const name of signals) process.on(name, end);
+  };
+  return { atEnd, end };
+}
+
 /** Hands a command its stack, and runs it. @returns its exit code */
 export async function invoke(parsed: ParsedCommand<Command>, own: Process): Promise<number> {
   const { needs, onLab, stopsAtOnce, load } = parsed.definition;
-  const cleanUps: (() => void)[] = [];
-  const invocation = invocationOf(parsed, own, (cleanUp) => cleanUps.push(cleanUp));
+  const { atEnd, end } = cleanUps(stopsAtOnce === true);
+  const invocation = invocationOf(parsed, own, atEnd);
   const labProgram = invocation.stack === labStack ? onLab?.(invocation) : undefined;
   // Before any tool is installed.
   if (labProgram !== undefined) requireLinux();
@@ -92,13 +108,5 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
   if (labProgram !== undefined) return startLabProgram(invocation, ...labProgram);
   if (stopsAtOnce) own.stopAtOnce();
   const { run } = await load();
-  const end = (): void => {
-    for (const cleanUp of cleanUps.splice(0)) cleanUp();
-  };
-  // A command that stops at once, or a second Ctrl-C, ends the process without the `finally`.
-  process.once("exit", end);
-  return withAddressNote(invocation, () => run(invocation)).finally(() => {
-    process.off("exit", end);
-    end();
-  });
+  return withAddressNote(invocation, () => run(invocation)).finally(end);
 }

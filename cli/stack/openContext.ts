@@ -6,7 +6,7 @@ import type { ExportedState } from "../../config/pulumi/state";
 import { readStackFile } from "../../config/stackFile";
 import type { Machine } from "../base/machine";
 import { once } from "../base/once";
-import { Progress } from "../base/terminal/progress";
+import { eraseLine, Progress } from "../base/terminal/progress";
 import { Terminal } from "../base/terminal/terminal";
 import { UnavailableError } from "../base/unavailableError";
 import { Wait } from "../base/wait";
@@ -77,12 +77,21 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       : readSettings(directory, stack, terminal.warn, state.resourcesNow),
   );
   const { atEnd = (cleanUp: () => void) => void process.once("exit", cleanUp) } = request;
+  // Standard output can be a log or a dump. On a terminal, the line replaces the status line of a phase.
+  const aside = (line: string): void => {
+    if (streams.stderr.isTTY) streams.stderr.write(eraseLine);
+    terminal.note(line);
+  };
   const clusterOf = (route: () => Route): Cluster => {
-    const servers = new ApiServers(route, terminal.note);
+    const servers = new ApiServers(route, aside);
     atEnd(() => {
       servers.close();
     });
-    return new Cluster(servers, context);
+    return new Cluster(servers, {
+      run,
+      prepare: context.prepare,
+      wait: new Wait(machine.clock, interruption, aside),
+    });
   };
   const cluster = once(() => clusterOf(() => routeOfFiles(context)));
   const administrator = once((from: ExportedState) => openAdministrator(context, from, clusterOf));

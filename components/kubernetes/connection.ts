@@ -10,7 +10,12 @@ import { ExecCredentials, type IssuedCredentials } from "./execPlugin";
 
 /** The API server does not respond. */
 export class UnreachableError extends Error {
-  public constructor(server: string, cause: string) {
+  /** @param isTimeout the connection stood, but stayed silent */
+  public constructor(
+    server: string,
+    cause: string,
+    public readonly isTimeout = false,
+  ) {
     super(
       `the Kubernetes API at ${server} does not respond (${cause}). ` +
         "Fix: 'hybrid doctor' checks each node (docs/troubleshooting.md#the-status-cannot-reach-the-cluster)",
@@ -204,9 +209,10 @@ export class Connection {
       }),
     };
     return new Promise((resolve, reject) => {
+      let isTimeout = false;
       const fail = (error: Error): void => {
         noteFailedConnection(url.hostname, Number(url.port));
-        reject(new UnreachableError(this.server, error.message));
+        reject(new UnreachableError(this.server, error.message, isTimeout));
       };
       const request = https.request(
         url,
@@ -222,6 +228,7 @@ export class Connection {
       );
       request.on("error", fail);
       request.on("timeout", () => {
+        isTimeout = true;
         request.destroy(new Error(`no response within ${String(seconds)} s`));
       });
       request.end(payload);

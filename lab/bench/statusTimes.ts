@@ -4,7 +4,7 @@ import { type JsonObject, textAt } from "../../config/json";
 import { program } from "../../config/root";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
-import { kubeconfigFor, StatusCluster } from "../../tests/support/statusCluster";
+import { StatusCluster } from "../../tests/support/statusCluster";
 import { renderApps } from "../daemons/renderedApp";
 import { LabError } from "../lab";
 import { type Bench, inRounds, ratioOf, roundsText } from "./bench";
@@ -25,8 +25,8 @@ async function projectWith(directory: string, count: number) {
     api.set("deployments", key, object);
     api.set("pods", key, (object["spec"] as JsonObject)["template"] ?? {});
   }
-  const { cluster, close } = await api.serve();
-  writeFileSync(path.join(cwd, "kubeconfig"), kubeconfigFor({ cluster }));
+  const served = await api.serve();
+  writeFileSync(path.join(cwd, "kubeconfig"), served.kubeconfig);
   const measure = async () => {
     api.requests.length = 0;
     const command = [process.execPath, ...program("cli/main.ts"), "status"];
@@ -35,7 +35,7 @@ async function projectWith(directory: string, count: number) {
     if (code !== 0) throw new LabError(`${output}'hybrid status' failed with exit code ${code}`);
     return { cpuSeconds, requests: api.requests.length };
   };
-  return { measure, close };
+  return { measure, served };
 }
 
 /** How the processor time and the requests of `hybrid status` grow with the applications. */
@@ -63,7 +63,7 @@ export const status: Bench = {
         `| ${cells.join(" | ")} |`,
       ].join("\n");
     } finally {
-      for (const { close } of projects) close();
+      for (const { served } of projects) served.close();
     }
   },
 };

@@ -86,15 +86,17 @@ function commandOn(context: DrillContext): () => Promise<string> {
 
 async function checkCluster(context: DrillContext): Promise<void> {
   const { stage } = context;
-  const { lab, signal } = stage;
+  const { lab } = stage;
   const stackFile = lab.adopt(showcaseText());
   const settings = lab.adopted ?? settingsOfText(stackFile);
   const cluster = await context.step("deployment", () => stage.cluster(stackFile, []));
-  const read = async (): Promise<ClusterMap> =>
-    clusterMap(
-      settings,
-      await readCluster(Connection.fromKubeconfig(cluster.adminKubeconfig()), signal),
-    );
+  const read = async (): Promise<ClusterMap> => {
+    const connection = Connection.fromKubeconfig(cluster.adminKubeconfig());
+    const objects = await readCluster(connection).finally(() => {
+      connection.close();
+    });
+    return clusterMap(settings, objects);
+  };
   const command = commandOn(context);
   const before = await read();
   const [live, planned] = [scenariosOf(before), scenariosOf(clusterMap(settings))];

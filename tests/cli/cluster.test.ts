@@ -82,7 +82,7 @@ describe("the way to the cluster", () => {
     fake.cut(60);
     await expect(context.cluster.impatient.list(jobs)).rejects.toThrow(UnreachableError);
     expect(await context.cluster.list(jobs)).toEqual([]);
-    expect(machine.printed.stdout).toContain("waiting for the Kubernetes API, 30 s");
+    expect(machine.printed.stderr).toContain("waiting for the Kubernetes API, 30 s");
     fake.cut(Infinity);
     await expect(context.cluster.list(jobs)).rejects.toThrow(UnreachableError);
     expect(machine.clock.milliseconds()).toBe(362_000);

@@ -1,11 +1,14 @@
 import { program } from "../../config/root";
 import { spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
 import { filesFromState } from "../../cli/stack/cluster/fromState";
+import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../support/fakeCluster";
+import { stateText } from "../support/fakePulumi";
+import { runHybrid } from "../support/runHybrid";
 import { machineSecrets } from "../support/machineSecrets";
 import { settings } from "../support/settings";
 
@@ -78,6 +81,36 @@ describe("the command of hybrid credentials", () => {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
   afterAll(() => {
     rmSync(directory, { recursive: true });
+    closeFakes();
+  });
+
+  it("keeps the files of each stack in keys/, which Git ignores, and the last ones in the project", async () => {
+    const project = fakeProject({
+      "Pulumi.main.yaml": fakeStackFile(),
+      "Pulumi.larger.yaml": fakeStackFile(),
+    });
+    const read = (file: string): string => readFileSync(path.join(project, file), "utf8");
+    for (const stack of ["main", "larger"]) {
+      const fake = await FakeCluster.start({ stack });
+      const { code, stdout } = await runHybrid(`credentials --stack ${stack}`, {
+        directory: project,
+        env: { PULUMI_CONFIG_PASSPHRASE: "a" },
+        programs: { pulumi: () => ({ stdout: stateText(fake.resources) }) },
+      });
+      expect([code, stdout]).toEqual([
+        0,
+        expect.stringMatching(/^wrote kubeconfig and talosconfig/),
+      ]);
+      expect(read(`keys/${stack}.kubeconfig`)).toContain(fake.controlPlanes[0]?.address);
+    }
+    for (const kind of ["kubeconfig", "talosconfig"]) {
+      expect(read(kind)).toBe(read(`keys/larger.${kind}`));
+      expect(read(kind)).not.toBe(read(`keys/main.${kind}`));
+      expect(statSync(path.join(project, `keys/main.${kind}`)).mode & 0o777).toBe(0o600);
+    }
+    const git = (...args: string[]) => spawnSync("git", args, { cwd: project, encoding: "utf8" });
+    git("init");
+    expect(git("status", "--porcelain").stdout).toMatch(/^(?!.*keys).*Pulumi\.yaml/s);
   });
 
   it("reports a missing stack file in one line", () => {

@@ -12,24 +12,62 @@ import { mtuOf } from "../../cli/health/verify/probes";
 import { exitCodeOfResults, reportText } from "../../cli/health/verify/report";
 import { timeoutOf } from "../../cli/commands/verify/run";
 import { Sandbox } from "../../cli/health/verify/sandbox";
-import { type Call, Connection } from "../../components/kubernetes/connection";
 import type { Json } from "../../config/json";
 import { parseSettings } from "../../config/stackSettings";
+import {
+  closeFakes,
+  deployedProject,
+  FakeCluster,
+  fakeProject,
+  fakeStackFile,
+} from "../support/fakeCluster";
 import { exampleText } from "../support/examples";
-import { fakeMachine } from "../support/runHybrid";
+import { fakeContext, fakeMachine, runHybrid } from "../support/runHybrid";
 import { upContext } from "../support/upContext";
 
 /* `make drill NAME=verify` runs the command on real nodes. These are the cases that they cannot show. */
 
 const settings = parseSettings(exampleText("hybrid"));
-const interruption = new AbortController().signal;
-const common = { talosconfig: "", interruption };
+const { run, interruption } = fakeContext();
+const common = { talosconfig: "", run, interruption };
 
-function sandboxOn(answer: (call: Call) => Json): Sandbox {
-  const ask = (call: Call): Promise<Json> => Promise.resolve(call).then(answer);
-  const connection = Object.assign(new Connection("https://127.0.0.1:1", {}), { ask });
-  return new Sandbox({ connection, kubeconfig: "", timeoutSeconds: 1, interruption });
+afterEach(closeFakes);
+
+async function sandboxOn(answer: FakeCluster["answer"]): Promise<Sandbox> {
+  const fake = await FakeCluster.start();
+  fake.answer = answer;
+  delete process.env["KUBECONFIG"];
+  return new Sandbox(fakeContext({ directory: deployedProject(fake), stack: "main" }), 1);
 }
+
+describe("the command", () => {
+  const line = "verify --only vault --timeout 5 --json";
+
+  it("names the cluster, and removes its namespace, with a control plane down and a cut", async () => {
+    const fake = await FakeCluster.start({ controlPlanes: ["a", "b"] });
+    fake.down.add(0);
+    fake.afterChange = ({ method }, created) => {
+      if (method === "POST" && fake.changes.length === 1) fake.cut(60);
+      if (method === "POST") fake.set(`${created}/serviceaccounts/default`, {});
+    };
+    const directory = deployedProject(fake);
+    const { stdout, stderr } = await runHybrid(line, { directory, onPause: fake.onPause });
+    expect(stderr).toMatch(/^using the cluster of the stack main at .*\.2:6443\nverifying /m);
+    expect(JSON.parse(stdout)).toMatchObject({ findings: [{ check: "vault" }] });
+    expect(fake.changes.filter((change) => change.includes(" namespaces/"))).toEqual([
+      expect.stringMatching(/^POST namespaces.hybrid-verify-/),
+      expect.stringMatching(/^DELETE namespaces.hybrid-verify-/),
+    ]);
+  });
+
+  it("creates nothing in the cluster of another stack with the same nodes", async () => {
+    const other = await FakeCluster.start({ stack: "larger" });
+    const files = { "Pulumi.main.yaml": fakeStackFile(), kubeconfig: other.kubeconfig };
+    const { code, stderr } = await runHybrid(line, { directory: fakeProject(files) });
+    expect([code, other.changes]).toEqual([2, []]);
+    expect(stderr).toContain("got that of the stack larger");
+  });
+});
 
 describe("the report", () => {
   const passed = ["a", "b"].map((node) => ({ check: "dns", ...ok(node, "works") }));
@@ -83,9 +121,9 @@ it("copies a class with its parameters, but neither as the default nor with reta
 });
 
 it("prints the refusal of a storage driver, with the datastore as its cause", async () => {
-  const sandbox = sandboxOn(({ path: called, query }) => {
+  const sandbox = await sandboxOn(({ path: called, query }) => {
     if (called.endsWith("/storageclasses")) return { items: [{ metadata: { name: "proxmox" } }] };
-    const isOfClaim = query?.["fieldSelector"]?.includes("PersistentVolumeClaim") === true;
+    const isOfClaim = query["fieldSelector"]?.includes("PersistentVolumeClaim") === true;
     return { status: { phase: "Pending" }, items: isOfClaim ? [{ message: "out of space" }] : [] };
   });
   const probes = () => Promise.resolve({ running: [], failures: [] });
@@ -99,11 +137,12 @@ it("removes the namespace of a killed run, but not that of a run in progress", a
     metadata: { name, creationTimestamp: `2026-01-01T${time}:00Z` },
   });
   const deleted: string[] = [];
-  await sandboxOn(({ method, path: called, query }) => {
+  const sandbox = await sandboxOn(({ method, path: called, query }) => {
     if (method === "DELETE") deleted.push(called);
     const items = [at("killed", "09:00"), at("running", "11:30")];
-    return query?.["labelSelector"] === "hybrid.cluster/verify" ? { items } : at("own", "12:00");
-  }).open();
+    return query["labelSelector"] === "hybrid.cluster/verify" ? { items } : at("own", "12:00");
+  });
+  await sandbox.open();
   expect(deleted).toEqual(["/api/v1/namespaces/killed"]);
 });
 
@@ -115,10 +154,12 @@ describe("the Gateway's address", () => {
     spec: { holderIdentity, renewTime: `2026-01-01T${time}:00.000000Z` },
   });
   const [current, earlier] = ["gateway.cilium-gateway-shared", "gateway-cilium-gateway-shared"];
-  const findingsWith = (...items: readonly Json[]) =>
+  const findingsWith = async (...items: readonly Json[]) =>
     gateway.run({
       ...common,
-      sandbox: sandboxOn((call) => (call.path.endsWith("/kube-system/leases") ? { items } : {})),
+      sandbox: await sandboxOn((call) =>
+        call.path.endsWith("/kube-system/leases") ? { items } : {},
+      ),
       settings: { ...home, gateway: { ...home.gateway, address: "192.168.1.80" } },
       probes: () => Promise.resolve({ running: [], failures: [notChecked(node, "", "")] }),
     });
@@ -156,7 +197,7 @@ describe("hybrid up", () => {
   it("prints the command without a terminal and after 'no', and starts it after 'yes'", async () => {
     expect(await offer(undefined)).toContain("hybrid verify --stack mine");
     expect(await offer(false)).toContain("hybrid verify --stack mine");
-    await expect(offer(true)).rejects.toThrow(`${directory}/kubeconfig: no such file`);
+    await expect(offer(true)).rejects.toThrow("pulumi is not installed");
   });
 
   it("offers it until a deployment was complete", () => {

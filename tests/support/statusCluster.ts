@@ -1,6 +1,3 @@
-import { once } from "node:events";
-import { createServer } from "node:https";
-import type { AddressInfo } from "node:net";
 import { platformParts } from "../../cli/health/status/platformParts";
 import { type ListName, listPaths } from "../../cli/health/status/snapshot";
 import type { ClusterReader } from "../../cli/health/pods/podReport";
@@ -9,7 +6,7 @@ import { appsIn } from "../../config/apps/resolved";
 import { type Json, type JsonObject, mergeJson, textAt } from "../../config/json";
 import type { Settings } from "../../config/schema";
 import { siteLabelKey } from "../../config/siteLabel";
-import { selfSigned } from "../../simulation/certificates";
+import { FakeCluster, type FakeClusterOptions } from "./fakeCluster";
 
 export const ago = (seconds: number): string =>
   new Date(Date.now() - seconds * 1_000).toISOString();
@@ -120,31 +117,11 @@ export class StatusCluster implements ClusterReader {
     return Promise.resolve(this.logs.get(textAt(path.split("/").at(-2))) ?? "");
   }
 
-  /** Serves the lists on the loopback address. */
-  public async serve(): Promise<{ readonly cluster: JsonObject; readonly close: () => void }> {
-    const signed = await selfSigned({ subject: "CN=api", names: ["127.0.0.1"] });
-    const tls = { cert: signed.certificatePem, key: signed.privateKeyPem };
-    const server = createServer(tls, ({ url = "" }, response) => {
-      void this.ask({ path: url.replace(/\?.*/, "") }).then((body) =>
-        response.end(JSON.stringify(body)),
-      );
-    });
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    const { port } = server.address() as AddressInfo;
-    return {
-      cluster: {
-        server: `https://127.0.0.1:${port}`,
-        "certificate-authority-data": btoa(tls.cert),
-      },
-      close: () => void server.close(),
-    };
+  /** Serves the lists through an API server with the mark of the stack `main`. */
+  public async serve(options?: FakeClusterOptions): Promise<FakeCluster> {
+    const fake = await FakeCluster.start(options);
+    fake.answer = (request) =>
+      request.path.includes("/kube-public/") ? undefined : this.ask(request);
+    return fake;
   }
 }
-
-/** A kubeconfig with a context for each cluster. The first one is current. */
-export const kubeconfigFor = (clusters: Readonly<Record<string, JsonObject>>): string =>
-  JSON.stringify({
-    "current-context": Object.keys(clusters)[0],
-    clusters: Object.entries(clusters).map(([name, cluster]) => ({ name, cluster })),
-    contexts: Object.keys(clusters).map((name) => ({ name, context: { cluster: name } })),
-  });

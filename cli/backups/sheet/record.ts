@@ -4,7 +4,7 @@ import { readStackFile } from "../../../config/stackFile";
 import { checksumOf } from "../../base/files/checksum";
 import { stackSettings } from "../state/destinations";
 import { saltOfStackFile, stateBucketOf } from "../state/stackBucket";
-import { createKeysFolder } from "../keys";
+import { createKeysFolder } from "../../stack/keysFolder";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
 import { identityFile, keysFolder, passphraseFile } from "../../stack/passphrase";

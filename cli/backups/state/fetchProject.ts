@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { staysInside } from "../../../config/projectFile";
-import { createKeysFolder, privateMode } from "../keys";
+import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { createFile, replaceFile } from "../../base/files/newFile";
 import { identityFile, passphraseFile } from "../../stack/passphrase";
 import { shellWord } from "../../base/terminal/shell";

@@ -28,7 +28,7 @@ const frames = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
 const frameMilliseconds = 120;
 /** Without a terminal, a long phase prints a line at this interval. */
 const reminderMilliseconds = 60_000;
-const eraseLine = "\r\x1b[K";
+export const eraseLine = "\r\x1b[K";
 
 const secondsOf = ({ start }: Phase): number => Math.floor((performance.now() - start) / 1_000);
 

@@ -1,13 +1,14 @@
 import { existsSync } from "node:fs";
-import type { Invocation } from "../../stack/command";
+import path from "node:path";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { loginFile } from "../../stack/cluster/loginKubeconfig";
+import type { Invocation } from "../../stack/command";
 
-export async function run({ stack }: Pick<Invocation, "stack">): Promise<number> {
-  const end = await writeCredentials(".", stack);
-  console.log(`wrote kubeconfig and talosconfig; their client certificates are valid until ${end}`);
-  if (existsSync(loginFile)) {
-    console.log(`wrote ${loginFile}, which has no secret: give it to people (docs/kubectl.md)`);
-  }
+export async function run(context: Invocation): Promise<number> {
+  const { print } = context.terminal;
+  const end = await writeCredentials(context);
+  print(`wrote kubeconfig and talosconfig; their client certificates are valid until ${end}`);
+  if (existsSync(path.join(context.directory, loginFile)))
+    print(`wrote ${loginFile}, which has no secret: give it to people (docs/kubectl.md)`);
   return 0;
 }

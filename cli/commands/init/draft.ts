@@ -5,13 +5,8 @@ import { PassphraseCipher } from "../../../config/passphraseCipher";
 import { UsageError } from "../../base/command/exitCodes";
 import { keysFolder } from "../../stack/passphrase";
 import type { Memory } from "../../deploy/interview/interview";
-import {
-  createKeysFolder,
-  findPassphrase,
-  generatePassphrase,
-  type Passphrase,
-  privateMode,
-} from "../../backups/keys";
+import { findPassphrase, generatePassphrase, type Passphrase } from "../../backups/keys";
+import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { replaceFile } from "../../base/files/newFile";
 import { type QuestionKey, questions } from "../../deploy/interview/questions";
 

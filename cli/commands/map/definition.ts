@@ -17,6 +17,7 @@ export const mapCommand = defineCommand({
     kubeconfig: { value: "file", isPath: true, description: "read the cluster of this file" },
   },
   needs: () => ({ tools: [], passphrase: "stored" }),
+  stopsAtOnce: true,
   examples: ["hybrid map", "hybrid map --offline --output cluster.html"],
   load: () => import("./run"),
 });

@@ -1,14 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { Connection } from "../../../components/kubernetes/connection";
 import { messageOf } from "../../../config/messageOf";
-import type { Settings } from "../../../config/schema";
 import { readStackFile } from "../../../config/stackFile";
-import { loadSettings, printWarning } from "../../../config/stackSettings";
-import { features } from "../../../features";
 import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
-import { nameOf } from "../../stack/cluster/objects";
+import type { StackContext } from "../../stack/context";
+import type { ClusterObjects } from "./livePlacement";
 import type { ClusterMap } from "./model";
 import { clusterMap, mapPage } from "./page";
 import { readCluster } from "./readCluster";
@@ -23,33 +20,27 @@ interface Options {
 const mayBeDeployed = (text: string): boolean =>
   /\b(encryptionsalt|secretsprovider|secure)["']?\s*:/.test(text);
 
-async function mapOfFile(
-  settings: Settings,
-  file: string,
-  signal: AbortSignal,
-): Promise<ClusterMap> {
-  const cluster = await readCluster(Connection.fromKubeconfigFiles(file), signal);
-  const names = cluster.nodes.map(nameOf);
-  if (settings.nodes.some(({ name }) => names.includes(name))) return clusterMap(settings, cluster);
-  throw new UsageError(
-    `--kubeconfig: expected the cluster of this stack, got one with ${names.length > 0 ? `the nodes ${names.join(", ")}` : "no node"}. Fix: name its stack with --stack`,
-  );
+/** @returns undefined before the first deployment @throws Error if the state or the cluster cannot be read */
+async function deployedObjects(context: StackContext): Promise<ClusterObjects | undefined> {
+  await context.prepare({ tools: ["pulumi"], passphrase: "optional" });
+  if ((await context.state.decrypted()).deployment.resources.length === 0) return undefined;
+  return readCluster((await context.administrator()).cluster.impatient);
 }
 
-async function mapOf(invocation: Invocation<Options>): Promise<ClusterMap> {
-  const { directory, stack, options, interruption } = invocation;
-  const settings = loadSettings(directory, stack, features);
-  if (options.kubeconfig !== undefined)
-    return mapOfFile(settings, options.kubeconfig, interruption);
+async function mapOf(context: Invocation<Options>): Promise<ClusterMap> {
+  const { directory, stack, options, settings, terminal } = context;
+  if (options.kubeconfig !== undefined) {
+    process.env["KUBECONFIG"] = options.kubeconfig;
+    return clusterMap(settings, await readCluster(context.cluster));
+  }
   if (options.offline || !mayBeDeployed(readStackFile(directory, stack)))
     return clusterMap(settings);
-  process.stderr.write("reading the cluster; --offline skips it …\n");
+  terminal.note("reading the cluster; --offline skips it …");
   try {
-    const { stackCluster } = await import("./stackCluster");
-    return clusterMap(settings, await stackCluster(invocation, settings));
+    return clusterMap(settings, await deployedObjects(context));
   } catch (error) {
-    interruption.throwIfAborted();
-    printWarning(`the map shows only the stack file: ${messageOf(error)}`);
+    context.interruption.throwIfAborted();
+    terminal.warn(`the map shows only the stack file: ${messageOf(error)}`);
     return clusterMap(settings, undefined, [
       "The cluster could not be read. This page shows the plan of the stack file, not what runs now.",
     ]);
@@ -79,6 +70,6 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
       },
     );
   }
-  console.log(file);
+  invocation.terminal.print(file);
   return 0;
 }

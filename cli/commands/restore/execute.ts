@@ -1,6 +1,7 @@
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
 import { messageOf } from "../../../config/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
+import { createContext } from "../../stack/createContext";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import type { Stack } from "../../stack/cluster/administrator";
 import { unlock } from "../../stack/state/lock";
@@ -65,7 +66,7 @@ async function bringBack(run: RestoreRun, journal: RestoreJournal): Promise<Data
   }
   const hasNewMachines = await createMachines(run, first);
   if (hasNewMachines) await saveProgress(run);
-  await writeCredentials(run.directory, run.stack, run.settings);
+  await writeCredentials(createContext(run.directory, run.stack, run.settings));
   return inCluster(run, async (cluster) => {
     if (isNewCluster) await hold(cluster);
     if (isNewCluster && lostNodes.length > 0) await restartSurvivors(cluster, lostNodes);

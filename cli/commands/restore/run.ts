@@ -3,6 +3,7 @@ import { messageOf } from "../../../config/messageOf";
 import { stackNames } from "../../../config/stackNames";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { labStack } from "../../stack/selectStack";
+import { createContext } from "../../stack/createContext";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { findProject } from "../../deploy/interview/project";
 import { printStatus } from "../../health/status/printStatus";
@@ -60,11 +61,13 @@ async function reportNoLoss(
   { directory, stack, settings, progress }: RestoreRun,
   { doubts }: NoLoss,
 ): Promise<number> {
-  await writeCredentials(directory, stack, settings);
+  const context = createContext(directory, stack, settings);
+  await writeCredentials(context);
+  const { cluster } = await context.administrator();
   progress.say("");
   const code = await printStatus(
+    { cluster, terminal: context.terminal },
     wantedOf(directory, stack),
-    path.join(directory, "kubeconfig"),
     false,
   ).catch((error: unknown) => {
     progress.say(messageOf(error));

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { createKeysFolder, privateMode } from "../../backups/keys";
+import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { replaceFile } from "../../base/files/newFile";
 import { identityFile } from "../../stack/passphrase";
 import { collectSheet } from "./collect";

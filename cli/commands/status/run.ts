@@ -1,12 +1,6 @@
-import type { Invocation } from "../../stack/command";
 import { printStatus } from "../../health/status/printStatus";
-import { kubeconfigFiles } from "../../stack/cluster/kubeconfigFiles";
+import type { Invocation } from "../../stack/command";
 import { wantedOf } from "../../stack/wantedSettings";
 
-export function run({
-  directory,
-  stack,
-  options,
-}: Invocation<{ readonly json: boolean }>): Promise<number> {
-  return printStatus(wantedOf(directory, stack), kubeconfigFiles(), options.json);
-}
+export const run = (context: Invocation<{ readonly json: boolean }>): Promise<number> =>
+  printStatus(context, wantedOf(context.directory, context.stack), context.options.json);

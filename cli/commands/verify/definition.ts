@@ -7,7 +7,7 @@ export const verifyCommand = defineCommand({
   summary: "test network, DNS, HTTPS, login, volumes and secrets of the running cluster",
   details:
     "It runs small pods in a namespace that it removes afterwards. Each failure names its likely cause. " +
-    "It uses the cluster of $KUBECONFIG and $TALOSCONFIG, or else of the files kubeconfig and talosconfig.",
+    "It uses the cluster of $KUBECONFIG and $TALOSCONFIG, or else the stack's credentials in keys/.",
   stack: true,
   options: {
     only: {

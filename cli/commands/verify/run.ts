@@ -1,10 +1,7 @@
-import { loadSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
 import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import { labStack } from "../../stack/selectStack";
-import { kubeconfigFiles } from "../../stack/cluster/kubeconfigFiles";
-import { Progress } from "../../base/terminal/progress";
+import { filesFor } from "../../stack/cluster/credentialFiles";
 import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import { exitCodeOfResults, reportText } from "../../health/verify/report";
 import { verifyCluster } from "../../health/verify/verifyCluster";
@@ -27,30 +24,20 @@ export function timeoutOf(text = String(defaultTimeoutSeconds)): number {
   );
 }
 
-export async function run({
-  directory,
-  stack,
-  options: { only, timeout, json },
-  interruption,
-}: Invocation<Options>): Promise<number> {
+export async function run(context: Invocation<Options>): Promise<number> {
+  const { stack, terminal, options } = context;
   if (stack === labStack) {
     throw new UsageError(
       `--stack: the nodes of the lab run no containers, got '${stack}'. Fix: name a deployed stack`,
     );
   }
-  const { TALOSCONFIG = "" } = process.env;
-  const results = await verifyCluster({
-    timeoutSeconds: timeoutOf(timeout),
-    stack,
-    settings: loadSettings(directory, stack, features),
-    kubeconfig: kubeconfigFiles(),
-    talosconfig: TALOSCONFIG === "" ? "talosconfig" : TALOSCONFIG,
-    only,
-    progress: new Progress({ screen: json ? process.stderr : process.stdout }),
-    interruption,
+  const results = await verifyCluster(context, {
+    only: options.only,
+    timeoutSeconds: timeoutOf(options.timeout),
+    talosconfig: filesFor(context, "talosconfig"),
   });
   const exitCode = exitCodeOfResults(results);
-  const document = { stack, exitCode, findings: results };
-  console.log(json ? JSON.stringify(document, undefined, 2) : `\n${reportText(results)}`);
+  if (options.json) terminal.json({ stack, exitCode, findings: results });
+  else terminal.print(`\n${reportText(results)}`);
   return exitCode;
 }

@@ -11,7 +11,7 @@ import { DeploymentWatch } from "./watch";
 
 /** Saves what a run that did not end has created. @returns the lines that say how to continue */
 async function saveIncompleteRun(context: UpContext, next: string): Promise<readonly string[]> {
-  const { directory, stack, settings } = context;
+  const { stack } = context;
   await context.state.backendUrl().then(removeCorruptAttributes, () => undefined);
   const problems = (await runChecks(context, [lock])).filter(
     ({ outcome }) => outcome === "problem",
@@ -28,7 +28,7 @@ async function saveIncompleteRun(context: UpContext, next: string): Promise<read
   if (state?.deployment.resources.length === 0) return [fix];
   const { remote, task = "" } = await backUpAfterRun(context, true);
   // They help to find the cause. A state without a control plane has none.
-  await writeCredentials(directory, stack, settings).catch(() => undefined);
+  await writeCredentials(context).catch(() => undefined);
   return [
     remote === undefined ? task : `What exists stays, and the state is backed up in ${remote}`,
     fix,

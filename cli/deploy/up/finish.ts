@@ -5,7 +5,7 @@ import { messageOf } from "../../../config/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { claimFolder } from "../../stack/bucket/owner";
-import { clusterStatus } from "../../health/status/clusterStatus";
+import { statusThrough } from "../../health/status/clusterStatus";
 import { hasFailedDeployment } from "../../health/status/report";
 import { backUpAfterRun } from "./backup";
 import type { UpContext } from "./context";
@@ -34,21 +34,24 @@ export async function finish(
   context: UpContext,
   { hasChanges, findings, plan }: Pick<Prepared, "hasChanges" | "findings" | "plan">,
 ): Promise<number> {
-  const { directory, stack, settings, progress, interruption } = context;
+  const { stack, settings, progress, interruption } = context;
   const backup = await backUpAfterRun(context, hasChanges);
   try {
     interruption.throwIfAborted();
     const outputs = await progress.phase("writing the credentials", async () => {
-      await writeCredentials(directory, stack, settings);
+      await writeCredentials(context);
       return (await context.state.outputs()) as Json;
     });
     await markFolder(context);
     writeVaultSetup(context, textAt(outputs, "vaultSetup"));
     const hasBaseBackups = await takeFirstBaseBackups(context, plan);
-    const kubeconfig = path.join(directory, "kubeconfig");
     const status = await progress
-      .phase("reading the cluster", () =>
-        clusterStatus({ stack, settings, isDeployed: true }, kubeconfig),
+      .phase("reading the cluster", async () =>
+        statusThrough((await context.administrator()).cluster, {
+          stack,
+          settings,
+          isDeployed: true,
+        }),
       )
       .catch(messageOf);
     const buckets = findings.filter(({ isUnset }) => isUnset);

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { exitCodes } from "../../base/command/exitCodes";
+import { extended } from "../../stack/context";
 import { isRepeated } from "../../stack/state/stateEdits";
 import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import { canAsk, type UpContext } from "./context";
@@ -20,7 +21,7 @@ export const isFirstDeployment = (directory: string, state: ExportedState): bool
  * @returns the exit code
  */
 export async function offerVerification(context: UpContext): Promise<number> {
-  const { directory, stack, progress, terminal } = context;
+  const { stack, progress, terminal } = context;
   const subjects = "network, DNS, HTTPS, volumes and secrets";
   progress.say("");
   const question = `Test its ${subjects} now, with a few temporary pods and volumes?`;
@@ -31,11 +32,9 @@ export async function offerVerification(context: UpContext): Promise<number> {
   // They load Pulumi's SDK.
   const { verifyCluster } = await import("../../health/verify/verifyCluster");
   const { exitCodeOfResults, reportText } = await import("../../health/verify/report");
-  const kubeconfig = path.join(directory, "kubeconfig");
-  const results = await verifyCluster({
-    ...context,
-    kubeconfig,
-    talosconfig: path.join(directory, "talosconfig"),
+  const { cluster, credentialFiles } = await context.administrator();
+  const results = await verifyCluster(extended(context, { cluster }), {
+    talosconfig: credentialFiles.TALOSCONFIG,
     only: [],
     timeoutSeconds: defaultTimeoutSeconds,
   });

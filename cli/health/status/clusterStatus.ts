@@ -1,6 +1,5 @@
 import type { ClusterReader } from "../pods/podReport";
 import { withBackups } from "./backups";
-import { connect } from "../../stack/cluster/connect";
 import type { Wanted } from "../../stack/wantedSettings";
 import { judge } from "./judge";
 import { withQuotes } from "./quotes";
@@ -19,19 +18,4 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
   return { cluster, report: await withQuotes(api, withBackups(context, judge(context))) };
-}
-
-/**
- * Reads and judges the cluster of a kubeconfig.
- *
- * @param files as in KUBECONFIG
- * @throws Error if no control plane responds
- */
-export async function clusterStatus(wanted: Wanted, files: string): Promise<Status> {
-  const connection = await connect(wanted.settings, files);
-  try {
-    return await statusThrough(connection, wanted);
-  } finally {
-    connection.close();
-  }
 }

@@ -1,18 +1,25 @@
 import { Progress } from "../../base/terminal/progress";
-import { clusterStatus } from "./clusterStatus";
+import type { Terminal } from "../../base/terminal/terminal";
 import type { Wanted } from "../../stack/wantedSettings";
+import type { ClusterReader } from "../pods/podReport";
+import { statusThrough } from "./clusterStatus";
 import { exitCodeOfReport } from "./report";
 import { statusScreen } from "./screen";
 
-/** @param files as in KUBECONFIG @returns the exit code */
-export async function printStatus(wanted: Wanted, files: string, json: boolean): Promise<number> {
-  const read = () => clusterStatus(wanted, files);
-  // Scripts get no line of progress.
-  const { report } = await (process.stderr.isTTY
-    ? new Progress({ screen: process.stderr }).phase("reading the cluster", read)
+/** @returns the exit code */
+export async function printStatus(
+  { cluster, terminal }: { readonly cluster: ClusterReader; readonly terminal: Terminal },
+  wanted: Wanted,
+  json: boolean,
+): Promise<number> {
+  const read = () => statusThrough(cluster, wanted);
+  // Standard output has only the result, and scripts get no line of progress.
+  const screen = terminal.streams.stderr;
+  const { report } = await (screen.isTTY
+    ? new Progress({ screen }).phase("reading the cluster", read)
     : read());
   const exitCode = exitCodeOfReport(report);
-  const document = { stack: wanted.stack, exitCode, ...report };
-  console.log(json ? JSON.stringify(document, undefined, 2) : statusScreen(report));
+  if (json) terminal.json({ stack: wanted.stack, exitCode, ...report });
+  else terminal.print(statusScreen(report));
   return exitCode;
 }

@@ -1,14 +1,13 @@
 import type { Settings } from "../../../config/schema";
+import type { StackContext } from "../../stack/context";
 import type { Finding } from "../checks/check";
 import type { Probes } from "./probes";
 import type { Sandbox } from "./sandbox";
 
-export interface VerifyContext {
-  readonly settings: Settings;
+export interface VerifyContext extends Pick<StackContext, "settings" | "run" | "interruption"> {
   readonly sandbox: Sandbox;
   /** The file with the credentials for the Talos API. */
   readonly talosconfig: string;
-  readonly interruption: AbortSignal;
   /** Starts the pods on all nodes, once. */
   readonly probes: () => Promise<Probes>;
 }

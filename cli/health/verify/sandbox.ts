@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
-import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
+import { isNotFound } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
 import { fieldManager } from "../../../config/fieldManager";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { run } from "../../../config/processes";
+import { NotYet, WaitTimeoutError } from "../../base/wait";
+import type { StackContext } from "../../stack/context";
 import { nameOf } from "../../stack/cluster/objects";
 
 /** Marks the namespaces of this command. */
@@ -14,15 +14,6 @@ export const sandboxLabel = "hybrid.cluster/verify";
 export const lifetimeSeconds = 7_200;
 
 const namespaces = "/api/v1/namespaces";
-const pollMilliseconds = 1_000;
-
-export interface SandboxOptions {
-  readonly connection: Connection;
-  /** The files of `connection`, as in KUBECONFIG. */
-  readonly kubeconfig: string;
-  readonly timeoutSeconds: number;
-  readonly interruption: AbortSignal;
-}
 
 export interface NewObject extends JsonObject {
   readonly apiVersion: string;
@@ -50,13 +41,13 @@ attempt() {
 /** A namespace for the objects of one run. */
 export class Sandbox {
   public readonly name = `hybrid-verify-${randomBytes(3).toString("hex")}`;
-  public readonly timeoutSeconds: number;
   /** Makes Kubernetes delete an object outside of the namespace with it. */
   public owner: JsonObject = {};
 
-  public constructor(private readonly options: SandboxOptions) {
-    this.timeoutSeconds = options.timeoutSeconds;
-  }
+  public constructor(
+    private readonly context: Pick<StackContext, "cluster" | "wait" | "interruption">,
+    public readonly timeoutSeconds: number,
+  ) {}
 
   /** Creates the namespace, and removes those of killed runs. */
   public async open(): Promise<void> {
@@ -87,7 +78,7 @@ export class Sandbox {
   /** Starts the deletion, which Kubernetes completes by itself. It also works after Ctrl-C. */
   public async remove(name = this.name): Promise<void> {
     const call = { method: "DELETE", path: `${namespaces}/${name}` } as const;
-    await this.options.connection.ask(call).catch((error: unknown) => {
+    await this.context.cluster.ask(call).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
     });
   }
@@ -98,8 +89,8 @@ export class Sandbox {
   }
 
   public async create(path: string, body: NewObject): Promise<Json> {
-    this.options.interruption.throwIfAborted();
-    return this.options.connection.ask({ method: "POST", path, query: { fieldManager }, body });
+    this.context.interruption.throwIfAborted();
+    return this.context.cluster.create(path, body, { fieldManager });
   }
 
   /** Creates an object in the namespace. @param resource the plural of its kind */
@@ -112,7 +103,7 @@ export class Sandbox {
     path: string,
     query: Readonly<Record<string, string>> = {},
   ): Promise<Json | undefined> {
-    return this.options.connection.ask({ method: "GET", path, query }).catch((error: unknown) => {
+    return this.context.cluster.ask({ method: "GET", path, query }).catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
       throw error;
     });
@@ -141,12 +132,18 @@ export class Sandbox {
     isDone: (result: T) => boolean,
     seconds = this.timeoutSeconds,
   ): Promise<T> {
-    const end = performance.now() + Math.min(seconds, this.timeoutSeconds) * 1_000;
-    for (;;) {
-      const result = await look();
-      if (isDone(result) || performance.now() > end) return result;
-      await sleep(pollMilliseconds, undefined, { signal: this.options.interruption });
-    }
+    const results: T[] = [];
+    const attempt = async (): Promise<T | NotYet> => {
+      const result = (results[0] = await look());
+      return isDone(result) ? result : new NotYet();
+    };
+    const limit = { seconds: Math.min(seconds, this.timeoutSeconds), pollSeconds: 1 };
+    return this.context.wait
+      .until(attempt, { what: "the Kubernetes API", ...limit, isSilent: true })
+      .catch((error: unknown) => {
+        if (error instanceof WaitTimeoutError && results.length > 0) return results[0] as T;
+        throw error;
+      });
   }
 
   /** A TCP connection that a pod opens. Its error has the message of `nc` or kubectl. */
@@ -169,16 +166,16 @@ export class Sandbox {
       host,
       port,
     ];
-    run("kubectl", args, {
-      env: { ...process.env, KUBECONFIG: this.options.kubeconfig },
-      stdio: "pipe",
-      signal: closed.signal,
-      interrupts: "nobody",
-      onStart: ({ stdin, stdout }) => {
-        if (stdin) writable.pipe(stdin);
-        stdout?.pipe(readable, { end: false });
-      },
-    })
+    this.context.cluster
+      .kubectl(args, {
+        stdio: "pipe",
+        signal: closed.signal,
+        interrupts: "nobody",
+        onStart: ({ stdin, stdout }) => {
+          if (stdin) writable.pipe(stdin);
+          stdout?.pipe(readable, { end: false });
+        },
+      })
       .then(({ code, stderr, bytes }) => {
         if (code === 0 || bytes.length > 0) return readable.end();
         // Some builds of `nc` fail without a message.
@@ -200,14 +197,13 @@ export class Sandbox {
     commands: readonly (readonly string[])[],
     attempts = 3,
   ): Promise<readonly Outcome[]> {
-    const { kubeconfig, interruption } = this.options;
+    const { cluster, interruption } = this.context;
     const calls = commands.map(
       (words, index) => `attempt ${index} ${attempts} ${words.map(quoted).join(" ")} &`,
     );
     const script = [attemptFunction, ...calls, "wait"].join("\n");
     const args = ["exec", "--namespace", this.name, pod, "--", "sh", "-c", script];
-    const { stdout, stderr } = await run("kubectl", args, {
-      env: { ...process.env, KUBECONFIG: kubeconfig },
+    const { stdout, stderr } = await cluster.kubectl(args, {
       signal: interruption,
       // Ctrl-C reaches it as `signal`, so that its end is not taken for a fault of the cluster.
       interrupts: "nobody",

@@ -1,46 +1,32 @@
-import { Connection } from "../../../components/kubernetes/connection";
-import { objectsAt, textAt } from "../../../config/json";
+import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import type { Settings } from "../../../config/schema";
-import { UsageError } from "../../base/command/exitCodes";
 import type { Finding } from "../checks/check";
 import type { CheckResult } from "../checks/runChecks";
 import { nameOf } from "../../stack/cluster/objects";
-import type { Progress } from "../../base/terminal/progress";
+import type { StackContext } from "../../stack/context";
 import type { VerifyContext } from "./check";
 import { failed, notChecked } from "./diagnosis";
 import { checks } from "./checks";
 import { checkNames } from "./checkNames";
 import { type Probes, startProbes } from "./probes";
-import { Sandbox, type SandboxOptions } from "./sandbox";
+import { Sandbox } from "./sandbox";
 
-export interface Verification extends Omit<SandboxOptions, "connection"> {
-  readonly stack: string;
-  readonly settings: Settings;
+type Verifier = Pick<
+  StackContext,
+  "settings" | "cluster" | "progress" | "wait" | "run" | "interruption"
+>;
+
+export interface Verification {
   readonly talosconfig: string;
   /** Names of checks; empty for all. */
   readonly only: readonly string[];
-  readonly progress: Progress;
-}
-
-/** KUBECONFIG may be that of a cluster in which nothing must be created. @throws UsageError */
-async function requireOwnCluster(
-  connection: Connection,
-  { stack, settings, kubeconfig }: Verification,
-): Promise<void> {
-  const names = objectsAt(
-    await connection.ask({ method: "GET", path: "/api/v1/nodes" }),
-    "items",
-  ).map(nameOf);
-  if (settings.nodes.some(({ name }) => names.includes(name))) return;
-  throw new UsageError(
-    `${kubeconfig}: expected a cluster with the nodes of the stack ${stack}, got ${names.slice(0, 3).join(", ") || "no node"} at ${connection.server}. Fix: unset KUBECONFIG; hybrid credentials --stack ${stack}`,
-  );
+  readonly timeoutSeconds: number;
 }
 
 async function runChecks(
   sandbox: Sandbox,
-  { settings, talosconfig, only, progress, interruption }: Verification,
+  { settings, progress, interruption, run: runProgram }: Verifier,
+  { talosconfig, only }: Verification,
 ): Promise<readonly CheckResult[]> {
   let probes: Promise<Probes> | undefined;
   const context: VerifyContext = {
@@ -48,6 +34,7 @@ async function runChecks(
     sandbox,
     talosconfig,
     interruption,
+    run: runProgram,
     probes: () => (probes ??= startProbes(sandbox, settings.nodes)),
   };
   const results: CheckResult[] = [];
@@ -99,10 +86,13 @@ async function leftovers(sandbox: Sandbox): Promise<readonly Finding[]> {
  *
  * @throws Error after Ctrl-C, and if the cluster is another one or does not respond
  */
-export async function verifyCluster(verification: Verification): Promise<readonly CheckResult[]> {
-  const { progress, interruption } = verification;
-  const connection = Connection.fromKubeconfigFiles(verification.kubeconfig);
-  const sandbox = new Sandbox({ ...verification, connection });
+export async function verifyCluster(
+  context: Verifier,
+  verification: Verification,
+): Promise<readonly CheckResult[]> {
+  // An invalid stack file ends the command before it creates anything.
+  const { settings, cluster, progress, wait, run, interruption } = context;
+  const sandbox = new Sandbox({ cluster, wait, interruption }, verification.timeoutSeconds);
   const remove = (): Promise<void> =>
     sandbox.remove().catch((error: unknown) => {
       progress.say(
@@ -111,11 +101,13 @@ export async function verifyCluster(verification: Verification): Promise<readonl
       throw error;
     });
   try {
-    await requireOwnCluster(connection, verification);
-    progress.say(`verifying ${connection.server} in the namespace ${sandbox.name}`);
+    await cluster.announce();
+    progress.say(`verifying ${await cluster.server()} in the namespace ${sandbox.name}`);
     const results = await sandbox
       .open()
-      .then(() => runChecks(sandbox, verification))
+      .then(() =>
+        runChecks(sandbox, { settings, cluster, progress, wait, run, interruption }, verification),
+      )
       .finally(remove);
     const left = await progress.phase("removing the namespace", () => leftovers(sandbox));
     return [...results, ...left.map((finding) => ({ check: "cleanup", ...finding }))];
@@ -124,7 +116,5 @@ export async function verifyCluster(verification: Verification): Promise<readonl
     throw new Error(`interrupted: Kubernetes removes the namespace ${sandbox.name}`, {
       cause: error,
     });
-  } finally {
-    connection.close();
   }
 }

@@ -9,9 +9,13 @@ import { once } from "../../base/once";
 const headStartMilliseconds = 1_500;
 const probeSeconds = 10;
 
+/** Requests to which a working API server stays silent, such as for the log of a node that is down. */
+const unanswerable = new WeakSet<Error>();
+
 /** Whether the way to the API server is broken. 502 is what a proxy in front of it says then. */
 export const isCut = (error: unknown): boolean =>
-  error instanceof UnreachableError || (error instanceof ApiError && error.status === 502);
+  (error instanceof UnreachableError && !unanswerable.has(error)) ||
+  (error instanceof ApiError && error.status === 502);
 
 /** Whether another API server may do better, as after the loss of an etcd member. */
 const isOfServer = (error: unknown): boolean =>
@@ -43,6 +47,7 @@ export class ApiServers {
   #identity: Promise<Identity> | undefined;
   #probing: Promise<Connection> | undefined;
   #isNamed = false;
+  #isClosed = false;
 
   public constructor(
     route: () => Route,
@@ -74,7 +79,10 @@ export class ApiServers {
       return await send(this.#connections[0] ?? (await this.probe()));
     } catch (error) {
       if (!isOfServer(error)) throw error;
-      return send(await this.probe());
+      return send(await this.probe()).catch((second: unknown) => {
+        if (second instanceof UnreachableError && second.isTimeout) unanswerable.add(second);
+        throw second;
+      });
     }
   }
 
@@ -84,6 +92,7 @@ export class ApiServers {
   }
 
   public close(): void {
+    this.#isClosed = true;
     for (const connection of this.#connections) connection.close();
   }
 
@@ -109,6 +118,8 @@ export class ApiServers {
   }
 
   async #race(): Promise<Connection> {
+    // A request that the command no longer waits for must not keep the process running.
+    if (this.#isClosed) throw new Error("the command has ended");
     const all = this.#connections;
     // Reading an object needs etcd. A server that refuses this one has answered all the same.
     const ask = (connection: Connection): Promise<Connection> =>

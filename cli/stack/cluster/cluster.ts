@@ -9,7 +9,7 @@ import {
 import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
 import type { RunOptions, RunResult } from "../../../config/processes";
 import type { Needs } from "../../base/command/definition";
-import { type Wait, WaitTimeoutError } from "../../base/wait";
+import { NotYet, type Wait, WaitTimeoutError } from "../../base/wait";
 import { type ApiServers, isCut } from "./apiServers";
 
 /** How long a request waits for a connection that has worked before. */
@@ -44,6 +44,8 @@ const isRepeatable = ({ method, contentType }: Call): boolean =>
  * answers. Later ones change to another API server, and outlast a broken connection.
  */
 export class Cluster {
+  #reconnecting: Promise<void> | undefined;
+
   public constructor(
     private readonly servers: ApiServers,
     private readonly context: Means,
@@ -100,7 +102,7 @@ export class Cluster {
    * @param path of the collection
    * @throws ApiError with status 409 if another object has the name
    */
-  public async create(path: string, object: Json): Promise<JsonObject> {
+  public async create(path: string, object: Json, query: Call["query"] = {}): Promise<JsonObject> {
     const id = randomBytes(8).toString("hex");
     const name =
       textAt(object, "metadata", "name") ||
@@ -111,7 +113,7 @@ export class Cluster {
     await this.announce();
     return this.#repeat(async (connection, isRepeat) => {
       try {
-        return (await connection.ask({ method: "POST", path, body })) as JsonObject;
+        return (await connection.ask({ method: "POST", path, query, body })) as JsonObject;
       } catch (error) {
         if (!isRepeat || !(error instanceof ApiError) || error.status !== 409) throw error;
         const found = await connection.ask({ method: "GET", path: `${path}/${name}` });
@@ -174,13 +176,30 @@ export class Cluster {
 
   async #patiently<T>(attempt: () => Promise<T>): Promise<T> {
     await this.servers.all();
-    if (!this.isPatient) return attempt();
-    let last: unknown;
-    const tolerates = (error: unknown): boolean => isCut((last = error));
+    const { clock } = this.context.wait;
+    let end: number | undefined;
+    for (;;) {
+      try {
+        return await attempt();
+      } catch (error) {
+        end ??= clock.milliseconds() + patienceSeconds * 1_000;
+        if (!this.isPatient || !isCut(error) || clock.milliseconds() >= end) throw error;
+        await (this.#reconnecting ??= this.#reconnect(error).finally(
+          () => (this.#reconnecting = undefined),
+        ));
+      }
+    }
+  }
+
+  /** Waits for an API server. Parallel requests share the wait, and its lines of progress. */
+  async #reconnect(cause: unknown): Promise<void> {
+    let looks = 0;
+    // The first look is a pause: the servers were asked just now.
+    const look = async () => (looks++ === 0 ? new NotYet() : this.servers.probe());
     const options = { what: "the Kubernetes API", seconds: patienceSeconds, pollSeconds: 2 };
-    return this.context.wait.until(attempt, { ...options, tolerates }).catch((error: unknown) => {
+    await this.context.wait.until(look, options).catch((error: unknown) => {
       // A caller tells a lost connection from other failures by its class.
-      throw error instanceof WaitTimeoutError ? last : error;
+      throw error instanceof WaitTimeoutError ? cause : error;
     });
   }
 }

@@ -1,37 +1,35 @@
 import { chmodSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { administratorValidity } from "../../../components/certificates/validity";
-import { PulumiCli } from "../../../config/pulumi/cli";
-import { withFix } from "../../../config/pulumi/error";
-import type { Settings } from "../../../config/schema";
-import { loadSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
+import type { StackContext } from "../context";
+import { createKeysFolder, privateMode } from "../keysFolder";
+import { credentialsFile } from "./credentialFiles";
 import { filesFromState } from "./fromState";
 import { loginFile, loginKubeconfig } from "./loginKubeconfig";
 
-function writePrivateFile(file: string, text: string): void {
-  writeFileSync(file, text, { mode: 0o600 });
-  // `mode` applies to new files only.
-  chmodSync(file, 0o600);
-}
-
 /**
- * Writes kubeconfig and talosconfig into a project, and the kubeconfig of the login if the stack has one.
+ * Writes kubeconfig and talosconfig into `keys/` for the commands, and into the project for the owner. With a login,
+ * it also writes the kubeconfig of that.
  *
  * @returns the last day of their client certificates
  */
 export async function writeCredentials(
-  directory: string,
-  stack: string,
-  settings: Settings = loadSettings(directory, stack, features),
+  context: Pick<StackContext, "directory" | "stack" | "settings" | "state">,
 ): Promise<string> {
+  const { directory, stack, settings } = context;
   const now = new Date();
-  const state = await new PulumiCli({ stack, explain: withFix }).decryptedState();
+  const state = await context.state.decrypted();
   const files = await filesFromState(stack, settings, state, now);
-  writePrivateFile(path.join(directory, "kubeconfig"), files.kubeconfig);
-  writePrivateFile(path.join(directory, "talosconfig"), files.talosconfig);
+  createKeysFolder(directory);
+  for (const kind of ["kubeconfig", "talosconfig"] as const) {
+    for (const name of [credentialsFile(stack, kind), kind]) {
+      writeFileSync(path.join(directory, name), files[kind], { mode: privateMode });
+      // `mode` applies to new files only.
+      chmodSync(path.join(directory, name), privateMode);
+    }
+  }
   const forPeople = loginKubeconfig(stack, settings, state);
-  // That of another stack must not stay beside the new files.
+  // The login file of another stack must not stay beside the new files.
   if (forPeople === undefined) rmSync(path.join(directory, loginFile), { force: true });
   else writeFileSync(path.join(directory, loginFile), forPeople);
   return administratorValidity(now).notAfter.toISOString().slice(0, 10);

@@ -1,57 +1,69 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../../cli/commands/map/run";
-import { stackCluster } from "../../../cli/commands/map/stackCluster";
-import { exampleText } from "../../support/examples";
-import { fakeContext } from "../../support/runHybrid";
-
-jest.mock("../../../cli/commands/map/stackCluster", () => ({ stackCluster: jest.fn() }));
+import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../../support/fakeCluster";
+import { stateText } from "../../support/fakePulumi";
+import { runHybrid } from "../../support/runHybrid";
 
 let directory: string;
-const inProject = (file: string): string => path.join(directory, file);
-const map = (options: object = {}): Promise<number> =>
-  run({
-    ...fakeContext({ directory, stack: "mine" }),
-    args: [],
-    options: { output: undefined, offline: false, kubeconfig: undefined, ...options },
+let fake: FakeCluster;
+const map = (words = "", resources = fake.resources) =>
+  runHybrid(`map --stack main ${words}`.trim(), {
+    directory,
+    programs: { pulumi: () => ({ stdout: stateText(resources) }) },
   });
-const page = (): string => readFileSync(inProject("dist/map/mine.html"), "utf8");
+const page = (): string => readFileSync(path.join(directory, "dist/map/main.html"), "utf8");
 
-beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), "hybrid-map-"));
-  writeFileSync(inProject("Pulumi.mine.yaml"), exampleText("one-vm"));
-  jest.mocked(stackCluster).mockReset().mockRejectedValue(new Error("no response"));
-  for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockImplementation();
-  jest.spyOn(process.stderr, "write").mockReturnValue(true);
+beforeEach(async () => {
+  fake = await FakeCluster.start({ controlPlanes: ["talos-vps-cp-0", "talos-vps-cp-1"] });
+  const other = await FakeCluster.start({ stack: "larger" });
+  directory = fakeProject({
+    "Pulumi.main.yaml": `${fakeStackFile()}secretsprovider: awskms://key\n`,
+    own: fake.kubeconfig,
+    other: other.kubeconfig,
+  });
 });
-afterEach(() => {
-  jest.restoreAllMocks();
-  rmSync(directory, { recursive: true });
-});
+afterEach(closeFakes);
 
 it("asks no backend about a stack that was never created", async () => {
-  expect(await map()).toBe(0);
+  directory = fakeProject({ "Pulumi.main.yaml": fakeStackFile() });
+  const { code, stdout, calls } = await map();
+  expect([code, stdout, calls]).toEqual([0, `${directory}/dist/map/main.html\n`, []]);
   expect(page()).toContain("estimated placement");
-  expect(console.log).toHaveBeenCalledWith(inProject("dist/map/mine.html"));
-  expect(stackCluster).not.toHaveBeenCalled();
 });
 
+it("draws the stack file, without a warning, before the first deployment", async () => {
+  expect((await map("", [])).stderr).not.toContain("the map shows only");
+  expect(page()).toContain("estimated placement");
+});
+
+it.each(["", "--kubeconfig own"])(
+  "reads the cluster with a control plane down: %s",
+  async (words) => {
+    fake.down.add(0);
+    expect((await map(words)).code).toBe(0);
+    expect(fake.requests).toContain("GET /api/v1/pods");
+    expect(page()).not.toContain("estimated placement");
+  },
+);
+
 it("warns and draws the stack file if the cluster cannot be read, and skips it with --offline", async () => {
-  writeFileSync(inProject("Pulumi.mine.yaml"), `${exampleText("one-vm")}encryptionsalt: v1:a\n`);
-  await map({ offline: true });
+  fake.down.add(0).add(1);
+  await map("--offline");
   expect(page()).not.toContain("could not be read");
-  await map();
+  expect((await map()).stderr).toMatch(
+    /warning: the map shows only the stack file: .*does not respond/,
+  );
   expect(page()).toContain("could not be read");
-  expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("no response"));
 });
 
 it.each([
-  [{ output: "Pulumi.mine.yaml" }, "--output: expected a file name that ends in .html"],
-  [{ output: "Pulumi.mine.yaml/a.html" }, "cannot be written"],
-  [{ kubeconfig: "/no/such/kubeconfig" }, "no such file"],
-  [{ kubeconfig: "a", offline: true }, "--offline: excludes --kubeconfig"],
-])("refuses %j", async (options, message) => {
-  await expect(map(options)).rejects.toThrow(message);
-  expect(existsSync(inProject("dist"))).toBe(false);
+  ["--output Pulumi.main.yaml", "--output: expected a file name that ends in .html"],
+  ["--offline --output Pulumi.main.yaml/a.html", "cannot be written"],
+  ["--kubeconfig /no/such/kubeconfig", "no such file"],
+  ["--kubeconfig other", "got that of the stack larger"],
+  ["--kubeconfig a --offline", "--offline: excludes --kubeconfig"],
+])("refuses %s", async (words, message) => {
+  const { code, stderr } = await map(words);
+  expect(stderr).toContain(message);
+  expect([code > 0, existsSync(path.join(directory, "dist"))]).toEqual([true, false]);
 });

@@ -1,12 +1,11 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { runMain } from "../../../cli/base/command/runMain";
 import { Progress } from "../../../cli/base/terminal/progress";
-import { clusterStatus, statusThrough } from "../../../cli/health/status/clusterStatus";
+import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { maximumQuotes } from "../../../cli/health/status/quotes";
 import {
   exitCodeOfReport,
@@ -19,11 +18,15 @@ import { listPaths } from "../../../cli/health/status/snapshot";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
+import { run } from "../../../config/processes";
+import { program } from "../../../config/root";
 import { siteLabelKey } from "../../../config/siteLabel";
 import { tenantLabel } from "../../../config/tenantLabel";
 import { exampleText } from "../../support/examples";
+import { closeFakes, deployedProject, fakeProject, fakeStackFile } from "../../support/fakeCluster";
+import { runHybrid } from "../../support/runHybrid";
 import { prodNodes, settings } from "../../support/settings";
-import { ago, conditions, kubeconfigFor, StatusCluster } from "../../support/statusCluster";
+import { ago, conditions, StatusCluster } from "../../support/statusCluster";
 
 /* `make drill NAME=status` gets the statuses from real kubelets. */
 
@@ -669,37 +672,65 @@ it("sends as many requests for 200 applications as for 20, healthy or crashed", 
   expect([await requests(20, true), await requests(200, true)]).toEqual([most, most]);
 });
 
-describe("the connection", () => {
-  const wanted = { stack: "main", settings: base };
-  const [first, second] = [`hybrid-${prodNodes.vpsCp0.name}`, `hybrid-${prodNodes.vpsCp1.name}`];
-  let file: string;
-  beforeAll(() => {
-    file = path.join(mkdtempSync(path.join(tmpdir(), "hybrid-status-test-")), "kubeconfig");
-  });
-  afterAll(() => {
-    rmSync(path.dirname(file), { recursive: true });
-  });
+describe("the command", () => {
+  const controlPlanes = [prodNodes.vpsCp0.name, prodNodes.vpsCp1.name];
+  afterEach(closeFakes);
 
   it("uses another control plane while the first is silent, and no context of another cluster", async () => {
+    const own = await new StatusCluster(base).serve({ controlPlanes });
+    const foreign = await new StatusCluster(base).serve();
     const silent = createServer((socket) => socket.resume());
-    await once(silent.listen(0, "127.0.0.1"), "listening");
-    const server = `https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
-    const other = new StatusCluster(base);
-    const [own, foreign] = [await new StatusCluster(base).serve(), await other.serve()];
-    writeFileSync(
-      file,
-      kubeconfigFor({ [first]: { server }, work: foreign.cluster, [second]: own.cluster }),
-    );
-    const { report } = await clusterStatus(wanted, file).finally(() => {
-      for (const one of [silent, own, foreign]) one.close();
+    await once(silent.listen(6444, own.controlPlanes[0]?.address), "listening");
+    const directory = fakeProject({
+      "Pulumi.main.yaml": fakeStackFile(),
+      own: own.kubeconfig.replace(":6443", ":6444"),
+      foreign: foreign.kubeconfig.replaceAll("hybrid-", "work-"),
     });
-    expect([exitCodeOfReport(report), other.requests]).toEqual([0, []]);
+    const env = { KUBECONFIG: "own:foreign" };
+    const { code, stdout, stderr } = await runHybrid("status --json", { directory, env });
+    silent.close();
+    expect([code, stderr, foreign.requests]).toEqual([0, "", []]);
+    expect(JSON.parse(stdout)).toMatchObject({ stack: "main", exitCode: 0 });
+  });
+
+  it("outlasts a cut, and keeps the progress out of its result", async () => {
+    const api = new StatusCluster(base);
+    const fake = await api.serve();
+    const { answer } = fake;
+    fake.answer = (request) => {
+      if (api.requests.length === 1) fake.cut(50);
+      return answer(request);
+    };
+    const given = { directory: deployedProject(fake), onPause: fake.onPause };
+    const { code, stdout, stderr } = await runHybrid("status", given);
+    expect([code, stdout.includes("waiting")]).toEqual([0, false]);
+    expect(stderr.match(/waiting for the Kubernetes API/g)).toHaveLength(1);
+  });
+
+  it("loads no SDK of Pulumi", async () => {
+    const apps = [
+      { ...entry, user: 1_000, volumes: { "/data": 1 } },
+      { use: "gitea", hostname: "git.example.org" },
+    ];
+    const fake = await new StatusCluster(base).serve();
+    const cwd = deployedProject(fake, fakeStackFile({ apps }));
+    const list = 'process.on("exit", () => console.error(Object.keys(require.cache).join("\\n")))';
+    writeFileSync(path.join(cwd, "list.cjs"), list);
+    const args = ["--require", "./list.cjs", ...program("cli/main.ts"), "status"];
+    const env = { ...process.env, KUBECONFIG: "" };
+    const { stdout, stderr } = await run(process.execPath, args, { cwd, env });
+    expect(stdout).toContain("gitea");
+    const modules = stderr.split("\n");
+    expect(modules).toContainEqual(expect.stringMatching(/health.status.judge/));
+    expect(modules.filter((file) => /@pulumi|\/sdks\/|@grpc/.test(file))).toEqual([]);
   });
 
   it("needs no state to judge a Gitea with SQLite, or one with PostgreSQL", async () => {
     const apps = "  hybrid:apps: [{ use: gitea, hostname: git.example.org }]\n";
-    writeFileSync(path.join(path.dirname(file), "Pulumi.main.yaml"), exampleText("hybrid") + apps);
-    const stack = wantedOf(path.dirname(file), "main");
+    const stack = wantedOf(
+      fakeProject({ "Pulumi.main.yaml": exampleText("hybrid") + apps }),
+      "main",
+    );
     const hasPostgres = async (deployed = base): Promise<boolean> => {
       const { report } = await statusThrough(new StatusCluster(deployed), stack);
       expect(exitCodeOfReport(report)).toBe(0);
@@ -711,11 +742,11 @@ describe("the connection", () => {
 
   it("refuses the cluster of another stack", async () => {
     const nodes = [{ ...prodNodes.vpsCp0, name: "other-0" }];
-    const { cluster, close } = await new StatusCluster({ ...base, nodes }).serve();
-    writeFileSync(file, kubeconfigFor({ cluster }));
-    await expect(clusterStatus(wanted, file).finally(close)).rejects.toThrow(
-      "got one with the nodes other-0",
-    );
+    const { kubeconfig } = await new StatusCluster({ ...base, nodes }).serve({ stack: null });
+    const directory = fakeProject({ "Pulumi.main.yaml": fakeStackFile(), kubeconfig });
+    const { code, stdout, stderr } = await runHybrid("status", { directory });
+    expect([code, stdout]).toEqual([2, ""]);
+    expect(stderr).toContain("got one with the nodes other-0");
   });
 });
 

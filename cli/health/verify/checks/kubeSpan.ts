@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { type Json, textAt } from "../../../../config/json";
-import { run } from "../../../../config/processes";
 import type { Settings } from "../../../../config/schema";
 import { type Finding, ok } from "../../checks/check";
 import type { Check, VerifyContext } from "../check";
@@ -61,7 +60,7 @@ export function peerFindings(
 
 /** The control planes also reach a home node from outside its LAN, but not without its tunnel. */
 async function fromNode(
-  { settings, talosconfig, interruption }: VerifyContext,
+  { settings, talosconfig, run, interruption }: VerifyContext,
   node: { readonly name: string; readonly address: string },
   expected: readonly string[],
 ): Promise<readonly Finding[]> {
@@ -69,7 +68,7 @@ async function fromNode(
   let reason = "";
   for (const endpoint of [[], [`--endpoints=${node.address}`]]) {
     const { code, stdout, stderr } = await run("talosctl", [...args, ...endpoint], {
-      env: { ...process.env, TALOSCONFIG: talosconfig },
+      variables: { TALOSCONFIG: talosconfig },
       signal: interruption,
       interrupts: "nobody",
       timeoutSeconds: requestSeconds,
