@@ -1,4 +1,4 @@
-import { RunError } from "@pulumi/pulumi/errors";
+import { RunError } from "./runError";
 import { editFix } from "./fix";
 import type { Problem } from "./problem";
 import type { Settings } from "./schema";

@@ -1,3 +1,4 @@
+// @lazyImports
 import { CronExpressionParser } from "cron-parser";
 
 const hourMilliseconds = 3_600_000;

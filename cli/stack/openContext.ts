@@ -41,6 +41,15 @@ async function secretsOf({ pulumi, directory, stack }: StackContext) {
   );
 }
 
+const pendingAtExit: (() => void)[] = [];
+
+function atExit(cleanUp: () => void): void {
+  if (pendingAtExit.push(cleanUp) > 1) return;
+  process.once("exit", () => {
+    for (const pending of pendingAtExit) pending();
+  });
+}
+
 /** The context of a stack on a machine. It reads nothing yet. */
 export function openContext(request: ContextRequest, machine: Machine): StackContext {
   const { directory, stack, interruption } = request;
@@ -76,7 +85,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       ? settingsOf(directory, stack, state.resourcesNow)
       : readSettings(directory, stack, terminal.warn, state.resourcesNow),
   );
-  const { atEnd = (cleanUp: () => void) => void process.once("exit", cleanUp) } = request;
+  const { atEnd = atExit } = request;
   // Standard output can be a log or a dump. On a terminal, the line replaces the status line of a phase.
   const aside = (line: string): void => {
     if (streams.stderr.isTTY) streams.stderr.write(eraseLine);

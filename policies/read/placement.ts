@@ -1,3 +1,4 @@
+// @lazyImports
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { machineDocuments, ofKind, settingAt } from "./machineDocuments";
 import { resourceType } from "../../config/resourceTypes";

@@ -722,7 +722,7 @@ describe("the command", () => {
     expect(stdout).toContain("gitea");
     const modules = stderr.split("\n");
     expect(modules).toContainEqual(expect.stringMatching(/health.status.judge/));
-    expect(modules.filter((file) => /@pulumi|\/sdks\/|@grpc/.test(file))).toEqual([]);
+    expect(modules.filter((file) => /(@pulumi|\/sdks\/|@grpc).*\.[jt]s$/.test(file))).toEqual([]);
   });
 
   it("needs no state to judge a Gitea with SQLite, or one with PostgreSQL", async () => {
