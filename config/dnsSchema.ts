@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defaultVersions } from "../catalog/images";
-import { backupSchedules } from "./backups/schema";
+import { backupSchedules, ownBuckets } from "./backups/schema";
 import { bucket } from "./bucketSchema";
 import { dnsLabel, dnsName, imageRelease, imageVersion, ipv4 } from "./formats";
 import { hostNames, spelt } from "./spellings";
@@ -100,7 +100,7 @@ const galera = z.strictObject({
     .describe("Length of a node's write queue above which the other nodes wait for it."),
 });
 
-const backup = bucket({ prefix: "galera", cron: backupSchedules.dns });
+const backup = bucket({ prefix: ownBuckets.dns.prefix, cron: backupSchedules.dns });
 
 export const addressOrName = spelt(
   z

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { charts } from "../catalog";
 import { defaultVersions } from "../catalog/images";
 import { appSchema } from "./appSchema";
-import { backupSchedules, backupSchema } from "./backups/schema";
+import { backupSchedules, ownBuckets, backupSchema } from "./backups/schema";
 import { bucket, verifyRuns } from "./bucketSchema";
 import { certificatesSchema } from "./certificatesSchema";
 import { dnsSchema } from "./dnsSchema";
@@ -90,7 +90,7 @@ const cluster = z.strictObject({
         .lt(50_000)
         .default(2_500)
         .describe("Election timeout, at least ten heartbeats."),
-      snapshots: bucket({ prefix: "etcd", cron: backupSchedules.etcd })
+      snapshots: bucket({ prefix: ownBuckets.etcd.prefix, cron: backupSchedules.etcd })
         .extend({
           recipients: z
             .array(ageRecipient)
@@ -385,7 +385,7 @@ export const settingsSchema = z.strictObject({
   backup: backupSchema
     .optional()
     .describe("One bucket for the backups of everything (docs/backups.md). Default: none."),
-  appBackups: bucket({ prefix: "apps", cron: backupSchedules.volumes })
+  appBackups: bucket({ prefix: ownBuckets.volumes.prefix, cron: backupSchedules.volumes })
     .extend({ verifyRuns })
     .optional()
     .describe(

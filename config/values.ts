@@ -78,3 +78,7 @@ export function lazyRecord(
   }
   return record;
 }
+
+/** The whole days between two dates or times of ISO 8601. */
+export const daysBetween = (earlier: string, later: string): number =>
+  Math.floor((Date.parse(later.slice(0, 10)) - Date.parse(earlier)) / 86_400_000);

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { rootKeys } from "./certificates/rootKeys";
 import { dnsLabel, httpsUrl } from "./formats";
-import { backupSchedules } from "./backups/schema";
+import { backupSchedules, ownBuckets } from "./backups/schema";
 import { bucket } from "./bucketSchema";
 
 /** Vault policies for users. `components/vault/policies.ts` defines them. */
@@ -170,7 +170,7 @@ export const vaultSchema = z.strictObject({
   oidc: oidc
     .optional()
     .describe("Login through an identity provider. Default: that of `hybrid:login`."),
-  snapshots: bucket({ prefix: "vault", cron: backupSchedules.vault })
+  snapshots: bucket({ prefix: ownBuckets.vault.prefix, cron: backupSchedules.vault })
     .optional()
     .describe("Nightly Raft snapshots in a bucket. Default: that of `hybrid:backup`."),
   csi: z

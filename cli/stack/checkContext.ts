@@ -11,6 +11,7 @@ export type CheckContext = Pick<
   | "state"
   | "run"
   | "pulumi"
+  | "administrator"
   | "bucket"
   | "hetzner"
   | "proxmox"

@@ -4,14 +4,22 @@ import { type BackupFolder, type BackupSettings, backupSchedules } from "./schem
 
 /* `hybrid:backup` fills the settings of each kind of backup that the owner has not written. */
 
-interface WithBackup {
-  readonly backup?: BackupSettings | undefined;
+interface WithPrefix {
+  readonly backup?: Pick<BackupSettings, "prefix"> | undefined;
   readonly cluster: Pick<CoreSettings["cluster"], "name">;
 }
 
+interface WithBackup extends WithPrefix {
+  readonly backup?: BackupSettings | undefined;
+}
+
 /** The folder of the cluster in the bucket of `hybrid:backup`. */
-export const backupPrefix = ({ backup, cluster }: WithBackup): string =>
+export const backupPrefix = ({ backup, cluster }: WithPrefix): string =>
   backup?.prefix ?? cluster.name;
+
+/** The prefix that `hybrid:backup` gives to one kind of backup. */
+export const filledPrefix = (settings: WithPrefix, folder: string): string =>
+  `${backupPrefix(settings)}/${folder}`;
 
 /** Where `hybrid:backup` puts one kind of backup; undefined without that section. */
 export function backupFolder(
@@ -25,7 +33,7 @@ export function backupFolder(
     endpoint,
     region,
     ...(ca !== undefined && { ca }),
-    prefix: `${backupPrefix(settings)}/${folder}`,
+    prefix: filledPrefix(settings, folder),
     cron: (["etcd", "objects"].includes(folder) ? undefined : cron) ?? backupSchedules[folder],
     retentionDays,
     isFilled: true,

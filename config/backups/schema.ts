@@ -16,6 +16,15 @@ export const backupSchedules = {
 
 export type BackupFolder = keyof typeof backupSchedules;
 
+/** The folders that a setting of their own can move to another bucket, with the default prefix of that setting. */
+export const ownBuckets = {
+  etcd: { setting: "cluster.etcd.snapshots", prefix: "etcd" },
+  vault: { setting: "vault.snapshots", prefix: "vault" },
+  dns: { setting: "dns.backup", prefix: "galera" },
+  postgres: { setting: "postgres.backup", prefix: "postgres" },
+  volumes: { setting: "appBackups", prefix: "apps" },
+} as const;
+
 /** The settings that name a bucket. */
 export const bucketPaths = [
   "backup",

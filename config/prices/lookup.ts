@@ -1,5 +1,6 @@
 import { type Money, type PriceRegion, type PriceTable, type ServerPrice } from "./priceTable";
 import { regionOf } from "./regions";
+import { daysBetween } from "../values";
 
 /** A price in euros. */
 export interface Euros {
@@ -70,4 +71,4 @@ export const maximumPriceAgeDays = 180;
 
 /** Age of the price table in days. `today` is in ISO 8601. */
 export const priceAgeDays = ({ asOf }: PriceTable, today: string): number =>
-  Math.floor((Date.parse(today.slice(0, 10)) - Date.parse(asOf)) / 86_400_000);
+  daysBetween(asOf, today);

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
 import { type Check, type Finding, ok, problem, unknown } from "../../cli/health/checks/check";
-import type { CheckContext } from "../../cli/stack/checkContext";
+import { deployedCluster } from "../../cli/health/doctor/deployedCluster";
 import { isUndeployed } from "../../cli/health/doctor/undeployed";
+import { messageOf } from "../../config/messageOf";
+import type { SyncResult } from "../../config/processes";
 import { archiveAges, inPrimary } from "./backups";
 import { clustersOf } from "./clusters";
 import { namespace } from "./databases";
@@ -17,7 +16,7 @@ const maximumWaitMinutes = 15;
 const maximumDiskPercent = 80;
 
 /** Runs kubectl, or a program in the primary. */
-type Exec = (...command: readonly string[]) => ReturnType<CheckContext["run"]>;
+type Exec = (...command: readonly string[]) => Promise<SyncResult>;
 
 const listPods = `kubectl -n ${namespace} get pods`;
 
@@ -54,32 +53,26 @@ const primaries: Check = {
   run: async (context) => {
     const { settings } = context;
     const own = settings.features?.find(({ key }) => key === "postgres")?.own as Postgres;
-    const { kubeconfig } = await context.state.outputs();
-    if (typeof kubeconfig !== "string")
-      return [ok("PostgreSQL", "the cluster is not deployed yet")];
-    const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
-    const file = path.join(directory, "kubeconfig");
-    try {
-      writeFileSync(file, kubeconfig, { mode: 0o600 });
-      const kubectl: Exec = (...args) =>
-        context.run("kubectl", args, { variables: { KUBECONFIG: file } });
-      const findings = clustersOf(own, settings).map(async ({ name }) => {
-        const exec: Exec = (...command) =>
-          kubectl(...inPrimary(name, ...command).filter((one) => one !== "-i"));
-        // The check of the base backups reports a missing bucket.
-        const found = await Promise.all([
-          checkDisk(kubectl, exec, name),
-          ...(own.backup ? [checkArchive(exec, name)] : []),
-        ]);
-        const isNew =
-          found.some(({ outcome }) => outcome === "unknown") &&
-          (await isUndeployed(context, { kind: "Cluster", namespace, name }));
-        return isNew ? [ok(name, "not deployed yet")] : found;
-      });
-      return (await Promise.all(findings)).flat();
-    } finally {
-      rmSync(directory, { recursive: true, force: true });
-    }
+    const cluster = await deployedCluster(context);
+    if (cluster === undefined) return [ok("PostgreSQL", "the cluster is not deployed yet")];
+    const kubectl: Exec = (...args) =>
+      cluster
+        .kubectl(args, { readsOnly: true })
+        .catch((error: unknown) => ({ code: 1, stdout: "", stderr: messageOf(error) }));
+    const findings = clustersOf(own, settings).map(async ({ name }) => {
+      const exec: Exec = (...command) =>
+        kubectl(...inPrimary(name, ...command).filter((one) => one !== "-i"));
+      // The check of the base backups reports a missing bucket.
+      const found = await Promise.all([
+        checkDisk(kubectl, exec, name),
+        ...(own.backup ? [checkArchive(exec, name)] : []),
+      ]);
+      const isNew =
+        found.some(({ outcome }) => outcome === "unknown") &&
+        (await isUndeployed(context, { kind: "Cluster", namespace, name }));
+      return isNew ? [ok(name, "not deployed yet")] : found;
+    });
+    return (await Promise.all(findings)).flat();
   },
 };
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { backupSchedules } from "../../config/backups/schema";
+import { backupSchedules, ownBuckets } from "../../config/backups/schema";
 import { bucket } from "../../config/bucketSchema";
 import { imageReference } from "../../config/formats";
 import { type Spelling, spelt, words } from "../../config/spellings";
@@ -26,7 +26,7 @@ export const postgresSchema = z
       .describe(
         "`true` allows an image with another major version (docs/postgres.md#major-upgrade).",
       ),
-    backup: bucket({ prefix: "postgres", cron: backupSchedules.postgres })
+    backup: bucket({ prefix: ownBuckets.postgres.prefix, cron: backupSchedules.postgres })
       .optional()
       .describe(
         "Continuous backup of all clusters. `cron` schedules the base backups. Default: that of `hybrid:backup`.",

@@ -3,13 +3,13 @@ import path from "node:path";
 import { type Accounts, accountsOf } from "../../cli/deploy/removal/accounts";
 import {
   claimOfDisk,
-  claimOfVolume,
+  claimOfHetznerVolume,
   claimsInState,
   claimsOfVolumes,
 } from "../../cli/commands/destroy/claims";
 import {
   deleteVolumes,
-  type DestroyContext,
+  type DestroySteps,
   removeProtections,
 } from "../../cli/commands/destroy/execute";
 import { inventoryOf, requireTokens } from "../../cli/commands/destroy/inventory";
@@ -22,8 +22,8 @@ import {
 } from "../../cli/deploy/removal/record";
 import { fatesOf, keyOf, nameOf, type Resource } from "../../cli/stack/state/resources";
 import { without } from "../../cli/deploy/removal/stateEdits";
-import { planText } from "../../cli/commands/destroy/text";
-import { Progress } from "../../cli/base/terminal/progress";
+import { destructionText } from "../../cli/commands/destroy/text";
+import { extended } from "../../cli/stack/context";
 import { type ExportedState, parseState } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { root } from "../../config/root";
@@ -42,9 +42,14 @@ import { allocate } from "../../simulation/proxmox/volumes";
 import { changeSetting } from "../../simulation/settings";
 import { settingsInput } from "../support/settings";
 import { tokens, useWorld } from "./init/vendors";
-import { fakeContext, hetznerAt } from "../support/runHybrid";
+import { fakeContext, hetznerAt, runHybrid } from "../support/runHybrid";
+import { NoResponseError } from "../../cli/base/http/request";
+import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../support/fakeCluster";
+import { pulumiProgram, stateText } from "../support/fakePulumi";
 
-/* `make drill NAME=destroy` runs the whole command. */
+/* `make drill NAME=destroy` runs the command on the real engine. */
+
+afterEach(closeFakes);
 
 const recorded = (commit: string): ExportedState =>
   parseState(readFileSync(path.join(root, "tests", "compatibility", commit, "state.json"), "utf8"));
@@ -196,7 +201,7 @@ describe("a claim", () => {
     [8, "unclaimed", undefined],
     [9, pvc(3), undefined],
   ])("names the volume %d (%s) at Hetzner: %s", (id, name, claim) => {
-    expect(claimOfVolume(claims, { id, name })?.name).toBe(claim);
+    expect(claimOfHetznerVolume(claims, { id, name })?.name).toBe(claim);
   });
 
   it.each([
@@ -211,7 +216,6 @@ describe("a claim", () => {
 
 describe("at the vendors", () => {
   const world = useWorld();
-  const { signal } = new AbortController();
   const cloud = (): HetznerCloud => new HetznerCloud(world().store);
   const proxmox = (): ProxmoxCluster => new ProxmoxCluster(world().store);
   const accounts = (token = tokens.hetzner): Accounts => ({
@@ -224,8 +228,8 @@ describe("at the vendors", () => {
       }),
     },
   });
-  const context = (): DestroyContext =>
-    ({ accounts: accounts(), interruption: signal, progress: new Progress() }) as DestroyContext;
+  const context = (): DestroySteps =>
+    extended(fakeContext(), { accounts: accounts(), logFile: "" });
   const planFor = async (
     resources: readonly Resource[],
     claims: readonly Claim[] = [],
@@ -335,6 +339,63 @@ describe("at the vendors", () => {
     expect(plan.staying.home?.disks.map(({ usedBy }) => usedBy)).toEqual([["2101"]]);
   });
 
+  it("'hybrid destroy' asks for the name, and deletes the volume of a live claim although a connection breaks", async () => {
+    const fake = await FakeCluster.start();
+    const [own, foreign] = [1, 2].map(
+      (digit) => createVolume(cloud(), { name: pvc(digit), sizeGb: 10, location: "fsn1" }).id,
+    );
+    fake.set(`/api/v1/persistentvolumes/${pvc(1)}`, {
+      spec: { claimRef: { namespace: "a", name: "data" } },
+    });
+    const provider = resource("pulumi:providers:hcloud", "hetzner", {
+      inputs: { token: tokens.hetzner },
+    });
+    const bootstrap = resource(
+      `${resourceType.hybridCluster}$talos:machine/bootstrap:Bootstrap`,
+      "main",
+    );
+    let state = stateText([
+      resource(resourceType.stack, "main"),
+      provider,
+      bootstrap,
+      ...fake.resources,
+    ]);
+    const pulumi = pulumiProgram([{ name: "main" }], (_, { input = state }) => ({
+      stdout: (state = input.toString()),
+    }));
+    const directory = fakeProject({ "Pulumi.main.yaml": fakeStackFile() });
+    const destroy = (input: string) => {
+      fake.dropOnce((request) => request.path.endsWith("persistentvolumes"));
+      const env = { HCLOUD_ENDPOINT: world().hetzner };
+      return runHybrid("destroy --skip-site home --skip-backup", {
+        directory,
+        input,
+        env,
+        programs: { pulumi },
+      });
+    };
+    const volumes = (): readonly number[] =>
+      cloud()
+        .all("volume")
+        .map(({ id }) => id);
+    expect((await destroy("yes\n")).stderr).toContain(
+      'expected the name of the cluster, "hybrid", got "yes"',
+    );
+    expect(volumes()).toEqual([own, foreign]);
+    const { code, output } = await destroy("hybrid\n");
+    expect([code, output]).toEqual([3, expect.stringContaining("The site home is not destroyed")]);
+    expect(volumes()).toEqual([foreign]);
+  });
+
+  it("outlasts a vendor that does not respond once", async () => {
+    const plan = await planFor([serverOf(addServer("vps-0"))]);
+    const steps = context();
+    const client = steps.accounts.vps?.client;
+    if (client) jest.spyOn(client, "send").mockRejectedValueOnce(new NoResponseError("silent", ""));
+    await removeProtections(steps, plan);
+    expect(cloud().all("server")).toMatchObject([{ protection: { delete: false } }]);
+  });
+
   it("refuses a token that cannot delete, or does not see every VM", async () => {
     await expect(requireTokens(accounts(tokens.readOnly))).rejects.toThrow(
       "hybrid:hcloudToken: the token is read-only",
@@ -352,7 +413,7 @@ describe("at the vendors", () => {
     const labels = { "hybrid.cluster/ordered-on": "2026-01-03" };
     const server = serverOf(addServer("vps-0"), { serverType: "cpx31", location: "hil", labels });
     createVolume(cloud(), { name: "other\x1b[2J", sizeGb: 100, location: "fsn1" });
-    const text = planText(
+    const text = destructionText(
       "main",
       await planFor([server]),
       settingsSchema.parse(settingsInput()),

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { checks, checksFor } from "../../cli/health/doctor";
+import { coreChecks, checksFor } from "../../cli/health/doctor";
 import { runFeatureCommand } from "../../cli/stack/featureCommand";
 import { readEvents } from "../../cli/deploy/preview/events";
 import { previewReport } from "../../cli/deploy/preview/report";
@@ -11,8 +11,8 @@ const on = settingsWith(features, { probe: { forbidden: "b" } });
 const off = settingsWith(features, {});
 
 it("adds the doctor's checks of enabled features only", () => {
-  expect(checksFor(off, sources)).toEqual(checks);
-  expect(checksFor(on, sources).slice(checks.length)).toMatchObject([{ name: "probe" }]);
+  expect(checksFor(off, sources)).toEqual(coreChecks);
+  expect(checksFor(on, sources).slice(coreChecks.length)).toMatchObject([{ name: "probe" }]);
 });
 
 describe("the command of a feature", () => {

@@ -1,5 +1,4 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { buffer } from "node:stream/consumers";
 import { decodeText } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
@@ -7,22 +6,13 @@ import { bucketFields, parseSheet, type Sheet, type SheetField } from "./sheet";
 
 const hidden: readonly SheetField[] = ["secretKey", "identity", "passphrase", "authenticationKey"];
 
-/** An empty answer means that the sheet has no such line. */
-async function ask({ streams }: Terminal, field: SheetField): Promise<string> {
-  const { password, text } = await import("@clack/prompts");
-  const options = { message: field, input: streams.stdin, output: streams.stderr };
-  const answer: unknown = await (hidden.includes(field) ? password(options) : text(options));
-  if (typeof answer === "symbol") throw new Error("interrupted: nothing was changed");
-  return typeof answer === "string" ? answer.trim() : "";
-}
-
 async function typedSheet(terminal: Terminal): Promise<string> {
   terminal.note("Type the values of the sheet. Leave empty what it does not have.");
   const lines: string[] = [];
   const askFor = async (...fields: readonly SheetField[]): Promise<boolean> => {
     let hasAnswer = false;
     for (const field of fields) {
-      const answer = await ask(terminal, field);
+      const answer = (await terminal.prompt(field, { isHidden: hidden.includes(field) })).trim();
       lines.push(`${field}: ${answer}`);
       hasAnswer ||= answer !== "";
     }
@@ -43,6 +33,6 @@ export async function readSheet(terminal: Terminal, file: string | undefined): P
   if (!isPiped && (!existsSync(file) || statSync(file).isDirectory())) {
     throw new UsageError(`sheet: expected an existing file, got "${file}". Fix: correct the path`);
   }
-  const bytes = isPiped ? await buffer(terminal.streams.stdin) : readFileSync(file);
+  const bytes = isPiped ? await terminal.readInput() : readFileSync(file);
   return parseSheet(decodeText(bytes));
 }

@@ -36,7 +36,7 @@ export function passphrasesOf(directory: string, stack: string): readonly string
 const ciphers = new Map<string, PassphraseCipher>();
 
 /** The passphrase that belongs to an `encryptionsalt`, with its cipher. */
-export function unlock(salt: string, passphrases: readonly string[]) {
+export function matchingPassphrase(salt: string, passphrases: readonly string[]) {
   for (const passphrase of passphrases) {
     const id = JSON.stringify([salt, passphrase]);
     const cipher = ciphers.get(id) ?? new PassphraseCipher(passphrase, salt);
@@ -57,7 +57,7 @@ function saltOf(state: string): string {
 
 function keyOf(state: string, { passphrases, authenticationKey }: OwnerKeys): Buffer | undefined {
   const salt = saltOf(state);
-  if (salt !== "") return unlock(salt, passphrases)?.cipher.keyFor("state backups");
+  if (salt !== "") return matchingPassphrase(salt, passphrases)?.cipher.keyFor("state backups");
   return authenticationKey ? Buffer.from(authenticationKey) : undefined;
 }
 

@@ -10,7 +10,7 @@ import { stackNames } from "../../../config/stackNames";
 import { parseStackFile } from "../../../config/stackText";
 import { valueAt } from "../../../config/values";
 import { parseYaml } from "../../../config/yamlText";
-import { passphrasesOf, unlock } from "./authentication";
+import { passphrasesOf, matchingPassphrase } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { KeyedFolder } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";
@@ -62,7 +62,7 @@ async function secretsOf({ directory, stack, secrets }: BucketSource) {
     const values = await secrets();
     return (key: string) => values[key];
   }
-  const cipher = unlock(salt, passphrasesOf(directory, stack))?.cipher;
+  const cipher = matchingPassphrase(salt, passphrasesOf(directory, stack))?.cipher;
   if (cipher === undefined) {
     throw new BackupError(
       `hybrid:backup: the key of the bucket needs the passphrase of the stack '${stack}', got none or another one. Fix: set PULUMI_CONFIG_PASSPHRASE`,

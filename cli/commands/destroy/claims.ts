@@ -1,5 +1,5 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { type StackRequest, withStack } from "../../stack/cluster/administrator";
+import type { StackContext } from "../../stack/context";
 import type { Claim } from "../../deploy/removal/record";
 import { outputsOf, type Resource } from "../../stack/state/resources";
 
@@ -28,17 +28,18 @@ export const claimsOfVolumes = (volumes: readonly JsonObject[]): readonly Claim[
   });
 
 /** @returns undefined if the Kubernetes API does not respond, or never has */
-export const claimsInCluster = (request: StackRequest): Promise<readonly Claim[] | undefined> =>
-  withStack(request, ({ api }) => api.list("/api/v1/persistentvolumes")).then(
-    claimsOfVolumes,
-    () => undefined,
-  );
+export const claimsInCluster = ({
+  administrator,
+}: Pick<StackContext, "administrator">): Promise<readonly Claim[] | undefined> =>
+  administrator()
+    .then(({ cluster }) => cluster.list("/api/v1/persistentvolumes"))
+    .then(claimsOfVolumes, () => undefined);
 
 /** Any other name of a PersistentVolume was chosen by a person, and may be that of a foreign disk. */
 const isGenerated = ({ volume }: Claim): boolean =>
   /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(volume);
 
-export const claimOfVolume = (
+export const claimOfHetznerVolume = (
   claims: readonly Claim[],
   { id, name }: { readonly id: number; readonly name: string },
 ): Claim | undefined =>

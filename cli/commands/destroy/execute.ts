@@ -1,9 +1,8 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../config/messageOf";
-import type { PulumiCli } from "../../../config/pulumi/cli";
 import { resourceType } from "../../../config/resourceTypes";
-import type { Progress } from "../../base/terminal/progress";
-import { type EngineContext, engineFailure, runEngine } from "../../stack/state/runEngine";
+import { isTransient, NotYet } from "../../base/wait";
+import type { StackContext } from "../../stack/context";
+import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import type { Accounts } from "../../deploy/removal/accounts";
 import {
   deleteVolume,
@@ -20,42 +19,40 @@ import { without } from "../../deploy/removal/stateEdits";
 
 /* The steps after the confirmation. Each of them can be repeated. */
 
-export interface DestroyContext extends EngineContext {
-  readonly stack: string;
-  readonly pulumi: PulumiCli;
+export type DestroySteps = Pick<
+  StackContext,
+  "stack" | "pulumi" | "run" | "progress" | "wait" | "interruption"
+> & {
   readonly accounts: Accounts;
-  readonly progress: Progress;
-  readonly interruption: AbortSignal;
   readonly logFile: string;
-}
-
-const waitMinutes = 3;
+};
 
 /** Repeats `act` until it finds nothing to do. @param act returns what it has worked on */
-async function untilDone(
-  { progress, interruption }: DestroyContext,
+function untilDone(
+  { progress, wait, interruption }: DestroySteps,
+  what: string,
   act: () => Promise<readonly string[]>,
-): Promise<void> {
-  const deadline = performance.now() + waitMinutes * 60_000;
-  for (let round = 0; ; round += 1) {
+): Promise<undefined> {
+  const look = async (): Promise<NotYet | undefined> => {
     interruption.throwIfAborted();
-    const open = await act();
-    if (open.length === 0) return;
-    if (performance.now() > deadline)
-      throw new Error(`${open.join(", ")}: unchanged after ${waitMinutes} minutes`);
-    progress.status(open.join(", "));
-    if (round > 0) await sleep(2_000, undefined, { signal: interruption });
-  }
+    const open = (await act()).join(", ");
+    if (open === "") return undefined;
+    progress.status(open);
+    return new NotYet(open);
+  };
+  // `inventoryOf` wraps the error of a vendor.
+  const tolerates = (error: unknown): boolean => isTransient((error as Error).cause ?? error);
+  return wait.until(look, { what, seconds: 180, pollSeconds: 2, tolerates });
 }
 
 const isAmong = (some: readonly { readonly id: number }[], id: number | null): boolean =>
   some.some((one) => one.id === id);
 
 /** Lets Hetzner delete the servers and the addresses of the state, but no other address with its server. */
-export async function removeProtections(context: DestroyContext, plan: DestroyPlan): Promise<void> {
+export async function removeProtections(context: DestroySteps, plan: DestroyPlan): Promise<void> {
   const vps = context.accounts.vps?.client;
   if (vps === undefined) return;
-  await untilDone(context, async () => {
+  await untilDone(context, "the removal of the protections", async () => {
     const now: HetznerObjects = await hetznerObjects(vps);
     const adopted = now.addresses.filter(
       (one) =>
@@ -90,7 +87,7 @@ const missingAccounts: readonly (readonly [RegExp, RegExp])[] = [
  * a second attempt follows a refresh, which omits the VMs: it would wait for their guest agents.
  */
 export async function deleteResources(
-  context: DestroyContext,
+  context: DestroySteps,
   { deleted }: DestroyPlan,
 ): Promise<void> {
   const { pulumi, interruption } = context;
@@ -125,12 +122,12 @@ export async function deleteResources(
 }
 
 /** Deletes the disks of the claims. One that fails does not keep the others. */
-export async function deleteVolumes(context: DestroyContext, plan: DestroyPlan): Promise<void> {
+export async function deleteVolumes(context: DestroySteps, plan: DestroyPlan): Promise<void> {
   const { accounts, interruption } = context;
   const { vps, home } = accounts;
   const failures = new Map<string, string>();
   const started = new Set<string>();
-  await untilDone(context, async () => {
+  await untilDone(context, "the deletion of the volumes", async () => {
     const now = await inventoryOf(accounts);
     const open: string[] = [];
     const attempt = async (

@@ -20,13 +20,13 @@ const snapshotSchema = z.object({
 });
 
 export type Server = z.infer<typeof serverSchema>;
-export type Address = z.infer<typeof addressSchema>;
+export type HetznerAddress = z.infer<typeof addressSchema>;
 export type Volume = z.infer<typeof volumeSchema>;
 
 /** The objects of a project that have a price, of the kinds that a cluster uses. */
 export interface HetznerObjects {
   readonly servers: readonly Server[];
-  readonly addresses: readonly Address[];
+  readonly addresses: readonly HetznerAddress[];
   readonly volumes: readonly Volume[];
   readonly snapshots: readonly z.infer<typeof snapshotSchema>[];
 }
@@ -57,13 +57,13 @@ export const unprotectServer = (hetzner: Hetzner, { id }: Server): Promise<unkno
     accepted,
   });
 
-export const unprotectAddress = (hetzner: Hetzner, { id }: Address): Promise<unknown> =>
+export const unprotectAddress = (hetzner: Hetzner, { id }: HetznerAddress): Promise<unknown> =>
   hetzner.request("POST", `primary_ips/${id}/actions/change_protection`, {
     body: { delete: false },
     accepted,
   });
 
-export const keepAddress = (hetzner: Hetzner, { id }: Address): Promise<unknown> =>
+export const keepAddress = (hetzner: Hetzner, { id }: HetznerAddress): Promise<unknown> =>
   hetzner.request("PUT", `primary_ips/${id}`, { body: { auto_delete: false }, accepted });
 
 export const deleteVolume = (hetzner: Hetzner, { id }: Volume): Promise<unknown> =>

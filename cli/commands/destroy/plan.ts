@@ -1,8 +1,8 @@
 import { numberAt, objectsAt, textAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Accounts } from "../../deploy/removal/accounts";
-import { claimOfDisk, claimOfVolume } from "./claims";
-import type { Address, Server, Volume } from "./hetzner";
+import { claimOfDisk, claimOfHetznerVolume } from "./claims";
+import type { HetznerAddress, Server, Volume } from "./hetzner";
 import type { Inventory } from "./inventory";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../deploy/removal/record";
@@ -24,7 +24,7 @@ export interface DestroyPlan extends Fates {
   /** The host of each VM that has moved, by URN. */
   readonly hosts: ReadonlyMap<string, string>;
   readonly servers: readonly Server[];
-  readonly addresses: readonly Address[];
+  readonly addresses: readonly HetznerAddress[];
   /** IDs of the addresses that the servers were given, and that the state lacks. They must outlive them. */
   readonly adoptedAddresses: readonly number[];
   readonly volumes: readonly Claimed<Volume>[];
@@ -65,10 +65,10 @@ function atHetzner({ fates, claims, accounts, inventory: { vps } }: Input) {
     .flatMap((server) => objectsAt(inputsOf(server), "publicNets"))
     .map((network) => numberAt(network, "ipv4"))
     .filter((id) => !addresses.some((address) => address.id === id));
-  const endsWithServer = ({ id, assignee_id, auto_delete }: Address): boolean =>
+  const endsWithServer = ({ id, assignee_id, auto_delete }: HetznerAddress): boolean =>
     auto_delete && isOurs(assignee_id) && !adoptedAddresses.includes(id);
   const volumes = vps.volumes.flatMap((volume) => {
-    const claim = claimOfVolume(claims, volume)?.name;
+    const claim = claimOfHetznerVolume(claims, volume)?.name;
     const isOfOwner = [...fates.kept, ...fates.deleted].some(
       ({ type, id }) => type === resourceType.volume && id === `${volume.id}`,
     );

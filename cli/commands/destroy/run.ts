@@ -1,29 +1,25 @@
-import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
-import { PulumiCli } from "../../../config/pulumi/cli";
-import { withFix } from "../../../config/pulumi/error";
 import { type ExportedState, pendingOperations } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
-import type { Settings, Site } from "../../../config/schema";
+import type { Site } from "../../../config/schema";
 import { addressNote } from "../../deploy/adminAddress/note";
 import { backUpStateNow } from "../../backups/state/backUp";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
 import { removeJournal } from "../../backups/loss/journal";
-import { askLine } from "../../base/terminal/askLine";
 import { printable } from "../../base/terminal/printable";
-import { Progress } from "../../base/terminal/progress";
-import { settingsOf } from "../../stack/settings";
+import { extended } from "../../stack/context";
+import { logFileOf } from "../../stack/state/runEngine";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import { claimsInCluster, claimsInState } from "./claims";
-import { deleteResources, deleteVolumes, type DestroyContext, removeProtections } from "./execute";
+import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } from "./execute";
 import { inventoryOf, requireTokens } from "./inventory";
 import { type DestroyPlan, isEmptyPlan, planOf, survivorsOf } from "./plan";
 import { type Destruction, destructionIn, withDestruction } from "../../deploy/removal/record";
 import { fatesOf, keyOf, nameOf } from "../../stack/state/resources";
 import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal/stateEdits";
-import { planText, stayingLines } from "./text";
+import { destructionText, stayingLines } from "./text";
 
 type DestroyInvocation = Invocation<{
   readonly confirm: string | undefined;
@@ -52,15 +48,11 @@ const killedCreations = (state: ExportedState, stack: string): readonly string[]
     );
 
 /** Reads the state, the claims and the vendors' lists. */
-async function survey(
-  invocation: DestroyInvocation,
-  settings: Settings,
-  pulumi: PulumiCli,
-): Promise<Survey> {
-  const { stack, options, interruption } = invocation;
+async function survey(invocation: DestroyInvocation): Promise<Survey> {
+  const { stack, options, settings } = invocation;
   const skippedSite = options.skipSite as Site | undefined;
-  removeCorruptAttributes(await pulumi.backendUrl());
-  const state = await pulumi.decryptedState();
+  removeCorruptAttributes(await invocation.state.backendUrl());
+  const state = await invocation.state.decrypted();
   const { resources } = state.deployment;
   const fates = fatesOf(resources, skippedSite);
   const accounts = accountsOf(invocation, resources, skippedSite);
@@ -70,13 +62,7 @@ async function survey(
   let claims = started?.claims ?? claimsInState(fates.inCluster);
   if (options.keepVolumes) claims = [];
   else if (started === undefined && fates.inCluster.length > 0) {
-    const request = {
-      name: stack,
-      command: "hybrid destroy",
-      signal: interruption,
-      log: () => undefined,
-    };
-    const live = await claimsInCluster(request);
+    const live = await claimsInCluster(invocation);
     claims = [...(live ?? []), ...claims];
     if (live === undefined) {
       const note = await addressNote(invocation);
@@ -105,15 +91,15 @@ async function survey(
 }
 
 async function requireName(
-  { stack, options, interruption }: DestroyInvocation,
+  { stack, options, terminal }: DestroyInvocation,
   cluster: string,
 ): Promise<void> {
   const answer =
-    options.confirm ?? (await askLine("To delete it, type the name of the cluster:", interruption));
+    options.confirm ?? (await terminal.ask("To delete it, type the name of the cluster:"));
   if (answer === cluster) return;
   const got = answer === "" ? "nothing" : `"${printable(answer, 80)}"`;
   const fix =
-    process.stdin.isTTY && options.confirm === undefined
+    terminal.isInteractive && options.confirm === undefined
       ? "run the command again"
       : `hybrid destroy --stack ${stack} --confirm ${cluster}`;
   const message = `expected the name of the cluster, "${cluster}", got ${got}${options.yes ? "; --yes does not replace it" : ""}. Nothing was deleted. Fix: ${fix}`;
@@ -122,7 +108,8 @@ async function requireName(
     : new UsageError(`--confirm: ${message}`);
 }
 
-async function backUpState(invocation: DestroyInvocation, progress: Progress): Promise<void> {
+async function backUpState(invocation: DestroyInvocation): Promise<void> {
+  const { progress } = invocation;
   try {
     const log = (line: string): void => {
       progress.log(`${line}\n`);
@@ -142,16 +129,16 @@ async function backUpState(invocation: DestroyInvocation, progress: Progress): P
 /** Backs up the state, then records the start in it, and removes what ends with the nodes. */
 async function begin(
   invocation: DestroyInvocation,
-  context: DestroyContext,
+  context: DestroySteps,
   { plan, destruction, isContinued }: Survey,
 ): Promise<void> {
   const { pulumi, progress, interruption } = context;
   const { done } = await progress.phase("checking the lock", async () =>
-    unlock(pulumi, await pulumi.backendUrl()),
+    unlock(pulumi, await invocation.state.backendUrl()),
   );
   for (const line of done) progress.say(line);
   // The backup of a half-destroyed state would be the newest.
-  if (!isContinued && !invocation.options.skipBackup) await backUpState(invocation, progress);
+  if (!isContinued && !invocation.options.skipBackup) await backUpState(invocation);
   const state = await pulumi.state();
   const shown = [...plan.kept, ...plan.inCluster, ...plan.deleted, ...plan.gone].map(keyOf);
   const known = new Set(shown);
@@ -165,11 +152,7 @@ async function begin(
   await pulumi.importState(withDestruction(withHosts(reduced, plan.hosts), destruction));
 }
 
-async function destroy(
-  context: DestroyContext,
-  plan: DestroyPlan,
-  isWhole: boolean,
-): Promise<void> {
+async function destroy(context: DestroySteps, plan: DestroyPlan, isWhole: boolean): Promise<void> {
   const { stack, pulumi, progress, interruption } = context;
   try {
     await progress.phase("removing the protections", () => removeProtections(context, plan));
@@ -190,7 +173,7 @@ const left = (where: string): string => `This is left ${where}`;
 
 /** The vendors have the last word. @returns the exit code */
 async function report(
-  context: DestroyContext,
+  context: DestroySteps,
   { plan, destruction }: Survey,
   skippedSite?: string,
 ): Promise<number> {
@@ -222,17 +205,15 @@ async function report(
 }
 
 export async function run(invocation: DestroyInvocation): Promise<number> {
-  const { directory, stack, options, interruption } = invocation;
-  const progress = new Progress({ isVerbose: options.verbose });
-  const settings = settingsOf(directory, stack);
-  const pulumi = new PulumiCli({ stack, cwd: directory, interrupts: "nobody", explain: withFix });
+  // An invalid stack file is refused before Pulumi can rewrite it.
+  const { stack, options, settings, progress, interruption } = invocation;
   const beforeStart = (error: unknown): never => {
     throw interruption.aborted
       ? new Error("interrupted: this run has deleted nothing", { cause: error })
       : error;
   };
   const found = await progress
-    .phase("asking the cluster and the vendors", () => survey(invocation, settings, pulumi))
+    .phase("asking the cluster and the vendors", () => survey(invocation))
     .catch(beforeStart);
   const { accounts, plan, destruction, isContinued, warnings } = found;
   if (isEmptyPlan(plan) && !isContinued) {
@@ -247,10 +228,13 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     );
     return exitCodes.success;
   }
-  const logFile = path.join(directory, ".tools", "log", `destroy-${path.basename(stack)}.log`);
-  const context = { stack, pulumi, accounts, progress, interruption, logFile, run: invocation.run };
+  const context = extended(invocation, {
+    accounts,
+    pulumi: invocation.pulumi.with({ interrupts: "nobody" }),
+    logFile: logFileOf(invocation, "destroy"),
+  });
   if (isContinued) progress.say("An earlier run has not ended. This one continues it.");
-  progress.say(planText(destruction.cluster, plan, settings, warnings));
+  progress.say(destructionText(destruction.cluster, plan, settings, warnings));
   await requireName(invocation, destruction.cluster)
     .then(() => begin(invocation, context, found))
     .catch(beforeStart);

@@ -143,7 +143,7 @@ function keptRows({ kept }: DestroyPlan, settings: Settings): readonly Row[] {
 }
 
 /** What the owner reads before the question. */
-export function planText(
+export function destructionText(
   cluster: string,
   plan: DestroyPlan,
   settings: Settings,

@@ -1,11 +1,8 @@
 import { nearest } from "../../../config/nearest";
-import { loadSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Check } from "../../health/checks/check";
-import { checksFor, checks as coreChecks } from "../../health/doctor";
-import { createContext } from "../../stack/createContext";
+import { checksFor, coreChecks } from "../../health/doctor";
 import { formatJson, formatText } from "../../health/checks/report";
 import { maskSecrets } from "../../base/terminal/printable";
 import { exitCode, runChecks } from "../../health/checks/runChecks";
@@ -35,17 +32,16 @@ function selectChecks(checks: readonly Check[], only: readonly string[]): readon
   return checks.filter(({ name }) => only.length === 0 || only.includes(name));
 }
 
-export async function run({
-  directory,
-  stack,
-  options: { json, only },
-}: Pick<Invocation<Options>, "directory" | "stack" | "options">): Promise<number> {
-  const context = createContext(directory, stack, loadSettings(directory, stack, features));
+export async function run(context: Invocation<Options>): Promise<number> {
+  const { stack, state, terminal } = context;
+  const { json, only } = context.options;
+  // One export serves the settings and all checks. Each check that needs it reports its failure.
+  if (only.length === 0) await Promise.allSettled([state.decrypted(), state.overview()]);
   const selected = selectChecks(checksFor(context.settings), only);
-  if (!json) process.stderr.write(`running ${selected.length} checks; nothing is changed …\n`);
+  if (!json) terminal.note(`running ${selected.length} checks; nothing is changed …`);
   const results = await runChecks(context, selected);
   const secrets = Object.values(await context.secrets().catch(() => ({})));
   const report = json ? formatJson(stack, results) : formatText(results);
-  process.stdout.write(maskSecrets(report, secrets));
+  terminal.print(maskSecrets(report, secrets).trimEnd());
   return ([exitCodes.success, exitCodes.failure, exitCodes.incomplete] as const)[exitCode(results)];
 }

@@ -3,7 +3,11 @@ import path from "node:path";
 import { canonicalRoots } from "../../../config/certificates/roots";
 import { readStackFile } from "../../../config/stackFile";
 import { decodeText } from "../../../config/yamlText";
-import { authenticationKeyOf, passphrasesOf, unlock } from "../../backups/state/authentication";
+import {
+  authenticationKeyOf,
+  passphrasesOf,
+  matchingPassphrase,
+} from "../../backups/state/authentication";
 import type { StateSource } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
@@ -30,7 +34,7 @@ async function stackKey({ directory, stack, pulumi }: StateSource): Promise<Part
     if (authenticationKey !== undefined) return { authenticationKey };
     throw new Error(`${stack}: the state has no seed yet. Fix: hybrid up --stack ${stack}`);
   }
-  const passphrase = unlock(salt, passphrasesOf(directory, stack))?.passphrase;
+  const passphrase = matchingPassphrase(salt, passphrasesOf(directory, stack))?.passphrase;
   if (passphrase !== undefined) return { passphrase };
   throw new UsageError(
     `PULUMI_CONFIG_PASSPHRASE: expected the passphrase of the stack '${stack}', got an empty or another one. Fix: set it`,

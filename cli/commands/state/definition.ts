@@ -86,6 +86,7 @@ export const stateForgetHomeCommand = defineCommand({
   summary: "let the next deployment drop an unreachable home, without a call to Proxmox",
   stack: true,
   needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+  rewritesStackFile: true,
   examples: ["hybrid state forget-home"],
   load: () => import("./forget"),
 });

@@ -3,16 +3,17 @@ import { backupNamespace, backupSites } from "../../../config/backups/server";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import { Connection, isNotFound } from "../../../components/kubernetes/connection";
+import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { endOf } from "../../backups/server/maintenance";
 import { maximumAgeHours } from "../../backups/age";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import { checkMaintenance } from "./backupMaintenance";
+import { deployedCluster } from "./deployedCluster";
 import { checkOtherBackups } from "./otherBackups";
 
 /** Reads the Jobs, not the bucket: a failed run can also have written a snapshot. */
 export async function checkAppBackup(
-  connection: Connection,
+  connection: Pick<Connection, "ask">,
   app: string,
   now: Date,
 ): Promise<Finding> {
@@ -36,7 +37,8 @@ export async function checkAppBackup(
 /** Checks that the volumes of each application, the other claims and the buckets have a recent, intact backup. */
 export const appBackups: Check = {
   name: "app-backups",
-  run: async ({ settings, state, now }) => {
+  run: async (context) => {
+    const { settings, now } = context;
     const names = appsIn(settings)
       .filter((app) => backedUpPaths(app).length > 0)
       .map(({ name }) => name);
@@ -46,10 +48,9 @@ export const appBackups: Check = {
       return [{ ...problem("backup", seen, "set hybrid:backup (docs/backups.md)"), isUnset: true }];
     }
     if (backupSites(settings).length === 0) return [];
-    const { kubeconfig } = await state.outputs();
+    const connection = await deployedCluster(context);
     const notDeployed = (name: string): Finding => ok(name, "its backup is not deployed yet");
-    if (typeof kubeconfig !== "string") return names.map(notDeployed);
-    const connection = Connection.fromKubeconfig(kubeconfig);
+    if (connection === undefined) return names.map(notDeployed);
     const findings = await Promise.all([
       ...names.map((name) =>
         checkAppBackup(connection, name, now).catch((error: unknown) =>

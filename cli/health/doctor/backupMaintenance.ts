@@ -1,5 +1,4 @@
 import { allRepositories } from "../../../components/backup/scripts";
-import type { Connection } from "../../../components/kubernetes/connection";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { maintenanceCronJob, readMaintenance } from "../../backups/server/maintenance";
@@ -27,7 +26,7 @@ function bucketOf(cronJob: Json): string {
 
 /** Reports each repository in which the last maintenance found a fault, and a maintenance that does not run. */
 export async function checkMaintenance(
-  connection: Connection,
+  connection: Parameters<typeof readMaintenance>[0],
   now: Date,
 ): Promise<readonly Finding[]> {
   const cronJob = await maintenanceCronJob(connection);

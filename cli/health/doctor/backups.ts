@@ -49,7 +49,7 @@ function missingJobs({ settings }: CheckContext): readonly Finding[] {
 }
 
 /** Checks that the buckets have recent backups of etcd, the DNS database, Vault and the features. */
-export const backups: Check = {
+export const copies: Check = {
   name: "copies",
   run: async (context) => {
     const findings = backupJobs(context.settings).map((job) =>

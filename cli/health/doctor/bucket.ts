@@ -4,7 +4,7 @@ import { backupFoldersOf, type WrittenFolder } from "../../stack/bucket/folders"
 import {
   clusterFolder,
   isMarker,
-  namesIn,
+  namesInFolder,
   ownMarker,
   RefusedError,
 } from "../../stack/bucket/owner";
@@ -48,7 +48,7 @@ export async function folderFindings(
   const subject = `${folder.bucket}/${folder.prefix}`;
   let names: readonly string[];
   try {
-    names = await namesIn(context, folder);
+    names = await namesInFolder(context, folder);
   } catch (error) {
     if (error instanceof RefusedError) return [problem(subject, error.message, error.fix)];
     throw error;

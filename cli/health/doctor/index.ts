@@ -4,7 +4,7 @@ import type { Settings } from "../../../config/schema";
 import type { Check } from "../checks/check";
 import { addresses } from "./addresses";
 import { appBackups } from "./appBackups";
-import { backups } from "./backups";
+import { copies } from "./backups";
 import { bucket } from "./bucket";
 import { certificates } from "./certificates";
 import { clock } from "./clock";
@@ -20,10 +20,10 @@ import { secretsSet } from "./secretsSet";
 import { stateBackup } from "./stateBackup";
 import { support } from "./support";
 import { versions } from "./versions";
-import { volumes } from "./volumes";
+import { orphanedDisks } from "./volumes";
 
 /** The checks of the core in the order of the report. Each check follows the checks of its prerequisites. */
-export const checks: readonly Check[] = [
+export const coreChecks: readonly Check[] = [
   versions,
   secretsSet,
   placeholders,
@@ -37,12 +37,12 @@ export const checks: readonly Check[] = [
   lock,
   stateBackup,
   bucket,
-  backups,
+  copies,
   appBackups,
   prices,
   support,
   pins,
-  volumes,
+  orphanedDisks,
 ];
 
 /**
@@ -51,7 +51,7 @@ export const checks: readonly Check[] = [
  * @param sources the folder that contains `features`
  */
 export const checksFor = (settings: Settings, sources?: string): readonly Check[] => [
-  ...checks.filter(({ site }) => site === undefined || hasSite(settings, site)),
+  ...coreChecks.filter(({ site }) => site === undefined || hasSite(settings, site)),
   ...(settings.features ?? []).flatMap(
     ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
   ),

@@ -1,4 +1,5 @@
 import { pinsChecked } from "../../../catalog/checked";
+import { daysBetween } from "../../../config/values";
 import { type Check, ok, warning } from "../checks/check";
 
 const maximumAgeDays = 90;
@@ -9,9 +10,8 @@ export const pins: Check = {
   run: ({ now }) =>
     Promise.resolve(
       Object.entries(pinsChecked).map(([subject, day]) => {
-        const days = Math.floor((now.getTime() - Date.parse(day)) / 86_400_000);
         const seen = `advisories read on ${day}`;
-        return days <= maximumAgeDays
+        return daysBetween(day, now.toISOString()) <= maximumAgeDays
           ? ok(subject, seen)
           : warning(
               subject,

@@ -1,21 +1,18 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { topologyOf } from "../../../config/planning/topology";
-import { Connection } from "../../../components/kubernetes/connection";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import type { CheckContext } from "../../stack/checkContext";
 import { UnavailableError } from "../../base/unavailableError";
+import { deployedCluster } from "./deployedCluster";
 import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";
 import { requireSecret } from "../../stack/secrets";
 
 /** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
 export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {
-  const { kubeconfig } = await context.state.outputs();
-  if (typeof kubeconfig !== "string") return [];
+  const cluster = await deployedCluster(context);
   try {
-    const connection = Connection.fromKubeconfig(kubeconfig);
-    const list = await connection.ask({ method: "GET", path: "/api/v1/persistentvolumes" });
-    return objectsAt(list, "items");
+    return (await cluster?.list("/api/v1/persistentvolumes")) ?? [];
   } catch (error) {
     // Without this list, every disk would be reported as orphaned.
     throw new UnavailableError(messageOf(error), "kubectl get persistentvolumes");
@@ -57,7 +54,7 @@ async function checkVendor(
 }
 
 /** Checks that the CSI drivers left no disks that the cluster does not use. */
-export const volumes: Check = {
+export const orphanedDisks: Check = {
   name: "volumes",
   run: async (context) => {
     const used = (await persistentVolumes(context)).map((volume) => {

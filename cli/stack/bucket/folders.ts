@@ -1,20 +1,13 @@
+import { filledPrefix } from "../../../config/backups/destination";
+import { ownBuckets } from "../../../config/backups/schema";
 import { readStackFile } from "../../../config/stackFile";
 import { parseStackFile } from "../../../config/stackText";
 import { textOrEmpty, valueAt } from "../../../config/values";
 import { features } from "../../../features";
 
-/** Each kind of backup: its own setting, the default prefix of that, and its folder below that of `hybrid:backup`. */
-const kinds = [
-  ["cluster.etcd.snapshots", "etcd", "etcd"],
-  ["vault.snapshots", "vault", "vault"],
-  ["dns.backup", "galera", "dns"],
-  ["postgres.backup", "postgres", "postgres"],
-  ["appBackups", "apps", "volumes"],
-] as const;
-
 export interface WrittenFolder {
   /** The path of the setting that only this kind of backup has. */
-  readonly kind: (typeof kinds)[number][0];
+  readonly kind: string;
   /** The path at which the owner wrote the bucket. */
   readonly setting: string;
   readonly host: string;
@@ -26,13 +19,15 @@ export interface WrittenFolder {
 export function backupFoldersOf(directory: string, stack: string): readonly WrittenFolder[] {
   const { sections } = parseStackFile(readStackFile(directory, stack), features);
   const text = (path: string): string => textOrEmpty(valueAt(sections, ...path.split(".")));
-  return kinds.flatMap(([kind, ownPrefix, below]) => {
+  const names = {
+    backup: { prefix: text("backup.prefix") || undefined },
+    cluster: { name: text("cluster.name") },
+  };
+  return Object.entries(ownBuckets).flatMap(([folder, { setting: kind, prefix: ownPrefix }]) => {
     const setting = [kind, "backup"].find((path) => text(`${path}.bucket`) !== "");
     if (setting === undefined) return [];
     const prefix =
-      setting === kind
-        ? text(`${kind}.prefix`) || ownPrefix
-        : `${text("backup.prefix") || text("cluster.name")}/${below}`;
+      setting === kind ? text(`${kind}.prefix`) || ownPrefix : filledPrefix(names, folder);
     const host = URL.parse(text(`${setting}.endpoint`))?.host ?? "";
     return { kind, setting, host, folder: `${text(`${setting}.bucket`)}/${prefix}` };
   });

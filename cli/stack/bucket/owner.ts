@@ -2,7 +2,7 @@ import { backupFolder, backupPrefix } from "../../../config/backups/destination"
 import type { BucketSettings } from "../../../config/bucketSchema";
 import { deriveKey } from "../../../config/keys/derive";
 import { seedIn } from "../../../config/keys/seed";
-import type { CheckContext } from "../checkContext";
+import type { StackContext } from "../context";
 import { UnavailableError } from "../../base/unavailableError";
 import { RcloneError } from "./bucket";
 
@@ -13,13 +13,17 @@ const markerStart = "cluster-";
 export const isMarker = (name: string): boolean => name.startsWith(markerStart);
 
 /** The name of this cluster's file; undefined until a deployment has created the seed. */
-export async function ownMarker({ state }: CheckContext): Promise<string | undefined> {
+export async function ownMarker({
+  state,
+}: Pick<StackContext, "state">): Promise<string | undefined> {
   const seed = seedIn((await state.decrypted()).deployment.resources);
   return seed && markerStart + deriveKey(seed, "backups", "owner").toString("hex", 0, 8);
 }
 
 /** The folder of the cluster; undefined without `hybrid:backup`. */
-export function clusterFolder({ settings }: CheckContext): BucketSettings | undefined {
+export function clusterFolder({
+  settings,
+}: Pick<StackContext, "settings">): BucketSettings | undefined {
   const state = backupFolder(settings, "state");
   return state && { ...state, prefix: backupPrefix(settings) };
 }
@@ -61,15 +65,17 @@ const explained =
   };
 
 /** The names in the folder. That of a subfolder ends with a slash. @throws UnavailableError */
-export const namesIn = (
-  context: CheckContext,
+export const namesInFolder = (
+  context: Pick<StackContext, "bucket">,
   folder: BucketSettings,
 ): Promise<readonly string[]> => context.bucket.folder(folder).names().catch(explained(folder));
 
 /** Marks the folder as that of this cluster, unless a cluster has done so. @throws UnavailableError */
-export async function claimFolder(context: CheckContext): Promise<void> {
+export async function claimFolder(
+  context: Pick<StackContext, "settings" | "state" | "bucket">,
+): Promise<void> {
   const folder = clusterFolder(context);
-  if (folder === undefined || (await namesIn(context, folder)).some(isMarker)) return;
+  if (folder === undefined || (await namesInFolder(context, folder)).some(isMarker)) return;
   const marker = await ownMarker(context);
   if (marker === undefined) return;
   await context.bucket

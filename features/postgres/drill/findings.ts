@@ -1,5 +1,10 @@
 import { readFileSync } from "node:fs";
-import { backups } from "../../../cli/health/doctor/backups";
+import { copies } from "../../../cli/health/doctor/backups";
+import { ApiServers, type Route } from "../../../cli/stack/cluster/apiServers";
+import { Cluster } from "../../../cli/stack/cluster/cluster";
+import type { Administrator } from "../../../cli/stack/cluster/openAdministrator";
+import type { StackContext } from "../../../cli/stack/context";
+import { accessOfText } from "../../../components/kubernetes/clusterAccess";
 import { run } from "../../../config/processes";
 import type { Context } from "../../../lab/pods/podDrill";
 import { plainEndpoint } from "../../../lab/volumes/bucket";
@@ -10,9 +15,16 @@ import { fakeContext } from "../../../tests/support/runHybrid";
 /** What the doctor reports about a subject, with `N` for each number. */
 export async function findingsOf(context: Context, subject: string): Promise<readonly string[]> {
   const kubeconfig = readFileSync(context.stage.kubeconfigFile, "utf8");
-  const parts = fakeContext({
+  const route = (): Route => ({
+    ...accessOfText(kubeconfig),
+    files: context.stage.kubeconfigFile,
+    identify: () => Promise.resolve({ name: "the cluster of the drill" }),
+  });
+  const servers = new ApiServers(route, () => undefined);
+  const parts: StackContext = fakeContext({
     settings: settingsWith(),
     // The drill has no state.
+    administrator: () => Promise.resolve({ cluster: new Cluster(servers, parts) } as Administrator),
     state: Object.assign(fakeContext().state, { outputs: () => Promise.resolve({ kubeconfig }) }),
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
     run: (name, args, { variables = {} } = {}) => {
@@ -24,7 +36,9 @@ export async function findingsOf(context: Context, subject: string): Promise<rea
       return run(name, args, { env: { PATH, KUBECACHEDIR, ...Object.fromEntries(own) } });
     },
   });
-  return (await Promise.all([...doctor, backups].map((check) => check.run(parts))))
+  const findings = await Promise.all([...doctor, copies].map((check) => check.run(parts)));
+  servers.close();
+  return findings
     .flat()
     .filter((one) => one.subject.startsWith(subject))
     .map(({ outcome, seen }) => `${outcome}: ${seen.replaceAll(/[\d.]+/g, "N")}`);

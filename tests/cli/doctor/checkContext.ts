@@ -2,7 +2,7 @@ import type { Finding } from "../../../cli/health/checks/check";
 import type { CheckContext } from "../../../cli/stack/checkContext";
 import { extended, type RunProgram, type StackContext } from "../../../cli/stack/context";
 import { StackState } from "../../../cli/stack/state/stackState";
-import { checks } from "../../../cli/health/doctor";
+import { coreChecks } from "../../../cli/health/doctor";
 import { type CheckResult, runChecks } from "../../../cli/health/checks/runChecks";
 import { thisMachine } from "../../../cli/base/machine";
 import { fakeContext, fakeMachine, hetznerAt } from "../../support/runHybrid";
@@ -61,7 +61,7 @@ export function checkContext(input: ContextInput): StackContext {
 export const runCheck = (context: CheckContext, name: string): Promise<readonly CheckResult[]> =>
   runChecks(
     context,
-    checks.filter((check) => check.name === name),
+    coreChecks.filter((check) => check.name === name),
   );
 
 /** Findings as `problem hcloudToken`. */

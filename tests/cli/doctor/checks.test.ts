@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:net";
 import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
 import { pinsChecked } from "../../../catalog/checked";
-import { checks } from "../../../cli/health/doctor";
+import { coreChecks } from "../../../cli/health/doctor";
 import { requiredPrivileges } from "../../../cli/health/doctor/proxmoxToken";
 import { UnavailableError } from "../../../cli/base/unavailableError";
 import { formatText } from "../../../cli/health/checks/report";
@@ -200,6 +200,15 @@ describe("the check of the backups", () => {
     ]);
   });
 
+  it("does not take a missing bucket for one without backups", async () => {
+    const run = () => ran({ code: 3, stderr: "directory not found" });
+    const [found] = await check("copies", { settings: backupSettings, run });
+    expect(found).toMatchObject({
+      outcome: "problem",
+      seen: `backups at ${stub.origin} was not found`,
+    });
+  });
+
   it("reports unknown if the bucket rejects the access key", async () => {
     world = { ...healthy, bucketKeyId: "another" };
     const found = await check("copies", { settings: backupSettings });
@@ -391,7 +400,7 @@ describe("the doctor", () => {
     });
     const found = await runChecks(
       context,
-      checks.filter(({ name }) => ["hetzner", "proxmox", "prices"].includes(name)),
+      coreChecks.filter(({ name }) => ["hetzner", "proxmox", "prices"].includes(name)),
     );
     expect(found.map(({ check, outcome }) => `${check} ${outcome}`)).toEqual([
       "hetzner unknown",
@@ -407,7 +416,7 @@ describe("the doctor", () => {
     const context = checkContext({ origin: stub.origin, settings: backupSettings });
     await runChecks(
       context,
-      checks.filter(({ name }) => name !== "lock"),
+      coreChecks.filter(({ name }) => name !== "lock"),
     );
     const changes = stub.requests.filter((request) => !/^(GET|HEAD) /.test(request));
     expect([...new Set(changes)]).toEqual(["PUT /v1/servers/0"]);

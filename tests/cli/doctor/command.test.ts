@@ -149,7 +149,7 @@ describeCommand("hybrid doctor", () => {
     const withoutSalt = original.replace(/^encryptionsalt: .*\n/m, "");
     expect(withoutSalt).not.toBe(original);
     writeFileSync(stackFile(), withoutSalt);
-    const { all } = await doctor(["--stack", stack, "--only", "secrets"]);
+    const { all } = await doctor(["--stack", stack]);
     const after = readFileSync(stackFile(), "utf8");
     writeFileSync(stackFile(), original);
     expect(after).toBe(withoutSalt);

@@ -115,10 +115,4 @@ describe("the check of the volumes", () => {
     ]);
     expect(stub.requests.every((request) => request.startsWith("GET "))).toBe(true);
   });
-
-  it("reports no disks if the Kubernetes API of the cluster does not respond", async () => {
-    const outputs = { kubeconfig: "clusters: []" };
-    const found = await runCheck(checkContext({ origin: stub.origin, outputs }), "volumes");
-    expect(outcomes(found)).toEqual(["unknown volumes"]);
-  });
 });

@@ -1,5 +1,5 @@
 import { backupFolder, backupPrefix } from "../../../../config/backups/destination";
-import { type BackupFolder, backupSchedules } from "../../../../config/backups/schema";
+import { type BackupFolder, backupSchedules, ownBuckets } from "../../../../config/backups/schema";
 import { writtenBuckets } from "../../../../config/backups/writtenBuckets";
 import type { BucketSettings } from "../../../../config/bucketSchema";
 import type { Settings } from "../../../../config/schema";
@@ -7,18 +7,12 @@ import { RcloneError } from "../../../stack/bucket/bucket";
 import type { RestoreRun } from "../context";
 import type { StackKeys } from "./keys";
 
-const ownSettings: Readonly<Partial<Record<BackupFolder, string>>> = {
-  etcd: "cluster.etcd.snapshots",
-  vault: "vault.snapshots",
-  dns: "dns.backup",
-  postgres: "postgres.backup",
-  volumes: "appBackups",
-};
+const ownSettings: Readonly<Partial<Record<BackupFolder, { setting: string }>>> = ownBuckets;
 
 const kinds = Object.keys(backupSchedules) as readonly BackupFolder[];
 
 const folderOf = (settings: Settings, kind: BackupFolder): BucketSettings | undefined =>
-  (writtenBuckets(settings).find(({ path }) => path === ownSettings[kind])?.bucket as
+  (writtenBuckets(settings).find(({ path }) => path === ownSettings[kind]?.setting)?.bucket as
     BucketSettings | undefined) ?? backupFolder(settings, kind);
 
 const placeOf = ({ endpoint, bucket, prefix }: BucketSettings): string =>
@@ -40,7 +34,7 @@ export function folderProblems(from: Settings, to: Settings): readonly string[] 
       return [];
     const [setting, prefix] = folder.isFilled
       ? ["backup", backupPrefix(to)]
-      : [ownSettings[kind], folder.prefix];
+      : [ownSettings[kind]?.setting, folder.prefix];
     return `hybrid:${setting}.prefix: the old cluster has this folder, got "${prefix}". Fix: set another prefix`;
   });
   return [...new Set(problems)];

@@ -1,0 +1,20 @@
+import { messageOf } from "../../../config/messageOf";
+import { UnavailableError } from "../../base/unavailableError";
+import type { CheckContext } from "../../stack/checkContext";
+import type { Cluster } from "../../stack/cluster/cluster";
+
+/** The cluster for a check, which waits for no API server; undefined before the first deployment. @throws UnavailableError */
+export async function deployedCluster({
+  stack,
+  state,
+  administrator,
+}: CheckContext): Promise<Cluster | undefined> {
+  if ((await state.outputs())["kubeconfig"] === undefined) return undefined;
+  try {
+    return (await administrator()).cluster.impatient;
+  } catch (error) {
+    const [problem = "", fix = `hybrid status --stack ${stack}`] =
+      messageOf(error).split(". Fix: ");
+    throw new UnavailableError(problem, fix);
+  }
+}
