@@ -1,9 +1,16 @@
 // @lazyImports
 import { setTimeout as sleep } from "node:timers/promises";
-import { run } from "../../config/processes";
+import { run, type RunOptions, type RunResult } from "../../config/processes";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
 import type { Clock } from "./wait";
+
+/** Runs a program to its end, whatever its exit code. @throws UnavailableError if it is not installed */
+export type RunProgram = (
+  program: string,
+  args: readonly string[],
+  options?: RunOptions & { readonly variables?: NodeJS.ProcessEnv },
+) => Promise<RunResult>;
 
 /** What a command takes from the process, besides its files, its variables and the network. A test has its own. */
 export interface Machine {

@@ -1,7 +1,7 @@
-import type { RunOptions, RunResult } from "../../config/processes";
 import type { PulumiCli } from "../../config/pulumi/cli";
 import type { Settings } from "../../config/schema";
 import type { Needs } from "../base/command/definition";
+import type { RunProgram } from "../base/machine";
 import type { Progress } from "../base/terminal/progress";
 import type { Terminal } from "../base/terminal/terminal";
 import type { Wait } from "../base/wait";
@@ -12,12 +12,7 @@ import type { StackState } from "./state/stackState";
 import type { Hetzner } from "./vendors/hetzner";
 import type { Proxmox } from "./vendors/proxmox";
 
-/** Runs a program to its end, whatever its exit code. @throws UnavailableError if it is not installed */
-export type RunProgram = (
-  program: string,
-  args: readonly string[],
-  options?: RunOptions & { readonly variables?: NodeJS.ProcessEnv },
-) => Promise<RunResult>;
+export type { RunProgram };
 
 /**
  * The stack that a command is handed. Each part is read when it is first used, and then remembered.

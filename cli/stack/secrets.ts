@@ -4,18 +4,23 @@ import {
   secretCommands,
   type SecretKey,
 } from "../../config/secrets";
-import type { StackContext } from "./context";
 import { UnavailableError } from "../base/unavailableError";
+
+/** The parts of the StackContext that give a secret. */
+export interface SecretSource {
+  readonly stack: string;
+  readonly secrets: () => Promise<Readonly<Record<string, string>>>;
+}
 
 /** The command that sets a secret of the stack. */
 export const setSecretCommand = (
-  { stack }: Pick<StackContext, "stack">,
+  { stack }: Pick<SecretSource, "stack">,
   key: SecretKey | BackupSecretKey,
 ): string => `${{ ...secretCommands, ...backupSecretCommands }[key]} --stack ${stack}`;
 
 /** A secret of the stack. @throws UnavailableError if it is not set */
 export async function requireSecret(
-  context: Pick<StackContext, "stack" | "secrets">,
+  context: SecretSource,
   key: SecretKey | BackupSecretKey,
 ): Promise<string> {
   const value = (await context.secrets())[key]?.trim();

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import type { CheckContext } from "../../stack/checkContext";
+import type { CheckContext } from "../../health/checks/check";
 import { checksFor } from "../../health/doctor";
 import { formatText } from "../../health/checks/report";
 import { maskSecrets } from "../../base/terminal/printable";

@@ -1,5 +1,21 @@
 import type { Site } from "../../../config/schema";
-import type { CheckContext } from "../../stack/checkContext";
+import type { StackContext } from "../../stack/context";
+
+/** What the checks of a stack use. */
+export type CheckContext = Pick<
+  StackContext,
+  | "directory"
+  | "stack"
+  | "now"
+  | "settings"
+  | "secrets"
+  | "state"
+  | "run"
+  | "administrator"
+  | "bucket"
+  | "hetzner"
+  | "proxmox"
+>;
 
 /**
  * Result of a check. `unknown` means that the check could not run, so it is not a success. A `warning` does not change

@@ -1,6 +1,5 @@
 import { messageOf } from "../../../config/messageOf";
-import { type Check, type Finding, unknown } from "./check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, unknown } from "./check";
 import { UnavailableError } from "../../base/unavailableError";
 
 /** A finding with the name of its check. */

@@ -8,8 +8,7 @@ import {
   ownMarker,
   RefusedError,
 } from "../../stack/bucket/owner";
-import { type Check, type Finding, ok, problem } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 const otherPrefix = (setting: string, stack: string): string =>
   `pulumi config set --stack ${stack} --path hybrid:${setting}.prefix <another name>`;

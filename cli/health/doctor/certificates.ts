@@ -2,8 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse, parseDocument } from "yaml";
-import { type Check, type Finding, ok, problem } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 const dayMilliseconds = 24 * 3_600_000;
 /** Each deployment renews client certificates that are valid for less than 275 days. */

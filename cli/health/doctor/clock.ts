@@ -1,8 +1,7 @@
 import { messageOf } from "../../../config/messageOf";
 import { hasSite } from "../../../config/planning/topology";
 import { backupJobs } from "../../backups/jobs";
-import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { curlCommand, sendRequest } from "../../base/http/request";
 
 /** New certificates are valid from the second of their creation, and S3 rejects requests with an old time. */

@@ -1,6 +1,6 @@
 import { messageOf } from "../../../config/messageOf";
 import { UnavailableError } from "../../base/unavailableError";
-import type { CheckContext } from "../../stack/checkContext";
+import type { CheckContext } from "../checks/check";
 import type { Cluster } from "../../stack/cluster/cluster";
 
 /** The cluster for a check, which waits for no API server; undefined before the first deployment. @throws UnavailableError */

@@ -1,8 +1,7 @@
 import { pendingOperations } from "../../../config/pulumi/state";
 import { BackupError } from "../../stack/bucket/backupError";
 import { backendFilesRemote, formatLock, listLocks } from "../../backups/state/locks";
-import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { projectName } from "../../stack/project/pulumiFiles";
 
 async function checkLocks(

@@ -1,5 +1,4 @@
-import { type Check, type Finding, ok, problem } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 import { UntrustedCertificateError } from "../../base/http/request";
 import { setSecretCommand } from "../../stack/secrets";
 

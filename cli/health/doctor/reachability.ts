@@ -5,8 +5,7 @@ import { noteFailedConnection } from "../../../components/gate/failedConnections
 import { machineStage } from "../../../components/gate/machineState";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 const timeoutMilliseconds = 10_000;
 const talosPort = 50_000;

@@ -7,8 +7,7 @@ import {
   stackSettings,
 } from "../../backups/state/destinations";
 import { sheetProblem } from "../../backups/sheet/record";
-import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { projectName } from "../../stack/project/pulumiFiles";
 
 /** Time of the last deployment; undefined before the first one. @throws UnavailableError */

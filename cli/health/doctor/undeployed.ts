@@ -1,6 +1,6 @@
 import type { ObjectName } from "../../../config/features/plan";
 import { type Json, textAt } from "../../../config/json";
-import type { CheckContext } from "../../stack/checkContext";
+import type { CheckContext } from "../checks/check";
 import { UnavailableError } from "../../base/unavailableError";
 
 /** Whether the state lacks an object, so that the next deployment creates it. An unreadable state lacks none. */

@@ -11,8 +11,7 @@ import {
   versionIn,
 } from "../../../config/versions";
 import { pathCommand } from "../../base/tools/ensureTools";
-import { type Check, type Finding, ok, problem } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
 
 type Comparison = (installed: string, required: string) => boolean;

@@ -1,8 +1,7 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { topologyOf } from "../../../config/planning/topology";
-import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
-import type { CheckContext } from "../../stack/checkContext";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { UnavailableError } from "../../base/unavailableError";
 import { deployedCluster } from "./deployedCluster";
 import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";

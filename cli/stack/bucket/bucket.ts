@@ -6,8 +6,8 @@ import { canonicalRoots } from "../../../config/certificates/roots";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
 import type { RunResult } from "../../../config/processes";
 import { UnavailableError } from "../../base/unavailableError";
-import type { StackContext } from "../context";
-import { requireSecret } from "../secrets";
+import type { RunProgram } from "../../base/machine";
+import { requireSecret, type SecretSource } from "../secrets";
 import { type RcloneCall, runRclone } from "./rclone";
 
 export interface BucketKeys {
@@ -132,7 +132,10 @@ const placeOf = ({ bucket, endpoint }: BucketSettings): string => `${bucket} at 
 /** The only caller of rclone. */
 export class BucketClient {
   public constructor(
-    private readonly context: Pick<StackContext, "stack" | "secrets" | "run" | "interruption">,
+    private readonly context: SecretSource & {
+      readonly run: RunProgram;
+      readonly interruption: AbortSignal;
+    },
   ) {}
 
   /** The folder of a setting for backups: its prefix in its bucket. */
@@ -173,8 +176,8 @@ export class BucketClient {
       variables: { ...target.variables, ...Object.fromEntries(ofSource) },
       // rclone has one list of roots for both.
       roots:
-        (source.roots || target.roots) &&
-        [source, target].map(({ roots }) => roots || rootCertificates.join("\n")).join("\n"),
+        (source.roots ?? target.roots) &&
+        [source, target].map(({ roots }) => roots ?? rootCertificates.join("\n")).join("\n"),
       secrets: [...source.secrets, ...target.secrets],
       signal: this.context.interruption,
     });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { RunResult } from "../../../config/processes";
 import { maskSecrets } from "../../base/terminal/printable";
-import type { RunProgram } from "../context";
+import type { RunProgram } from "../../base/machine";
 
 export interface RcloneCall {
   readonly args: readonly string[];

@@ -1,7 +1,6 @@
 import { type ReadState, stateReader } from "../../../config/deployedDatabases";
 import type { PulumiCli, StackInfo } from "../../../config/pulumi/cli";
 import { type ExportedState, outputsIn, withoutSecrets } from "../../../config/pulumi/state";
-import type { StackContext } from "../context";
 
 interface Remembered {
   encrypted?: Promise<ExportedState>;
@@ -25,7 +24,7 @@ export class StackState {
 
   public constructor(
     private readonly pulumi: () => PulumiCli,
-    private readonly place: Pick<StackContext, "directory" | "stack">,
+    private readonly place: { readonly directory: string; readonly stack: string },
   ) {}
 
   /** With encrypted secrets, so it needs no passphrase. */

@@ -3,8 +3,7 @@ import { type Json, textAt } from "../../../config/json";
 import { isRecord } from "../../../config/values";
 import { type HttpResponse, jsonBody, sendRequest } from "../../base/http/request";
 import { UnavailableError } from "../../base/unavailableError";
-import type { StackContext } from "../context";
-import { requireSecret } from "../secrets";
+import { requireSecret, type SecretSource } from "../secrets";
 
 type Method = "GET" | "POST" | "PUT" | "DELETE";
 
@@ -68,7 +67,7 @@ export interface ServerOffer {
 /** The only client of the Hetzner Cloud API. Ctrl-C ends its lists, but no single request: a clean-up needs these. */
 export class Hetzner {
   public constructor(
-    private readonly context: Pick<StackContext, "stack" | "secrets" | "interruption">,
+    private readonly context: SecretSource & { readonly interruption: AbortSignal },
     private readonly givenToken?: string,
     /** The official tools of Hetzner use the same variable. */
     public readonly endpoint = process.env["HCLOUD_ENDPOINT"] ?? "https://api.hetzner.cloud/v1",

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
+import type { Settings } from "../../../config/schema";
 import {
   curlCommand,
   type HttpResponse,
@@ -8,8 +9,7 @@ import {
   UntrustedCertificateError,
 } from "../../base/http/request";
 import { UnavailableError } from "../../base/unavailableError";
-import type { StackContext } from "../context";
-import { requireSecret } from "../secrets";
+import { requireSecret, type SecretSource } from "../secrets";
 
 /** Proxmox VE uses a self-signed certificate until another one is installed. */
 const certificateFix = (stack: string): string =>
@@ -91,7 +91,10 @@ export interface ProxmoxLogin {
 /** The only client of the API of Proxmox VE. Its methods throw UnavailableError. */
 export class Proxmox {
   public constructor(
-    private readonly context: Pick<StackContext, "stack" | "settings" | "secrets" | "interruption">,
+    private readonly context: SecretSource & {
+      readonly settings: Settings;
+      readonly interruption: AbortSignal;
+    },
     private readonly givenLogin?: ProxmoxLogin,
   ) {}
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { CheckContext } from "../../../cli/stack/checkContext";
+import type { CheckContext } from "../../../cli/health/checks/check";
 import { sharedFolders } from "../../../cli/health/doctor/bucket";
 import { claimFolder } from "../../../cli/stack/bucket/owner";
 import { stopsDeployment } from "../../../cli/deploy/up/checks";

@@ -1,5 +1,4 @@
-import type { Finding } from "../../../cli/health/checks/check";
-import type { CheckContext } from "../../../cli/stack/checkContext";
+import type { CheckContext, Finding } from "../../../cli/health/checks/check";
 import { extended, type RunProgram, type StackContext } from "../../../cli/stack/context";
 import { StackState } from "../../../cli/stack/state/stackState";
 import { coreChecks } from "../../../cli/health/doctor";
