@@ -2,7 +2,7 @@
 # pypiLayer.sh <directory> pypi python=<version> <requirement…>
 #
 # As imageLayer.sh, for packages of PyPI. They are in /opt/conda, with the Python of conda-forge.
-# `without=<name>,…` before the requirements leaves out these direct dependencies of the first one.
+# `without=<name>,…` before the requirements leaves out these direct dependencies of the first one, and of its extra.
 set -euo pipefail
 target=$1 python=$3
 shift 3
@@ -23,8 +23,10 @@ tools/condaForge.sh "$prefix" /opt/conda "$python" pip
 install=("$prefix/bin/python" -m pip install --disable-pip-version-check --root-user-action ignore --prefer-binary)
 if [[ $1 == without=* ]]; then
   unwanted=${1#without=}
+  extra=$(sed -nE 's/.*\[(.+)\].*/\1/p' <<<"$2")
   "${install[@]}" --no-deps "$2"
-  "$prefix/bin/python" -c 'import importlib.metadata as m, sys; print(*m.requires(sys.argv[1]), sep="\n")' "${2%%=*}" |
+  "$prefix/bin/python" -c 'import importlib.metadata as m, sys; print(*m.requires(sys.argv[1]), sep="\n")' "${2%%[[=]*}" |
+    sed -E "s/extra == ['\"]${extra}['\"]/python_version >= '3'/" |
     grep -Ev "^(${unwanted//,/|})[^a-z0-9_-]" >"$work/requirements.txt"
   set -- --no-warn-conflicts --requirement "$work/requirements.txt" "${@:3}"
 fi

@@ -11,7 +11,13 @@ const hostname = "llm.example.org";
 const image: Image = {
   name: imageOf("litellm"),
   debian: ["libstdc++6"],
-  pypi: ["--no-compile", `litellm[proxy]==${versionOf("litellm")}`, "prisma==0.11.0"],
+  pypi: [
+    // The entry uses no feature of the commercial edition, which is an optional import.
+    "without=litellm-enterprise",
+    `litellm[proxy]==${versionOf("litellm")}`,
+    "--no-compile",
+    "prisma==0.11.0",
+  ],
   // It needs the engines of Prisma for a database, and no package registry has them.
   entrypoint: ["env", "-u", "DATABASE_URL", "litellm"],
   env: { SSL_CERT_FILE: "/etc/ssl/certs/ca-certificates.crt" },
