@@ -4,8 +4,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { createContext } from "../../cli/stack/createContext";
-import type { DeployedNode, Stack } from "../../cli/stack/cluster/administrator";
+import type { NodeContext } from "../../cli/deploy/nodes/context";
+import type { DeployedNode } from "../../cli/stack/cluster/fromState";
+import { extended } from "../../cli/stack/context";
 import { hetznerRefusals, prepareServerDeletion } from "../../cli/commands/replace-node/hetzner";
 import { signatureKey } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
@@ -17,22 +18,16 @@ import { Store } from "../../simulation/store";
 import { settings } from "../../tests/support/settings";
 import { checkContext, outcomes, runCheck, secrets } from "../../tests/cli/doctor/checkContext";
 
-jest.mock("../../cli/stack/createContext");
-
 const stackSettings = settings({});
 const [first, second] = [1_000_001, 1_000_002];
 const node = stackSettings.nodes[0] as DeployedNode;
-const stack = {
-  name: "test",
-  settings: stackSettings,
-  resources: [],
-  log: jest.fn(),
-} as unknown as Stack;
 
 let directory: string;
 let cloud: HetznerCloud;
 let vendors: ServedVendors;
 const context = () => checkContext({ origin: new URL(vendors.hetzner).origin });
+const stack = (resources: readonly object[] = [], base = context()) =>
+  extended(base, { resources }) as unknown as NodeContext;
 const findings = () => runCheck(context(), "addresses");
 
 beforeEach(async () => {
@@ -41,7 +36,6 @@ beforeEach(async () => {
   setUpVendors(cloud.store, stackSettings);
   const hetznerTokens = { [secrets.hcloudToken]: "read and write" } as const;
   vendors = await serveVendors(cloud.store, { hetznerTokens, proxmoxTokens: [] });
-  jest.mocked(createContext).mockImplementation(context);
 });
 
 afterEach(() => {
@@ -61,8 +55,8 @@ describe("an existing primary IP", () => {
 
   it("outlives the server that a replacement deletes", async () => {
     cloud.change("primary_ip", first, { assigneeId: 7 });
-    expect(await hetznerRefusals(stack, node)).toEqual([]);
-    await prepareServerDeletion(stack, node);
+    expect(await hetznerRefusals(stack(), node)).toEqual([]);
+    await prepareServerDeletion(stack(), node);
     unassignPrimaryIp(cloud, 7);
     expect((await findings())[0]?.fix).toBe(`hcloud primary-ip enable-protection ${first} delete`);
     cloud.change("primary_ip", first, { protection: { delete: true } });
@@ -71,8 +65,10 @@ describe("an existing primary IP", () => {
 
   it("stops the replacement if it does not exist", async () => {
     cloud.remove("primary_ip", first);
-    expect(await hetznerRefusals(stack, node)).toEqual([expect.stringContaining("no longer has")]);
-    await expect(prepareServerDeletion(stack, node)).rejects.toThrow("cannot be switched off");
+    expect(await hetznerRefusals(stack(), node)).toEqual([
+      expect.stringContaining("no longer has"),
+    ]);
+    await expect(prepareServerDeletion(stack(), node)).rejects.toThrow("cannot be switched off");
     expect((await findings())[0]?.seen).toContain(`no primary IP ${first}`);
   });
 
@@ -90,10 +86,10 @@ describe.each([
     ["rejected", {}, "is invalid"],
     ["read-only", { [secrets.hcloudToken]: "read" }, "read-only"],
   ] as const)("is refused with a %s token", async (_kind, hetznerTokens, cause) => {
-    expect(await hetznerRefusals(stack, server)).toEqual([]);
+    expect(await hetznerRefusals(stack(), server)).toEqual([]);
     vendors.close();
     vendors = await serveVendors(cloud.store, { hetznerTokens, proxmoxTokens: [] });
-    expect(await hetznerRefusals(stack, server)).toEqual([expect.stringContaining(cause)]);
+    expect(await hetznerRefusals(stack(), server)).toEqual([expect.stringContaining(cause)]);
   });
 });
 
@@ -114,8 +110,8 @@ describe("the replacement of a server", () => {
       provider,
       { urn: `node$${server}::${node.name}`, type: server, provider: `${provider.urn}::1` },
     ];
-    expect(await hetznerRefusals({ ...stack, resources: [provider] }, node)).toEqual(expected);
-    expect(await hetznerRefusals({ ...stack, resources }, node)).toEqual(expected);
+    expect(await hetznerRefusals(stack([provider]), node)).toEqual(expected);
+    expect(await hetznerRefusals(stack(resources), node)).toEqual(expected);
   });
 
   it.each([
@@ -127,8 +123,9 @@ describe("the replacement of a server", () => {
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
     const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    jest.mocked(createContext).mockImplementation(() => checkContext({ origin }));
-    const found = await hetznerRefusals(stack, node).finally(() => server.close());
+    const found = await hetznerRefusals(stack([], checkContext({ origin })), node).finally(() =>
+      server.close(),
+    );
     expect(found).toEqual([expect.stringContaining(`got HTTP status ${status}. Fix:`)]);
   });
 });

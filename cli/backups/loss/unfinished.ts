@@ -1,6 +1,6 @@
 import { mayConnectTo } from "../../../config/simulatedRun";
-import { Connection } from "../../../components/kubernetes/connection";
-import type { CheckContext } from "../../stack/checkContext";
+import { apiUrl } from "../../../components/kubeconfig";
+import type { StackContext } from "../../stack/context";
 import { unfinishedRecovery } from "./record";
 import { type Place, readJournal } from "./journal";
 
@@ -9,7 +9,7 @@ const unfinished = (stack: string): Error =>
     `${stack}: its restore has not ended. Nothing was changed. Fix: hybrid restore --stack ${stack}; after a further loss, add --plan-again`,
   );
 
-/** It needs neither the state nor the cluster, which a restore may not have brought back yet. */
+/** The journal needs neither the state nor the cluster, which a restore may not have brought back yet. */
 export function refuseWithJournal(place: Place): void {
   if (readJournal(place) !== undefined) throw unfinished(place.stack);
 }
@@ -17,24 +17,21 @@ export function refuseWithJournal(place: Place): void {
 /** The project of another machine lacks the journal. The command itself reports a cluster that does not respond. */
 export async function refuseWithRecord(
   stack: string,
-  cluster: Pick<Connection, "ask">,
+  cluster: Pick<StackContext["cluster"], "ask">,
 ): Promise<void> {
   if ((await unfinishedRecovery(cluster).catch(() => undefined)) !== undefined)
     throw unfinished(stack);
 }
 
 /** A deployment would publish applications whose data is not back. */
-export async function refuseDuringRestore(doctor: CheckContext): Promise<void> {
-  refuseWithJournal(doctor);
-  const cluster = await doctor.state
+export async function refuseDuringRestore(
+  context: Pick<StackContext, "directory" | "stack" | "state" | "administrator">,
+): Promise<void> {
+  refuseWithJournal(context);
+  const deployed = await context.state
     .outputs()
-    .then(({ kubeconfig }) =>
-      typeof kubeconfig === "string" ? Connection.fromKubeconfig(kubeconfig) : undefined,
-    )
+    .then(({ kubeconfig }) => (kubeconfig === undefined ? undefined : context.administrator()))
     .catch(() => undefined);
-  try {
-    if (cluster && mayConnectTo(cluster.server)) await refuseWithRecord(doctor.stack, cluster);
-  } finally {
-    cluster?.close();
-  }
+  if (deployed?.controlPlanes.every((node) => mayConnectTo(apiUrl(node))))
+    await refuseWithRecord(context.stack, deployed.cluster.impatient);
 }

@@ -1,8 +1,5 @@
-import { recoveryVariable } from "../../../config/keys/recoveryRun";
-import { PulumiCli } from "../../../config/pulumi/cli";
-import { projectDirectory } from "../../../config/root";
-import type { StackContext } from "../../stack/context";
-import { removeCorruptAttributes, type Unlocked, unlock } from "../../stack/state/lock";
+import type { PulumiCli } from "../../../config/pulumi/cli";
+import type { Unlocked } from "../../stack/state/lock";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
 import type { FindNumber } from "../../deploy/recovery/vendors";
 
@@ -14,23 +11,6 @@ interface RecoverableStack {
   readonly findNumber: FindNumber;
   /** The deployment to run after the recovery. */
   readonly nextCommand: string;
-}
-
-/** A stack of the backend to which the CLI is logged in. */
-async function loggedInStack(
-  { stack, hetzner }: Pick<StackContext, "stack" | "hetzner">,
-  log: (line: string) => void,
-): Promise<RecoverableStack> {
-  const env = { ...process.env, [recoveryVariable]: "true" };
-  const pulumi = new PulumiCli({ stack, cwd: projectDirectory(), env, interrupts: "program" });
-  const url = await pulumi.backendUrl();
-  for (const file of removeCorruptAttributes(url)) log(`removed the corrupt file ${file}`);
-  return {
-    pulumi,
-    unlock: () => unlock(pulumi, url),
-    findNumber: hetzner.findId,
-    nextCommand: `hybrid up --stack ${stack}`,
-  };
 }
 
 /**
@@ -60,9 +40,3 @@ export async function recover(
   );
   return problems.length > 0 ? 1 : 0;
 }
-
-/** Recovers a stack of the backend to which the CLI is logged in. */
-export const recoverStack = async (
-  context: Pick<StackContext, "stack" | "hetzner">,
-  log: (line: string) => void,
-): Promise<number> => recover(await loggedInStack(context, log), log);

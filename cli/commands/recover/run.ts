@@ -1,12 +1,30 @@
 import { existsSync } from "node:fs";
+import { recoveryVariable } from "../../../config/keys/recoveryRun";
 import { refuseMisreadValues } from "../../../config/rewriteGuard";
-import { printWarning } from "../../../config/stackSettings";
 import type { Invocation } from "../../stack/command";
-import { recoverStack } from "./recoverStack";
+import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
+import { recover } from "./recoverStack";
 
-export function run(context: Pick<Invocation, "stack" | "hetzner">): Promise<number> {
-  const { stack } = context;
-  const file = `Pulumi.${stack}.yaml`;
-  if (existsSync(file)) refuseMisreadValues(file, stack, printWarning);
-  return recoverStack(context, (line) => void process.stdout.write(`${line}\n`));
+export async function run(context: Invocation): Promise<number> {
+  const { stack, hetzner, terminal } = context;
+  const stackFile = `Pulumi.${stack}.yaml`;
+  if (existsSync(stackFile)) refuseMisreadValues(stackFile, stack, terminal.warn);
+  const pulumi = context.pulumi.with({
+    env: { ...process.env, [recoveryVariable]: "true" },
+    interrupts: "program",
+    // The last line of a failed preview does not have its cause.
+    explain: (error) => error,
+  });
+  const url = await pulumi.backendUrl();
+  for (const file of removeCorruptAttributes(url))
+    terminal.print(`removed the corrupt file ${file}`);
+  return recover(
+    {
+      pulumi,
+      unlock: () => unlock(pulumi, url),
+      findNumber: hetzner.findId,
+      nextCommand: `hybrid up --stack ${stack}`,
+    },
+    terminal.print,
+  );
 }

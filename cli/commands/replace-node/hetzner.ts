@@ -1,36 +1,35 @@
 import { type Json, textAt, valueAt } from "../../../config/json";
 import { unwrapSecrets } from "../../../config/pulumi/state";
 import type { VpsNodeSettings } from "../../../config/schema";
-import { createContext } from "../../stack/createContext";
 import { jsonBody } from "../../base/http/request";
 import { setSecretCommand } from "../../stack/secrets";
-import type { Hetzner } from "../../stack/vendors/hetzner";
-import { waitFor } from "../../deploy/nodes/health";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import { waitForNodes } from "../../deploy/nodes/health";
+import type { NodeContext } from "../../deploy/nodes/context";
+import type { DeployedNode } from "../../stack/cluster/fromState";
 import { machineOf } from "../../deploy/nodes/machine";
 import { tokenRunbook } from "../../stack/vendors/rejectedToken";
 
 /** An address that Hetzner has created with a server is deleted with it, unless its auto delete is off. */
 async function keepAddress(
-  stack: Stack,
-  hetzner: Hetzner,
+  { stack, hetzner, progress }: NodeContext,
   { name, primaryIpv4 }: VpsNodeSettings,
 ): Promise<void> {
   if (primaryIpv4 === undefined) return;
   const { id, address } = primaryIpv4;
-  stack.log(`  switching off the auto delete of ${address} …`);
+  progress.say(`  switching off the auto delete of ${address} …`);
   const response = await hetzner.send("PUT", `primary_ips/${id}`, { auto_delete: false });
   const reply = jsonBody(hetzner.endpoint, response) as Json;
   if (valueAt(reply, "primary_ip", "auto_delete") === false) return;
   const reason = textAt(reply, "error", "message") || "unexpected response";
   throw new Error(
-    `${name}: the auto delete of ${address} cannot be switched off: ${reason}. Fix: hybrid doctor --stack ${stack.name} --only hetzner`,
+    `${name}: the auto delete of ${address} cannot be switched off: ${reason}. Fix: hybrid doctor --stack ${stack} --only hetzner`,
   );
 }
 
 /** The provider does not remove the protection before a deletion. */
-async function unprotectServer(stack: Stack, hetzner: Hetzner, node: DeployedNode): Promise<void> {
-  const id = machineOf(stack, node)?.id;
+async function unprotectServer(context: NodeContext, node: DeployedNode): Promise<void> {
+  const { hetzner } = context;
+  const id = machineOf(context, node)?.id;
   if (id === undefined) return;
   const action = `servers/${id}/actions/change_protection`;
   const response = await hetzner.send("POST", action, { delete: false, rebuild: false });
@@ -39,20 +38,17 @@ async function unprotectServer(stack: Stack, hetzner: Hetzner, node: DeployedNod
     const reason = textAt(jsonBody(hetzner.endpoint, response) as Json, "error", "message");
     throw new Error(`Hetzner does not remove the protection of ${node.name}: ${reason}`);
   }
-  await waitFor(stack, "Hetzner", async () => {
+  await waitForNodes(context, "Hetzner", async () => {
     const found = await hetzner.request("GET", `servers/${id}`);
     return valueAt(found, "server", "protection", "delete") === false ? [] : ["still protected"];
   });
 }
 
-const hetznerOf = ({ name, settings }: Stack): Hetzner =>
-  createContext(".", name, settings).hetzner;
-
 /** The token of the server's provider. A run with targets uses it in place of the one in the stack file. */
-function storedToken(stack: Stack, node: DeployedNode): string {
-  const reference = machineOf(stack, node)?.provider;
+function storedToken(context: NodeContext, node: DeployedNode): string {
+  const reference = machineOf(context, node)?.provider;
   // A refresh removes a deleted server from the state.
-  const provider = stack.resources.find(({ urn, id = "" }) =>
+  const provider = context.resources.find(({ urn, id = "" }) =>
     reference === undefined
       ? urn.endsWith("pulumi:providers:hcloud::hetzner")
       : `${urn}::${id}` === reference,
@@ -60,8 +56,7 @@ function storedToken(stack: Stack, node: DeployedNode): string {
   return textAt(unwrapSecrets(provider?.inputs) as Json | undefined, "token");
 }
 
-async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly string[]> {
-  const context = createContext(".", stack.name, stack.settings);
+async function tokenRefusals(context: NodeContext, node: DeployedNode): Promise<readonly string[]> {
   const token = await context.hetzner.token();
   const refusal = (fault: string): readonly string[] => [
     `hybrid:hcloudToken: the token is ${fault}. ` +
@@ -83,7 +78,7 @@ async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly
       .permissions()
       .catch(() => undefined);
   if ((await permissionsOf(token)) === "read") return refusal("read-only");
-  const stored = storedToken(stack, node);
+  const stored = storedToken(context, node);
   if (stored === "" || stored === token) return [];
   const permissions = await permissionsOf(stored);
   if (permissions !== "read" && permissions !== "none") return [];
@@ -94,15 +89,18 @@ async function tokenRefusals(stack: Stack, node: DeployedNode): Promise<readonly
 }
 
 /** The new server needs the address of the old one. */
-async function addressRefusals(stack: Stack, node: VpsNodeSettings): Promise<readonly string[]> {
+async function addressRefusals(
+  context: NodeContext,
+  node: VpsNodeSettings,
+): Promise<readonly string[]> {
   if (node.primaryIpv4 === undefined) return [];
   const { id, address } = node.primaryIpv4;
-  const { status } = await hetznerOf(stack).send("GET", `primary_ips/${id}`);
+  const { status } = await context.hetzner.send("GET", `primary_ips/${id}`);
   if (status === 200) return [];
   if (status !== 404) {
     return [
       `primaryIpv4: Hetzner does not return the primary IP ${id} (${address}), got HTTP status ${status}. ` +
-        `Fix: hybrid doctor --stack ${stack.name} --only hetzner`,
+        `Fix: hybrid doctor --stack ${context.stack} --only hetzner`,
     ];
   }
   return [
@@ -113,18 +111,20 @@ async function addressRefusals(stack: Stack, node: VpsNodeSettings): Promise<rea
 
 /** Checks the token and the primary IP before the drain. */
 export async function hetznerRefusals(
-  stack: Stack,
+  context: NodeContext,
   node: DeployedNode,
 ): Promise<readonly string[]> {
   if (node.site !== "vps") return [];
-  const found = await tokenRefusals(stack, node);
-  return found.length > 0 ? found : addressRefusals(stack, node);
+  const found = await tokenRefusals(context, node);
+  return found.length > 0 ? found : addressRefusals(context, node);
 }
 
 /** Lets Hetzner delete a server, but not its address. */
-export async function prepareServerDeletion(stack: Stack, node: DeployedNode): Promise<void> {
+export async function prepareServerDeletion(
+  context: NodeContext,
+  node: DeployedNode,
+): Promise<void> {
   if (node.site !== "vps") return;
-  const api = hetznerOf(stack);
-  await keepAddress(stack, api, node);
-  await unprotectServer(stack, api, node);
+  await keepAddress(context, node);
+  await unprotectServer(context, node);
 }

@@ -1,7 +1,8 @@
 import { type ClusterStatus, clusterStatus } from "../../../components/gate/clusterStatus";
 import { topologyOf } from "../../../config/planning/topology";
 import { healthProblems } from "../../deploy/nodes/health";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { isResponding } from "../../deploy/nodes/liveness";
 import {
   describeVolume,
@@ -9,14 +10,7 @@ import {
   type LocalVolume,
   localVolumes,
 } from "../../deploy/nodes/volumes";
-
-/** What the operator has stated on the command line. */
-export interface Consent {
-  /** Do not wait for the node, although it responds. */
-  readonly isLost: boolean;
-  readonly deletesData: boolean;
-  readonly resetsGpu: boolean;
-}
+import type { ReplaceOptions } from "./switches";
 
 /** A node before its replacement, and the rest of its cluster. */
 export interface Plan {
@@ -33,40 +27,40 @@ export interface Plan {
 }
 
 export const volumesOn = async (
-  { api, settings }: Stack,
+  { cluster, settings }: NodeContext,
   nodeName: string,
 ): Promise<readonly LocalVolume[]> =>
   localVolumes(
     nodeName,
-    await api.list("/api/v1/persistentvolumes"),
-    await api.list("/api/v1/pods"),
+    await cluster.list("/api/v1/persistentvolumes"),
+    await cluster.list("/api/v1/pods"),
     topologyOf(settings).quorum.length > 1,
   );
 
 /** The address of the new server or VM. */
-export function addressAfter({ settings }: Stack, { name, address }: DeployedNode): string {
+export function addressAfter({ settings }: NodeContext, { name, address }: DeployedNode): string {
   const entry = settings.nodes.find((one) => one.name === name);
   return entry?.site === "home" ? entry.address : address;
 }
 
 export async function readPlan(
-  stack: Stack,
+  context: NodeContext,
   node: DeployedNode,
-  { isLost }: Consent,
+  { lost }: ReplaceOptions,
 ): Promise<Plan> {
-  const { clients, controlPlanes } = stack;
-  const responds = !isLost && (await isResponding(stack, node));
+  const { clients, controlPlanes } = context;
+  const responds = !lost && (await isResponding(context, node));
   const [volumes, etcd, otherProblems] = await Promise.all([
-    volumesOn(stack, node.name),
+    volumesOn(context, node.name),
     clusterStatus(controlPlanes, clients),
-    healthProblems(stack, node.name),
+    healthProblems(context, node.name),
   ]);
-  const isOnlyEntry = topologyOf(stack.settings).entry.nodes.every(
+  const isOnlyEntry = topologyOf(context.settings).entry.nodes.every(
     ({ name }) => name === node.name,
   );
   return {
     node,
-    newAddress: addressAfter(stack, node),
+    newAddress: addressAfter(context, node),
     responds,
     isOnlyEntry,
     volumes,
@@ -98,7 +92,7 @@ export const shapeRefusals = (
     : [];
 
 /** Why the node must not be replaced now, each with its fix. */
-export function refusals(plan: Plan, consent: Consent, command: string): readonly string[] {
+export function refusals(plan: Plan, options: ReplaceOptions, command: string): readonly string[] {
   const { node, responds, volumes, otherProblems } = plan;
   const hasGpu = node.site === "home" && node.gpu?.allowReboot === false;
   const isMember = plan.etcd.controlPlanes.some(({ name, member }) => name === node.name && member);
@@ -123,12 +117,12 @@ export function refusals(plan: Plan, consent: Consent, command: string): readonl
     ),
     ...refusal(
       "data would be lost",
-      consent.deletesData ? [] : volumes.filter((one) => !isRecoverable(one)).map(describeVolume),
+      options.deleteData ? [] : volumes.filter((one) => !isRecoverable(one)).map(describeVolume),
       `repair the other replicas, or back up the data and run: ${command} --delete-data`,
     ),
     ...refusal(
       "GPU",
-      hasGpu && !consent.resetsGpu ? ["it may not work again until the Proxmox host restarts"] : [],
+      hasGpu && !options.gpu ? ["it may not work again until the Proxmox host restarts"] : [],
       `when you can restart the host, run: ${command} --gpu`,
     ),
   ];

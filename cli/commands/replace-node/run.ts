@@ -1,33 +1,19 @@
-import type { Invocation } from "../../stack/command";
-import { withStack } from "../../stack/cluster/administrator";
 import { refuseWithJournal, refuseWithRecord } from "../../backups/loss/unfinished";
 import { shellWord } from "../../base/terminal/shell";
+import { openNodes } from "../../deploy/nodes/context";
+import type { Invocation } from "../../stack/command";
 import { replaceNode } from "./replaceNode";
-import { type Options, switchesOf } from "./switches";
+import { type ReplaceOptions, switchesOf } from "./switches";
 
-export async function run({
-  stack: name,
-  args: [nodeName = ""],
-  options,
-  interruption: signal,
-}: Pick<Invocation<Options>, "stack" | "args" | "options" | "interruption">): Promise<number> {
-  const request = {
-    nodeName,
-    isConfirmed: options.yes,
-    isLost: options.lost,
-    deletesData: options.deleteData,
-    resetsGpu: options.gpu,
-  };
-  const words = [nodeName, "--stack", name, ...switchesOf(options).map(({ flag }) => flag)];
-  refuseWithJournal({ directory: ".", stack: name });
+export async function run(invocation: Invocation<ReplaceOptions>): Promise<number> {
+  const { stack, args, options, progress } = invocation;
+  const [nodeName = ""] = args;
+  const words = [nodeName, "--stack", stack, ...switchesOf(options).map(({ flag }) => flag)];
+  refuseWithJournal(invocation);
+  progress.say(`checking the stack ${stack} …`);
   const command = `hybrid replace-node ${words.map(shellWord).join(" ")}`;
-  console.log(`checking the stack ${name} …`);
-  await withStack(
-    { name, command, signal, log: console.log, isVerbose: options.verbose },
-    async (stack) => {
-      await refuseWithRecord(name, stack.api);
-      await replaceNode(stack, request);
-    },
-  );
+  const context = await openNodes(invocation, command);
+  await refuseWithRecord(stack, context.cluster);
+  await replaceNode(context, nodeName, options);
   return 0;
 }

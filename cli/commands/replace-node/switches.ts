@@ -9,8 +9,8 @@ export const switches = [
 
 type Switch = (typeof switches)[number];
 
-export type Options = Readonly<Record<Switch["name"], boolean>>;
+export type ReplaceOptions = Readonly<Record<Switch["name"], boolean>>;
 
 /** The switches that are on. */
-export const switchesOf = (options: Options): readonly Switch[] =>
+export const switchesOf = (options: ReplaceOptions): readonly Switch[] =>
   switches.filter(({ name }) => options[name]);

@@ -3,7 +3,8 @@ import { configuredInstaller, nodeInstaller } from "../../../components/talos/in
 import { deployedVersions, versionKeys } from "../../../config/deployedVersions";
 import { schematicIdOf, shortSchematic } from "../../../config/schematicId";
 import { configurationUrn } from "../../deploy/nodes/health";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
 import type { Target } from "../../deploy/nodes/upgradeSteps";
 
@@ -13,12 +14,12 @@ import type { Target } from "../../deploy/nodes/upgradeSteps";
  * @param wanted the versions that the stack file names
  */
 export async function versionRefusals(
-  { api, name, resources }: Stack,
+  { cluster, stack, resources }: NodeContext,
   wanted: Target,
 ): Promise<readonly string[]> {
-  if ((await Journal.read(api)).progress !== undefined) {
+  if ((await Journal.read(cluster)).progress !== undefined) {
     return [
-      `an upgrade is unfinished. Fix: finish it, or run: hybrid upgrade --stack ${name} --abandon`,
+      `an upgrade is unfinished. Fix: finish it, or run: hybrid upgrade --stack ${stack} --abandon`,
     ];
   }
   const deployed = deployedVersions(resources);
@@ -27,18 +28,18 @@ export async function versionRefusals(
     if (old === undefined || version === undefined || old === version) return [];
     return (
       `hybrid:cluster.${key}: the cluster runs ${old}, got ${version}. ` +
-      `Fix: set ${old} in Pulumi.${name}.yaml, and upgrade after the replacement`
+      `Fix: set ${old} in Pulumi.${stack}.yaml, and upgrade after the replacement`
     );
   });
 }
 
 /** The policy pack rejects a new node with another schematic than the machine configs of the nodes of its kind. */
-export function schematicRefusals(stack: Stack, node: DeployedNode): readonly string[] {
-  const { name, settings, nodes, resources } = stack;
+export function schematicRefusals(context: NodeContext, node: DeployedNode): readonly string[] {
+  const { stack, settings, nodes, resources } = context;
   const wanted = schematicIdOf(nodeInstaller(settings, node));
   const old = nodes
     .filter((other) => other.name !== node.name && imageKind(other) === imageKind(node))
-    .map((other) => resources.find(({ urn }) => urn === configurationUrn(stack, other.name)))
+    .map((other) => resources.find(({ urn }) => urn === configurationUrn(context, other.name)))
     .map((configuration) =>
       schematicIdOf(configuredInstaller(configuration?.inputs?.["configPatches"])),
     )
@@ -46,6 +47,6 @@ export function schematicRefusals(stack: Stack, node: DeployedNode): readonly st
   if (old === undefined) return [];
   return [
     `hybrid:sites.${node.site}.extensions: the other nodes have the schematic ${shortSchematic(old)}, got ${shortSchematic(wanted)}. ` +
-      `Fix: undo that edit of Pulumi.${name}.yaml, and upgrade after the replacement`,
+      `Fix: undo that edit of Pulumi.${stack}.yaml, and upgrade after the replacement`,
   ];
 }

@@ -4,16 +4,13 @@ import { ageKey, ageKeyPair } from "../../../config/backups/ageIdentity";
 import { deriveKey } from "../../../config/keys/derive";
 import { keyNumberOf } from "../../../config/keys/keyNumbers";
 import { seedIn } from "../../../config/keys/seed";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import { withFix } from "../../../config/pulumi/error";
 import { maximumTime, parseTime } from "../../base/time";
 import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Resource } from "../../stack/state/resources";
 import { logFileOf } from "../../stack/state/runEngine";
-import type { CheckContext } from "../../stack/checkContext";
-import { type Stack, withStack } from "../../stack/cluster/administrator";
-import { ensurePassphrase } from "../../stack/passphrase";
+import { extended, type StackContext } from "../../stack/context";
+import { type NodeContext, openNodes } from "../../deploy/nodes/context";
 import { indented, type UpContext } from "../../deploy/up/context";
 import type { BucketContext } from "../../backups/loss/loss";
 
@@ -35,10 +32,13 @@ export type RestoreInvocation = Invocation<{
 }>;
 
 /** What the steps of one `hybrid restore` share, for one stack. */
-export interface RestoreRun extends UpContext, RestoreInvocation {
-  readonly pulumi: PulumiCli;
-  readonly doctor: CheckContext;
-}
+export type RestoreRun = UpContext & RestoreInvocation;
+
+/** The same command line for another stack or project. It remembers nothing. */
+export const invocationAt = (
+  { open, args, options }: RestoreInvocation,
+  place: Parameters<StackContext["open"]>[0],
+): RestoreInvocation => extended(open(place), { args, options });
 
 /** The value of `--at`. @throws UsageError */
 export function timeOf({ options }: RestoreInvocation): Date {
@@ -55,57 +55,43 @@ const ofShell = process.env[variable];
 const passphrases = new Map<string, string | undefined>();
 
 /** Gives Pulumi the passphrase of this stack. A move alternates between two stacks. */
-export async function usePassphrase({
-  directory,
-  stack,
-  interruption,
-}: RestoreInvocation): Promise<void> {
+export async function usePassphrase({ stack, prepare }: RestoreInvocation): Promise<void> {
   const known = passphrases.get(stack) ?? ofShell;
   if (known === undefined) Reflect.deleteProperty(process.env, variable);
   else process.env[variable] = known;
-  await ensurePassphrase(directory, stack, interruption);
+  await prepare({ tools: [], passphrase: "required" });
   passphrases.set(stack, process.env[variable]);
 }
 
 /** Reads the stack file. Call it again after an edit, and after the use of another stack. */
-export async function openStack(invocation: RestoreInvocation): Promise<RestoreRun> {
-  const { directory, stack, args, options } = invocation;
-  await usePassphrase(invocation);
-  const opened = invocation.open({ directory, stack });
+export async function openStack(
+  invocation: RestoreInvocation,
+  stack = invocation.stack,
+): Promise<RestoreRun> {
+  const opened = invocationAt(invocation, { stack });
+  await usePassphrase(opened);
   const logFile = logFileOf(opened, "restore");
   mkdirSync(path.dirname(logFile), { recursive: true });
-  return {
-    ...opened,
-    args,
-    options,
+  return extended(opened, {
+    // The settings can have secrets, and Pulumi may have the passphrase of another stack later.
+    settings: opened.settings,
+    // Ctrl-C must not end an import of the state.
+    pulumi: opened.pulumi.with({ interrupts: "nobody" }),
     logFile,
-    pulumi: opened.pulumi.with({ interrupts: "nobody", explain: withFix }),
-    doctor: opened,
-    consent: { yes: options.yes, otherwise: "the cluster was not changed" },
-  };
+    consent: { yes: opened.options.yes, otherwise: "the cluster was not changed" },
+  });
 }
 
 /** @param resources of the decrypted state */
 export function bucketContextOf(
-  { directory, stack, settings, interruption, wait, doctor }: RestoreRun,
+  run: RestoreRun,
   resources: readonly Resource[],
-): BucketContext {
+): RestoreRun & BucketContext {
   const seed = seedIn(resources);
   const key =
-    seed && deriveKey(seed, ...ageKey, keyNumberOf(settings.keyNumbers, ...ageKey)).toString("hex");
-  const identity = key && ageKeyPair(key).identity;
-  return {
-    directory,
-    stack,
-    settings,
-    interruption,
-    identity,
-    secrets: doctor.secrets,
-    run: doctor.run,
-    bucket: doctor.bucket,
-    pulumi: doctor.pulumi,
-    wait,
-  };
+    seed &&
+    deriveKey(seed, ...ageKey, keyNumberOf(run.settings.keyNumbers, ...ageKey)).toString("hex");
+  return extended(run, { identity: key && ageKeyPair(key).identity });
 }
 
 export const sayer =
@@ -114,18 +100,9 @@ export const sayer =
     progress.say(line);
   };
 
-/** Works with the credentials that the state gives. */
-export const inCluster = <T>(run: RestoreRun, work: (cluster: Stack) => Promise<T>): Promise<T> =>
-  withStack(
-    {
-      name: run.stack,
-      settings: run.settings,
-      command: `hybrid restore --stack ${run.stack}`,
-      signal: run.interruption,
-      log: sayer(run),
-    },
-    work,
-  );
+/** The nodes and the cluster of the state as it is now. */
+export const nodesOf = (run: RestoreRun): Promise<NodeContext> =>
+  openNodes(run, `hybrid restore --stack ${run.stack}`);
 
 /** @throws Error with all problems, each of which has its fix */
 export function refuse(problems: readonly string[]): void {

@@ -1,14 +1,13 @@
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
 import { messageOf } from "../../../config/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
-import { createContext } from "../../stack/createContext";
 import { writeCredentials } from "../../stack/cluster/credentials";
-import type { Stack } from "../../stack/cluster/administrator";
+import { extended } from "../../stack/context";
 import { unlock } from "../../stack/state/lock";
 import { indented } from "../../deploy/up/context";
 import { finish } from "../../deploy/up/finish";
 import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
-import { bucketContextOf, inCluster, type RestoreRun, sayer } from "./context";
+import { bucketContextOf, nodesOf, type RestoreRun, sayer } from "./context";
 import { engineDeployer } from "./data/deployer";
 import { holdBack } from "./data/hold";
 import type { DataContext } from "../../backups/loss/loss";
@@ -26,9 +25,15 @@ import { withAccess } from "./survey";
 
 /* The steps after the question. Each of them can be repeated. */
 
-async function dataContextOf(run: RestoreRun, { resources }: Stack): Promise<DataContext> {
-  const { cluster } = await run.open().administrator();
-  return { ...bucketContextOf(run, resources), cluster };
+/** Its requests outlast a broken connection, also the first one with the credentials of a new state. */
+async function dataContextOf(run: RestoreRun): Promise<DataContext> {
+  const { cluster, resources } = await run.administrator();
+  await run.wait.until(() => cluster.announce(), {
+    what: "the Kubernetes API",
+    seconds: 300,
+    pollSeconds: 2,
+  });
+  return extended(bucketContextOf(run, resources), { cluster });
 }
 
 async function prepareState(
@@ -50,8 +55,8 @@ async function prepareState(
 async function bringBack(run: RestoreRun, journal: RestoreJournal): Promise<DataResult> {
   const { progress, options } = run;
   const { recovery, isNewCluster, lostNodes, movedFrom } = journal;
-  const hold = async (cluster: Stack): Promise<void> => {
-    const context = await dataContextOf(run, cluster);
+  const hold = async (): Promise<void> => {
+    const context = await dataContextOf(run);
     refuseOutdated(journal, (await RestoreRecord.read(context.cluster))?.recovery.id, run.stack);
     await progress.phase("holding back what lacks its data", () =>
       holdBack(context, recovery, sayer(run)),
@@ -59,22 +64,20 @@ async function bringBack(run: RestoreRun, journal: RestoreJournal): Promise<Data
   };
   const first = await checkedPlan(run, movedFrom === undefined);
   if (!isNewCluster) {
-    await inCluster(run, async (cluster) => {
-      await progress.phase("removing the lost nodes", () => removeLostNodes(cluster, lostNodes));
-      await hold(cluster);
-    });
+    const nodes = await nodesOf(run);
+    await progress.phase("removing the lost nodes", () => removeLostNodes(nodes, lostNodes));
+    await hold();
   }
   const hasNewMachines = await createMachines(run, first);
   if (hasNewMachines) await saveProgress(run);
-  await writeCredentials(createContext(run.directory, run.stack, run.settings));
-  return inCluster(run, async (cluster) => {
-    if (isNewCluster) await hold(cluster);
-    if (isNewCluster && lostNodes.length > 0) await restartSurvivors(cluster, lostNodes);
-    const plan = hasNewMachines ? await checkedPlan(run, false) : first;
-    const context = await dataContextOf(run, cluster);
-    if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
-    return restoreData(context, engineDeployer(run, plan), { progress, skipped: options.skip });
-  });
+  await writeCredentials(run);
+  const nodes = await nodesOf(run);
+  if (isNewCluster) await hold();
+  if (isNewCluster && lostNodes.length > 0) await restartSurvivors(nodes, lostNodes);
+  const plan = hasNewMachines ? await checkedPlan(run, false) : first;
+  const context = await dataContextOf(run);
+  if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
+  return restoreData(context, engineDeployer(run, plan), { progress, skipped: options.skip });
 }
 
 function failureText(again: string, { failures }: DataResult): string {

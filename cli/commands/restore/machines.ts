@@ -55,13 +55,13 @@ export async function createMachines(run: RestoreRun, plan: Plan): Promise<boole
 
 /** Imports what the vendors have and the state lacks, as `hybrid recover` does. */
 export async function importOrphans(run: RestoreRun, unfinished: readonly string[]): Promise<void> {
-  const { doctor, progress } = run;
+  const { hetzner, progress } = run;
   const pulumi = run.pulumi.with({
     env: { ...process.env, [recoveryVariable]: "true" },
     interrupts: "program",
   });
   const { problems } = await progress.phase("looking for resources that the state lacks", () =>
-    adoptOrphans(pulumi, doctor.hetzner.findId, { unfinished }),
+    adoptOrphans(pulumi, hetzner.findId, { unfinished }),
   );
   if (problems.length > 0) throw new Error(problems.join("\n"));
 }

@@ -11,7 +11,7 @@ export async function askNewAccounts(
   run: RestoreRun,
   { silence }: Views,
 ): Promise<{ readonly run: RestoreRun; readonly edits: StackEdits }> {
-  const { options, interruption, doctor } = run;
+  const { options, interruption } = run;
   const { lost, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
   const interview = new Interview({
     dialog: await run.terminal.dialog(),
@@ -23,8 +23,7 @@ export async function askNewAccounts(
   let { settings } = run;
   if (lost.includes("vps") && (silence.vps ?? hcloudTokenFile) !== undefined) {
     const token = await interview.secret("hcloudTokenFile", async (answer) => {
-      if ((await doctor.hetzner.withToken(answer).permissions()) === "read and write")
-        return answer;
+      if ((await run.hetzner.withToken(answer).permissions()) === "read and write") return answer;
       throw new InvalidAnswer("expected a token of Hetzner that can read and write");
     });
     Object.assign(secrets, { hcloudToken: token, hcloudCsiToken: token });
@@ -33,7 +32,7 @@ export async function askNewAccounts(
     if (!interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts)
       showSetup(interview);
     interview.require(["proxmox", "proxmoxTokenFile"]);
-    const account = await askProxmoxAccount(interview, doctor.proxmox);
+    const account = await askProxmoxAccount(interview, run.proxmox);
     const [{ home }, { token, ...given }] = [settings.sites, await account.login()];
     secrets["proxmoxApiToken"] = token;
     for (const key of ["endpoint", "insecure"] as const) {

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../../config/processes";
 import { program } from "../../../config/root";
 import { stackNames } from "../../../config/stackNames";
 import {
@@ -14,10 +13,8 @@ import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";
 import { selectStack } from "../../stack/selectStack";
 import { replaceFile } from "../../base/files/newFile";
-import { Progress } from "../../base/terminal/progress";
 import { readSheet } from "../../backups/sheet/readSheet";
 import { sheetFile } from "../../backups/sheet/sheet";
-import { ensureTools } from "../../base/tools/ensureTools";
 import type { RestoreInvocation } from "./context";
 
 /** It exists from the first file of a backup until its packages are installed. */
@@ -28,10 +25,10 @@ const fetchedVariable = "HYBRID_FETCHED_STACK";
 
 /** `npm ci` would first delete this command, which a killed run needs again. */
 async function installPackages(
-  { directory, interruption }: RestoreInvocation,
+  { directory, interruption, progress, run }: RestoreInvocation,
   stack: string,
 ): Promise<void> {
-  const { code, output } = await new Progress().phase("installing the packages", () =>
+  const { code, output } = await progress.phase("installing the packages", () =>
     run("npm", ["install", "--no-audit", "--no-fund"], { cwd: directory, signal: interruption }),
   );
   if (code !== 0) {
@@ -52,17 +49,20 @@ function moveLocalRemote(directory: string): void {
   if (moved !== text) replaceFile(file, moved);
 }
 
-/** The backup can have another release of hybrid than this process. @returns its exit code */
-export async function continueInProject(stack: string, typedIn: string): Promise<number> {
+/** Repeats the command line where it was typed: the backup can have another release of hybrid. @returns its exit code */
+export async function continueInProject(
+  { directory, terminal, run }: RestoreInvocation,
+  stack: string,
+): Promise<number> {
   const { code } = await run(
     process.execPath,
     [...program("cli/main.ts"), ...process.argv.slice(2)],
     {
-      cwd: typedIn,
+      cwd: directory,
       env: { ...process.env, [fetchedVariable]: stack },
       stdio: "inherit",
       // A terminal sends Ctrl-C to both processes.
-      ...(!process.stdin.isTTY && { interrupts: "program" }),
+      ...(!terminal.isInteractive && { interrupts: "program" }),
     },
   );
   return code;
@@ -76,7 +76,6 @@ export async function ensureProject(
     directory,
     args: [file],
     options,
-    interruption,
   } = invocation;
   const fetched = process.env[fetchedVariable];
   if (fetched) return { stack: fetched };
@@ -92,7 +91,7 @@ export async function ensureProject(
       `--stack: the sheet is that of "${stack}", got "${options.stack}". Fix: remove the option`,
     );
   }
-  await ensureTools(["rclone"], interruption);
+  await invocation.prepare({ tools: ["rclone"] });
   // Its fixes name `hybrid state fetch`: the `--at` of this command sets only the data back.
   const archive = await fetchArchive(invocation, { sheet, at: maximumTime, file });
   invocation.terminal.print(`the backup of ${archive.time.toISOString()} is authentic`);

@@ -48,12 +48,12 @@ export function conflictsOf(
 }
 
 async function soldOut(
-  { doctor, settings }: RestoreRun,
+  { hetzner, settings }: RestoreRun,
   created: readonly string[],
 ): Promise<readonly string[]> {
   const { nodes, sites } = settings;
   if (!nodes.some(({ name, site }) => site === "vps" && created.includes(name))) return [];
-  const offers = await doctor.hetzner.offers();
+  const offers = await hetzner.offers();
   return nodes.flatMap((node, index) => {
     if (node.site !== "vps" || !created.includes(node.name)) return [];
     const place = locationOf(node, sites);
@@ -71,12 +71,12 @@ export async function unmetRequirements(
   created: readonly string[],
   views: Views,
 ): Promise<readonly string[]> {
-  const { doctor, settings } = run;
+  const { settings } = run;
   const checks = [secretsSet, hetznerTokens, proxmoxToken, proxmoxHosts, bucket].filter(
     ({ site }) => site === undefined || hasSite(settings, site),
   );
-  const secrets = Object.values(await doctor.secrets());
-  const findings = (await runChecks(doctor, checks))
+  const secrets = Object.values(await run.secrets());
+  const findings = (await runChecks(run, checks))
     .filter(({ outcome }) => outcome !== "ok")
     .map(({ subject, seen, fix }) => maskSecrets(`${subject}: ${seen}. Fix: ${fix}`, secrets));
   if (findings.length > 0) return findings;

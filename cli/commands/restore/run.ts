@@ -3,13 +3,18 @@ import { messageOf } from "../../../config/messageOf";
 import { stackNames } from "../../../config/stackNames";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { labStack } from "../../stack/selectStack";
-import { createContext } from "../../stack/createContext";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { findProject } from "../../deploy/interview/project";
 import { printStatus } from "../../health/status/printStatus";
 import { wantedOf } from "../../stack/wantedSettings";
-import { ensureTools } from "../../base/tools/ensureTools";
-import { openStack, type RestoreInvocation, type RestoreRun, timeOf } from "./context";
+import { extended } from "../../stack/context";
+import {
+  invocationAt,
+  openStack,
+  type RestoreInvocation,
+  type RestoreRun,
+  timeOf,
+} from "./context";
 import { recoveryText } from "./data/text";
 import { carryOut } from "./execute";
 import { readJournal, writeJournal } from "../../backups/loss/journal";
@@ -54,25 +59,20 @@ function inProject(typed: RestoreInvocation): RestoreInvocation {
     hcloudTokenFile: hcloudTokenFile && located(hcloudTokenFile),
   };
   process.chdir(directory);
-  return { ...typed, directory, args: typed.args.map(located), options };
+  return extended(typed.open({ directory }), { args: typed.args.map(located), options });
 }
 
-async function reportNoLoss(
-  { directory, stack, settings, progress }: RestoreRun,
-  { doubts }: NoLoss,
-): Promise<number> {
-  const context = createContext(directory, stack, settings);
+async function reportNoLoss(context: RestoreRun, { doubts }: NoLoss): Promise<number> {
+  const { directory, stack, progress, terminal } = context;
   await writeCredentials(context);
   const { cluster } = await context.administrator();
   progress.say("");
-  const code = await printStatus(
-    { cluster, terminal: context.terminal },
-    wantedOf(directory, stack),
-    false,
-  ).catch((error: unknown) => {
-    progress.say(messageOf(error));
-    return exitCodes.failure;
-  });
+  const code = await printStatus({ cluster, terminal }, wantedOf(directory, stack), false).catch(
+    (error: unknown) => {
+      progress.say(messageOf(error));
+      return exitCodes.failure;
+    },
+  );
   const verdict = doubts.length === 0 ? "No machine and no disk is lost" : "No loss is confirmed";
   progress.say(
     [
@@ -88,20 +88,17 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   timeOf(typed);
   const located = inProject(typed);
   const { stack, hasNewPackages } = await ensureProject(located);
-  if (hasNewPackages) return continueInProject(stack, typed.directory);
-  const { directory, options, interruption } = located;
+  if (hasNewPackages) return continueInProject(typed, stack);
+  const { directory, options, terminal } = located;
   const { into } = options;
   if ([stack, into].includes(labStack)) {
     throw new UsageError(`${labStack}: has no backups. Fix: 'hybrid lab down', then 'hybrid lab'`);
   }
-  await ensureTools(
-    ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
-    interruption,
-  );
-  const [source, target] = [
-    { ...located, stack },
-    { ...located, stack: into ?? stack },
-  ];
+  await located.prepare({
+    tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
+  });
+  const source = invocationAt(located, { stack });
+  const target = invocationAt(located, { stack: into ?? stack });
   await ensureState(source);
   if (into === stack)
     throw new UsageError(
@@ -116,11 +113,11 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const journal = readJournal(target);
   if (journal !== undefined && !options.planAgain) {
     checkSkipped(journal.recovery, options.skip);
-    console.log(
+    terminal.print(
       `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
     );
     const continued = await openStack(target);
-    await continued.terminal.requireConsent(
+    await terminal.requireConsent(
       `Continue the restore of the stack ${target.stack}?`,
       continued.consent,
     );
@@ -132,7 +129,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const planned = await openStack(target);
   const notes = [...found.notes, ...checkSkipped(found.journal.recovery, options.skip)];
   planned.progress.say(proposalText(planned, { ...found, notes }));
-  await planned.terminal.requireConsent(
+  await terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,
     planned.consent,
   );

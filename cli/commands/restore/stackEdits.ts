@@ -18,10 +18,10 @@ export function withPending(
   settings = run.settings,
 ): RestoreRun {
   const merged = async (): Promise<StackEdits["secrets"]> => ({
-    ...(await run.doctor.secrets()),
+    ...(await run.secrets()),
     ...secrets,
   });
-  return { ...run, settings, doctor: extended(run.doctor, { settings, secrets: merged }) };
+  return extended(run, { settings, secrets: merged });
 }
 
 export const editLines = ({ changes, secrets }: StackEdits): readonly string[] => [

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { PulumiCli } from "../../../config/pulumi/cli";
 import { type PulumiError, withFix } from "../../../config/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../../config/pulumi/state";
 import { decodeText } from "../../../config/yamlText";
@@ -30,6 +29,7 @@ async function logIn({
   options,
   interruption,
   terminal,
+  pulumi,
 }: RestoreInvocation): Promise<void> {
   const { env } = process;
   if (options.backend === undefined && hasBackend(directory, env)) return;
@@ -42,7 +42,7 @@ async function logIn({
   );
   const explain = (error: PulumiError): Error =>
     withFix(error, "give Pulumi the credentials of this backend, or add --backend local");
-  if (!isCurrent) await new PulumiCli({ explain }).runOrFail(["login", url]);
+  if (!isCurrent) await pulumi.with({ stack: undefined, explain }).runOrFail(["login", url]);
 }
 
 const writtenAt = ({ deployment }: ExportedState): number =>
@@ -59,14 +59,12 @@ export function stateFault(current: ExportedState, backup: ExportedState): strin
 
 /** Restores the state, unless the backend has one. */
 export async function ensureState(invocation: RestoreInvocation): Promise<void> {
-  const { directory, stack } = invocation;
-  const { log } = console;
+  const { directory, stack, pulumi, terminal } = invocation;
   await logIn(invocation);
   await usePassphrase(invocation);
-  const pulumi = new PulumiCli({ explain: withFix });
   removeCorruptAttributes(await pulumi.backendUrl());
   const exists = (await pulumi.stacks()).some(({ name }) => name === stack);
-  const current = exists ? await pulumi.with({ stack }).state() : undefined;
+  const current = exists ? await pulumi.state() : undefined;
   const hasState = current !== undefined && !isEmpty(current);
   // The new stack of a move gets its state later.
   if (exists && !hasState && readJournal(invocation)?.movedFrom !== undefined) return;
@@ -84,7 +82,7 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
   const identities = await readIdentities(decodeText(readFileSync(file)));
   const request = { stack, identities, keys, at: maximumTime };
   if (!hasState) {
-    await restoreState(invocation.open({ stack }), {
+    await restoreState(invocation, {
       ...request,
       sources,
       replaces: false,
@@ -101,7 +99,7 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
   const archive = await selectStateBackup(selection, sources, quiet)
     .then((backup) => readBackup(backup, selection, quiet))
     .catch((error: unknown) => {
-      log(`warning: the state was not compared with its backup: ${messageOf(error)}`);
+      terminal.print(`warning: the state was not compared with its backup: ${messageOf(error)}`);
     });
   const fault = archive ? stateFault(current, parseState(archive.state)) : undefined;
   if (fault === undefined) return;
@@ -112,19 +110,13 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
 }
 
 /** Backs up state and journal to where the sheet leads. Another destination may be at the lost site. */
-export async function saveProgress({
-  directory,
-  stack,
-  progress,
-  doctor,
-}: RestoreRun): Promise<void> {
+export async function saveProgress(run: RestoreRun): Promise<void> {
+  const { directory, stack, progress } = run;
   if (!hasBucket(directory, stack) && !hasSettings(directory)) return;
   const settings = await stackSettings(directory, stack, "backup");
   const used = settings.usesBucket ? { ...settings, remote: undefined } : settings;
   const log = (line: string): void => {
     progress.log(`${line}\n`);
   };
-  await progress.phase("backing up the state", () =>
-    backUpStateNow(doctor, { settings: used, log }),
-  );
+  await progress.phase("backing up the state", () => backUpStateNow(run, { settings: used, log }));
 }

@@ -16,7 +16,7 @@ import { without } from "../../deploy/removal/stateEdits";
 import { runsTalos } from "../../deploy/nodes/liveness";
 import {
   bucketContextOf,
-  inCluster,
+  nodesOf,
   openStack,
   refuse,
   type RestoreRun,
@@ -56,11 +56,11 @@ export async function withAccess(run: RestoreRun, state: ExportedState): Promise
   return (await recoverAccess(run, await silentServers(state))) ? openStack(run) : run;
 }
 
-const respondingNodes = (run: RestoreRun): Promise<readonly string[]> =>
-  inCluster(run, async (cluster) => {
-    const answers = await Promise.all(cluster.nodes.map((node) => runsTalos(cluster, node)));
-    return cluster.nodes.filter((_, index) => answers[index]).map(({ name }) => name);
-  });
+async function respondingNodes(run: RestoreRun): Promise<readonly string[]> {
+  const context = await nodesOf(run);
+  const answers = await Promise.all(context.nodes.map((node) => runsTalos(context, node)));
+  return context.nodes.filter((_, index) => answers[index]).map(({ name }) => name);
+}
 
 /** A new server is configured from this machine, which may be at another place now. */
 async function adminAddressChange(
@@ -143,21 +143,19 @@ async function surveyData(
     const fatesOf = (claims: readonly JsonObject[]): DiskFates => disksOfNewCluster(claims, views);
     return { storage, ...disksAfter(readJournal(run)?.recovery, storage.claims, fatesOf) };
   }
-  return inCluster(run, async ({ api }) => {
-    const cluster = await api.readyConnection();
-    const storage = await liveStorage(cluster);
-    const volumes = await api.list("/api/v1/persistentvolumes");
-    // After the claims: the disk of a new claim would be missing in an earlier list.
-    const disks = disksOfLiveCluster(
-      storage.claims,
-      volumes,
-      await askVendors(run, resources),
-      lostNodesOf(verdict),
-    );
-    const record = await RestoreRecord.read(cluster);
-    const unfinished = record?.has(steps.end) ? undefined : record;
-    return { storage, ...disks, follows: record?.recovery.id, unfinished };
-  });
+  const { cluster } = await nodesOf(run);
+  const storage = await liveStorage(cluster);
+  const volumes = await cluster.list("/api/v1/persistentvolumes");
+  // After the claims: the disk of a new claim would be missing in an earlier list.
+  const disks = disksOfLiveCluster(
+    storage.claims,
+    volumes,
+    await askVendors(run, resources),
+    lostNodesOf(verdict),
+  );
+  const record = await RestoreRecord.read(cluster);
+  const unfinished = record?.has(steps.end) ? undefined : record;
+  return { storage, ...disks, follows: record?.recovery.id, unfinished };
 }
 
 async function propose(

@@ -101,20 +101,17 @@ async function askProxmox(
 }
 
 /** Asks the vendors, with the tokens of the stack file. @param resources of the decrypted state */
-export async function askVendors(
-  { doctor, interruption: signal }: Pick<RestoreRun, "doctor" | "interruption">,
-  resources: readonly Resource[],
-): Promise<Views> {
-  const former = accountsOf(doctor, resources);
+export async function askVendors(run: RestoreRun, resources: readonly Resource[]): Promise<Views> {
+  const former = accountsOf(run, resources);
   const silence: Partial<Record<Site, string>> = {};
   const ask = async <View>(
     site: Site,
     read: (context: CheckContext, accounts: Accounts) => Promise<View>,
   ) => {
     try {
-      return hasSite(doctor.settings, site) ? await read(doctor, former) : undefined;
+      return hasSite(run.settings, site) ? await read(run, former) : undefined;
     } catch (error) {
-      signal.throwIfAborted();
+      run.interruption.throwIfAborted();
       silence[site] = messageOf(error);
       return undefined;
     }

@@ -1,5 +1,5 @@
 import { minorDistance } from "../../../config/versions";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "../../deploy/nodes/context";
 
 /** The deprecated APIs in the metrics of an API server, one line each. */
 export const deprecatedApisIn = (metrics: string, target: string): readonly string[] =>
@@ -17,9 +17,10 @@ export const deprecatedApisIn = (metrics: string, target: string): readonly stri
   );
 
 /** Each API server knows only the requests that it has served since its start. */
-export async function deprecatedApis({ api }: Stack, target: string): Promise<readonly string[]> {
-  const metrics = [...api.connections.values()].map((connection) =>
-    connection.askText({ method: "GET", path: "/metrics" }),
-  );
-  return [...new Set(deprecatedApisIn((await Promise.all(metrics)).join("\n"), target))].sort();
+export async function deprecatedApis(
+  { cluster }: NodeContext,
+  target: string,
+): Promise<readonly string[]> {
+  const metrics = await cluster.askEach("/metrics");
+  return [...new Set(deprecatedApisIn(metrics.join("\n"), target))].sort();
 }

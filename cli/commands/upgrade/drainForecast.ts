@@ -10,17 +10,17 @@ import {
   qualifiedName,
 } from "../../stack/cluster/objects";
 import { isMovablePrimary } from "../../deploy/nodes/postgres";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { mayRunOn, requestOf, selects, shortages } from "../../health/pods/podFit";
 
 /** The objects that decide the result of a drain. */
 export type Placement = Readonly<Record<"nodes" | "pods" | "volumes" | "budgets", readonly Json[]>>;
 
-export const readPlacement = async ({ api }: Stack): Promise<Placement> => ({
-  nodes: await api.list("/api/v1/nodes"),
-  pods: (await api.list("/api/v1/pods")).filter(isActive),
-  volumes: await api.list("/api/v1/persistentvolumes"),
-  budgets: await api.list("/apis/policy/v1/poddisruptionbudgets"),
+export const readPlacement = async ({ cluster }: NodeContext): Promise<Placement> => ({
+  nodes: await cluster.list("/api/v1/nodes"),
+  pods: (await cluster.list("/api/v1/pods")).filter(isActive),
+  volumes: await cluster.list("/api/v1/persistentvolumes"),
+  budgets: await cluster.list("/apis/policy/v1/poddisruptionbudgets"),
 });
 
 /** A workload keeps a replica, restarts on another node, or waits for the drained one. */

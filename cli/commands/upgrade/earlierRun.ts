@@ -5,7 +5,7 @@ import type { Settings } from "../../../config/schema";
 import { schematicIdOf } from "../../../config/schematicId";
 import { isNotFound } from "../../../components/kubernetes/connection";
 import { uncordon } from "../../deploy/nodes/drain";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { isDeadLocalProcess } from "../../stack/state/lock";
 import type { Journal, Progress } from "../../deploy/nodes/upgradeJournal";
 import { refuse } from "./refusals";
@@ -62,21 +62,21 @@ export function schematicRefusals(
 }
 
 /** Forgets an unfinished upgrade, and uncordons its node. */
-export async function abandon(stack: Stack, journal: Journal): Promise<void> {
+export async function abandon(context: NodeContext, journal: Journal): Promise<void> {
   const { progress } = journal;
   if (progress === undefined) {
-    stack.log("No upgrade is unfinished.");
+    context.progress.say("No upgrade is unfinished.");
     return;
   }
   const { holder, step, target } = progress;
-  if (holder?.host === hostname()) refuse(earlierRunRefusals(progress, target, stack.command));
+  if (holder?.host === hostname()) refuse(earlierRunRefusals(progress, target, context.command));
   if (step?.part === "talos") {
-    await uncordon(stack, step.node).catch((error: unknown) => {
+    await uncordon(context, step.node).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
     });
   }
   await journal.remove();
-  stack.log(
+  context.progress.say(
     `The upgrade to ${describeTarget(target, step && [step])} is abandoned. Each node keeps what is installed on it.`,
   );
 }

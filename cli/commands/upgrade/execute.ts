@@ -1,8 +1,13 @@
 import { messageOf } from "../../../config/messageOf";
 import { upgradeVariable } from "../../../config/upgradeRun";
-import { awaitHealthy, healthProblems, waitFor } from "../../deploy/nodes/health";
-import { deploy } from "../../deploy/nodes/programs";
-import type { Stack } from "../../stack/cluster/administrator";
+import {
+  afterRestart,
+  awaitHealthy,
+  healthProblems,
+  waitForNodes,
+} from "../../deploy/nodes/health";
+import { deployNodes } from "../../deploy/nodes/programs";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { policyPack } from "../../stack/state/runEngine";
 import { forecastDrain, readPlacement } from "./drainForecast";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
@@ -21,28 +26,31 @@ import { talosRollback, upgradeTalos } from "./talosStep";
 export const wholeStack = { variables: { [upgradeVariable]: "{}" } } as const;
 
 /** Waits until the cluster can take the next step. Earlier drains have moved pods since the plan. */
-async function nextStep(stack: Stack, target: Target): Promise<Step | undefined> {
+async function nextStep(context: NodeContext, target: Target): Promise<Step | undefined> {
   let step: Step | undefined;
-  await waitFor(stack, "a healthy cluster", async () => {
-    const running = await runningVersions(stack);
-    const problems = [...(await healthProblems(stack)), ...unknownVersions(running)];
+  const obstacles = async (): Promise<readonly string[]> => {
+    const running = await runningVersions(context);
+    const problems = [...(await healthProblems(context)), ...unknownVersions(running)];
     [step] = stepsTo(target, running);
     if (problems.length > 0 || step?.part !== "talos") return problems;
-    return forecastDrain(step.node, await readPlacement(stack)).refusals;
-  });
+    return forecastDrain(step.node, await readPlacement(context)).refusals;
+  };
+  await waitForNodes(context, "a healthy cluster", obstacles, afterRestart);
   return step;
 }
 
-async function runStep(stack: Stack, journal: Journal, step: Step): Promise<void> {
-  const node = stack.nodes.find(({ name }) => name === step.node);
+async function runStep(context: NodeContext, journal: Journal, step: Step): Promise<void> {
+  const node = context.nodes.find(({ name }) => name === step.node);
   if (node === undefined) return;
   const isTalos = step.part === "talos";
   try {
-    await (isTalos ? upgradeTalos(stack, journal, node, step) : upgradeKubernetes(stack, step));
-    await awaitHealthy(stack);
+    await (isTalos ? upgradeTalos(context, journal, node, step) : upgradeKubernetes(context, step));
+    await awaitHealthy(context);
   } catch (error) {
     const isUnchanged = isTalos && journal.progress?.bootId === undefined;
-    const rollback = isTalos ? talosRollback(stack, node, step) : kubernetesRollback(stack, step);
+    const rollback = isTalos
+      ? talosRollback(context, node, step)
+      : kubernetesRollback(context, step);
     const lines = [
       `${describeStep(step)} failed: ${messageOf(error)}`,
       "",
@@ -57,22 +65,22 @@ async function runStep(stack: Stack, journal: Journal, step: Step): Promise<void
 
 /** Runs the interrupted step, then one step after the other until the target runs, then `pulumi up`. */
 export async function execute(
-  stack: Stack,
+  context: NodeContext,
   journal: Journal,
   target: Target,
   stepCount: number,
   checkStackFile: () => void,
 ): Promise<void> {
   for (let number = 1; ; number += 1) {
-    const step = journal.progress?.step ?? (await nextStep(stack, target));
+    const step = journal.progress?.step ?? (await nextStep(context, target));
     checkStackFile();
     if (step === undefined) break;
     await journal.update({ step });
-    stack.log(`[${number}/${stepCount + 1}] ${describeStep(step)} …`);
-    await runStep(stack, journal, step);
+    context.progress.say(`[${number}/${stepCount + 1}] ${describeStep(step)} …`);
+    await runStep(context, journal, step);
     await journal.update({ step: undefined, bootId: undefined });
   }
-  stack.log(`[${stepCount + 1}/${stepCount + 1}] pulumi up …`);
-  await deploy(stack, ["--suppress-outputs", ...policyPack], wholeStack);
-  await awaitHealthy(stack);
+  context.progress.say(`[${stepCount + 1}/${stepCount + 1}] pulumi up …`);
+  await deployNodes(context, ["--suppress-outputs", ...policyPack], wholeStack);
+  await awaitHealthy(context);
 }

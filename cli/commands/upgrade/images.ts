@@ -3,25 +3,26 @@ import { nodeInstaller } from "../../../components/talos/installer";
 import { imageFields } from "../../../components/talos/versions";
 import { messageOf } from "../../../config/messageOf";
 import { talosctl } from "../../deploy/nodes/programs";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { keyOf, type Step } from "../../deploy/nodes/upgradeSteps";
 
 async function pullOn(
-  stack: Stack,
+  context: NodeContext,
   node: DeployedNode,
   steps: readonly Step[],
 ): Promise<readonly string[]> {
   for (const { part, to, schematic } of steps.filter((step) => step.node === node.name)) {
     const images =
       part === "talos"
-        ? [nodeInstaller(stack.settings, node, to)]
+        ? [nodeInstaller(context.settings, node, to)]
         : imageFields[part].map(([, name]) => `${kubernetesImages[name]}:${to}`);
     const namespace = part === "talos" || part === "kubelet" ? "system" : "cri";
     for (const image of images) {
       try {
-        await talosctl(stack, node, ["image", "pull", "--namespace", namespace, image]);
+        await talosctl(context, node, ["image", "pull", "--namespace", namespace, image]);
       } catch (error) {
-        stack.signal.throwIfAborted();
+        context.interruption.throwIfAborted();
         const extensions = schematic
           ? `, that it has the extensions in hybrid:sites.${node.site}.extensions`
           : "";
@@ -36,7 +37,10 @@ async function pullOn(
 }
 
 /** Pulls the images of all steps on their nodes. Returns a line for each node that lacks one. */
-export async function pullImages(stack: Stack, steps: readonly Step[]): Promise<readonly string[]> {
-  stack.log("pulling the images on the nodes …");
-  return (await Promise.all(stack.nodes.map((node) => pullOn(stack, node, steps)))).flat();
+export async function pullImages(
+  context: NodeContext,
+  steps: readonly Step[],
+): Promise<readonly string[]> {
+  context.progress.say("pulling the images on the nodes …");
+  return (await Promise.all(context.nodes.map((node) => pullOn(context, node, steps)))).flat();
 }

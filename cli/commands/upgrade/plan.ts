@@ -3,7 +3,7 @@ import { hasSite } from "../../../config/planning/topology";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import { pulumiOf } from "../../deploy/nodes/programs";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { snapshotCommand } from "../../deploy/render/renderedFiles";
 import { policyPack } from "../../stack/state/runEngine";
 import { deprecatedApis } from "./deprecatedApis";
@@ -11,8 +11,8 @@ import { type DrainForecast, forecastDrain, readPlacement } from "./drainForecas
 import { wholeStack } from "./execute";
 import type { Step } from "../../deploy/nodes/upgradeSteps";
 
-export async function healthRefusals(stack: Stack): Promise<readonly string[]> {
-  const problems = await healthProblems(stack);
+export async function healthRefusals(context: NodeContext): Promise<readonly string[]> {
+  const problems = await healthProblems(context);
   if (problems.length === 0) return [];
   return [
     `the cluster is not healthy: ${problems.join("; ")}. ` +
@@ -21,46 +21,52 @@ export async function healthRefusals(stack: Stack): Promise<readonly string[]> {
 }
 
 export async function forecastDrains(
-  stack: Stack,
+  context: NodeContext,
   steps: readonly Step[],
 ): Promise<readonly DrainForecast[]> {
-  const placement = await readPlacement(stack);
+  const placement = await readPlacement(context);
   return steps
     .filter(({ part }) => part === "talos")
     .map(({ node }) => forecastDrain(node, placement));
 }
 
-export async function showDeprecatedApis(stack: Stack, steps: readonly Step[]): Promise<void> {
+export async function showDeprecatedApis(
+  context: NodeContext,
+  steps: readonly Step[],
+): Promise<void> {
   const step = steps.find(({ part }) => part === "apiServer");
   if (step === undefined) return;
-  const apis = await deprecatedApis(stack, step.to);
-  stack.log(
+  const apis = await deprecatedApis(context, step.to);
+  context.progress.say(
     `Deprecated APIs in use since the API servers started:\n  ${apis.join("\n  ") || "none"}\n`,
   );
 }
 
 /** Each step of Kubernetes is a Pulumi run for one node. Some other edits of the stack file would make it fail. */
 export async function otherChangeRefusals(
-  stack: Stack,
+  context: NodeContext,
   steps: readonly Step[],
 ): Promise<readonly string[]> {
   const nodes = new Set(steps.filter(({ part }) => part !== "talos").map(({ node }) => node));
   if (nodes.size === 0) return [];
-  const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(stack, node)]);
+  const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(context, node)]);
   const { variables } = wholeStack;
-  const { output } = await pulumiOf(stack, { variables }).run(["preview", ...targets]);
-  return otherChanges(stack, output);
+  const { output } = await pulumiOf(context, { variables }).run(["preview", ...targets]);
+  return otherChanges(context, output);
 }
 
 /** Shows what the last step changes, including other edits of the stack file. */
-export async function showPreview(stack: Stack, steps: readonly Step[]): Promise<void> {
+export async function showPreview(context: NodeContext, steps: readonly Step[]): Promise<void> {
   try {
     const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
-    await pulumiOf(stack, { ...wholeStack, isShown: true }).runOrFail(args);
+    await pulumiOf(context, { ...wholeStack, isShown: true }).runOrFail(args);
   } catch (error) {
     const talosVersion = steps.find(({ part }) => part === "talos")?.to;
-    if (talosVersion === undefined || !hasSite(stack.settings, "vps")) throw error;
-    const settings = { ...stack.settings, cluster: { ...stack.settings.cluster, talosVersion } };
+    if (talosVersion === undefined || !hasSite(context.settings, "vps")) throw error;
+    const settings = {
+      ...context.settings,
+      cluster: { ...context.settings.cluster, talosVersion },
+    };
     const hint = `If Hetzner has no snapshot with the new version and extensions, create it:\n  ${snapshotCommand(settings)}`;
     throw new Error(`${messageOf(error)}. ${hint}`, { cause: error });
   }

@@ -1,33 +1,28 @@
-import type { Invocation } from "../../stack/command";
-import { withStack } from "../../stack/cluster/administrator";
 import { refuseWithJournal, refuseWithRecord } from "../../backups/loss/unfinished";
 import { shellWord } from "../../base/terminal/shell";
-import { abandon } from "./earlierRun";
+import { openNodes } from "../../deploy/nodes/context";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
+import type { Invocation } from "../../stack/command";
+import { abandon } from "./earlierRun";
 import { upgrade } from "./upgrade";
 
-type Options = Readonly<Record<"yes" | "gpu" | "abandon" | "verbose", boolean>>;
+type Options = Readonly<Record<"yes" | "gpu" | "abandon", boolean>>;
 
-export async function run({
-  stack: name,
-  options,
-  interruption: signal,
-}: Pick<Invocation<Options>, "stack" | "options" | "interruption">): Promise<number> {
-  refuseWithJournal({ directory: ".", stack: name });
-  const command = `hybrid upgrade --stack ${shellWord(name)}`;
-  const request = { name, signal, command, log: console.log, isVerbose: options.verbose };
-  signal.addEventListener("abort", () => {
-    console.log("\nstopping; an installation or update that has started ends first …");
+export async function run(invocation: Invocation<Options>): Promise<number> {
+  const { stack, options, interruption, progress } = invocation;
+  refuseWithJournal(invocation);
+  interruption.addEventListener("abort", () => {
+    progress.say("\nstopping; an installation or update that has started ends first …");
   });
-  console.log(`reading the stack ${name} and its cluster …`);
+  progress.say(`reading the stack ${stack} and its cluster …`);
   try {
-    await withStack(request, async (stack) => {
-      await refuseWithRecord(name, stack.api);
-      const journal = await Journal.read(stack.api);
-      await (options.abandon ? abandon(stack, journal) : upgrade(stack, journal, options));
-    });
+    const context = await openNodes(invocation, `hybrid upgrade --stack ${shellWord(stack)}`);
+    await refuseWithRecord(stack, context.cluster);
+    const journal = await Journal.read(context.cluster);
+    await context.cluster.announce();
+    await (options.abandon ? abandon(context, journal) : upgrade(context, journal, options));
   } catch (error) {
-    if (!signal.aborted) throw error;
+    if (!interruption.aborted) throw error;
     throw new Error("Interrupted. The same command continues the upgrade.", { cause: error });
   }
   return 0;

@@ -5,9 +5,10 @@ import { type Json, textAt } from "../../../config/json";
 import { shortSchematic } from "../../../config/schematicId";
 import { minorDistance } from "../../../config/versions";
 import { drain, uncordon } from "../../deploy/nodes/drain";
-import { awaitHealthy, passGate, waitFor } from "../../deploy/nodes/health";
+import { afterRestart, awaitHealthy, passGate, waitForNodes } from "../../deploy/nodes/health";
 import { talosctl } from "../../deploy/nodes/programs";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import type { NodeContext } from "../../deploy/nodes/context";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { reportedSchematic } from "../../deploy/nodes/runningVersions";
 import { raisesEtcd, type Step } from "../../deploy/nodes/upgradeSteps";
@@ -20,8 +21,8 @@ interface Boot {
 }
 
 /** Talos lists the schematic as an extension. The annotation of the Node follows only later. */
-async function bootedSchematic(stack: Stack, node: DeployedNode): Promise<string> {
-  const output = await talosctl(stack, node, ["get", "extensions", "--output", "json"]);
+async function bootedSchematic(context: NodeContext, node: DeployedNode): Promise<string> {
+  const output = await talosctl(context, node, ["get", "extensions", "--output", "json"]);
   // The output has one object for each extension, and may have warnings.
   const extensions = (output.match(/^\{$[^]*?^\}$/gm) ?? []).map(
     (text) => JSON.parse(text) as Json,
@@ -42,74 +43,76 @@ function isReportedBy(object: Json, { id, version, schematic }: Boot): boolean {
 
 /** Waits until the Talos API responds, from another boot than `previous`. */
 async function awaitBoot(
-  stack: Stack,
+  context: NodeContext,
   node: DeployedNode,
   step: Step,
   previous?: Boot,
 ): Promise<Boot> {
   const readId = async (): Promise<string> =>
-    (await talosctl(stack, node, ["read", "/proc/sys/kernel/random/boot_id"])).trim();
+    (await talosctl(context, node, ["read", "/proc/sys/kernel/random/boot_id"])).trim();
   let [id, version] = ["", ""];
   let schematic: string | undefined;
-  await waitFor(stack, `${node.name} to boot`, async () => {
+  await waitForNodes(context, `${node.name} to boot`, async () => {
     try {
       id = await readId();
     } catch {
       return [`its Talos API at ${node.address} does not respond`];
     }
     if (id === previous?.id) return ["it has not shut down yet"];
-    const output = await talosctl(stack, node, ["version", "--short"]);
+    const output = await talosctl(context, node, ["version", "--short"]);
     version = /Server:[^]*Tag:\s+(\S+)/.exec(output)?.[1] ?? "";
-    if (step.schematic !== undefined) schematic = await bootedSchematic(stack, node);
+    if (step.schematic !== undefined) schematic = await bootedSchematic(context, node);
     return version === "" ? ["it reports no version"] : [];
   });
   return { id, version, schematic };
 }
 
 /** Talos 1.13 checks neither etcd nor pods before a reboot, so this is the only protection. */
-async function prepareReboot(stack: Stack, { name }: DeployedNode): Promise<void> {
-  await awaitHealthy(stack, name);
+async function prepareReboot(context: NodeContext, { name }: DeployedNode): Promise<void> {
+  await awaitHealthy(context, name);
   // The pods of the only node have no other place. They run until Talos stops them for the reboot.
-  if (stack.nodes.length > 1) await drain(stack, name);
-  await passGate(stack, name, "before-change");
+  if (context.nodes.length > 1) await drain(context, name);
+  await passGate(context, name, "before-change");
 }
 
 /** Installs and boots an image on one node. Continues an interrupted step at any point. */
 export async function upgradeTalos(
-  stack: Stack,
+  context: NodeContext,
   journal: Journal,
   node: DeployedNode,
   step: Step,
 ): Promise<void> {
-  let boot = await awaitBoot(stack, node, step);
+  let boot = await awaitBoot(context, node, step);
   if (!hasBooted(step, boot) && boot.id === journal.progress?.bootId) {
     // Only a reboot shows whether the image is installed. A second installation would overwrite the
     // boot entry that a rollback needs.
-    await prepareReboot(stack, node);
-    if ((await awaitBoot(stack, node, step)).id === boot.id) {
-      stack.log(`  rebooting ${node.name}, because an earlier run has started its installation …`);
-      await talosctl(stack, node, ["reboot", "--wait=false"]);
+    await prepareReboot(context, node);
+    if ((await awaitBoot(context, node, step)).id === boot.id) {
+      context.progress.say(
+        `  rebooting ${node.name}, because an earlier run has started its installation …`,
+      );
+      await talosctl(context, node, ["reboot", "--wait=false"]);
     }
-    boot = await awaitBoot(stack, node, step, boot);
+    boot = await awaitBoot(context, node, step, boot);
   }
   if (!hasBooted(step, boot)) {
-    await prepareReboot(stack, node);
+    await prepareReboot(context, node);
     await journal.update({ bootId: boot.id });
-    const image = nodeInstaller(stack.settings, node, step.to);
-    stack.log(`  installing ${image} …`);
+    const image = nodeInstaller(context.settings, node, step.to);
+    context.progress.say(`  installing ${image} …`);
     const args = ["upgrade", "--image", image, "--drain=false", "--wait=false"];
     // Older versions install and reboot in one request, and check etcd themselves.
     const canDelayReboot = minorDistance("v1.13.0", boot.version) >= 0;
     if (canDelayReboot) args.push("--no-reboot");
     // Talos stops the installer when its client disconnects.
-    await talosctl(stack, node, args, { isUninterrupted: true });
+    await talosctl(context, node, args, { isUninterrupted: true });
     if (canDelayReboot) {
       // Another node may have failed during the installation.
-      await prepareReboot(stack, node);
-      await talosctl(stack, node, ["reboot", "--wait=false"]);
+      await prepareReboot(context, node);
+      await talosctl(context, node, ["reboot", "--wait=false"]);
     }
-    stack.log(`  ${node.name} reboots …`);
-    boot = await awaitBoot(stack, node, step, boot);
+    context.progress.say(`  ${node.name} reboots …`);
+    boot = await awaitBoot(context, node, step, boot);
   }
   if (!hasBooted(step, boot)) {
     const image =
@@ -117,23 +120,28 @@ export async function upgradeTalos(
     throw new Error(`it has booted ${boot.version}${image} again, and needs no rollback`);
   }
 
-  await waitFor(stack, `the kubelet of ${node.name}`, async () => {
-    const object = await stack.api.ask({ method: "GET", path: `/api/v1/nodes/${node.name}` });
+  const kubeletProblems = async (): Promise<readonly string[]> => {
+    const object = await context.cluster.ask({ method: "GET", path: `/api/v1/nodes/${node.name}` });
     return isReportedBy(object, boot) && isReady(object) ? [] : ["it is not ready"];
-  });
-  await passGate(stack, node.name, "after-change");
-  await waitFor(stack, `the services of ${node.name}`, async () => {
-    const stage = await machineStage(node.address, stack.clients.talos);
+  };
+  await waitForNodes(context, `the kubelet of ${node.name}`, kubeletProblems, afterRestart);
+  await passGate(context, node.name, "after-change");
+  await waitForNodes(context, `the services of ${node.name}`, async () => {
+    const stage = await machineStage(node.address, context.clients.talos);
     if (stage === "running") return [];
     return [
       `Talos is in the stage '${stage}'; 'talosctl -n ${node.address} services' shows what it waits for (docs/talos.md#a-node-reboots-every-70-minutes)`,
     ];
   });
-  await uncordon(stack, node.name);
+  await uncordon(context, node.name);
 }
 
 /** How to return a node to its previous image. */
-export function talosRollback({ name }: Stack, node: DeployedNode, step: Step): readonly string[] {
+export function talosRollback(
+  { stack }: NodeContext,
+  node: DeployedNode,
+  step: Step,
+): readonly string[] {
   const { from, to, schematic } = step;
   const client = `talosctl --talosconfig talosconfig -e ${node.address} -n ${node.address}`;
   const reset =
@@ -141,7 +149,7 @@ export function talosRollback({ name }: Stack, node: DeployedNode, step: Step): 
       ? `hcloud server reset ${node.name}`
       : `qm reset ${node.vmId}   # on the Proxmox host`;
   return [
-    `  hybrid credentials --stack ${name}`,
+    `  hybrid credentials --stack ${stack}`,
     `  ${client} ${schematic === undefined ? "version" : "get extensions"}`,
     `Only if the node reports ${schematic === undefined ? to : `the schematic ${schematic.to}`}:`,
     `  ${client} rollback`,

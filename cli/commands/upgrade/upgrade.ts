@@ -1,10 +1,9 @@
 import { createHash } from "node:crypto";
 import { deployedVersions, versionKeys } from "../../../config/deployedVersions";
 import { messageOf } from "../../../config/messageOf";
-import { confirm } from "../../base/terminal/confirm";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";
 import { unlockStack } from "../../deploy/nodes/programs";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import { describeTarget, earlierRunRefusals, schematicRefusals } from "./earlierRun";
@@ -32,14 +31,14 @@ import { runningVersions } from "../../deploy/nodes/runningVersions";
 import { guardStackFile } from "./stackFileGuard";
 import { type Step, stepsTo, type Target } from "../../deploy/nodes/upgradeSteps";
 
-export interface Consent {
+interface UpgradeOptions {
   /** Start without a question. */
   readonly yes: boolean;
   /** Reboot GPU nodes. */
   readonly gpu: boolean;
 }
 
-function isInState({ resources }: Stack, target: Target): boolean {
+function isInState({ resources }: NodeContext, target: Target): boolean {
   const deployed = deployedVersions(resources);
   return versionKeys.every((key) => target[key] === undefined || target[key] === deployed?.[key]);
 }
@@ -50,21 +49,29 @@ const startingWith = (first: Step | undefined, steps: readonly Step[]): readonly
     ? steps
     : [first, ...steps.filter(({ node, part }) => node !== first.node || part !== first.part)];
 
-function showResult({ log, controlPlanes, resources }: Stack, target: Target, goal: string): void {
-  log(`The cluster runs ${goal}.`);
+function showResult(
+  { terminal, controlPlanes, resources }: NodeContext,
+  target: Target,
+  goal: string,
+): void {
+  terminal.print(`The cluster runs ${goal}.`);
   const version = target.kubernetesVersion ?? deployedVersions(resources)?.kubernetesVersion ?? "";
-  log("Talos does not update CoreDNS by itself. To update it (docs/upgrades.md):");
-  log(
+  terminal.print("Talos does not update CoreDNS by itself. To update it (docs/upgrades.md):");
+  terminal.print(
     `  talosctl -n ${controlPlanes[0]?.address ?? ""} upgrade-k8s --to ${version.slice(1)} --with-docs=false --with-examples=false`,
   );
 }
 
 /** Plans, asks and upgrades. An unfinished upgrade has passed the checks of its start, and continues. */
-export async function upgrade(stack: Stack, journal: Journal, consent: Consent): Promise<void> {
-  const { settings, command, signal, log } = stack;
-  await requireTalosctl(stack);
-  const checkStackFile = guardStackFile(".", stack.name);
-  const target = targetOf(stack);
+export async function upgrade(
+  context: NodeContext,
+  journal: Journal,
+  options: UpgradeOptions,
+): Promise<void> {
+  const { directory, stack, settings, command, interruption, terminal } = context;
+  await requireTalosctl(context);
+  const checkStackFile = guardStackFile(directory, stack);
+  const target = targetOf(context);
   const earlier = journal.progress;
   const isNew = earlier === undefined;
   if (!isNew)
@@ -72,10 +79,12 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
       ...earlierRunRefusals(earlier, target, command),
       ...schematicRefusals(earlier, settings, command),
     ]);
-  const running = await runningVersions(stack);
+  const running = await runningVersions(context);
   const steps = startingWith(earlier?.step, stepsTo(target, running));
-  if (isNew && steps.length === 0 && isInState(stack, target)) {
-    log(`Nothing to upgrade: the stack file names ${describeTarget(target)}, and no node differs.`);
+  if (isNew && steps.length === 0 && isInState(context, target)) {
+    terminal.print(
+      `Nothing to upgrade: the stack file names ${describeTarget(target)}, and no node differs.`,
+    );
     return;
   }
 
@@ -85,38 +94,38 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     ...patchRefusals(settings, steps),
     ...installerRefusals(settings, steps),
   ]);
-  if (isNew) refuse(await healthRefusals(stack));
-  const drains = await forecastDrains(stack, steps);
+  if (isNew) refuse(await healthRefusals(context));
+  const drains = await forecastDrains(context, steps);
   const refusals = [
     ...(isNew ? drains.flatMap((drain) => drain.refusals) : []),
-    ...(consent.gpu ? [] : gpuRefusals(settings, steps, command)),
+    ...(options.gpu ? [] : gpuRefusals(settings, steps, command)),
   ];
   const settingsHash = createHash("sha256").update(JSON.stringify(settings)).digest("hex");
   if (refusals.length === 0 && settingsHash !== earlier?.settingsHash) {
-    refuse(await otherChangeRefusals(stack, steps));
-    await showPreview(stack, steps);
+    refuse(await otherChangeRefusals(context, steps));
+    await showPreview(context, steps);
   }
   const goal = describeTarget(target, steps);
-  if (!isNew) log(`The upgrade to ${goal} is unfinished, and continues.`);
-  log(`\n${planText(settings, steps, drains)}\n`);
-  if (isNew) await showDeprecatedApis(stack, steps);
+  if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);
+  terminal.print(`\n${planText(settings, steps, drains)}\n`);
+  if (isNew) await showDeprecatedApis(context, steps);
   refuse(refusals);
 
-  if (!consent.yes && !(await confirm(`Upgrade ${stack.name} to ${goal}?`, signal))) {
+  if (!options.yes && !(await terminal.confirm(`Upgrade ${stack} to ${goal}?`))) {
     throw new Error(
       `Not confirmed; nothing was changed. Without a terminal, use '${command} --yes'.`,
     );
   }
-  if (isNew) refuse(await pullImages(stack, steps));
-  if (isNew) await backUpState(stack);
-  signal.throwIfAborted();
-  const snapshot = earlier?.snapshot ?? (await saveEtcdSnapshot(stack));
+  if (isNew) refuse(await pullImages(context, steps));
+  if (isNew) await backUpState(context);
+  interruption.throwIfAborted();
+  const snapshot = earlier?.snapshot ?? (await saveEtcdSnapshot(context));
 
   await journal.claim({ ...earlier, target, settingsHash, snapshot });
   try {
     // The earlier run may have been killed during `pulumi up`.
-    if (!isNew && earlier.step?.part !== "talos") await unlockStack(stack);
-    await execute(stack, journal, target, steps.length, checkStackFile);
+    if (!isNew && earlier.step?.part !== "talos") await unlockStack(context);
+    await execute(context, journal, target, steps.length, checkStackFile);
   } catch (error) {
     // If the API is down, the next run finds that this process has ended.
     await journal.update({ holder: undefined }).catch(() => undefined);
@@ -127,6 +136,6 @@ export async function upgrade(stack: Stack, journal: Journal, consent: Consent):
     );
   }
   await journal.remove();
-  await backUpState(stack);
-  showResult(stack, target, goal);
+  await backUpState(context);
+  showResult(context, target, goal);
 }

@@ -1,11 +1,12 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { clusterStatus } from "../../../components/gate/clusterStatus";
 import { awaitControlPlanes } from "../../../components/gate/controlPlaneGate";
 import type { GatePhase } from "../../../components/gate/gateRequest";
+import { ApiError } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
 import type { Json } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { shellWord } from "../../base/terminal/shell";
+import { NotYet, type WaitOptions } from "../../base/wait";
 import {
   isActive,
   isCordoned,
@@ -14,16 +15,17 @@ import {
   nameOf,
   qualifiedName,
 } from "../../stack/cluster/objects";
-import type { Stack } from "../../stack/cluster/administrator";
-
-const progressSeconds = 10;
+import type { NodeContext } from "./context";
 
 /** Problems of etcd and of the API servers, except for those of one node. */
 export async function controlPlaneProblems(
-  stack: Stack,
+  context: NodeContext,
   except?: string,
 ): Promise<readonly string[]> {
-  const { controlPlanes, membersUnknown } = await clusterStatus(stack.controlPlanes, stack.clients);
+  const { controlPlanes, membersUnknown } = await clusterStatus(
+    context.controlPlanes,
+    context.clients,
+  );
   if (membersUnknown !== undefined) return [`the etcd members are unknown (${membersUnknown})`];
   return controlPlanes.flatMap(({ name, ready, detail, member }) => {
     if (name === except) return [];
@@ -52,54 +54,60 @@ export const podProblems = (pods: readonly Json[]): readonly string[] =>
  *
  * @param except a node under maintenance. Pods are not checked then, because some wait for it.
  */
-export async function healthProblems(stack: Stack, except?: string): Promise<readonly string[]> {
-  const names = stack.settings.nodes.map(({ name }) => name).filter((name) => name !== except);
+export async function healthProblems(
+  context: NodeContext,
+  except?: string,
+): Promise<readonly string[]> {
+  const names = context.settings.nodes.map(({ name }) => name).filter((name) => name !== except);
   const problems = await Promise.all([
-    controlPlaneProblems(stack, except),
-    stack.api.list("/api/v1/nodes").then((nodes) => nodeProblems(names, nodes), messageOf),
-    except === undefined ? stack.api.list("/api/v1/pods").then(podProblems, messageOf) : [],
+    controlPlaneProblems(context, except),
+    context.cluster.list("/api/v1/nodes").then((nodes) => nodeProblems(names, nodes), messageOf),
+    except === undefined ? context.cluster.list("/api/v1/pods").then(podProblems, messageOf) : [],
   ]);
   return [...new Set(problems.flat())];
 }
 
+const isRefusal = (error: unknown): boolean =>
+  error instanceof ApiError && [401, 403].includes(error.status);
+
+/** An API server that has just started can refuse requests, until its clock is set and its caches are filled. */
+export const afterRestart = { tolerates: (): boolean => true } as const;
+
 /**
- * Waits until `problems` returns none. An error counts as a problem.
+ * Waits until `problems` returns none. An error counts as a problem, unless the API server refuses the request.
  *
- * @throws Error with the last problems, after `cluster.gate.timeoutSeconds`
+ * @throws WaitTimeoutError with the last problems, after `cluster.gate.timeoutSeconds`
  */
-export async function waitFor(
-  { settings, signal, log }: Stack,
+export async function waitForNodes(
+  { settings, wait, interruption }: Pick<NodeContext, "settings" | "wait" | "interruption">,
   what: string,
   problems: () => Promise<readonly string[]>,
+  options: Pick<WaitOptions, "tolerates" | "signal"> = {},
 ): Promise<void> {
-  const { timeoutSeconds, pollSeconds } = settings.cluster.gate;
-  const started = performance.now();
-  let loggedAt = 0;
-  for (;;) {
-    const found = await problems().then((list) => list.join("; "), messageOf);
-    signal.throwIfAborted();
-    if (found === "") return;
-    const elapsed = (performance.now() - started) / 1_000;
-    if (elapsed > timeoutSeconds)
-      throw new Error(`waited ${timeoutSeconds} s for ${what}: ${found}`);
-    if (elapsed - loggedAt >= progressSeconds) {
-      loggedAt = elapsed;
-      log(`  waiting for ${what}, ${elapsed.toFixed(0)} s: ${found}`);
-    }
-    await sleep(pollSeconds * 1_000, undefined, { signal });
-  }
+  const { timeoutSeconds: seconds, pollSeconds } = settings.cluster.gate;
+  const look = async (): Promise<NotYet | undefined> => {
+    const found = (await problems()).join("; ");
+    return found === "" ? undefined : new NotYet(found);
+  };
+  const tolerates = (error: unknown): boolean => !isRefusal(error);
+  await wait.until(look, { what, seconds, pollSeconds, tolerates, ...options });
+  if (options.signal !== null) interruption.throwIfAborted();
 }
 
-export const awaitHealthy = (stack: Stack, except?: string): Promise<void> =>
-  waitFor(stack, "a healthy cluster", () => healthProblems(stack, except));
+export const awaitHealthy = (context: NodeContext, except?: string): Promise<void> =>
+  waitForNodes(context, "a healthy cluster", () => healthProblems(context, except));
 
 /** URN of a node's machine config. */
-export const configurationUrn = ({ resources }: Stack, nodeName: string): string =>
+export const configurationUrn = ({ resources }: NodeContext, nodeName: string): string =>
   resources.find(({ urn }) => urn.endsWith(`:ConfigurationApply::${nodeName}`))?.urn ?? "";
 
 /** Passes the gate that `pulumi up` uses for a control plane. Does nothing for a worker. */
-export async function passGate(stack: Stack, nodeName: string, phase: GatePhase): Promise<void> {
-  const { settings, controlPlanes, clients, signal, command } = stack;
+export async function passGate(
+  context: NodeContext,
+  nodeName: string,
+  phase: GatePhase,
+): Promise<void> {
+  const { settings, controlPlanes, clients, interruption: signal, command } = context;
   if (!controlPlanes.some(({ name }) => name === nodeName)) return;
   await awaitControlPlanes({
     ...settings.cluster.gate,
@@ -111,9 +119,9 @@ export async function passGate(stack: Stack, nodeName: string, phase: GatePhase)
     mustStayReady: true,
     controlPlanes: () => controlPlanes,
     updateCommand: (name) =>
-      `pulumi up --stack ${stack.name} --target ${shellWord(configurationUrn(stack, name))}`,
+      `pulumi up --stack ${context.stack} --target ${shellWord(configurationUrn(context, name))}`,
     log: (line) => {
-      stack.log(`  ${line}`);
+      context.progress.say(`  ${line}`);
     },
   });
 }

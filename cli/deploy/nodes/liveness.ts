@@ -1,18 +1,21 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { textAt } from "../../../config/json";
-import { waitFor } from "./health";
+import { waitForNodes } from "./health";
 import { nameOf } from "../../stack/cluster/objects";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
-import { ignoreMissing } from "./replacementRecord";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import type { NodeContext } from "./context";
 
 /** When the kubelet last renewed its lease; empty if it has none. */
-export async function heartbeatOf({ api }: Stack, nodeName: string): Promise<string> {
+export async function heartbeatOf({ cluster }: NodeContext, nodeName: string): Promise<string> {
   const path = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${nodeName}`;
-  return textAt(await api.ask({ method: "GET", path }).catch(ignoreMissing), "spec", "renewTime");
+  return textAt(await cluster.find(path), "spec", "renewTime");
 }
 
 /** Whether the Talos API of this cluster responds at the node's address. */
-export async function runsTalos({ clients }: Stack, { address }: DeployedNode): Promise<boolean> {
+export async function runsTalos(
+  { clients }: NodeContext,
+  { address }: DeployedNode,
+): Promise<boolean> {
   const { kind } = await clients.listEtcdMembers(address, clients.talos);
   return kind === "members" || kind === "etcd unavailable";
 }
@@ -22,20 +25,20 @@ export async function runsTalos({ clients }: Stack, { address }: DeployedNode): 
  *
  * @throws Error if the node runs, but this machine does not reach it. It could not configure the new one.
  */
-export async function isResponding(stack: Stack, node: DeployedNode): Promise<boolean> {
+export async function isResponding(context: NodeContext, node: DeployedNode): Promise<boolean> {
   const isNodeReady = async (): Promise<boolean> =>
-    isReady((await stack.api.list("/api/v1/nodes")).find((one) => nameOf(one) === node.name));
-  if (await runsTalos(stack, node)) return isNodeReady();
+    isReady((await context.cluster.list("/api/v1/nodes")).find((one) => nameOf(one) === node.name));
+  if (await runsTalos(context, node)) return isNodeReady();
   // Kubernetes reports a dead node as ready for up to a minute.
-  const before = await heartbeatOf(stack, node.name);
-  await waitFor(stack, `the status of ${node.name}`, async () =>
-    (await isNodeReady()) && (await heartbeatOf(stack, node.name)) === before
+  const before = await heartbeatOf(context, node.name);
+  await waitForNodes(context, `the status of ${node.name}`, async () =>
+    (await isNodeReady()) && (await heartbeatOf(context, node.name)) === before
       ? ["ready, but no heartbeat"]
       : [],
   );
   if (!(await isNodeReady())) return false;
   throw new Error(
     `${node.name} is running, but its Talos API at ${node.address} does not respond. ` +
-      `Fix: check the connection from this machine. If the node is at fault, run: ${stack.command} --lost`,
+      `Fix: check the connection from this machine. If the node is at fault, run: ${context.command} --lost`,
   );
 }

@@ -3,18 +3,22 @@ import { type Json, objectsAt, textAt } from "../../../config/json";
 import { imageSuffix } from "../../../config/planning/proxmoxHosts";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import type { NodeContext } from "./context";
 import { policyPack } from "../../stack/state/runEngine";
 
 const typeOf = ({ site }: DeployedNode): string =>
   site === "vps" ? resourceType.server : resourceType.homeVm;
 
-export const machineOf = ({ resources }: Stack, node: DeployedNode): StateResource | undefined =>
+export const machineOf = (
+  { resources }: NodeContext,
+  node: DeployedNode,
+): StateResource | undefined =>
   resources.find(({ urn }) => urn.endsWith(`$${typeOf(node)}::${node.name}`));
 
 /** Tells the old server or VM from the new one; empty if the state has none. A new VM has the same ID. */
-export function identityOf(stack: Stack, node: DeployedNode): string {
-  const machine = machineOf(stack, node);
+export function identityOf(context: NodeContext, node: DeployedNode): string {
+  const machine = machineOf(context, node);
   const [device] = objectsAt(machine?.outputs as Json | undefined, "networkDevices");
   return textAt(device, "macAddress") || (machine?.id ?? "");
 }
@@ -24,7 +28,7 @@ export function identityOf(stack: Stack, node: DeployedNode): string {
  * needs no Kubernetes API, which the program may reach through this very node.
  */
 export function pulumiOptions(
-  { settings }: Stack,
+  { settings }: NodeContext,
   node: DeployedNode,
   replaces: boolean,
 ): readonly string[] {

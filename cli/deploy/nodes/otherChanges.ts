@@ -1,4 +1,4 @@
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "./context";
 
 /** The engine's errors for changes outside the targets of a run. Pulumi has no option that leaves them pending. */
 const removal = /Resource '(urn:.+)' will be destroyed but was not specified in --target/g;
@@ -20,7 +20,7 @@ function describeResource(urn: string): string {
  * @param output of `pulumi preview --target`
  */
 export function otherChanges(
-  { name, command, resources }: Pick<Stack, "name" | "command" | "resources">,
+  { stack, command, resources }: Pick<NodeContext, "stack" | "command" | "resources">,
   output: string,
 ): readonly string[] {
   const removed = urnsIn(output, removal);
@@ -30,9 +30,9 @@ export function otherChanges(
     urns.length === 0
       ? []
       : [
-          `Pulumi.${name}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a run for one node cannot apply. ` +
+          `Pulumi.${stack}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a run for one node cannot apply. ` +
             `Fix: undo that edit until '${command}' has ended, or first apply it alone: ` +
-            `hybrid up --stack ${name}`,
+            `hybrid up --stack ${stack}`,
         ];
   return [...refusal("removes", outermost), ...refusal("adds", urnsIn(output, addition))];
 }

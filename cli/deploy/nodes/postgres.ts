@@ -1,7 +1,7 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
 import { topologyOf } from "../../../config/planning/topology";
-import { waitFor } from "./health";
+import { afterRestart, waitForNodes } from "./health";
 import {
   isActive,
   isOfTenant,
@@ -11,7 +11,7 @@ import {
   qualifiedName,
 } from "../../stack/cluster/objects";
 import { kubectl } from "./programs";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "./context";
 
 /*
  * CloudNativePG selects the target of a switchover while the primary still accepts writes. A commit that only
@@ -42,23 +42,23 @@ export const isMovablePrimary = (pod: Json, pods: readonly Json[]): boolean =>
   isPrimary(pod) && standbysOf(pod, pods).length > 0;
 
 /** A cluster, by the pod that is its primary at the start. */
-class Cluster {
+class PostgresCluster {
   readonly #path: string;
 
   public constructor(
-    private readonly stack: Stack,
+    private readonly context: NodeContext,
     private readonly primary: Json,
   ) {
     this.#path = `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(primary)}/clusters/${labelOf(primary, clusterLabel)}`;
   }
 
   public read(): Promise<Json> {
-    return this.stack.api.ask({ method: "GET", path: this.#path });
+    return this.context.cluster.ask({ method: "GET", path: this.#path });
   }
 
   public async patch(body: JsonObject, subresource = ""): Promise<void> {
     const contentType = "application/merge-patch+json";
-    await this.stack.api.ask({
+    await this.context.cluster.ask({
       method: "PATCH",
       path: this.#path + subresource,
       body,
@@ -73,7 +73,7 @@ class Cluster {
 
   /** Waits until a query of the primary returns true. */
   public waitUntil(what: string, query: string, problem: string): Promise<void> {
-    return waitFor(this.stack, what, async () =>
+    return waitForNodes(this.context, what, async () =>
       (await this.ask(query)) === "t" ? [] : [problem],
     );
   }
@@ -81,19 +81,19 @@ class Cluster {
   /** @returns the last line, because kubectl can print warnings */
   public async ask(query: string): Promise<string> {
     const pod = ["-n", namespaceOf(this.primary), nameOf(this.primary), "-c", "postgres"];
-    const output = await kubectl(this.stack, ["exec", ...pod, "--", "psql", "-qAtc", query]);
+    const output = await kubectl(this.context, ["exec", ...pod, "--", "psql", "-qAtc", query]);
     return output.trim().split("\n").at(-1) ?? "";
   }
 }
 
 /** The database of a tenant has one instance. */
-const listPods = async ({ api }: Stack): Promise<readonly Json[]> =>
-  (await api.list("/api/v1/pods")).filter((pod) => !isOfTenant(pod));
+const listPods = async ({ cluster }: NodeContext): Promise<readonly Json[]> =>
+  (await cluster.list("/api/v1/pods")).filter((pod) => !isOfTenant(pod));
 
 /** A standby on another node; of the core site if there is one, because commits are faster there. */
-async function targetFor(stack: Stack, primary: Json): Promise<string> {
-  const { alwaysOn } = topologyOf(stack.settings);
-  const candidates = standbysOf(primary, await listPods(stack)).filter(
+async function targetFor(context: NodeContext, primary: Json): Promise<string> {
+  const { alwaysOn } = topologyOf(context.settings);
+  const candidates = standbysOf(primary, await listPods(context)).filter(
     (pod) => nodeNameOf(pod) !== nodeNameOf(primary),
   );
   const target =
@@ -104,24 +104,26 @@ async function targetFor(stack: Stack, primary: Json): Promise<string> {
 }
 
 /** Makes every commit wait for all standbys, and then promotes one. */
-async function switchOver(stack: Stack, primary: Json, standbys: number, usual: number) {
-  const cluster = new Cluster(stack, primary);
+async function switchOver(context: NodeContext, primary: Json, standbys: number, usual: number) {
+  const database = new PostgresCluster(context, primary);
   const what = `the standbys of ${qualifiedName(primary)}`;
   const allStandbys = (condition: string): string =>
     `SELECT count(*) = ${standbys} FROM pg_stat_replication WHERE usename = 'streaming_replica' AND state = 'streaming' AND ${condition}`;
   const catchUp = async (): Promise<void> => {
-    const position = await cluster.ask("SELECT pg_current_wal_flush_lsn()");
+    const position = await database.ask("SELECT pg_current_wal_flush_lsn()");
     const query = allStandbys(`flush_lsn >= '${position}'`);
-    await cluster.waitUntil(what, query, "one is absent or behind");
+    await database.waitUntil(what, query, "one is absent or behind");
   };
   // Otherwise the next step would stop all writes.
   await catchUp();
-  const target = await targetFor(stack, primary);
-  stack.log(`  moving the PostgreSQL primary from ${qualifiedName(primary)} to ${target} …`);
+  const target = await targetFor(context, primary);
+  context.progress.say(
+    `  moving the PostgreSQL primary from ${qualifiedName(primary)} to ${target} …`,
+  );
   try {
-    await cluster.setSynchronous(standbys, String(usual));
+    await database.setSynchronous(standbys, String(usual));
     const isRaised = `SELECT current_setting('synchronous_standby_names') ~ '^(ANY|FIRST) ${standbys} '`;
-    await cluster.waitUntil(what, isRaised, "not all are synchronous yet");
+    await database.waitUntil(what, isRaised, "not all are synchronous yet");
     await catchUp();
     const status = {
       targetPrimary: target,
@@ -130,18 +132,21 @@ async function switchOver(stack: Stack, primary: Json, standbys: number, usual: 
       phase: "Switchover in progress",
       phaseReason: `Switching over to ${target}`,
     };
-    await cluster.patch({ status }, "/status");
-    // The number must stay raised until the primary has stopped, also after Ctrl-C.
-    const uninterrupted = { ...stack, signal: new AbortController().signal };
-    await waitFor(uninterrupted, `the promotion of ${target}`, async () => {
-      const current = textAt(await cluster.read(), "status", "currentPrimary");
+    await database.patch({ status }, "/status");
+    const isPromoted = async (): Promise<readonly string[]> => {
+      const current = textAt(await database.read(), "status", "currentPrimary");
       return current === nameOf(primary) ? [`${current} is still the primary`] : [];
+    };
+    // The number must stay raised until the primary has stopped, also after Ctrl-C or a refused request.
+    await waitForNodes(context, `the promotion of ${target}`, isPromoted, {
+      ...afterRestart,
+      signal: null,
     });
   } finally {
-    await cluster.setSynchronous(usual, null);
+    await database.setSynchronous(usual, null);
   }
-  await waitFor(stack, `${qualifiedName(primary)} to follow ${target}`, async () => {
-    const pod = (await listPods(stack)).find(
+  await waitForNodes(context, `${qualifiedName(primary)} to follow ${target}`, async () => {
+    const pod = (await listPods(context)).find(
       (one) => qualifiedName(one) === qualifiedName(primary),
     );
     return pod !== undefined && !isPrimary(pod) && isReady(pod) ? [] : ["it is no ready standby"];
@@ -149,17 +154,17 @@ async function switchOver(stack: Stack, primary: Json, standbys: number, usual: 
 }
 
 /** Moves each synchronously replicated PostgreSQL primary off a node, without the loss of a commit. */
-export async function movePrimaries(stack: Stack, nodeName: string): Promise<void> {
-  for (const primary of (await listPods(stack)).filter(isPrimary).filter(isActive)) {
-    const cluster = new Cluster(stack, primary);
-    const object = await cluster.read();
+export async function movePrimaries(context: NodeContext, nodeName: string): Promise<void> {
+  for (const primary of (await listPods(context)).filter(isPrimary).filter(isActive)) {
+    const database = new PostgresCluster(context, primary);
+    const object = await database.read();
     const synchronous = objectAt(object, "spec", "postgresql", "synchronous");
     if (!("number" in synchronous)) continue;
     const left = textAt(object, "metadata", "annotations", usualNumber);
     const usual = left === "" ? numberAt(synchronous, "number") : Number(left);
     // A killed run has left it raised. The drain of a standby would stop all writes.
-    if (left !== "") await cluster.setSynchronous(usual, null);
+    if (left !== "") await database.setSynchronous(usual, null);
     if (nodeNameOf(primary) !== nodeName) continue;
-    await switchOver(stack, primary, numberAt(object, "spec", "instances") - 1, usual);
+    await switchOver(context, primary, numberAt(object, "spec", "instances") - 1, usual);
   }
 }

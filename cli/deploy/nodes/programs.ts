@@ -1,13 +1,11 @@
-import path from "node:path";
-import { run, type RunOptions, type RunResult } from "../../../config/processes";
-import { PulumiCli } from "../../../config/pulumi/cli";
+import type { RunOptions, RunResult } from "../../../config/processes";
+import type { PulumiCli } from "../../../config/pulumi/cli";
 import { runPulumi, withPrivateTmpdir } from "../../../config/pulumi/process";
-import { projectDirectory } from "../../../config/root";
-import { unlock } from "../../stack/state/lock";
+import { extended } from "../../stack/context";
 import { changesOf, findingsOf } from "../../stack/state/engineOutput";
-import { Progress } from "../../base/terminal/progress";
-import { engineFailure, runEngine } from "../../stack/state/runEngine";
-import type { Stack } from "../../stack/cluster/administrator";
+import { unlock } from "../../stack/state/lock";
+import { engineFailure, logFileOf, runEngine } from "../../stack/state/runEngine";
+import type { NodeContext } from "./context";
 
 export interface ProgramOptions {
   readonly variables?: Readonly<Record<string, string>>;
@@ -21,27 +19,27 @@ const progressSeconds = 20;
 
 /** Shows the progress of a program, and passes Ctrl-C to it. @param label such as `pulumi up` */
 async function watched(
-  { signal, log }: Stack,
+  { interruption, progress, terminal }: NodeContext,
   label: string,
   { variables, isShown = false, isUninterrupted = false }: ProgramOptions,
   start: (options: RunOptions & { readonly env: NodeJS.ProcessEnv }) => Promise<RunResult>,
 ): Promise<RunResult> {
-  signal.throwIfAborted();
+  interruption.throwIfAborted();
   let seconds = 0;
-  const progress = setInterval(() => {
+  const timer = setInterval(() => {
     seconds += progressSeconds;
-    if (!isShown) log(`  ${label} is running, ${seconds} s`);
+    if (!isShown) progress.say(`  ${label} is running, ${seconds} s`);
   }, progressSeconds * 1_000);
   try {
     const result = await start({
       env: { ...process.env, ...variables },
       interrupts: isUninterrupted ? "nobody" : "program",
-      onOutput: (text) => isShown && process.stdout.write(text),
+      onOutput: (text) => isShown && terminal.streams.stdout.write(text),
     });
-    signal.throwIfAborted();
+    interruption.throwIfAborted();
     return result;
   } finally {
-    clearInterval(progress);
+    clearInterval(timer);
   }
 }
 
@@ -50,14 +48,14 @@ const failure = (label: string, output: string, { isShown }: ProgramOptions): Er
 
 /** @throws Error if the program fails; with its output, unless that was shown */
 export async function outputOf(
-  stack: Stack,
+  context: NodeContext,
   program: string,
   args: readonly string[],
   options: ProgramOptions,
 ): Promise<string> {
   const label = `${program} ${args[0] ?? ""}`;
-  const { code, output } = await watched(stack, label, options, (watch) =>
-    withPrivateTmpdir(watch.env, (env) => run(program, args, { ...watch, env })),
+  const { code, output } = await watched(context, label, options, (watch) =>
+    withPrivateTmpdir(watch.env, (env) => context.run(program, args, { ...watch, env })),
   );
   if (code === 0) return output;
   throw failure(label, output, options);
@@ -65,31 +63,30 @@ export async function outputOf(
 
 /** Runs `talosctl` for one node, without a connection to any other. */
 export const talosctl = (
-  stack: Stack,
+  context: NodeContext,
   { address }: { readonly address: string },
   args: readonly string[],
   options: ProgramOptions = {},
 ): Promise<string> =>
-  outputOf(stack, "talosctl", [...args, "--endpoints", address, "--nodes", address], {
+  outputOf(context, "talosctl", [...args, "--endpoints", address, "--nodes", address], {
     ...options,
-    variables: stack.credentialFiles,
+    variables: context.credentialFiles,
   });
 
-/** Runs `kubectl` through a control plane that is ready. */
-export async function kubectl(stack: Stack, args: readonly string[]): Promise<string> {
-  const { server } = await stack.api.readyConnection();
+/** Runs `kubectl` through an API server that answers. */
+export async function kubectl(context: NodeContext, args: readonly string[]): Promise<string> {
+  const server = await context.cluster.server();
   // The last arguments can be those of a command in a pod.
-  return outputOf(stack, "kubectl", args.toSpliced(1, 0, "--server", server), {
-    variables: stack.credentialFiles,
+  return outputOf(context, "kubectl", args.toSpliced(1, 0, "--server", server), {
+    variables: context.credentialFiles,
   });
 }
 
 /** Pulumi for the stack, with the progress and the errors of the other programs. */
-export const pulumiOf = (stack: Stack, options: ProgramOptions = {}): PulumiCli =>
-  new PulumiCli({
-    stack: stack.name,
+export const pulumiOf = (context: NodeContext, options: ProgramOptions = {}): PulumiCli =>
+  context.pulumi.with({
     start: (args, own) =>
-      watched(stack, `pulumi ${args[0] ?? ""}`, options, (watch) =>
+      watched(context, `pulumi ${args[0] ?? ""}`, options, (watch) =>
         runPulumi(args, { ...own, ...watch }),
       ),
     explain: ({ args, reason }) => failure(`pulumi ${args[0] ?? ""}`, reason, options),
@@ -100,22 +97,21 @@ export const pulumiOf = (stack: Stack, options: ProgramOptions = {}): PulumiCli 
  *
  * @throws Error with the cause and the log's path
  */
-export async function deploy(
-  { name, signal, log, isVerbose }: Stack,
+export async function deployNodes(
+  context: NodeContext,
   options: readonly string[],
   { variables }: Pick<ProgramOptions, "variables">,
 ): Promise<void> {
-  signal.throwIfAborted();
-  const progress = new Progress({ isVerbose });
-  const logFile = path.join(projectDirectory(), ".tools", "log", `up-${path.basename(name)}.log`);
-  const env = { ...process.env, ...variables };
+  const { interruption, progress } = context;
+  interruption.throwIfAborted();
+  const engine = extended(context, { logFile: logFileOf(context, "up") });
   const result = await progress.phase("deploying", () =>
-    runEngine({ stack: name, run, logFile, progress }, ["up", "--yes", ...options], { env }),
+    runEngine(engine, ["up", "--yes", ...options], { env: { ...process.env, ...variables } }),
   );
-  signal.throwIfAborted();
-  if (result.code !== 0) throw new Error(engineFailure("up", result, { logFile, progress }));
+  interruption.throwIfAborted();
+  if (result.code !== 0) throw new Error(engineFailure("up", result, engine));
   if (progress.isVerbose) return;
-  log(
+  progress.say(
     [findingsOf(result.output), `Resources: ${changesOf(result.output)}`]
       .filter(Boolean)
       .join("\n"),
@@ -123,8 +119,8 @@ export async function deploy(
 }
 
 /** Removes the lock that a killed Pulumi run of this machine has left. */
-export async function unlockStack(stack: Stack): Promise<void> {
-  const pulumi = pulumiOf(stack);
+export async function unlockStack(context: NodeContext): Promise<void> {
+  const pulumi = pulumiOf(context);
   const { done } = await unlock(pulumi, await pulumi.backendUrl());
-  for (const line of done) stack.log(line);
+  for (const line of done) context.progress.say(line);
 }

@@ -1,6 +1,6 @@
 import { textAt } from "../../../config/json";
 import { isNotFound } from "../../../components/kubernetes/connection";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "./context";
 
 /*
  * A ConfigMap names the server or VM that an unfinished replacement removes. With it, a repeated command
@@ -17,22 +17,22 @@ export function ignoreMissing(error: unknown): undefined {
 }
 
 export async function recordedIdentity(
-  { api }: Stack,
+  { cluster }: NodeContext,
   nodeName: string,
 ): Promise<string | undefined> {
-  const record = await api.ask({ method: "GET", path: pathOf(nodeName) }).catch(ignoreMissing);
+  const record = await cluster.find(pathOf(nodeName));
   return record === undefined ? undefined : textAt(record, "data", "identity");
 }
 
 export async function createRecord(
-  { api }: Stack,
+  { cluster }: NodeContext,
   nodeName: string,
   identity: string,
 ): Promise<void> {
   const body = { metadata: { name: recordName(nodeName) }, data: { identity } };
-  await api.ask({ method: "POST", path: configMaps, body });
+  await cluster.create(configMaps, body);
 }
 
-export async function deleteRecord({ api }: Stack, nodeName: string): Promise<void> {
-  await api.ask({ method: "DELETE", path: pathOf(nodeName) }).catch(ignoreMissing);
+export async function deleteRecord({ cluster }: NodeContext, nodeName: string): Promise<void> {
+  await cluster.ask({ method: "DELETE", path: pathOf(nodeName) }).catch(ignoreMissing);
 }

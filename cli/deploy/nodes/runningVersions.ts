@@ -4,7 +4,8 @@ import { schematicAnnotation, schematicIdOf } from "../../../config/schematicId"
 import type { KubernetesPart } from "../../../config/upgradeRun";
 import { tagOf } from "../../../config/versions";
 import { nameOf, qualifiedName } from "../../stack/cluster/objects";
-import type { DeployedNode, Stack } from "../../stack/cluster/administrator";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import type { NodeContext } from "./context";
 
 export type Part = "talos" | KubernetesPart;
 
@@ -27,7 +28,7 @@ export const reportedSchematic = (node: Json | undefined): string =>
 
 /** An installer that is not from an Image Factory has no schematic to compare. */
 function schematicChange(
-  { settings }: Stack,
+  { settings }: NodeContext,
   node: DeployedNode,
   nodes: readonly Json[],
 ): SchematicChange | undefined {
@@ -63,12 +64,12 @@ function versionsOf(
   };
 }
 
-export async function runningVersions(stack: Stack): Promise<readonly RunningNode[]> {
-  const nodes = await stack.api.list("/api/v1/nodes");
-  const pods = await stack.api.list("/api/v1/namespaces/kube-system/pods");
-  return stack.nodes.map((node) => ({
+export async function runningVersions(context: NodeContext): Promise<readonly RunningNode[]> {
+  const nodes = await context.cluster.list("/api/v1/nodes");
+  const pods = await context.cluster.list("/api/v1/namespaces/kube-system/pods");
+  return context.nodes.map((node) => ({
     node,
     versions: versionsOf(node.name, nodes, pods),
-    schematic: schematicChange(stack, node, nodes),
+    schematic: schematicChange(context, node, nodes),
   }));
 }

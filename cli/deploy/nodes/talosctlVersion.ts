@@ -1,18 +1,18 @@
 import { deployedVersions } from "../../../config/deployedVersions";
 import { isOlder, talosctlFor, versionIn } from "../../../config/versions";
 import { outputOf } from "./programs";
-import type { Stack } from "../../stack/cluster/administrator";
+import type { NodeContext } from "./context";
 
 /**
  * An older talosctl lacks options such as `upgrade --no-reboot`, and would fail after a node is drained.
  *
  * @throws Error unless the talosctl on PATH is the one for the deployed Talos, or newer
  */
-export async function requireTalosctl(stack: Stack): Promise<void> {
-  const deployed = deployedVersions(stack.resources)?.talosVersion ?? "";
+export async function requireTalosctl(context: NodeContext): Promise<void> {
+  const deployed = deployedVersions(context.resources)?.talosVersion ?? "";
   const required = talosctlFor(deployed);
   const installed = versionIn(
-    await outputOf(stack, "talosctl", ["version", "--client", "--short"], {}),
+    await outputOf(context, "talosctl", ["version", "--client", "--short"], {}),
   );
   if (installed !== undefined && !isOlder(installed, required)) return;
   const got = installed === undefined ? "no version" : `v${installed}`;
@@ -22,6 +22,6 @@ export async function requireTalosctl(stack: Stack): Promise<void> {
       ? ""
       : `with hybrid:cluster.talosVersion ${deployed} or newer in the stack file: `;
   throw new Error(
-    `talosctl: expected ${required} or newer, got ${got}. Fix: ${name}rm -f .tools/bin/talosctl && ${stack.command}`,
+    `talosctl: expected ${required} or newer, got ${got}. Fix: ${name}rm -f .tools/bin/talosctl && ${context.command}`,
   );
 }

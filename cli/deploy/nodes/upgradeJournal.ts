@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { textAt } from "../../../config/json";
-import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
-import type { KubernetesApi } from "../../stack/cluster/kubernetesApi";
+import { ApiError } from "../../../components/kubernetes/connection";
+import type { Cluster } from "../../stack/cluster/cluster";
 import type { Step, Target } from "./upgradeSteps";
 
 /** An upgrade that has started and not ended. */
@@ -26,20 +26,16 @@ const path = `${collection}/${name}`;
 /** The progress of an upgrade. It is kept in the cluster, so that a run on any machine finds it. */
 export class Journal {
   private constructor(
-    private readonly api: Pick<KubernetesApi, "ask">,
+    private readonly cluster: Cluster,
     public progress?: Progress,
     private readonly resourceVersion = "",
   ) {}
 
-  public static async read(api: Pick<KubernetesApi, "ask">): Promise<Journal> {
-    try {
-      const object = await api.ask({ method: "GET", path });
-      const progress = JSON.parse(textAt(object, "data", "progress")) as Progress;
-      return new Journal(api, progress, textAt(object, "metadata", "resourceVersion"));
-    } catch (error) {
-      if (isNotFound(error)) return new Journal(api);
-      throw error;
-    }
+  public static async read(cluster: Cluster): Promise<Journal> {
+    const object = await cluster.find(path);
+    if (object === undefined) return new Journal(cluster);
+    const progress = JSON.parse(textAt(object, "data", "progress")) as Progress;
+    return new Journal(cluster, progress, textAt(object, "metadata", "resourceVersion"));
   }
 
   /** Makes this process the holder. @throws Error if another run has written since `read` */
@@ -51,7 +47,7 @@ export class Journal {
       data: { progress: JSON.stringify(progress) },
     };
     try {
-      await this.api.ask(
+      await this.cluster.ask(
         resourceVersion === ""
           ? { method: "POST", path: collection, body }
           : { method: "PUT", path, body },
@@ -69,11 +65,11 @@ export class Journal {
     if (this.progress === undefined) return;
     this.progress = { ...this.progress, ...change };
     const body = { metadata: { name }, data: { progress: JSON.stringify(this.progress) } };
-    await this.api.ask({ method: "PUT", path, body });
+    await this.cluster.ask({ method: "PUT", path, body });
   }
 
   public async remove(): Promise<void> {
-    await this.api.ask({ method: "DELETE", path });
+    await this.cluster.ask({ method: "DELETE", path });
     delete this.progress;
   }
 }

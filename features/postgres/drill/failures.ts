@@ -1,6 +1,9 @@
 import { readFileSync } from "node:fs";
 import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
-import type { Stack } from "../../../cli/stack/cluster/administrator";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
+import { extended } from "../../../cli/stack/context";
+import { openContext } from "../../../cli/stack/openContext";
+import { thisMachine } from "../../../cli/base/machine";
 import { type Call, Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { seconds } from "../../../lab/daemons/command";
@@ -54,16 +57,17 @@ const primaryNode = async (context: Context): Promise<string> =>
   (await withRole(context, "primary")).map(({ node }) => node).join();
 
 /** The parts of a stack that a drain uses. */
-function stackOf({ stage }: Context): Stack {
+function stackOf({ stage }: Context): NodeContext {
   const connection = Connection.fromKubeconfig(readFileSync(stage.kubeconfigFile, "utf8"));
-  const api = {
-    readyConnection: () => Promise.resolve(connection),
+  const cluster = {
+    server: () => Promise.resolve(connection.server),
     ask: (call: Call) => connection.ask(call),
     list: async (path: string) => objectsAt(await connection.ask({ method: "GET", path }), "items"),
   };
   const credentialFiles = { KUBECONFIG: stage.kubeconfigFile, HOME: nodesDirectory };
-  const parts = { settings: settingsWith(), signal: stage.signal, log: console.log };
-  return { ...parts, api, credentialFiles } as unknown as Stack;
+  const place = { directory: ".", stack: "drill", interruption: stage.signal };
+  const parts = { settings: settingsWith(), cluster, credentialFiles };
+  return extended(openContext(place, thisMachine), parts) as unknown as NodeContext;
 }
 
 /** The target of the switchover is behind when the drain begins: the other standby has confirmed the last commits. */

@@ -8,7 +8,7 @@ const record =
 const configuration = (node: string): string =>
   `urn:pulumi:mine::hybrid::hybrid:cluster:TalosNode$talos:machine/configurationApply:ConfigurationApply::${node}`;
 const stack = {
-  name: "mine",
+  stack: "mine",
   command: "hybrid replace-node worker --stack mine",
   resources: [{ urn: service, type: "", parent: app }],
 };

@@ -1,45 +1,42 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { backUpState } from "../../../cli/deploy/nodes/stateBackup";
-import { runPulumi } from "../../../config/pulumi/process";
-import { fakeBackend, stateText } from "../../support/fakePulumi";
+import { root } from "../../../config/root";
+import { closeFakes, fakeProject } from "../../support/fakeCluster";
+import { stateText } from "../../support/fakePulumi";
+import { fakeContext, fakeMachine, type FakeProgram } from "../../support/runHybrid";
 
-jest.mock("../../../config/pulumi/process");
-jest.mock("../../../cli/base/tools/ensureTools");
+const pulumi: FakeProgram = ([first = "", second]) => {
+  const texts: Readonly<Record<string, string>> = {
+    version: "v3.259.0",
+    whoami: '{"url": "https://api.pulumi.com"}',
+    stack: second === "ls" ? '[{"name": "mine"}]' : stateText([{ urn: "a", type: "a" }]),
+  };
+  return { stdout: texts[first] ?? "" };
+};
 
 let directory: string;
 
 beforeEach(() => {
-  const backend = fakeBackend([{ name: "mine" }], () => ({
-    stdout: stateText([{ urn: "a", type: "a" }]),
-  }));
-  jest
-    .mocked(runPulumi)
-    .mockImplementation((args) => backend.run(args) as ReturnType<typeof runPulumi>);
-  directory = mkdtempSync(path.join(tmpdir(), "hybrid-maintenance-"));
-  writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
-  jest.spyOn(process, "cwd").mockReturnValue(directory);
+  // With this file, no rclone is installed.
+  directory = fakeProject({ ".tools/bin/rclone": "" });
+  process.chdir(directory);
 });
 
 afterEach(() => {
-  jest.restoreAllMocks();
-  rmSync(directory, { recursive: true });
+  process.chdir(root);
+  closeFakes();
 });
 
 async function printed(settings?: object, name = "mine", timeoutSeconds?: number): Promise<string> {
   if (settings) writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify(settings));
-  const lines: string[] = [];
-  const { signal } = new AbortController();
-  await backUpState(
-    { name, command: "", signal, log: (line) => void lines.push(line) },
-    timeoutSeconds,
-  );
-  return lines.join("\n");
+  const machine = fakeMachine({ programs: { pulumi, rclone: "real" } });
+  await backUpState(fakeContext({ directory, stack: name }, machine), timeoutSeconds);
+  return machine.printed.stdout;
 }
 
 describe("the state backup of an upgrade or a replacement", () => {

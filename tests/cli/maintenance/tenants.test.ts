@@ -1,13 +1,12 @@
 import { drain } from "../../../cli/deploy/nodes/drain";
 import { podProblems } from "../../../cli/deploy/nodes/health";
-import { kubectl } from "../../../cli/deploy/nodes/programs";
-import type { Stack } from "../../../cli/stack/cluster/administrator";
 import { forecastDrain } from "../../../cli/commands/upgrade/drainForecast";
 import type { Json } from "../../../config/json";
 import { priorityClass } from "../../../features/tenants/defaults";
-import { settings } from "../../support/settings";
+import { closeFakeNodes, FakeNodes } from "./fakeNodes";
+import { namespaceOf } from "../../../cli/stack/cluster/objects";
 
-jest.mock("../../../cli/deploy/nodes/programs");
+afterEach(closeFakeNodes);
 
 /** A pod that is not ready, and fills a node. */
 const pod = (namespace: string, nodeName: string, metadata: object = {}): Json => ({
@@ -41,9 +40,13 @@ it("refuses no drain for the pods of a tenant, or for the room that they take", 
 
 describe("a drain", () => {
   async function argumentsWith(...pods: readonly Json[]): Promise<readonly string[] | undefined> {
-    const api = { list: () => Promise.resolve(pods), ask: () => Promise.reject(new Error("404")) };
-    await drain({ api, settings: settings(), log: jest.fn() } as unknown as Stack, "a");
-    return jest.mocked(kubectl).mock.lastCall?.[1];
+    const fake = await FakeNodes.start();
+    for (const one of pods)
+      fake.cluster.set(`/api/v1/namespaces/${namespaceOf(one)}/pods/web`, one);
+    let last: readonly string[] | undefined;
+    fake.programs["kubectl"] = (args) => ((last = args), {});
+    await drain(await fake.open(), "a");
+    return last;
   }
 
   it("deletes a pod without a controller only if it is a tenant's", async () => {
@@ -56,6 +59,6 @@ describe("a drain", () => {
   it("does not take the pod of a tenant for a PostgreSQL primary", async () => {
     const primary = { labels: { "cnpg.io/instanceRole": "primary", "cnpg.io/cluster": "none" } };
     expect(await argumentsWith(pod("tenant-alice", "b", primary))).toContain("drain");
-    await expect(argumentsWith(pod("databases", "b", primary))).rejects.toThrow("404");
+    await expect(argumentsWith(pod("databases", "b", primary))).rejects.toThrow("none not found");
   });
 });

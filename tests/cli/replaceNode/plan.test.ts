@@ -1,12 +1,12 @@
-import type { DeployedNode } from "../../../cli/stack/cluster/administrator";
+import type { DeployedNode } from "../../../cli/stack/cluster/fromState";
 import {
-  type Consent,
   describePlan,
   type Plan,
   refusals,
   shapeRefusals,
 } from "../../../cli/commands/replace-node/plan";
 import { describeVolume, localVolumes } from "../../../cli/deploy/nodes/volumes";
+import type { ReplaceOptions } from "../../../cli/commands/replace-node/switches";
 
 const volume = (namespace: string, name: string, node: string, key = "kubernetes.io/hostname") => ({
   spec: {
@@ -66,10 +66,10 @@ const healthy = {
 };
 const gpuNode = { name: "d", site: "home", role: "worker", gpu: { allowReboot: false } };
 
-it.each<[string, readonly string[], object, Partial<Consent>]>([
+it.each<[string, readonly string[], object, Partial<ReplaceOptions>]>([
   ["a healthy cluster", [], {}, {}],
   ["its own etcd member down", [], { etcd: etcd("down", "ready", "ready") }, {}],
-  ["another member down", ["etcd"], { etcd: etcd("ready", "down", "ready") }, { isLost: true }],
+  ["another member down", ["etcd"], { etcd: etcd("ready", "down", "ready") }, { lost: true }],
   ["unknown members", ["etcd"], { etcd: { ...healthy.etcd, membersUnknown: "timeout" } }, {}],
   ["no other member", ["etcd"], { etcd: etcd("ready", "removed", "removed") }, {}],
   ["etcd restored on another node", [], { etcd: etcd("removed", "removed", "ready") }, {}],
@@ -83,11 +83,15 @@ it.each<[string, readonly string[], object, Partial<Consent>]>([
   ["two lost nodes", [], { responds: false, otherProblems: ["down"] }, {}],
   ["one other replica", ["data would be lost"], { volumes: volumes.slice(1, 2) }, {}],
   ["no replica", ["data would be lost"], { volumes: volumes.slice(2) }, {}],
-  ["consent to lose data", [], { volumes }, { deletesData: true }],
+  ["consent to lose data", [], { volumes }, { deleteData: true }],
   ["a GPU", ["GPU"], { node: gpuNode }, {}],
-  ["consent to reset the GPU", [], { node: gpuNode }, { resetsGpu: true }],
+  ["consent to reset the GPU", [], { node: gpuNode }, { gpu: true }],
 ])("with %s, the refusals are %j", (_, expected, plan, consent) => {
-  const found = refusals({ ...healthy, ...plan } as unknown as Plan, consent as Consent, "make");
+  const found = refusals(
+    { ...healthy, ...plan } as unknown as Plan,
+    consent as ReplaceOptions,
+    "make",
+  );
   expect(found.map((line) => line.split(":")[0])).toEqual(expected);
 });
 

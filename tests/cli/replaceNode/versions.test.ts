@@ -1,29 +1,37 @@
-import { ApiError } from "../../../components/kubernetes/connection";
-import type { Stack } from "../../../cli/stack/cluster/administrator";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { schematicRefusals, versionRefusals } from "../../../cli/commands/replace-node/versions";
 import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
 import { resourceType } from "../../../config/resourceTypes";
 import { homeNode, settings, vpsNode } from "../../support/settings";
+import { closeFakeNodes, deployed, FakeNodes } from "../maintenance/fakeNodes";
 
-const cluster = { talosVersion: "v1.13.9", kubernetesVersion: "v1.35.4" };
-const resources = [{ type: resourceType.hybridCluster, inputs: { cluster } }];
-const stack = (ask = (): Promise<unknown> => Promise.reject(new ApiError(404, "NotFound", ""))) =>
-  ({ name: "mine", resources, api: { ask } }) as unknown as Stack;
+describe("the versions of a new node", () => {
+  let fake: FakeNodes;
 
-it.each([cluster, {}])("accepts a stack file with the versions %j", async (wanted) => {
-  expect(await versionRefusals(stack(), wanted)).toEqual([]);
-});
+  beforeAll(async () => {
+    fake = await FakeNodes.start();
+  });
 
-it("refuses a version that is not deployed", async () => {
-  expect(await versionRefusals(stack(), { kubernetesVersion: "v1.36.3" })).toEqual([
-    expect.stringContaining("kubernetesVersion: the cluster runs v1.35.4, got v1.36.3"),
-  ]);
-});
+  afterAll(closeFakeNodes);
 
-it("refuses during an upgrade", async () => {
-  const upgrading = stack(() => Promise.resolve({ data: { progress: "{}" } }));
-  expect(await versionRefusals(upgrading, cluster)).toEqual([expect.stringContaining("--abandon")]);
+  it.each([deployed, {}])("may be %j", async (wanted) => {
+    expect(await versionRefusals(await fake.open(), wanted)).toEqual([]);
+  });
+
+  it("must be deployed", async () => {
+    expect(await versionRefusals(await fake.open(), { talosVersion: "v1.13.9" })).toEqual([
+      expect.stringContaining("talosVersion: the cluster runs v1.13.8, got v1.13.9"),
+    ]);
+  });
+
+  it("are refused during an upgrade", async () => {
+    const journal = "/api/v1/namespaces/kube-system/configmaps/hybrid-upgrade";
+    fake.cluster.set(journal, { data: { progress: "{}" } });
+    expect(await versionRefusals(await fake.open(), deployed)).toEqual([
+      expect.stringContaining("--abandon"),
+    ]);
+  });
 });
 
 it("refuses other extensions than those of the nodes of the same kind", () => {
@@ -43,11 +51,11 @@ it("refuses other extensions than those of the nodes of the same kind", () => {
     extensions: [...old.sites.home.extensions, "siderolabs/iscsi-tools"],
   };
   const edited = {
-    name: "mine",
+    stack: "mine",
     nodes,
     resources: configurations,
     settings: { ...old, sites: { ...old.sites, home } },
-  } as unknown as Stack;
+  } as unknown as NodeContext;
   const refusal: unknown = expect.stringContaining(
     "sites.home.extensions: the other nodes have the schematic ce4c980550dd",
   );

@@ -1,65 +1,55 @@
-import { confirm } from "../../../cli/base/terminal/confirm";
-import { inCluster, openStack, type RestoreRun } from "../../../cli/commands/restore/context";
+import { charts } from "../../../catalog";
+import { openStack, type RestoreInvocation } from "../../../cli/commands/restore/context";
 import { takeOverDns } from "../../../cli/commands/restore/move/dns";
-import { applyEdits } from "../../../cli/commands/restore/stackEdits";
-import { deploy } from "../../../cli/deploy/up/deploy";
-import { recordedProgress } from "../backups/cluster";
-import { settings } from "../../support/settings";
+import { extended } from "../../../cli/stack/context";
+import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../../support/fakeCluster";
+import { fakeContext, fakeMachine, type FakeProgram } from "../../support/runHybrid";
+import { pulumiWith } from "../maintenance/fakeNodes";
 
-jest.mock("../../../cli/base/terminal/confirm");
-jest.mock("../../../cli/commands/restore/context");
-jest.mock("../../../cli/commands/restore/machines", () => ({ checkedPlan: jest.fn() }));
-jest.mock("../../../cli/commands/restore/stackEdits");
-jest.mock("../../../cli/deploy/up/deploy", () => ({ deploy: jest.fn() }));
-jest.mock("../../../config/stackNames", () => ({ stackNames: () => ["new", "old"] }));
+afterEach(closeFakes);
+
+const { namespace, release } = charts.providerExternalDns;
+const externalDns = `/apis/apps/v1/namespaces/${namespace}/deployments/${release}`;
 
 /** Moves from a stack with these zones at a provider to one with example.net and example.com. */
-async function takeOver(oldZones: string[], isConfirmed: boolean): Promise<string> {
-  const { progress, printed } = recordedProgress();
-  const runOf = (stack: string, zones: string[]): RestoreRun =>
-    ({
-      stack,
-      settings: settings({
-        cluster: { name: `${stack}-cluster` },
-        dns: { provider: { name: "cloudflare", zones } },
-      }),
-      options: { yes: false },
-      progress,
-    }) as RestoreRun;
-  const [old, next] = [runOf("old", oldZones), runOf("new", ["example.net", "example.com"])];
-  jest.resetAllMocks();
-  jest
-    .mocked(openStack)
-    .mockImplementation(({ stack }) => Promise.resolve(stack === "old" ? old : next));
-  jest.mocked(inCluster).mockResolvedValue(undefined);
-  jest.mocked(confirm).mockResolvedValue(isConfirmed);
-  await takeOverDns(next, "old");
-  return printed();
-}
-
-function expectNoChange(): void {
-  for (const step of [inCluster, applyEdits, deploy]) expect(step).not.toHaveBeenCalled();
+async function takeOver(oldZones: readonly string[], input: string) {
+  const old = await FakeCluster.start({ stack: "old" });
+  old.set(externalDns, { spec: { replicas: 1 } });
+  const fileOf = (name: string, zones: readonly string[]): string =>
+    fakeStackFile({ cluster: { name }, dns: { provider: { name: "cloudflare", zones } } });
+  const directory = fakeProject({
+    "Pulumi.old.yaml": fileOf("old-cluster", oldZones),
+    "Pulumi.new.yaml": fileOf("new-cluster", ["example.net", "example.com"]),
+  });
+  const pulumi: FakeProgram = (args, options) =>
+    pulumiWith(args.includes("old") ? old.resources : [])(args, options);
+  const machine = fakeMachine({ input, programs: { pulumi } });
+  const invocation = extended(fakeContext({ directory, stack: "new" }, machine), { options: {} });
+  await takeOverDns(await openStack(invocation as RestoreInvocation), "old");
+  const writes = machine.calls.filter((call) => /^pulumi (up|config set)/.test(call));
+  return { ...machine.printed, writes, old };
 }
 
 describe("the DNS records after a move", () => {
   it("are taken over with the old owner ID, after a question that names the zones of both stacks", async () => {
-    await takeOver(["example.net"], true);
-    expect(jest.mocked(confirm).mock.lastCall?.[0]).toContain("records in example.net to new,");
-    expect(jest.mocked(inCluster).mock.lastCall?.[0].stack).toBe("old");
-    expect(jest.mocked(applyEdits).mock.lastCall?.[1].changes).toEqual([
-      { path: "dns.provider.ownerId", value: "old-cluster" },
+    const { stdout, stderr, writes, old } = await takeOver(["example.net"], "yes\n");
+    expect(stdout).toContain("records in example.net to new,");
+    expect(stderr).toContain("using the cluster of the stack old");
+    expect(old.objects.get(externalDns)).toMatchObject({ spec: { replicas: 0 } });
+    expect(writes).toEqual([
+      expect.stringMatching(/config set .*--stack new .*hybrid:dns.provider.ownerId old-cluster$/),
+      expect.stringMatching(/^pulumi up .*--stack new /),
     ]);
-    expect(jest.mocked(deploy).mock.lastCall?.[0].stack).toBe("new");
   });
 
   it("stay with the old stack if the owner declines", async () => {
-    expect(await takeOver(["example.net"], false)).toContain("still lead to old");
-    expectNoChange();
+    const { stdout, writes, old } = await takeOver(["example.net"], "no\n");
+    expect(stdout).toContain("still lead to old");
+    expect([writes, old.changes]).toEqual([[], []]);
   });
 
   it("stay without a question if the stacks share no zone", async () => {
-    await takeOver(["other.example.net"], true);
-    expect(confirm).not.toHaveBeenCalled();
-    expectNoChange();
+    const { stdout, writes, old } = await takeOver(["other.example.net"], "yes\n");
+    expect([stdout, writes, old.changes]).toEqual(["", [], []]);
   });
 });

@@ -1,6 +1,4 @@
-import type { RestoreInvocation } from "../../../cli/commands/restore/context";
 import type { Recovery } from "../../../cli/backups/loss/record";
-import { run } from "../../../cli/commands/restore/run";
 import { checkSkipped } from "../../../cli/commands/restore/skipped";
 import { readSheet } from "../../../cli/backups/sheet/readSheet";
 import { fakeContext } from "../../support/runHybrid";
@@ -9,11 +7,6 @@ it("names what --skip gives up, and refuses another name", () => {
   const plan = { stores: [{ name: "vault" }], waiting: [{ name: "wiki" }] } as unknown as Recovery;
   expect(checkSkipped(plan, ["wiki"])).toEqual(["--skip: wiki starts without its data."]);
   expect(() => checkSkipped(plan, ["wikki"])).toThrow("choose from vault, wiki");
-});
-
-it("refuses --proxmox-insecure without a lost home", async () => {
-  const typed = { directory: __dirname, options: { lost: [], proxmoxInsecure: true, at: "x" } };
-  await expect(run(typed as unknown as RestoreInvocation)).rejects.toThrow("without --lost home");
 });
 
 it("refuses a folder as the sheet", async () => {

@@ -1,54 +1,75 @@
+import { gzipSync } from "node:zlib";
+import { Encrypter } from "age-encryption";
 import type { DataContext } from "../../../cli/backups/loss/loss";
-import { savedObjects } from "../../../cli/commands/restore/data/storage";
 import { restoreObjects } from "../../../cli/commands/restore/data/tenantObjects";
-import { ApiError, type Call } from "../../../components/kubernetes/connection";
-import type { Json } from "../../../config/json";
-import { fakeContext } from "../../support/runHybrid";
-
-jest.mock("../../../cli/commands/restore/data/storage");
+import { extended } from "../../../cli/stack/context";
+import { ApiError } from "../../../components/kubernetes/connection";
+import { ageKeyPair } from "../../../config/backups/ageIdentity";
+import { tenantObjectsRole } from "../../../config/backups/objects";
+import { closeFakes, deployedProject, FakeCluster } from "../../support/fakeCluster";
+import { fakeContext, ran } from "../../support/runHybrid";
+import { settings } from "../../support/settings";
 
 const namespace = "tenant-alice";
+const { identity, recipient } = ageKeyPair("1".repeat(64));
 
-/**
- * Restores the Secrets `a` and `b` into an empty namespace.
- *
- * @param errors the answers to the first writes
- */
+let fake: FakeCluster;
+let context: DataContext;
+/** The names of the requested backups. */
+let downloads: string[];
+let isBucketDown: boolean;
+
+/** An empty namespace, and a backup with its Secrets `a` and `b`. */
+beforeEach(async () => {
+  fake = await FakeCluster.start();
+  fake.set(`/apis/rbac.authorization.k8s.io/v1/clusterroles/${tenantObjectsRole}`, {
+    rules: [{ apiGroups: [""], resources: ["secrets"] }],
+  });
+  const items = ["a", "b"].map((name) => ({ metadata: { namespace, name } }));
+  const list = JSON.stringify({ apiVersion: "v1", kind: "SecretList", items });
+  const encrypter = new Encrypter();
+  encrypter.addRecipient(recipient);
+  const sealed = await encrypter.encrypt(
+    gzipSync(`/api/v1/namespaces/${namespace}/secrets\n${list}\n`),
+  );
+  [downloads, isBucketDown] = [[], false];
+  const base = fakeContext({
+    directory: deployedProject(fake),
+    stack: "main",
+    settings: settings({ backup: { bucket: "backups", endpoint: "https://127.0.0.1:1" } }),
+    secrets: () => Promise.resolve({ backupAccessKeyId: "KEYID", backupSecretKey: "hunter2" }),
+    run: async (_, args) => {
+      downloads.push(/\/(old|new)\b/.exec(args.join(" "))?.[1] ?? "");
+      if (isBucketDown) return ran({ code: 1, stderr: "timeout" });
+      return { ...(await ran({})), bytes: Buffer.from(sealed) };
+    },
+  });
+  context = extended(base, { identity });
+});
+
+afterEach(closeFakes);
+
+/** @param errors the answers to the first writes */
 async function restored(
-  ...errors: Error[]
+  ...errors: ApiError[]
 ): Promise<{ readonly created: readonly string[]; readonly refusals: readonly string[] }> {
-  const secrets = ["a", "b"].map((name) => ({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { namespace, name },
-  }));
-  jest
-    .mocked(savedObjects)
-    .mockResolvedValue(new Map([[`/api/v1/namespaces/${namespace}/secrets`, secrets]]));
-  const created: string[] = [];
-  const ask = ({ method, path }: Call): Promise<Json> => {
-    if (path.includes("/clusterroles/"))
-      return Promise.resolve({ rules: [{ apiGroups: [""], resources: ["secrets"] }] });
-    const error = method === "GET" ? new ApiError(404, "NotFound", "not found") : errors.shift();
-    if (error !== undefined) return Promise.reject(error);
-    created.push(path.replace(/.*\//, ""));
-    return Promise.resolve({});
+  fake.answer = ({ method }) => {
+    const error = method === "GET" ? undefined : errors.shift();
+    return error && Promise.reject(error);
   };
-  const context = { cluster: { ask }, wait: fakeContext().wait } as DataContext;
-  return { created, refusals: await restoreObjects(context, "objects", namespace, false) };
+  const refusals = await restoreObjects(context, "new", namespace, false);
+  return { created: fake.changes.map((change) => change.replace(/.*\//, "")), refusals };
 }
 
 describe("the restore of a tenant's objects", () => {
   it("downloads a backup once for all tenants, and again after a failure", async () => {
-    const download = jest.mocked(savedObjects).mockReset().mockResolvedValue(new Map());
-    download.mockRejectedValueOnce(new Error("timeout"));
-    const ask: DataContext["cluster"]["ask"] = () => Promise.resolve({});
-    const context = { cluster: { ask }, wait: fakeContext().wait } as DataContext;
+    isBucketDown = true;
     await expect(restoreObjects(context, "old", namespace, false)).rejects.toThrow("timeout");
+    isBucketDown = false;
     await restoreObjects(context, "old", namespace, false);
     await restoreObjects(context, "old", "tenant-bob", true);
     await restoreObjects(context, "new", namespace, true);
-    expect(download.mock.calls.map(([, file]) => file)).toEqual(["old", "old", "new"]);
+    expect(downloads).toEqual(["old", "old", "new"]);
   });
 
   it("reports an object that the cluster refuses, and creates the next", async () => {
@@ -65,7 +86,13 @@ describe("the restore of a tenant's objects", () => {
     });
   });
 
-  it("fails if the connection breaks, and skips no object", async () => {
-    await expect(restored(new Error("socket hang up"))).rejects.toThrow("socket hang up");
+  it("outlasts a broken connection, and skips no object", async () => {
+    fake.dropOnce(({ method }) => method === "PATCH");
+    expect(await restored()).toEqual({ created: ["a", "b"], refusals: [] });
+  });
+
+  it("fails if the cluster stays out of reach", async () => {
+    fake.afterChange = () => fake.down.add(0);
+    await expect(restored()).rejects.toThrow("socket hang up");
   });
 });

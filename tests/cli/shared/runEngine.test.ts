@@ -2,12 +2,13 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { pulumiOf } from "../../../cli/deploy/nodes/programs";
-import type { Stack } from "../../../cli/stack/cluster/administrator";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { replaceNodeCommand } from "../../../cli/commands/replace-node/definition";
 import { engineFailure, runEngine } from "../../../cli/stack/state/runEngine";
 import { upCommand } from "../../../cli/commands/up/definition";
 import { upgradeCommand } from "../../../cli/commands/upgrade/definition";
 import { run } from "../../../config/processes";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 it.each(["exit 0", "kill -KILL $$"])("removes the files of the plugins after '%s'", async (end) => {
   const TMPDIR = mkdtempSync(path.join(tmpdir(), "hybrid-test-"));
@@ -15,7 +16,10 @@ it.each(["exit 0", "kill -KILL $$"])("removes the files of the plugins after '%s
     const script = `#!/bin/sh\necho key >"$TMPDIR/kubeconfig1" && stat -c %a "$TMPDIR"\n${end}\n`;
     writeFileSync(path.join(TMPDIR, "pulumi"), script, { mode: 0o700 });
     const env = { TMPDIR, PATH: `${TMPDIR}:/usr/bin:/bin` };
-    const stack = { name: "a", signal: new AbortController().signal } as Stack;
+    const stack = fakeContext(
+      { directory: TMPDIR },
+      fakeMachine({ programs: { pulumi: "real" } }),
+    ) as NodeContext;
     const results = [
       await runEngine({ run, logFile: path.join(TMPDIR, "log") }, ["up"], { env }),
       await pulumiOf(stack, { variables: env }).run(["preview"]),

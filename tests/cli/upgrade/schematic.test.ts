@@ -1,4 +1,4 @@
-import type { Stack } from "../../../cli/stack/cluster/administrator";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { schematicRefusals } from "../../../cli/commands/upgrade/earlierRun";
 import { planText } from "../../../cli/commands/upgrade/planText";
 import { installerRefusals } from "../../../cli/commands/upgrade/refusals";
@@ -39,8 +39,8 @@ async function stepsFor(
     },
     status: { nodeInfo: { osImage: `Talos (${runs})` } },
   }));
-  const api = { list: (path: string) => Promise.resolve(path.endsWith("/nodes") ? nodes : []) };
-  const stack = { settings: wanted, nodes: wanted.nodes, api } as unknown as Stack;
+  const cluster = { list: (path: string) => Promise.resolve(path.endsWith("/nodes") ? nodes : []) };
+  const stack = { settings: wanted, nodes: wanted.nodes, cluster } as unknown as NodeContext;
   return stepsTo(target, await runningVersions(stack));
 }
 

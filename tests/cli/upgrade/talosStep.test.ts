@@ -1,80 +1,44 @@
-import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
-import { passGate, waitFor } from "../../../cli/deploy/nodes/health";
-import { talosctl } from "../../../cli/deploy/nodes/programs";
-import type { Stack } from "../../../cli/stack/cluster/administrator";
-import type { Journal } from "../../../cli/deploy/nodes/upgradeJournal";
+import { Progress } from "../../../cli/base/terminal/progress";
 import { upgradeTalos } from "../../../cli/commands/upgrade/talosStep";
-import { machineStage } from "../../../components/gate/machineState";
-import { schematicAnnotation } from "../../../config/schematicId";
-import { settings, vpsNode } from "../../support/settings";
+import { Journal } from "../../../cli/deploy/nodes/upgradeJournal";
+import { ApiError } from "../../../components/kubernetes/connection";
+import { closeFakeNodes, controlPlane, FakeNodes } from "../maintenance/fakeNodes";
 
-jest.mock("../../../cli/deploy/nodes/drain");
-jest.mock("../../../cli/deploy/nodes/health");
-jest.mock("../../../cli/deploy/nodes/programs");
-jest.mock("../../../components/gate/machineState");
+afterEach(closeFakeNodes);
 
 const [from, to] = ["v1.13.8", "v1.13.9"];
 
-/** The output of `talosctl get extensions --output json`. */
-const extensions = (schematic: string): string =>
-  [
-    "WARNING: the server is older than the client",
-    ...[
-      { name: "qemu-guest-agent", version: "10.1.0" },
-      { name: "schematic", version: schematic },
-    ].map((metadata) => JSON.stringify({ spec: { metadata } }, null, 4)),
-  ].join("\n");
-
 /** The actions of a step on a node in some state. With `changes: "schematic"`, the versions stand for schematics. */
-async function actionsOn({
-  version = from,
-  installed = from,
-  boots = to,
-  bootId = "",
-  changes = "version",
-  hasOldStatus = false,
-  stage = "running",
-  nodes = settings().nodes,
-}): Promise<string> {
-  const actions: string[] = [];
-  const note = (action: string): Promise<void> => Promise.resolve(void actions.push(action));
-  let boot = 1;
+async function actionsOn(
+  { version = from, installed = from, bootId = "", changes = "version", ...machine },
+  fake?: FakeNodes,
+): Promise<string> {
+  fake ??= await FakeNodes.start({ cluster: { gate: { timeoutSeconds: 10 } } });
+  const { name } = controlPlane;
+  const { schematic } = fake.machine(name).running;
   const isSchematic = changes === "schematic";
-  const talosVersion = (): string => (isSchematic ? to : version);
-  jest.mocked(machineStage).mockResolvedValue(stage);
-  jest.mocked(drain).mockImplementation(() => note("drain"));
-  jest.mocked(uncordon).mockImplementation(() => note("uncordon"));
-  jest.mocked(passGate).mockImplementation(() => note("gate"));
-  jest.mocked(waitFor).mockImplementation(async (_stack, _what, problems) => {
-    expect(await problems()).toEqual([]);
+  const imageOf = (one: string) =>
+    isSchematic
+      ? { version: to, schematic: one === to ? schematic : one }
+      : { version: one, schematic };
+  const images = { running: imageOf(version), installed: imageOf(installed) };
+  Object.assign(fake.machine(name), images, machine);
+  fake.report(name);
+  fake.cluster.set("/api/v1/namespaces/kube-system/configmaps/hybrid-upgrade", {
+    data: { progress: JSON.stringify({ bootId }) },
   });
-  jest.mocked(talosctl).mockImplementation(async (_stack, _node, [command = "", ...flags]) => {
-    if (command === "read") return String(boot);
-    if (command === "version") return `Server:\n Tag: ${talosVersion()}`;
-    if (command === "get") return extensions(version);
-    if (command === "upgrade") installed = boots;
-    if (!flags.includes("--no-reboot")) [boot, version] = [boot + 1, installed];
-    await note(command);
-    return "";
-  });
-  const ask = () => ({
-    metadata: { annotations: { [schematicAnnotation]: version } },
-    status: {
-      nodeInfo: { osImage: `Talos (${talosVersion()})`, bootID: String(hasOldStatus ? 1 : boot) },
-      conditions: [{ type: "Ready", status: "True" }],
-    },
-  });
-  const stack = {
-    settings: settings(),
-    nodes,
-    api: { ask },
-    clients: {},
-    log: jest.fn(),
-  } as unknown as Stack;
-  const journal = { progress: { bootId }, update: () => note("record") } as unknown as Journal;
-  const node = { ...vpsNode(), address: "" };
-  const change = isSchematic ? { from: to, to, schematic: { from, to } } : { from, to };
-  await upgradeTalos(stack, journal, node, { part: "talos", node: node.name, held: {}, ...change });
+  const { actions } = fake;
+  const write = (text: string) => text.includes("control planes ready") && actions.push("gate");
+  const context = await fake.open({ progress: new Progress({ screen: { write } }) });
+  const change = isSchematic ? { from: to, to, schematic: { from, to: schematic } } : { from, to };
+  const step = { part: "talos", node: name, held: {}, ...change } as const;
+  const journal = await Journal.read(context.cluster);
+  await upgradeTalos(
+    context,
+    journal,
+    { ...controlPlane, address: fake.machine(name).address },
+    step,
+  );
   return actions.join(" ");
 }
 
@@ -94,17 +58,30 @@ it.each([
 });
 
 it("does not drain the only node", async () => {
-  expect(await actionsOn({ nodes: [vpsNode()] })).toBe(
-    "gate record upgrade gate reboot gate uncordon",
-  );
+  const fake = await FakeNodes.start({ sites: { home: undefined } }, [controlPlane]);
+  expect(await actionsOn({}, fake)).toBe("gate record upgrade gate reboot gate uncordon");
 });
 
 it("upgrades a node that runs Talos 1.12", async () => {
   expect(await actionsOn({ version: "v1.12.6" })).toBe("drain gate record upgrade gate uncordon");
 });
 
+it.each([401, 403, 500])(
+  "outlasts the status %d of an API server that has just started",
+  async (status) => {
+    const fake = await FakeNodes.start();
+    let refusals = 3;
+    fake.cluster.answer = ({ method, path }) => {
+      if (method !== "GET" || !path.endsWith("/nodes/cp") || refusals-- <= 0) return undefined;
+      throw new ApiError(status, "", "not yet");
+    };
+    expect(await actionsOn({}, fake)).toMatch(/reboot gate uncordon$/);
+    expect(refusals).toBeLessThan(0);
+  },
+);
+
 it("stops at a node that boots the old schematic again", async () => {
-  await expect(actionsOn({ boots: from, changes: "schematic" })).rejects.toThrow(
+  await expect(actionsOn({ fallsBack: true, changes: "schematic" })).rejects.toThrow(
     `with the schematic ${from} again`,
   );
 });
@@ -116,7 +93,7 @@ it("does not take the status before the reboot for that of the new schematic", a
 });
 
 it("stops at a node that boots the old version again", async () => {
-  await expect(actionsOn({ boots: from })).rejects.toThrow("has booted v1.13.8 again");
+  await expect(actionsOn({ fallsBack: true })).rejects.toThrow("has booted v1.13.8 again");
 });
 
 it("stops at a ready node whose boot waits for a service", async () => {

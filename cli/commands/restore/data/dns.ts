@@ -5,7 +5,6 @@ import {
   galeraPrimary,
 } from "../../../../components/dns/names";
 import { namespaceOf } from "../../../stack/cluster/objects";
-import { ensureTools } from "../../../base/tools/ensureTools";
 import { readSealed, timedFiles } from "../../../backups/loss/files";
 import type { DataContext } from "../../../backups/loss/loss";
 import type { Store } from "../../../backups/loss/store";
@@ -37,7 +36,6 @@ export const dnsStore: Store = {
   list: (context) => timedFiles(context, context.settings.dns.backup, dumpSuffix),
   restore: async (context, { id }, log) => {
     const dump = await readSealed(context, context.settings.dns.backup, id);
-    await ensureTools(["kubectl"], context.interruption);
     log(`loading ${id} …`);
     const inPrimary = [
       "exec",

@@ -2,7 +2,7 @@ import { messageOf } from "../../../../config/messageOf";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";
-import { Progress } from "../../../base/terminal/progress";
+import type { Progress } from "../../../base/terminal/progress";
 import type { Deployer } from "./deployer";
 import { lastUntil } from "../../../backups/loss/files";
 import { wakeControllers } from "./hold";
@@ -65,7 +65,7 @@ class DataRestore {
     await record.finish(steps.flux);
     await enforce(context, record);
     const back = record.recovery.waiting.filter((one) => !record.waiting.includes(one));
-    // A killed run may not have.
+    // A killed run may not have woken the controllers of these namespaces.
     for (const { name } of back) await wakeControllers(context, name);
     await this.#attempt("", () => this.#deploy("starting the applications", "pods"));
     for (const waiting of back)
@@ -206,7 +206,7 @@ class DataRestore {
       for (const waiting of next)
         await this.#attempt(waiting.name, (log) => this.#namespace(waiting, log));
     };
-    // After Ctrl-C, each deletes its Job first.
+    // After Ctrl-C, each worker deletes its Job first.
     await this.options.progress.phase(title, () =>
       Promise.allSettled(Array.from({ length: width }, worker)),
     );

@@ -1,4 +1,4 @@
-import { Connection } from "../../../../components/kubernetes/connection";
+import type { Connection } from "../../../../components/kubernetes/connection";
 import { backupFolder } from "../../../../config/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";

@@ -127,7 +127,7 @@ async function restore(context: DataContext, { id }: Backup, log: Log): Promise<
   if (snapshots === undefined) throw new Error("Vault has no bucket. Fix: set hybrid:backup again");
   const flavor = flavors[settings.vault.flavor];
   await endJobs(context, vaultNamespace);
-  // A new cluster has done so.
+  // In a new cluster, the program has initialized Vault.
   if (!(await serversOf(context)).some(isReady)) await configure(context, log);
   await awaitServers(context, log);
   await runPod(
@@ -137,7 +137,7 @@ async function restore(context: DataContext, { id }: Backup, log: Log): Promise<
     restorePod(flavor, settings, snapshots, id),
     restoreScript(flavor),
   );
-  // Each holds keys of the empty Vault, and a restarted pod rejects one that keeps them.
+  // Each server holds keys of the empty Vault, and a restarted pod rejects one that keeps them.
   await Promise.all(
     (await serversOf(context)).map((pod) => remove(context, `${pods}/${nameOf(pod)}`)),
   );
@@ -153,7 +153,7 @@ export const vaultStore: Store = {
   job: `${vaultNamespace}/vault-snapshot`,
   owns: (claim) => namespaceOf(claim) === vaultNamespace,
   list: (context) => timedFiles(context, context.settings.vault.snapshots, ".snap"),
-  // They would generate new values, and copy them to the pods.
+  // These objects would generate new values, and copy them to the pods.
   defers: ({ kind }) => ["ExternalSecret", "PushSecret", "SecretProviderClass"].includes(kind),
   restore,
   reset: configure,

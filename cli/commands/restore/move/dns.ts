@@ -1,22 +1,21 @@
 import { charts } from "../../../../catalog";
 import { messageOf } from "../../../../config/messageOf";
 import { stackNames } from "../../../../config/stackNames";
-import { confirm } from "../../../base/terminal/confirm";
 import { nameOf } from "../../../stack/cluster/objects";
-import type { Stack } from "../../../stack/cluster/administrator";
 import { deploy } from "../../../deploy/up/deploy";
-import { inCluster, openStack, type RestoreRun, usePassphrase } from "../context";
+import { nodesOf, openStack, type RestoreRun, usePassphrase } from "../context";
 import { checkedPlan } from "../machines";
 import { applyEdits } from "../stackEdits";
 import { lossRunbook } from "../verdict";
 
 /** Two instances with one owner ID would undo each other's changes. */
-async function stopExternalDns({ api }: Stack): Promise<void> {
+async function stopExternalDns(old: RestoreRun): Promise<void> {
+  const { cluster } = await nodesOf(old);
   const deployments = `/apis/apps/v1/namespaces/${charts.providerExternalDns.namespace}/deployments`;
-  for (const name of (await api.list(deployments)).map(nameOf)) {
+  for (const name of (await cluster.list(deployments)).map(nameOf)) {
     if (!name.includes(charts.providerExternalDns.release)) continue;
     const body = { spec: { replicas: 0 } };
-    await api.ask({
+    await cluster.ask({
       method: "PATCH",
       path: `${deployments}/${name}`,
       body,
@@ -27,7 +26,7 @@ async function stopExternalDns({ api }: Stack): Promise<void> {
 
 /** After a question, the records at a DNS provider lead to the new cluster. The owner changes all others. */
 export async function takeOverDns(run: RestoreRun, movedFrom: string): Promise<void> {
-  const { directory, stack, settings, options, progress, interruption } = run;
+  const { directory, stack, settings, options, progress, terminal } = run;
   const { provider } = settings.dns;
   if (provider === undefined || provider.ownerId !== undefined) return;
   const later = `The DNS records still lead to ${movedFrom}. To take them over: ${lossRunbook}#move-to-another-stack`;
@@ -36,18 +35,18 @@ export async function takeOverDns(run: RestoreRun, movedFrom: string): Promise<v
     progress.say(later);
     return;
   }
-  const old = await openStack({ ...run, stack: movedFrom });
+  const old = await openStack(run, movedFrom);
   const { dns, cluster } = old.settings;
   try {
     const zones = provider.zones.filter((zone) => dns.provider?.zones.includes(zone));
     if (zones.length === 0) return;
     const question = `The data is back. Point the records in ${zones.join(", ")} to ${stack}, and delete those that only ${movedFrom} serves?`;
     if (options.yes) progress.say(`${question} yes`);
-    else if (!(await confirm(question, interruption))) {
+    else if (!(await terminal.confirm(question))) {
       progress.say(later);
       return;
     }
-    await inCluster(old, stopExternalDns).catch((error: unknown) => {
+    await stopExternalDns(old).catch((error: unknown) => {
       progress.say(
         `warning: ExternalDNS of ${movedFrom} was not stopped, and takes the records back if it runs: ${messageOf(error)}`,
       );
@@ -61,4 +60,5 @@ export async function takeOverDns(run: RestoreRun, movedFrom: string): Promise<v
   });
   const edited = await openStack(run);
   await deploy(edited, { warnings: [], plan: await checkedPlan(edited, true) });
+  run.state.forget();
 }

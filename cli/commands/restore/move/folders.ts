@@ -49,13 +49,13 @@ const keysOf = ({ secrets }: StackKeys) => ({
 export async function copyBackups(
   from: StackKeys,
   to: StackKeys,
-  { progress, doctor }: RestoreRun,
+  { progress, bucket }: RestoreRun,
 ): Promise<void> {
   for (const kind of kinds.filter((name) => name !== "state" && name !== "etcd")) {
     const [source, target] = [folderOf(from.settings, kind), folderOf(to.settings, kind)];
     if (source === undefined || target === undefined) continue;
     progress.status(kind);
-    await doctor.bucket
+    await bucket
       .copy(
         { settings: source, keys: keysOf(from) },
         { settings: target, keys: keysOf(to) },

@@ -32,7 +32,7 @@ import { carriedResources, carriedSettings, type Names, type StackKeys } from ".
 /** Call it while Pulumi has the passphrase of this stack. A section with a secret in it is no secret of its own. */
 async function keysOf(run: RestoreRun): Promise<StackKeys> {
   const file = new StackSecrets(run);
-  const secrets = Object.entries(await run.doctor.secrets()).filter(
+  const secrets = Object.entries(await run.secrets()).filter(
     ([key]) => file.stateOf(key.includes(":") ? key : fullKey(key)) === "set",
   );
   return { settings: run.settings, secrets: Object.fromEntries(secrets) };
@@ -106,7 +106,7 @@ function addressProblems(from: Settings, to: Settings, { vps, home }: Views): re
 export async function proposeMove(old: RestoreRun, stack: string): Promise<Proposal> {
   const { resources } = (await old.pulumi.decryptedState()).deployment;
   const from = await keysOf(old);
-  const opened = await openStack({ ...old, stack });
+  const opened = await openStack(old, stack);
   const { settings, progress, pulumi } = opened;
   if (!isEmpty(await pulumi.state())) {
     refuse([
@@ -167,7 +167,7 @@ export async function carryOver(run: RestoreRun, movedFrom: string): Promise<voi
   const { pulumi, progress } = run;
   const empty = await pulumi.state();
   if (!isEmpty(empty)) return;
-  const old = await openStack({ ...run, stack: movedFrom });
+  const old = await openStack(run, movedFrom);
   const [state, from] = [await old.pulumi.decryptedState(), await keysOf(old)];
   await usePassphrase(run);
   const to = await keysOf(run);

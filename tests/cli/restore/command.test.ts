@@ -1,0 +1,97 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { journalName, writeJournal } from "../../../cli/backups/loss/journal";
+import { recordName, type Recovery } from "../../../cli/backups/loss/record";
+import { homeNode } from "../../support/settings";
+import { closeFakeNodes, FakeNodes, worker } from "../maintenance/fakeNodes";
+import { objectAt } from "../../../config/json";
+import type { FakeProgram } from "../../support/runHybrid";
+
+let fake: FakeNodes;
+
+const record = `/api/v1/namespaces/kube-system/configmaps/${recordName}`;
+const recovery: Recovery = {
+  id: "1",
+  isNewCluster: false,
+  volumes: [],
+  stores: [],
+  waiting: [],
+  namespaces: [],
+  claims: [],
+  databases: [],
+  adopted: [],
+  withoutBackup: [],
+};
+
+const isUnfinished = (): boolean => existsSync(path.join(fake.directory, journalName("main")));
+
+/** Nothing listens at the address of Proxmox VE. */
+const restore = (words = "", input = "") =>
+  fake.hybrid(`restore ${words}`.trim(), {
+    input,
+    onPause: fake.cluster.onPause,
+    env: { PULUMI_BACKEND_URL: `file://${fake.directory}` },
+  });
+
+beforeEach(async () => {
+  const sites = { vps: undefined, home: { proxmox: { endpoint: "https://127.0.0.1:1/" } } };
+  const first = homeNode({ name: "cp", role: "controlplane", address: "10.2.1.1", vmId: 2_101 });
+  fake = await FakeNodes.start({ sites, gateway: undefined }, [first, worker]);
+});
+
+afterEach(closeFakeNodes);
+
+describe("hybrid restore", () => {
+  it.each([
+    ["--proxmox-insecure", "without --lost home"],
+    ["--into main", "expected another stack than the old one"],
+    ["--into larger", "Pulumi.larger.yaml does not exist"],
+  ])("refuses %s", async (words, reason) => {
+    const { code, stderr } = await restore(words);
+    expect(stderr).toContain(reason);
+    expect(code).toBe(2);
+  });
+
+  it("takes a silent vendor for no loss, and changes nothing", async () => {
+    const { code, stdout, output } = await restore();
+    expect(output).toContain("No loss is confirmed");
+    expect(stdout).toContain("the cluster was not changed");
+    expect([code, fake.actions, fake.cluster.changes, isUnfinished()]).toEqual([3, [], [], false]);
+  });
+
+  describe("with an unfinished plan", () => {
+    beforeEach(() => {
+      const journal = { recovery, isNewCluster: false, lostNodes: [], lostResources: [] };
+      writeJournal({ directory: fake.directory, stack: "main" }, journal);
+    });
+
+    it("continues only after a yes", async () => {
+      const { code, stderr } = await restore("", "no\n");
+      expect(stderr).toContain("not confirmed: the cluster was not changed");
+      expect([code, fake.actions, fake.cluster.changes, isUnfinished()]).toEqual([1, [], [], true]);
+    });
+
+    it("names its cluster, and ends although the connection is cut twice for a minute", async () => {
+      let cuts = 0;
+      const isHeld = (): boolean => "claims" in objectAt(fake.cluster.objects.get(record), "data");
+      // During a request, and before the first request with new credentials.
+      fake.cluster.afterChange = () => {
+        if (cuts === 0 && isHeld() && ++cuts) fake.cluster.cut(60);
+      };
+      const pulumi = fake.programs["pulumi"] as Exclude<FakeProgram, "real">;
+      fake.programs["pulumi"] = (args, options) => {
+        if (cuts === 1 && ++cuts) fake.cluster.cut(60);
+        return pulumi(args, options);
+      };
+      const { output, stderr } = await restore("--yes");
+      expect(stderr).toMatch(/^using the cluster of the stack main at https:/);
+      expect(output).toMatch(/(waiting for the Kubernetes API.*){2}main: restored/s);
+      expect(fake.cluster.objects.get(record)).toMatchObject({ data: { end: "" } });
+      expect([fake.actions, isUnfinished()]).toEqual([["deploy"], false]);
+    });
+
+    it.each(["upgrade --yes", "replace-node worker --yes"])("keeps '%s' away", async (line) => {
+      expect((await fake.hybrid(line)).stderr).toContain("its restore has not ended");
+    });
+  });
+});
