@@ -135,6 +135,11 @@ const featureRules = [
       { regex: "/cli/(commands|commandLine)/", message: "A feature may not import a command." },
     ]),
   ),
+  // Only the files above import these.
+  forbidImports("features/{monitoring/testAlert,postgres/recovery,postgres/session}.ts", [
+    otherFolders("the parts of a feature's commands", 2, [...core, "cli"]),
+    ...withinFeature(2),
+  ]),
   forbidImports("features/*/{lab.ts,drill.ts,drill/*,drill/*/*}", [], [fastCheck, ...onlySpawn]),
   forbidImports("features/*/tests/**", [], [fastCheck]),
 ];

@@ -40,6 +40,12 @@ export const isTransient = (error: unknown): boolean =>
   error instanceof NoResponseError ||
   (error instanceof ApiError && (error.status >= 500 || error.status === 429));
 
+/** For a look by `kubectl`, whose errors are only texts: every failure but a refusal can pass. */
+export const mayPass = (error: unknown): boolean =>
+  error instanceof ApiError
+    ? isTransient(error)
+    : !/\((Unauthorized|Forbidden)\)/.test(messageOf(error));
+
 const progressSeconds = 30;
 
 /** All waiting of a command. */

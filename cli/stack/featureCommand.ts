@@ -1,44 +1,27 @@
-import { featureFile } from "../../config/features/featureFile";
-import { formatValue } from "../../config/problem";
-import type { Settings } from "../../config/schema";
+import type { Invocation, Run } from "./command";
+import { extended } from "./context";
 
-/** The argument of the function in a feature's `command.ts`. */
-export interface CommandContext<Own = unknown> {
-  /** Directory of Pulumi.yaml. */
-  readonly directory: string;
-  readonly stack: string;
-  readonly settings: Settings;
-  /** The validated section of the feature. */
+/** The argument of a function in a feature's `command.ts`. `own` is the validated section of the feature. */
+export type FeatureInvocation<Own = unknown, Values = object> = Invocation<Values> & {
   readonly own: Own;
-  /** The arguments after the key of the feature. */
-  readonly args: readonly string[];
-  /** Aborted by Ctrl-C. The process ends when the command has cleaned up. */
-  readonly interruption: AbortSignal;
-}
+};
 
-/** The default export of `command.ts`. @returns the exit code */
-export type FeatureCommand<Own = unknown> = (context: CommandContext<Own>) => Promise<number>;
-
-/**
- * Runs the command of an enabled feature.
- *
- * @param sources the folder that contains `features`
- * @throws Error if the feature is off, or has no command
- */
-export function runFeatureCommand(
+/** @throws Error if the feature is off */
+export function sectionOf(
+  { settings, stack }: Pick<Invocation, "settings" | "stack">,
   key: string,
-  context: Omit<CommandContext, "own">,
-  sources?: string,
-): Promise<number> {
-  const { features = [] } = context.settings;
-  const feature = features.find((one) => one.key === key);
-  if (feature === undefined) {
-    const enabled = features.map((one) => one.key).join(", ") || "none";
-    throw new Error(
-      `feature: expected one that is on (${enabled}), got ${formatValue(key)}. Fix: correct the name, or add its section to Pulumi.${context.stack}.yaml`,
-    );
-  }
-  const run = featureFile(key, "command", sources) as FeatureCommand | undefined;
-  if (run === undefined) throw new Error(`feature: ${key} has no command`);
-  return run({ ...context, own: feature.own });
+): unknown {
+  const feature = settings.features?.find((one) => one.key === key);
+  if (feature !== undefined) return feature.own;
+  throw new Error(
+    `hybrid:${key}: is missing in Pulumi.${stack}.yaml. Fix: add the section, and run 'hybrid up'`,
+  );
 }
+
+/** The module of a command that needs the section of a feature. */
+export const withSection = <Own, Values>(
+  key: string,
+  run: (invocation: FeatureInvocation<Own, Values>) => ReturnType<Run<Values>>,
+): { readonly run: Run<Values> } => ({
+  run: (invocation) => run(extended(invocation, { own: sectionOf(invocation, key) as Own })),
+});

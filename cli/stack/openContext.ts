@@ -104,6 +104,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
   };
   const cluster = once(() => clusterOf(() => routeOfFiles(context)));
   const administrator = once((from: ExportedState) => openAdministrator(context, from, clusterOf));
+  const installed = new Set<string>();
   const context: StackContext = {
     directory,
     stack,
@@ -138,7 +139,10 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     }),
     run,
     prepare: async ({ tools, passphrase }) => {
-      await machine.ensureTools(tools, interruption);
+      // A clean-up after Ctrl-C still gets the tools that the command has used.
+      if (!interruption.aborted || !tools.every((tool) => installed.has(tool)))
+        await machine.ensureTools(tools, interruption);
+      for (const tool of tools) installed.add(tool);
       if (passphrase !== undefined && stack !== "") await preparePassphrase(context, passphrase);
     },
     open: (place) => openContext({ ...request, ...place }, machine),

@@ -1,27 +1,23 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { mayPass, NotYet, WaitTimeoutError } from "../../cli/base/wait";
+import type { StackContext } from "../../cli/stack/context";
 import { messageOf } from "../../config/messageOf";
-import { run } from "../../config/processes";
 import { testName } from "./alerts";
 import { statefulSetName } from "./operator";
 import { ports, prometheusName } from "./prometheus";
 import { namespace } from "./schema";
 
-interface Access {
-  readonly kubeconfig: string;
-  readonly signal: AbortSignal;
-  /** Default: that on the path. */
-  readonly kubectl?: string;
-}
+type Context = Pick<StackContext, "cluster" | "wait" | "interruption">;
 
 const local = `http://127.0.0.1:${ports.alertmanager}`;
 const waitSeconds = 90;
 
-async function kubectl(access: Access, ...args: readonly string[]): Promise<string> {
-  const { kubeconfig, signal, kubectl: program = "kubectl" } = access;
-  const env = { ...process.env, KUBECONFIG: kubeconfig };
-  const all = ["--namespace", namespace, "--container=alertmanager"];
-  const [verb = "", ...rest] = args;
-  const { code, stdout, stderr } = await run(program, [verb, ...all, ...rest], { env, signal });
+async function kubectl(
+  { cluster, interruption: signal }: Context,
+  verb: string,
+  ...rest: readonly string[]
+): Promise<string> {
+  const args = [verb, "--namespace", namespace, "--container=alertmanager", ...rest];
+  const { code, stdout, stderr } = await cluster.kubectl(args, { signal });
   signal.throwIfAborted();
   if (code === 0) return stdout;
   throw new Error(
@@ -37,10 +33,10 @@ const sumOf = (metrics: string, name: string): number =>
     .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 
 /** @throws Error with Alertmanager's own message, if a receiver fails */
-async function send(sender: string, access: Access): Promise<void> {
+async function send(sender: string, context: Context): Promise<void> {
   const pod = sender === prometheusName ? `statefulset/${statefulSetName}` : `deployment/${sender}`;
   const wget = (...args: readonly string[]): Promise<string> =>
-    kubectl(access, "exec", pod, "--", "wget", "-qO-", ...args);
+    kubectl(context, "exec", pod, "--", "wget", "-qO-", ...args);
   const before = await wget(`${local}/metrics`);
   const alert = {
     labels: { alertname: testName, instance: sender, id: String(Date.now()), severity: "warning" },
@@ -48,15 +44,22 @@ async function send(sender: string, access: Access): Promise<void> {
   };
   const json = ["--header=Content-Type: application/json", "--post-data"];
   await wget(...json, JSON.stringify([alert]), `${local}/api/v2/alerts`);
-  for (let waited = 0; waited < waitSeconds; waited += 3) {
-    await sleep(3_000, undefined, { signal: access.signal });
+  const look = async (): Promise<boolean | NotYet> => {
     const now = await wget(`${local}/metrics`);
     const added = (name: string): number => sumOf(now, name) - sumOf(before, name);
-    if (added("_requests_failed") > 0) break;
+    if (added("_requests_failed") > 0) return false;
     // The first counter grows when a notification starts, the second when its request ends.
-    if (added("s") > 0 && added("_requests") >= added("s")) return;
-  }
-  const log = await kubectl(access, "logs", pod, `--since=${waitSeconds + 10}s`);
+    return (added("s") > 0 && added("_requests") >= added("s")) || new NotYet();
+  };
+  const options = { what: `the receivers of ${sender}`, seconds: waitSeconds, pollSeconds: 3 };
+  const isSent = await context.wait
+    .until(look, { ...options, tolerates: mayPass })
+    .catch((error: unknown) => {
+      if (error instanceof WaitTimeoutError) return false;
+      throw error;
+    });
+  if (isSent) return;
+  const log = await kubectl(context, "logs", pod, `--since=${waitSeconds + 10}s`);
   const error = log.match(/(?<= err=).*/g)?.at(-1) ?? "a receiver does not answer";
   // The URL of a receiver is a secret.
   const cause = error.replaceAll(/https?:\/\/[^\s"]+/g, "<URL>");
@@ -68,13 +71,13 @@ async function send(sender: string, access: Access): Promise<void> {
 /** Gives each Alertmanager an alert, and waits until its receivers have accepted it. */
 export function sendTestAlerts(
   senders: readonly string[],
-  access: Access,
+  context: Context,
 ): Promise<readonly { readonly sender: string; readonly failure?: string }[]> {
   const results = senders.map((sender) =>
-    send(sender, access).then(
+    send(sender, context).then(
       () => ({ sender }),
       (error: unknown) => {
-        access.signal.throwIfAborted();
+        context.interruption.throwIfAborted();
         return { sender, failure: `not sent: ${messageOf(error)}` };
       },
     ),

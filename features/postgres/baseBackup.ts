@@ -1,6 +1,8 @@
+import { textAt } from "../../config/json";
 import { baseBackup } from "./backups";
 import type { Cluster } from "./clusters";
-import type { Session } from "./session";
+import { cnpgApi } from "./databases";
+import { pathOf, type Session } from "./session";
 
 /** Takes a base backup, and waits for its end. */
 export async function backUp(session: Session, { name }: Cluster): Promise<void> {
@@ -8,9 +10,13 @@ export async function backUp(session: Session, { name }: Cluster): Promise<void>
   session.log(`backing up ${name} …`);
   await session.create(baseBackup(name, object));
   await session.waitFor(`the backup ${object}`, async () => {
-    const get = ["get", `backups.postgresql.cnpg.io/${object}`];
-    const status = await session.kubectl([...get, "-o=jsonpath={.status.phase} {.status.error}"]);
-    if (!/^(failed|walArchivingFailing)/.test(status)) return status === "completed";
+    const found = await session.context.cluster.ask({
+      method: "GET",
+      path: pathOf(cnpgApi, "backups", object),
+    });
+    const phase = textAt(found, "status", "phase");
+    if (!["failed", "walArchivingFailing"].includes(phase)) return phase === "completed";
+    const status = `${phase} ${textAt(found, "status", "error")}`.trim();
     throw new Error(
       `${name}: the backup ${status}. Fix: run 'hybrid doctor', which checks the bucket`,
     );

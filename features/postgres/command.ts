@@ -1,32 +1,32 @@
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
-import type { FeatureCommand } from "../../cli/stack/featureCommand";
-import { confirm } from "../../cli/base/terminal/confirm";
-import { kubeconfigFiles } from "../../cli/stack/cluster/kubeconfigFiles";
-import { ensureTools } from "../../cli/base/tools/ensureTools";
+import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { maximumTime, parseTime } from "../../cli/base/time";
 import { settingOf } from "../../config/backups/destination";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";
-import { messageOf } from "../../config/messageOf";
+import { textAt } from "../../config/json";
 import { formatValue } from "../../config/problem";
-import { storeName, storeSpec } from "./backups";
+import { barmanApi, storeName, storeSpec } from "./backups";
 import { backUp } from "./baseBackup";
 import { type Cluster, clustersOf } from "./clusters";
 import { majorVersionOf } from "./databases";
-import { archiveNow } from "./recovery";
+import { archiveNow, type Source } from "./recovery";
 import { restore } from "./restore";
 import type { Postgres } from "./schema";
-import { Session } from "./session";
+import { pathOf, Session } from "./session";
 
-const usage =
-  "hybrid postgres backup, or hybrid postgres restore <moment>|latest [<app>…] [--from <prefix>] [--image <image>]";
+type Invocation = FeatureInvocation<Postgres>;
+type RestoreInvocation = FeatureInvocation<
+  Postgres,
+  Readonly<Record<"from" | "image", string | undefined>>
+>;
 
 /** @returns undefined for the end of the backups: `latest`, or today */
-function momentOf(text = ""): Date | undefined {
+function timeOf(text: string, now: Date): Date | undefined {
   const time = parseTime(text || " ", "moment");
   if (!(time instanceof Date)) throw new UsageError(time.problem);
-  if (time.getTime() <= Date.now()) return time;
-  if (time === maximumTime || text === new Date().toISOString().slice(0, 10)) return undefined;
+  if (time <= now) return time;
+  if (time === maximumTime || text === now.toISOString().slice(0, 10)) return undefined;
   throw new UsageError(
     `moment: expected one in the past, got ${time.toISOString()}. Fix: check the zone, or write 'latest'`,
   );
@@ -47,15 +47,11 @@ function selected(clusters: readonly Cluster[], apps: readonly string[]): readon
     .filter(({ databases }) => databases.length > 0);
 }
 
-function restoreRequest(
-  args: readonly string[],
-  clusters: readonly Cluster[],
+function sourceOf(
+  { args: [moment = ""], options, now }: RestoreInvocation,
   bucket: BucketSettings,
-) {
-  const [moment, ...apps] = args.filter((one) => !/^(from|image)=/.test(one));
-  const option = (key: string) =>
-    args.find((one) => one.startsWith(`${key}=`))?.slice(key.length + 1);
-  const [prefix, image] = [option("from") ?? bucket.prefix, option("image")];
+): Source {
+  const { from: prefix = bucket.prefix, image } = options;
   if (image !== undefined && majorVersionOf(image) === undefined) {
     throw new UsageError(
       `image: expected a tag that begins with a version of PostgreSQL, got ${formatValue(image)}. Fix: name the image that the cluster had before its upgrade`,
@@ -66,65 +62,51 @@ function restoreRequest(
       `from: expected a folder of the bucket, got ${formatValue(prefix)}. Fix: name the former hybrid:postgres.backup.prefix, or <prefix>/postgres of hybrid:backup`,
     );
   }
-  return {
-    source: { bucket: { ...bucket, prefix }, time: momentOf(moment), image },
-    chosen: selected(clusters, apps),
-  };
+  return { bucket: { ...bucket, prefix }, time: timeOf(moment, now), image };
 }
 
-/** KUBECONFIG may be that of another stack, whose databases would get the data of this one. @throws UsageError */
-async function requireOwnCluster(session: Session, bucket: BucketSettings, stack: string) {
-  const expected = storeSpec(bucket).configuration.destinationPath;
-  const get = ["get", `objectstores.barmancloud.cnpg.io/${storeName}`];
-  const found = await session
-    .kubectl([...get, "-o=jsonpath={.spec.configuration.destinationPath}"])
-    .catch((error: unknown) => {
-      if (/NotFound|have a resource type/.test(messageOf(error))) return "no bucket";
-      throw error;
-    });
-  if (found === expected) return;
+function bucketOf({ backup }: Postgres): BucketSettings {
+  if (backup !== undefined) return backup;
   throw new UsageError(
-    `${settingOf(bucket, "postgres.backup")}: expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: run 'hybrid up' if you have changed the section; otherwise unset KUBECONFIG; hybrid credentials --stack ${stack}`,
+    "backup: is not set. Fix: set a bucket in hybrid:backup, and run 'hybrid up'",
   );
 }
 
-const command: FeatureCommand<Postgres> = async ({ own, settings, stack, args, interruption }) => {
-  const [verb, ...rest] = args;
-  if (verb !== "restore" && (verb !== "backup" || rest.length > 0)) {
-    throw new UsageError(
-      `postgres: expected a command, got ${formatValue(args.join(" "))}. Fix: ${usage}`,
-    );
-  }
-  const { backup } = own;
-  if (backup === undefined) {
-    throw new UsageError(
-      "backup: is not set. Fix: set a bucket in hybrid:backup, and run 'hybrid up'",
-    );
-  }
-  const clusters = clustersOf(own, settings);
-  const request = verb === "restore" ? restoreRequest(rest, clusters, backup) : undefined;
-  await ensureTools(["kubectl"], interruption);
-  const kubeconfig = kubeconfigFiles();
-  console.log(`using the cluster of ${kubeconfig}`);
-  const session = new Session(kubeconfig, interruption);
-  await requireOwnCluster(session, backup, stack);
-  if (request === undefined) {
-    for (const cluster of clusters) await backUp(session, cluster);
-    return exitCodes.success;
-  }
-  const { source, chosen } = request;
+/** @throws UsageError in another stack's cluster, or in one whose archive is not that of the stack file */
+async function openSession(invocation: Invocation, bucket: BucketSettings): Promise<Session> {
+  await invocation.cluster.announce();
+  const expected = storeSpec(bucket).configuration.destinationPath;
+  const store = await invocation.cluster.find(pathOf(barmanApi, "objectstores", storeName));
+  const found = textAt(store, "spec", "configuration", "destinationPath") || "no bucket";
+  if (found === expected) return new Session(invocation, invocation.terminal.print);
+  throw new UsageError(
+    `${settingOf(bucket, "postgres.backup")}: expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: hybrid up --stack ${invocation.stack}`,
+  );
+}
+
+export async function backUpDatabases(invocation: Invocation): Promise<number> {
+  const { own, settings } = invocation;
+  const session = await openSession(invocation, bucketOf(own));
+  for (const cluster of clustersOf(own, settings)) await backUp(session, cluster);
+  return exitCodes.success;
+}
+
+export async function restoreDatabases(invocation: RestoreInvocation): Promise<number> {
+  const { own, settings, args, terminal } = invocation;
+  const bucket = bucketOf(own);
+  const source = sourceOf(invocation, bucket);
+  const chosen = selected(clustersOf(own, settings), args.slice(1));
+  const session = await openSession(invocation, bucket);
   const apps = chosen.flatMap(({ databases }) => databases.map(({ app }) => app)).join(", ");
   const moment = source.time?.toISOString() ?? "the end of the backups";
   const question = `Set the data of ${apps} back to ${moment}? The current databases stay under other names.`;
-  if (!(await confirm(question, interruption))) {
-    console.log("nothing was changed");
+  if (!(await terminal.confirm(question))) {
+    terminal.print("nothing was changed");
     return exitCodes.failure;
   }
   for (const cluster of chosen) {
-    if (source.bucket.prefix === backup.prefix) await archiveNow(session, cluster);
+    if (source.bucket.prefix === bucket.prefix) await archiveNow(session, cluster);
     await restore(session, cluster, own, source);
   }
   return exitCodes.success;
-};
-
-export default command;
+}

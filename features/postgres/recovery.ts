@@ -1,11 +1,13 @@
+import { mayPass } from "../../cli/base/wait";
+import { remove } from "../../cli/stack/cluster/apiObjects";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { PlannedObject } from "../../config/features/plan";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import { barmanApi, closeSegment, folderOf, pluginName, storeSpec } from "./backups";
 import { type Cluster, clusterObject, networkPolicy } from "./clusters";
-import { namespace } from "./databases";
+import { cnpgApi, namespace } from "./databases";
 import type { Postgres } from "./schema";
-import type { Session } from "./session";
+import { pathOf, type Session } from "./session";
 
 /* A temporary cluster with the data of an earlier moment. It only reads the bucket. */
 
@@ -57,7 +59,13 @@ export async function archiveNow(
   const segment = (await session.sql(name, closeSegment)).at(-1) ?? "";
   const query = `SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name = '${segment}.ready'`;
   const isArchived = async () => (await session.sql(name, [query])).join() === "0";
-  if (await session.waitFor("the upload of the newest WAL", isArchived, 120)) return true;
+  if (
+    await session.waitFor("the upload of the newest WAL", isArchived, {
+      seconds: 120,
+      tolerates: mayPass,
+    })
+  )
+    return true;
   session.log(`  warning: the bucket lacks the newest WAL of ${name}; see 'hybrid doctor'`);
   return false;
 }
@@ -88,18 +96,19 @@ export async function awaitRecovery(
   fix: string,
   source = name,
 ): Promise<void> {
-  let activeAt = Date.now();
+  const { cluster, wait } = session.context;
+  let activeAt = wait.clock.milliseconds();
   const reported = new Set([""]);
   await session.waitFor(`the pods of ${name} in the namespace ${namespace}`, async () => {
-    const pods = await session.list("pods", `cnpg.io/cluster=${name}`);
+    const pods = await session.list("pods", name);
     // Such as a lack of memory, which no wait mends.
     for (const obstacle of pods.map(obstacleOf).filter((one) => !reported.has(one))) {
       reported.add(obstacle);
       session.log(`  ${obstacle}`);
     }
     const isRunning = (pod: JsonObject): boolean => textAt(pod, "status", "phase") === "Running";
-    if (pods.some(isRunning) && !pods.some(obstacleOf)) activeAt = Date.now();
-    if (Date.now() - activeAt > startMinutes * 60_000) {
+    if (pods.some(isRunning) && !pods.some(obstacleOf)) activeAt = wait.clock.milliseconds();
+    if (wait.clock.milliseconds() - activeAt > startMinutes * 60_000) {
       throw new Error(
         `${name}: a pod has not started in ${startMinutes} minutes. Fix: kubectl -n ${namespace} get events`,
       );
@@ -109,8 +118,8 @@ export async function awaitRecovery(
       const reason = await errorsOf(session, textAt(failed, "metadata", "name"));
       throw new Error(`${source}: the recovery failed: ${reason}. Fix: ${fix}`);
     }
-    const object = await session.kubectl(["get", `clusters.postgresql.cnpg.io/${name}`, "-o=json"]);
-    return objectsAt(JSON.parse(object) as JsonObject, "status", "conditions").some(
+    const object = await cluster.ask({ method: "GET", path: pathOf(cnpgApi, "clusters", name) });
+    return objectsAt(object, "status", "conditions").some(
       ({ type, status }) => type === "Ready" && status === "True",
     );
   });
@@ -125,21 +134,36 @@ export async function recover(session: Session, cluster: Cluster, own: Postgres,
 /** Deletes the temporary cluster with its volume, which the storage class would retain. */
 export async function removeRecovery(session: Session, cluster: Cluster): Promise<void> {
   const name = recoveryName(cluster);
-  const deletable = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Delete" } });
+  const { context } = session;
   let claims: readonly JsonObject[] = [];
   // A disk that is created after the deletion of its claim would stay.
   const isCreating = (claim: JsonObject): boolean =>
     textAt(claim, "metadata", "annotations", "volume.kubernetes.io/selected-node") !== "" &&
     textAt(claim, "spec", "volumeName") === "";
   const haveDisks = async (): Promise<boolean> => {
-    claims = await session.list("pvc", `cnpg.io/cluster=${name}`);
+    claims = await session.list("persistentvolumeclaims", name);
     return !claims.some(isCreating);
   };
-  await session.waitFor(`the disk of ${name}`, haveDisks, 120);
+  await session.waitFor(`the disk of ${name}`, haveDisks, { seconds: 120 });
   for (const claim of claims) {
     const volume = textAt(claim, "spec", "volumeName");
-    if (volume !== "") await session.kubectl(["patch", "pv", volume, "-p", deletable]);
+    if (volume === "") continue;
+    await context.cluster.ask({
+      method: "PATCH",
+      path: `/api/v1/persistentvolumes/${volume}`,
+      contentType: "application/merge-patch+json",
+      body: { spec: { persistentVolumeReclaimPolicy: "Delete" } },
+    });
   }
-  const kinds = "clusters.postgresql.cnpg.io,objectstores.barmancloud.cnpg.io,networkpolicies";
-  await session.kubectl(["delete", kinds, name, "--ignore-not-found", "--cascade=foreground"]);
+  for (const path of [
+    pathOf(cnpgApi, "clusters", name),
+    pathOf(barmanApi, "objectstores", name),
+    pathOf("networking.k8s.io/v1", "networkpolicies", name),
+  ]) {
+    await remove(context, path, { propagationPolicy: "Foreground" });
+    await session.waitFor(
+      `the deletion of ${name}`,
+      async () => !(await context.cluster.find(path)),
+    );
+  }
 }

@@ -1,58 +1,57 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { NotYet, type WaitOptions, WaitTimeoutError } from "../../cli/base/wait";
+import type { StackContext } from "../../cli/stack/context";
 import type { PlannedObject } from "../../config/features/plan";
-import { type JsonObject, objectsAt } from "../../config/json";
-import { run, type RunOptions, type RunResult } from "../../config/processes";
+import type { JsonObject } from "../../config/json";
 import { inPrimary } from "./backups";
 import { namespace } from "./databases";
 
-const pollMilliseconds = 2_000;
-const progressSeconds = 30;
+/** The path of a collection or an object in the namespace of the databases. */
+export const pathOf = (api: string, ...names: readonly string[]): string =>
+  [api === "v1" ? "/api" : "/apis", api, "namespaces", namespace, ...names].join("/");
 
-interface Kubectl {
-  kubectl(args: readonly string[], options: RunOptions): Promise<RunResult>;
-}
-
-/** kubectl for the objects and the instances of the clusters. */
+/** The objects and the instances of the clusters of PostgreSQL. */
 export class Session {
   /**
-   * @param cluster or the value of KUBECONFIG
+   * @param log receives the steps
    * @param signal ends every call and wait
-   * @param log receives the progress
    */
   public constructor(
-    private readonly cluster: Kubectl | string,
-    public readonly signal?: AbortSignal,
-    public readonly log: (line: string) => void = console.log,
+    public readonly context: Pick<StackContext, "cluster" | "wait" | "interruption">,
+    public readonly log: (line: string) => void = () => undefined,
+    public readonly signal: AbortSignal | null = context.interruption,
   ) {}
 
   /** For the steps that must complete after Ctrl-C too. */
   public get uninterrupted(): Session {
-    return new Session(this.cluster, undefined, this.log);
+    return new Session(this.context, this.log, null);
   }
 
   /** @param input standard input, which can contain secrets @throws Error with the message of kubectl */
   public async kubectl(args: readonly string[], input = ""): Promise<string> {
-    const { signal, cluster } = this;
-    const words = ["-n", namespace, ...args];
+    const { signal } = this;
     const options = { input, interrupts: "nobody", ...(signal && { signal }) } as const;
-    const { code, stdout, stderr } = await (typeof cluster === "string"
-      ? run("kubectl", words, { ...options, env: { ...process.env, KUBECONFIG: cluster } })
-      : cluster.kubectl(words, options));
+    const { code, stdout, stderr } = await this.context.cluster.kubectl(
+      ["-n", namespace, ...args],
+      options,
+    );
     signal?.throwIfAborted();
     if (code !== 0) throw new Error(`kubectl ${args[0] ?? ""}: ${stderr.trim()}`);
     return stdout.trim();
   }
 
-  public async list(kind: string, selector: string): Promise<readonly JsonObject[]> {
-    const text = await this.kubectl(["get", kind, "-l", selector, "-o=json"]);
-    return objectsAt(JSON.parse(text) as JsonObject, "items");
+  /** The pods or the claims of a cluster. */
+  public list(resource: string, cluster: string): Promise<readonly JsonObject[]> {
+    return this.context.cluster.list(pathOf("v1", resource), {
+      labelSelector: `cnpg.io/cluster=${cluster}`,
+    });
   }
 
-  public async create(...items: readonly PlannedObject[]): Promise<void> {
-    await this.kubectl(
-      ["create", "-f", "-"],
-      JSON.stringify({ apiVersion: "v1", kind: "List", items }),
-    );
+  public async create(...objects: readonly PlannedObject[]): Promise<void> {
+    for (const object of objects) {
+      this.signal?.throwIfAborted();
+      const resource = `${object.kind.toLowerCase().replace(/y$/, "ie")}s`;
+      await this.context.cluster.create(pathOf(object.apiVersion, resource), object as JsonObject);
+    }
   }
 
   /** Runs statements in a primary, each in its own transaction. @returns the rows */
@@ -65,17 +64,17 @@ export class Session {
   }
 
   /** @returns whether `isDone` became true in time */
-  public async waitFor(what: string, isDone: () => Promise<boolean>, limitSeconds = Infinity) {
-    const start = performance.now();
-    for (let reported = 0; !(await isDone());) {
-      const seconds = (performance.now() - start) / 1_000;
-      if (seconds > limitSeconds) return false;
-      if (seconds - reported >= progressSeconds) {
-        reported = seconds;
-        this.log(`  waiting for ${what}, ${seconds.toFixed(0)} s`);
-      }
-      await sleep(pollMilliseconds, undefined, { signal: this.signal });
-    }
-    return true;
+  public waitFor(
+    what: string,
+    isDone: () => Promise<boolean>,
+    more: Partial<WaitOptions> = {},
+  ): Promise<boolean> {
+    const options = { what, seconds: Infinity, pollSeconds: 2, signal: this.signal, ...more };
+    return this.context.wait
+      .until(async () => (await isDone()) || new NotYet(), options)
+      .catch((error: unknown) => {
+        if (error instanceof WaitTimeoutError) return false;
+        throw error;
+      });
   }
 }

@@ -2,15 +2,13 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
-import type { CommandContext, FeatureCommand } from "../../cli/stack/featureCommand";
+import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { withListEntry } from "../../cli/stack/project/stackEdit";
 import { writeAtomically } from "../../cli/base/files/atomicFile";
 import { keysFolder } from "../../cli/stack/passphrase";
 import { type Json, textAt } from "../../config/json";
 import { topologyOf } from "../../config/planning/topology";
 import { formatValue } from "../../config/problem";
-import { PulumiCli } from "../../config/pulumi/cli";
-import { withFix } from "../../config/pulumi/error";
 import { resourceType } from "../../config/resourceTypes";
 import { readStackFile } from "../../config/stackFile";
 import { deviceFiles, fileNames, terminalCode } from "./deviceFiles";
@@ -18,25 +16,27 @@ import { publicKeyOf } from "./keys";
 import { deviceSchema, type RemoteAccess } from "./schema";
 import { deviceAddresses, isAdmin, loginIn } from "./tunnel";
 
-type Context = CommandContext<RemoteAccess>;
+type Context = FeatureInvocation<
+  RemoteAccess,
+  Readonly<Record<"person" | "role", string | undefined>>
+>;
 type Owner = { readonly person: string } | { readonly role: "admin" | "user" };
 
-function ownerOf({ args, settings }: Context): Owner {
-  const [, key, value = ""] = /^add \S+ (person|role)=(\S+)$/.exec(args.join(" ")) ?? [];
-  if (key === "role" && (value === "admin" || value === "user")) return { role: value };
-  if (key !== "person") {
+function ownerOf({ args: [name = ""], options: { person, role }, settings }: Context): Owner {
+  if (person === undefined && (role === "admin" || role === "user")) return { role };
+  if (person === undefined || role !== undefined) {
     throw new UsageError(
-      `device: expected either --person or --role, got ${formatValue(args.join(" "))}. Fix: hybrid device add ${args[1]} --role user`,
+      `device: expected either --person or --role, got ${role ? "both" : "none"}. Fix: hybrid device add ${name} --role user`,
     );
   }
   const people = loginIn(settings.features)?.people ?? [];
   const found = people.find(({ username, email }) =>
-    [username, email.toLowerCase()].includes(value.toLowerCase()),
+    [username, email.toLowerCase()].includes(person.toLowerCase()),
   );
   if (found !== undefined) return { person: found.username };
   const names = people.map(({ username }) => username).join(", ") || "none";
   throw new UsageError(
-    `--person: expected one of hybrid:login.people (${names}), got ${formatValue(value)}. Fix: correct the name, or use --role`,
+    `--person: expected one of hybrid:login.people (${names}), got ${formatValue(person)}. Fix: correct the name, or use --role`,
   );
 }
 
@@ -44,7 +44,7 @@ function requestedDevice(context: Context): Owner & Readonly<Record<"name" | "ad
   const {
     own,
     stack,
-    args: [, name = ""],
+    args: [name = ""],
   } = context;
   if (!deviceSchema.shape.name.safeParse(name).success) {
     throw new UsageError(
@@ -82,20 +82,13 @@ const purposes: Readonly<Record<string, string>> = {
   [fileNames.code]: "to scan with a phone",
 };
 
-/**
- * Writes the files of a new device, and adds it to the stack file.
- *
- * @returns the report, which has the QR code only for a terminal
- */
-export async function addDevice(
-  context: Context,
-  readOutputs: () => Promise<Json>,
-  isTerminal: boolean,
-): Promise<string> {
-  const { directory, stack, own, settings, interruption } = context;
+/** Writes the files of a new device, and adds it to the stack file. It needs no passphrase. */
+export async function addDevice(context: Context): Promise<number> {
+  const { directory, stack, own, settings, state, interruption, terminal } = context;
   const privateKey = randomBytes(32).toString("base64");
   const device = { ...requestedDevice(context), publicKey: publicKeyOf(privateKey) };
-  const outputs = await readOutputs();
+  const { resources } = (await state.overview()).deployment;
+  const outputs = resources.find(({ type }) => type === resourceType.stack)?.outputs as Json;
   const [stackFile, up] = [`Pulumi.${stack}.yaml`, `hybrid up --stack ${stack}`];
   if (textAt(outputs, "remoteAccess", "publicKey") === "") {
     throw new Error(
@@ -119,27 +112,17 @@ export async function addDevice(
     writeAtomically(path.join(directory, folder, name), content, 0o600);
   const target = realpathSync(path.join(directory, stackFile));
   writeAtomically(target, text, statSync(target).mode & 0o777);
-  return [
-    ...(isTerminal ? [terminalCode(files[fileNames.plain] ?? "")] : []),
+  const { stdout } = terminal.streams;
+  // The QR code needs its colors.
+  if (stdout.isTTY) stdout.write(`${terminalCode(files[fileNames.plain] ?? "")}\n`);
+  const report = [
     `Added ${device.name} to ${stackFile}, with the role ${isAdmin(device, settings.features) ? "admin" : "user"}. Only these files have its private key:`,
     ...Object.keys(files).map((name) => `  ${path.join(folder, name)}: ${purposes[name]}`),
     "Next:",
     ...[...forwardStep(context), up, `Import one file on the device, and delete ${folder}.`].map(
       (step) => `  ${step}`,
     ),
-  ].join("\n");
-}
-
-/** Secrets stay encrypted, so it needs no passphrase. */
-async function openOutputs({ directory, stack }: Context): Promise<Json> {
-  const { deployment } = await new PulumiCli({ stack, cwd: directory, explain: withFix }).state();
-  return (deployment.resources.find(({ type }) => type === resourceType.stack)?.outputs ??
-    {}) as Json;
-}
-
-const command: FeatureCommand<RemoteAccess> = async (context) => {
-  console.log(await addDevice(context, () => openOutputs(context), process.stdout.isTTY));
+  ];
+  terminal.print(report.join("\n"));
   return exitCodes.success;
-};
-
-export default command;
+}

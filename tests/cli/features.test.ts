@@ -1,6 +1,5 @@
 import path from "node:path";
 import { coreChecks, checksFor } from "../../cli/health/doctor";
-import { runFeatureCommand } from "../../cli/stack/featureCommand";
 import { readEvents } from "../../cli/deploy/preview/events";
 import { previewReport } from "../../cli/deploy/preview/report";
 import { features } from "../support/featureFiles/features";
@@ -13,26 +12,6 @@ const off = settingsWith(features, {});
 it("adds the doctor's checks of enabled features only", () => {
   expect(checksFor(off, sources)).toEqual(coreChecks);
   expect(checksFor(on, sources).slice(coreChecks.length)).toMatchObject([{ name: "probe" }]);
-});
-
-describe("the command of a feature", () => {
-  const context = {
-    directory: sources,
-    stack: "prod",
-    settings: on,
-    args: ["a", "b"],
-    interruption: new AbortController().signal,
-  };
-
-  it("gets its section and its arguments", async () => {
-    expect(await runFeatureCommand("probe", context, sources)).toBe(2);
-  });
-
-  it("is not loaded while the feature is off", () => {
-    expect(() => runFeatureCommand("idle", context, sources)).toThrow(
-      'feature: expected one that is on (probe), got "idle". Fix: correct the name, or add its section to Pulumi.prod.yaml',
-    );
-  });
 });
 
 describe("the report of a preview", () => {

@@ -92,7 +92,10 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
         signal?.throwIfAborted();
       },
     },
-    ensureTools: () => Promise.resolve(),
+    ensureTools: async (names, interruption) => {
+      await Promise.resolve();
+      if (names.length > 0) interruption.throwIfAborted();
+    },
     run: async (program, args, options = {}) => {
       calls.push([program, ...args].join(" "));
       const fake = programs[program];

@@ -62,7 +62,7 @@ export interface CommandDefinition<
    * Adds `--stack` and resolves it, unless the option `all` is set. A command that creates a stack declares its own.
    * With `optional`, a kubeconfig is enough: without a project or a selected stack, the stack is empty.
    */
-  readonly stack?: true | "optional";
+  readonly stack?: true | "optional" | undefined;
   /** With `false`, the command also runs outside a project, and keeps the working directory. */
   readonly project?: false;
   readonly needs?: (options: Values) => Needs;

@@ -1,19 +1,56 @@
-import { loadSettings } from "../../../config/stackSettings";
+import { formatValue } from "../../../config/problem";
 import { features } from "../../../features";
-import type { Invocation } from "../../stack/command";
-import { runFeatureCommand } from "../../stack/featureCommand";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { isCommand, parseCommandLine } from "../../base/command/parser";
+import type { Command, Invocation } from "../../stack/command";
+import { extended } from "../../stack/context";
+import { sectionOf } from "../../stack/featureCommand";
+import { featureCommands } from "./shortNames";
 
-export function run({
-  directory,
-  stack,
-  args: [key = "", ...args],
-  interruption,
-}: Pick<Invocation, "directory" | "stack" | "args" | "interruption">): Promise<number> {
-  const settings = loadSettings(directory, stack, features);
-  if (Object.hasOwn(features, key) && !settings.features?.some((one) => one.key === key)) {
+/** The command of an enabled feature that its words name. @throws Error if there is none */
+function commandOf(invocation: Invocation): Command {
+  const {
+    stack,
+    settings,
+    args: [key = "", ...words],
+  } = invocation;
+  if (!Object.hasOwn(features, key)) {
+    const enabled = settings.features?.map((one) => one.key).join(", ") ?? "";
     throw new Error(
-      `hybrid:${key}: is missing in Pulumi.${stack}.yaml. Fix: add the section, and run 'hybrid up'`,
+      `feature: expected one that is on (${enabled || "none"}), got ${formatValue(key)}. Fix: correct the name, or add its section to Pulumi.${stack}.yaml`,
     );
   }
-  return runFeatureCommand(key, { directory, stack, settings, args, interruption });
+  sectionOf(invocation, key);
+  const group = key === "remoteAccess" ? "device" : key;
+  const own = featureCommands.filter(isCommand).filter(({ name }) => name.startsWith(`${group} `));
+  if (own.length === 0) throw new Error(`feature: ${key} has no command`);
+  const found = own.find(({ name }) => name === `${group} ${words[0] ?? ""}`);
+  if (found !== undefined) return found;
+  throw new UsageError(
+    `${key}: expected a command, got ${formatValue(words.join(" "))}. Fix: ${own.map(({ examples }) => examples[0]).join(", or ")}`,
+  );
+}
+
+/** `hybrid feature postgres restore latest from=old` is `hybrid postgres restore latest --from old`. */
+export async function run(invocation: Invocation): Promise<number> {
+  const command = commandOf(invocation);
+  const isOption = (word: string): boolean =>
+    Object.keys(command.options ?? {}).some((name) => word.startsWith(`${name}=`));
+  const words = invocation.args.slice(2).map((word) => (isOption(word) ? `--${word}` : word));
+  const [group = "", verb = ""] = command.name.split(" ");
+  // The stack is chosen already.
+  const table = [
+    { name: group, summary: "" },
+    { ...command, stack: undefined },
+  ];
+  let problem = "";
+  const parsed = parseCommandLine(table, [group, verb, ...words], {
+    version: "",
+    print: invocation.terminal.print,
+    printError: (text) => (problem += text),
+  });
+  if (parsed === "help") return exitCodes.success;
+  if (parsed === "invalid") throw new UsageError(problem.trimEnd());
+  const input = { args: parsed.args, options: parsed.options as never };
+  return (await command.load()).run(extended(invocation, input));
 }

@@ -1,91 +1,76 @@
 import type { GroupDefinition } from "../../base/command/definition";
-import type { Command, Invocation } from "../../stack/command";
-import { featureCommand } from "./definition";
+import { type Command, defineCommand } from "../../stack/command";
+import { withSection } from "../../stack/featureCommand";
 
-/* `hybrid login link` is `hybrid feature login link`. The help loads no feature, so these definitions are here. */
+/* The commands of features. The help loads no feature, so their definitions are here. */
 
-type ShortName = Pick<
-  Command,
-  "name" | "summary" | "details" | "arguments" | "options" | "examples"
->;
+const common = (key: string) =>
+  ({
+    stack: true,
+    details: `It needs the section hybrid:${key}.`,
+    needs: () => ({ tools: ["pulumi"], passphrase: "stored" }),
+  }) as const;
 
-/** A feature gets `--from old` as the argument `from=old`. */
-export const featureWords = (
-  name: string,
-  { args, options }: Pick<Invocation, "args" | "options">,
-): readonly string[] => [
-  ...name.split(" "),
-  ...args,
-  ...Object.entries(options).flatMap(([key, value]) =>
-    key !== "stack" && typeof value === "string" ? `${key}=${value}` : [],
-  ),
-];
-
-/** @param words the key of the feature and the verb, if the name differs */
-const shortName = (definition: ShortName, words = definition.name): Command => ({
-  ...featureCommand,
-  arguments: [],
-  details: `It needs the section hybrid:${definition.name.replace(/ .*/, "")}.`,
-  ...definition,
-  load: async () => {
-    const { run } = await import("./run");
-    return {
-      run: (invocation: Invocation) =>
-        run({ ...invocation, args: featureWords(words, invocation) }),
-    };
-  },
-});
+const login = () => import("../../../features/login/command");
+const monitoring = () => import("../../../features/monitoring/command");
+const postgres = () => import("../../../features/postgres/command");
+const remoteAccess = () => import("../../../features/remoteAccess/command");
 
 const dashboards = (key: string): Command =>
-  shortName({
+  defineCommand({
+    ...common(key),
     name: `${key} dashboards`,
     summary: "write the dashboards to files, for another Grafana",
     examples: [`hybrid ${key} dashboards`],
+    load: async () => withSection(key, (await monitoring()).writeDashboards),
   });
 
 export const featureCommands: readonly (Command | GroupDefinition)[] = [
   { name: "login", summary: "the passwords and second factors of people" },
-  shortName({
+  defineCommand({
+    ...common("login"),
     name: "login link",
     summary: "print a link that sets the password of a person",
     details: "The link works once, and within 24 hours. Earlier links of the person stop working.",
     arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
     examples: ["hybrid login link alice"],
+    load: async () => withSection("login", (await login()).printLink),
   }),
-  shortName({
+  defineCommand({
+    ...common("login"),
     name: "login reset-factor",
     summary: "delete the second factors of a person who has lost one",
     details:
       "It also ends the person's sessions at Authentik. It needs the kubeconfig, and no login.",
     arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
     examples: ["hybrid login reset-factor alice"],
+    load: async () => withSection("login", (await login()).resetFactor),
   }),
   { name: "device", summary: "the devices with remote access" },
-  shortName(
-    {
-      name: "device add",
-      summary: "create the WireGuard configuration of a device, as a file and a QR code",
-      details:
-        "It adds the public key to hybrid:remoteAccess.devices. The next 'hybrid up' admits the device.",
-      arguments: [{ name: "<name>", description: "such as alice-phone" }],
-      options: {
-        person: { value: "username", description: "its owner in hybrid:login.people" },
-        role: { value: "role", choices: ["admin", "user"], description: "in place of --person" },
-      },
-      examples: [
-        "hybrid device add laptop --role admin",
-        "hybrid device add bob-phone --person bob",
-      ],
+  defineCommand({
+    ...common("remoteAccess"),
+    name: "device add",
+    summary: "create the WireGuard configuration of a device, as a file and a QR code",
+    details:
+      "It adds the public key to hybrid:remoteAccess.devices. The next 'hybrid up' admits the device.",
+    arguments: [{ name: "<name>", description: "such as alice-phone" }],
+    options: {
+      person: { value: "username", description: "its owner in hybrid:login.people" },
+      role: { value: "role", choices: ["admin", "user"], description: "in place of --person" },
     },
-    "remoteAccess add",
-  ),
+    examples: ["hybrid device add laptop --role admin", "hybrid device add bob-phone --person bob"],
+    load: async () => withSection("remoteAccess", (await remoteAccess()).addDevice),
+  }),
   { name: "postgres", summary: "the backups of the databases" },
-  shortName({
+  defineCommand({
+    ...common("postgres"),
     name: "postgres backup",
     summary: "take a base backup of the databases now",
     examples: ["hybrid postgres backup"],
+    load: async () => withSection("postgres", (await postgres()).backUpDatabases),
   }),
-  shortName({
+  defineCommand({
+    ...common("postgres"),
     name: "postgres restore",
     summary: "set databases back to a moment",
     details: "It asks first, and keeps the current databases under other names.",
@@ -104,12 +89,15 @@ export const featureCommands: readonly (Command | GroupDefinition)[] = [
       "hybrid postgres restore 2026-11-21T14:30+01:00 wiki",
       "hybrid postgres restore latest wiki --from postgres",
     ],
+    load: async () => withSection("postgres", (await postgres()).restoreDatabases),
   }),
   { name: "monitoring", summary: "a test alert, and the dashboards" },
-  shortName({
+  defineCommand({
+    ...common("monitoring"),
     name: "monitoring test",
     summary: "send a test alert, and report a receiver that refuses it",
     examples: ["hybrid monitoring test"],
+    load: async () => withSection("monitoring", (await monitoring()).testAlerts),
   }),
   dashboards("monitoring"),
   { name: "telemetry", summary: "the dashboards" },

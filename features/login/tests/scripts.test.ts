@@ -6,12 +6,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { run } from "../../../config/processes";
+import { exampleText } from "../../../tests/support/examples";
+import { closeFakes, deployedProject, FakeCluster } from "../../../tests/support/fakeCluster";
+import { runHybrid } from "../../../tests/support/runHybrid";
 import { applyScript } from "../authentik/scripts";
-import command from "../command";
-import { loginSchema } from "../schema";
-import { settingsWith } from "./stacks";
-
-jest.mock("../../../cli/base/tools/ensureTools");
 
 /* Real Python runs the scripts against a model of Authentik's API, which has one result on a page. */
 
@@ -101,9 +99,6 @@ beforeAll(() => {
   };
   for (const [name, content] of Object.entries(files))
     writeFileSync(path.join(directory, name), content);
-  // It runs the command of `kubectl exec` on this machine.
-  const kubectl = '#!/bin/sh\nuntil [ "$1" = python ]; do shift; done\nshift\nexec python3 "$@"\n';
-  writeFileSync(path.join(directory, "kubectl"), kubectl, { mode: 0o755 });
 });
 afterAll(() => {
   rmSync(directory, { recursive: true });
@@ -187,27 +182,24 @@ describe("the script that applies the blueprint", () => {
 });
 
 describe("hybrid login", () => {
-  const people = [{ username: "bob", email: "bob@example.org" }];
-  const own = loginSchema.parse({ hostname: "login.example.org", people });
-  const context = { own, directory, stack: "prod", settings: settingsWith({}) };
+  const people = [{ username: "bob", email: "bob@example.org", groups: ["admins"] }];
+  const stackFile = `${exampleText("hybrid")}  hybrid:login: ${JSON.stringify({ hostname: "login.example.org", people })}\n`;
   const login = (...args: readonly string[]) =>
-    withApi(async (env) => {
-      const PATH = `${directory}:${env["PATH"] ?? ""}`;
-      jest.replaceProperty(process, "env", { ...env, PATH });
-      const interruption = new AbortController().signal;
-      return { code: await command({ ...context, args, interruption }) };
-    });
-  afterEach(() => {
-    jest.restoreAllMocks();
-  });
+    withApi(async (env) =>
+      runHybrid(["login", ...args], {
+        directory: deployedProject(await FakeCluster.start(), stackFile),
+        programs: {
+          // It runs the command of `kubectl exec` on this machine.
+          kubectl: (words, options) =>
+            run("python3", words.slice(words.indexOf("python") + 1), { ...options, env }),
+        },
+      }),
+    );
+  afterEach(closeFakes);
 
   it("prints a link at the host name, for a user name or an address, and withdraws earlier ones", async () => {
-    const log = jest.spyOn(console, "log").mockImplementation();
-    jest.spyOn(console, "error").mockImplementation();
-    const { changes } = await login("link", "Bob@example.org");
-    expect(log.mock.calls).toEqual([
-      ["https://login.example.org/if/flow/hybrid-set-password/?flow_token=abc"],
-    ]);
+    const { changes, stdout } = await login("link", "Bob@example.org");
+    expect(stdout).toBe("https://login.example.org/if/flow/hybrid-set-password/?flow_token=abc\n");
     expect([...changes.keys()]).toEqual([
       "DELETE /core/tokens/uid3-password-reset/",
       "DELETE /core/tokens/ak-email-stage-1/",
@@ -216,20 +208,21 @@ describe("hybrid login", () => {
   });
 
   it("deletes the factors, sessions and tokens of one person", async () => {
-    const log = jest.spyOn(console, "log").mockImplementation();
-    const { changes } = await login("reset-factor", "alice");
+    const { changes, stdout } = await login("reset-factor", "alice");
     expect([...changes.keys()]).toEqual([
       "DELETE /authenticators/admin/totp/2/",
       "DELETE /authenticators/admin/webauthn/3/",
       "DELETE /core/authenticated_sessions/alice/",
       "DELETE /oauth2/refresh_tokens/admitted/",
     ]);
-    expect(log.mock.calls.join("")).toContain("factors of alice (2)");
+    expect(stdout).toContain("factors of alice (2)");
   });
 
   it("refuses a removed person", async () => {
-    await expect(login("link", "dave")).rejects.toThrow(
-      /^username: expected an active user.*got "dave"/,
-    );
+    const { code, stderr } = await login("link", "dave");
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(/^username: expected an active user.*got "dave"/m),
+    ]);
   });
 });

@@ -1,5 +1,5 @@
 import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { programOf } from "../../../lab/daemons/prerequisites";
+import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
 import { runDrills } from "../../../lab/daemons/run";
 import type { Drill, DrillContext } from "../../../lab/drills/drill";
 import { isReady } from "../../../lab/kubernetes/apiObject";
@@ -116,8 +116,8 @@ const test: Drill<RealNodeStage> = {
   name: "test-alert",
   description: "the command's alert arrives by each way, and the command reports a refusal",
   run: async (context) => {
-    const { kubeconfigFile: kubeconfig, signal } = context.stage;
-    const access = { kubeconfig, signal, kubectl: programOf("kubectl") };
+    const { kubeconfigFile, signal: interruption } = context.stage;
+    const access = contextOfKubeconfig(kubeconfigFile, { interruption });
     const senders = [prometheusName, watcherName];
     const results = await sendTestAlerts(senders, access);
     context.check(

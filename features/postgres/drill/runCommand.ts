@@ -1,24 +1,17 @@
-import { runFeatureCommand } from "../../../cli/stack/featureCommand";
-import { messageOf } from "../../../config/messageOf";
+import { command } from "../../../cli/base/command/runMain";
+import { run } from "../../../cli/commands/feature/run";
+import { extended } from "../../../cli/stack/context";
+import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
 import { appBackups } from "../../../lab/volumes/bucket";
 import { otherBackup, settingsWith } from "./deployment";
 
-/* `hybrid postgres` with the settings of the drill, which has no stack. */
+/* `hybrid feature postgres` with the settings of the drill, which has no stack. */
 
-const args = process.argv.slice(2).filter((one) => one !== "--other-stack");
+const words = process.argv.slice(2).filter((one) => one !== "--other-stack");
 const backup = process.argv.includes("--other-stack") ? otherBackup : appBackups;
-const { signal: interruption } = new AbortController();
-const context = {
-  directory: ".",
-  stack: "drill",
-  settings: settingsWith({ backup }),
-  interruption,
-};
 
-runFeatureCommand("postgres", { ...context, args }).then(
-  (code) => (process.exitCode = code),
-  (error: unknown) => {
-    console.error(messageOf(error));
-    process.exitCode = 1;
-  },
-);
+command((interruption) => {
+  const context = contextOfKubeconfig(process.env["KUBECONFIG"] ?? "", { interruption });
+  const input = { args: ["postgres", ...words], options: {} };
+  return run(extended(context, { ...input, settings: settingsWith({ backup }) }));
+});

@@ -17,7 +17,6 @@ import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
 import { postgres } from "..";
 import { operatorVersion } from "../chart";
-import command from "../command";
 import { connectionOf, type DatabaseRequest, databaseSecret } from "../requests";
 import type { Postgres } from "../schema";
 
@@ -244,21 +243,4 @@ describe("a major upgrade of the shared cluster", () => {
 it("the drill builds the operator that the program installs", () => {
   const module = readFileSync(path.join(root, "tools/cloudnative-pg/go.mod"), "utf8");
   expect(module).toContain(`cloudnative-pg/cloudnative-pg v${operatorVersion}`);
-});
-
-it.each([
-  [["drop"], "postgres: expected a command"],
-  [["restore"], "moment: expected a time with its zone, a day, or latest"],
-  [["restore", "2020-11-21T14:30"], "a time with its zone"],
-  [["restore", "2020-02-30T14:30Z"], "a time with its zone"],
-  [["restore", "2999-11-21 14:30:00+01"], "in the past, got 2999-11-21T13:30:00.000Z"],
-  [["restore", "2020-11-21t14:30z", "blog"], 'expected one with a database (wiki), got "blog"'],
-  [["restore", "latest", "image=postgres"], "image: expected a tag"],
-  [["restore", "latest", "from=../b"], "from: expected a folder"],
-])("the command rejects %j before it reaches the cluster", async (args, message) => {
-  const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
-  const settings = settingsWith("postgres", "hybrid", { postgres: { backup } });
-  const own = settings.features?.[0]?.own as Postgres;
-  const context = { directory: ".", stack: "prod", interruption: AbortSignal.abort() };
-  await expect(command({ ...context, settings, own, args })).rejects.toThrow(message);
 });

@@ -1,76 +1,88 @@
 import type { JsonObject } from "../../../config/json";
-import { settings } from "../../../tests/support/settings";
-import { type Cluster, clustersOf } from "../clusters";
-import { awaitRecovery, recover, removeRecovery } from "../recovery";
-import { postgresSchema } from "../schema";
-import { Session } from "../session";
+import { closeFakes, deployedProject, FakeCluster } from "../../../tests/support/fakeCluster";
+import { fakeContext, fakeMachine } from "../../../tests/support/runHybrid";
+import type { Cluster } from "../clusters";
+import { cnpgApi } from "../databases";
+import { awaitRecovery, removeRecovery } from "../recovery";
+import { pathOf, Session } from "../session";
 
-jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
+afterEach(closeFakes);
 
-const placed = { metadata: { annotations: { "volume.kubernetes.io/selected-node": "home-0" } } };
+const past = pathOf(cnpgApi, "clusters", "main-past");
+const own = { metadata: { labels: { "cnpg.io/cluster": "main-past" } } };
 
-it.each<[string, readonly JsonObject[], readonly string[]]>([
+/** A temporary cluster that is changed after some minutes. */
+async function recovery(
+  minutes: number,
+  path: string,
+  change: JsonObject,
+  interruption = new AbortController(),
+) {
+  const fake = await FakeCluster.start();
+  fake.set(past, {});
+  const machine = fakeMachine({ programs: { kubectl: () => ({}) } });
+  // Each look takes a minute.
+  const clock = {
+    ...machine.clock,
+    sleep: async () => {
+      await machine.clock.sleep(60_000);
+      if (machine.clock.milliseconds() >= minutes * 60_000) fake.set(path, change);
+    },
+  };
+  const place = {
+    directory: deployedProject(fake),
+    stack: "main",
+    interruption: interruption.signal,
+  };
+  const log = jest.fn();
+  return { fake, log, session: new Session(fakeContext(place, { ...machine, clock }), log) };
+}
+
+it.each<[string, JsonObject, readonly string[]]>([
   [
     "is being created",
-    [placed, placed, { ...placed, spec: { volumeName: "disk" } }],
-    ["patch pv disk"],
+    { "volume.kubernetes.io/selected-node": "home-0" },
+    ["PATCH persistentvolumes/disk"],
   ],
-  ["has no node yet", [{}], []],
-])("the end of a recovery leaves no disk if its claim %s", async (_, states, patches) => {
-  const session = new Session("");
-  const list = jest.spyOn(session, "list").mockResolvedValue(states.slice(-1));
-  for (const claim of states) list.mockResolvedValueOnce([claim]);
-  const kubectl = jest.spyOn(session, "kubectl").mockResolvedValue("");
-  await removeRecovery(session, { name: "main" } as Cluster);
-  expect(kubectl.mock.calls.map(([args]) => args.slice(0, 3).join(" "))).toEqual([
-    ...patches,
-    expect.stringMatching(/^delete clusters.* main-past$/),
-  ]);
+  ["has no node yet", {}, []],
+])("after Ctrl-C, a recovery leaves no disk if its claim %s", async (_, annotations, patches) => {
+  const claim = pathOf("v1", "persistentvolumeclaims", "main-past-1");
+  const interruption = new AbortController();
+  const { fake, session } = await recovery(
+    1,
+    claim,
+    { spec: { volumeName: "disk" } },
+    interruption,
+  );
+  fake.set(claim, own, { metadata: { annotations } });
+  fake.set("/api/v1/persistentvolumes/disk", {});
+  interruption.abort();
+  await removeRecovery(session.uninterrupted, { name: "main" } as Cluster);
+  expect(fake.changes).toEqual([...patches, "DELETE clusters/main-past"]);
 });
 
-it("names once why the pod of a recovery finds no node", async () => {
-  const log = jest.fn();
-  const session = new Session("", undefined, log);
-  const conditions = [{ reason: "Unschedulable", message: "1 Insufficient memory" }];
-  jest.spyOn(session, "list").mockResolvedValue([{ status: { conditions } }]);
-  jest.spyOn(session, "create").mockResolvedValue();
-  const ready = { status: { conditions: [{ type: "Ready", status: "True" }] } };
-  const kubectl = jest.spyOn(session, "kubectl").mockResolvedValue(JSON.stringify(ready));
-  kubectl.mockResolvedValueOnce("{}");
-  const own = postgresSchema.parse({
-    backup: { bucket: "backups", endpoint: "https://s3.example.net" },
-  });
-  const [cluster] = clustersOf(own, settings(), []);
-  if (cluster === undefined || own.backup === undefined) throw new Error("no cluster");
-  await recover(session, cluster, own, { bucket: own.backup, time: undefined, image: undefined });
-  expect(log.mock.calls).toEqual([["  1 Insufficient memory"]]);
-});
-
-describe("a recovery that takes 20 minutes", () => {
-  afterEach(() => jest.useRealTimers());
-
-  function waitWithPod(phase: string): Promise<void> {
-    const { now } = jest.useFakeTimers({ now: 0, doNotFake: ["nextTick", "performance"] });
-    const session = new Session("", undefined, jest.fn());
-    jest.spyOn(session, "list").mockResolvedValue([{ status: { phase } }]);
-    jest.spyOn(session, "kubectl").mockImplementation(() => {
-      jest.advanceTimersByTime(60_000);
-      const status = now() >= 20 * 60_000 ? "True" : "False";
-      return Promise.resolve(
-        JSON.stringify({ status: { conditions: [{ type: "Ready", status }] } }),
-      );
-    });
-    return awaitRecovery(session, "main-past", "another moment", "main");
+describe("a recovery", () => {
+  async function waitWithPod(minutes: number, status: JsonObject): Promise<unknown> {
+    const ready = { status: { conditions: [{ type: "Ready", status: "True" }] } };
+    const { fake, session, log } = await recovery(minutes, past, ready);
+    fake.set(pathOf("v1", "pods", "main-past-1"), own, { status });
+    await awaitRecovery(session, "main-past", "another moment", "main");
+    return log.mock.calls;
   }
 
-  it("completes if its pod runs", async () => {
-    await expect(waitWithPod("Running")).resolves.toBeUndefined();
+  it("names once why its pod finds no node", async () => {
+    const conditions = [{ reason: "Unschedulable", message: "1 Insufficient memory" }];
+    expect(await waitWithPod(3, { conditions })).toEqual([["  1 Insufficient memory"]]);
+  });
+
+  it("of 20 minutes completes if its pod runs", async () => {
+    expect(await waitWithPod(20, { phase: "Running" })).toEqual([]);
   });
 
   it.each([
     ["Pending", "main-past: a pod has not started in 15 minutes"],
     ["Failed", "main: the recovery failed"],
-  ])("stops if its pod is %s", async (phase, message) => {
-    await expect(waitWithPod(phase)).rejects.toThrow(message);
+  ])("of 20 minutes stops if its pod is %s", async (phase, message) => {
+    await expect(waitWithPod(20, { phase })).rejects.toThrow(message);
   });
 });

@@ -1,15 +1,18 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { textAt } from "../../../config/json";
 import { root } from "../../../config/root";
-import { parseSettings } from "../../../config/stackSettings";
 import { type Example, ofKind, renderExample } from "../../../lab/cilium/example";
 import { plannedNodes } from "../../../lab/cilium/nodes";
 import { run } from "../../../lab/daemons/command";
 import { administrator, router } from "../../../lab/mesh/network";
 import { exampleText } from "../../../tests/support/examples";
-import { features } from "../..";
+import { extended } from "../../../cli/stack/context";
+import { withSection } from "../../../cli/stack/featureCommand";
+import { resourceType } from "../../../config/resourceTypes";
+import { stateText } from "../../../tests/support/fakePulumi";
+import { fakeContext, fakeMachine } from "../../../tests/support/runHybrid";
 import { addDevice } from "../command";
-import { namespace, type RemoteAccess } from "../schema";
+import { namespace } from "../schema";
 
 export const shapes = ["hybrid", "one-vm"] as const;
 export type Shape = (typeof shapes)[number];
@@ -67,26 +70,13 @@ export async function createProject(shape: Shape): Promise<ReadonlyMap<string, s
   const nodes = plannedNodes(example).map(({ site, address }) => ({ site, address }));
   const reports = new Map<string, string>();
   for (const [name, role] of Object.entries({ laptop: "admin", friend: "user", lost: "admin" })) {
-    const settings = parseSettings(
-      readFileSync(stackFile, "utf8"),
-      "drill",
-      undefined,
-      directory,
-      features,
-    );
-    const own = settings.features?.find(({ key }) => key === "remoteAccess")?.own as RemoteAccess;
-    const context = {
-      directory,
-      stack: "drill",
-      settings,
-      own,
-      args: ["add", name, `role=${role}`],
-      interruption: new AbortController().signal,
-    };
-    reports.set(
-      name,
-      await addDevice(context, () => Promise.resolve({ nodes, remoteAccess: { publicKey } }), true),
-    );
+    const outputs = { nodes, remoteAccess: { publicKey } };
+    const state = stateText([{ urn: "urn", type: resourceType.stack, outputs }]);
+    const machine = fakeMachine({ programs: { pulumi: () => ({ stdout: state }) }, answers: [] });
+    const input = { args: [name], options: { role, person: undefined } };
+    const context = extended(fakeContext({ directory, stack: "drill" }, machine), input);
+    await withSection("remoteAccess", addDevice).run(context);
+    reports.set(name, machine.printed.stdout.trimEnd());
   }
   return reports;
 }

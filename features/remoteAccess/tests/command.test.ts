@@ -1,11 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Json } from "../../../config/json";
 import { parseSettings } from "../../../config/stackSettings";
 import { exampleText } from "../../../tests/support/examples";
+import { closeFakes, fakeProject } from "../../../tests/support/fakeCluster";
+import { stateText } from "../../../tests/support/fakePulumi";
+import { runHybrid } from "../../../tests/support/runHybrid";
 import { features } from "../..";
-import { addDevice } from "../command";
 import { publicKeyOf } from "../keys";
 import { laptop, login, ownOf } from "./stack";
 
@@ -27,29 +28,31 @@ function write(section: string, lineEnd = "\n", shape = "hybrid"): void {
   writeFileSync(path.join(directory, stackFile), text.replaceAll("\n", lineEnd));
 }
 
-function add(words: string, outputs: Json = deployed, isTerminal = false): Promise<string> {
-  const settings = settingsNow();
-  const context = {
+/** @returns the standard output @throws Error with the message of a refusal */
+async function add(
+  words: string,
+  outputs: Json = deployed,
+  isTerminal = false,
+  name = "device",
+): Promise<string> {
+  const state = stateText([{ urn: "urn", type: "pulumi:pulumi:Stack", outputs }]);
+  const { code, stdout, stderr } = await runHybrid(`${name} add ${words}`, {
     directory,
-    stack: "main",
-    settings,
-    own: ownOf(settings),
-    args: ["add", ...words.split(" ")],
-    interruption: new AbortController().signal,
-  };
-  return addDevice(context, () => Promise.resolve(outputs), isTerminal);
+    programs: { pulumi: () => ({ stdout: state }) },
+    ...(isTerminal && { answers: [] }),
+  });
+  if (code !== 0) throw new Error(stderr);
+  return stdout;
 }
 
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), "device-"));
+  directory = fakeProject({});
   write(" {}");
 });
-afterEach(() => {
-  rmSync(directory, { recursive: true });
-});
+afterEach(closeFakes);
 
 it("keeps the private key only in files that others cannot read", async () => {
-  const report = await add("phone person=Bob@example.org");
+  const report = await add("phone --person Bob@example.org");
   const folder = "keys/devices/main/phone";
   const text = read(`${folder}/hybrid.conf`);
   const [, key = ""] = /PrivateKey = (.*)/.exec(text) ?? [];
@@ -70,7 +73,9 @@ it("keeps the private key only in files that others cannot read", async () => {
 });
 
 it("routes the nodes for an administrator, and shows the QR code on a terminal", async () => {
-  expect(await add("laptop person=alice", deployed, true)).toMatch(/█.*role admin.*hybrid-linux/s);
+  expect(await add("laptop --person alice", deployed, true)).toMatch(
+    /█.*role admin.*hybrid-linux/s,
+  );
   expect(read("keys/devices/main/laptop/hybrid.conf")).toContain(
     "10.213.0.1/32, 192.168.1.10/32, 192.0.2.1/32\n",
   );
@@ -78,7 +83,7 @@ it("routes the nodes for an administrator, and shows the QR code on a terminal",
 
 it("names the forward of the router without a VPS", async () => {
   write(" { endpoint: home.example.org }", "\n", "one-vm");
-  expect(await add("a role=user")).toContain("forward UDP port 51821 to 192.168.1.10");
+  expect(await add("a --role user")).toContain("forward UDP port 51821 to 192.168.1.10");
 });
 
 it.each([
@@ -91,8 +96,8 @@ it.each([
   "\n    devices: # note\n    port: 4500",
 ])("adds devices to the section %j, and keeps comments and line ends", async (section) => {
   write(section, "\r\n");
-  await add("no role=user");
-  await add("b role=admin");
+  await add("no --role user");
+  await add("b role=admin", deployed, false, "feature remoteAccess");
   expect(ownOf(settingsNow()).devices).toMatchObject([
     { name: "no", address: "10.213.0.2" },
     { name: "b", address: "10.213.0.3" },
@@ -103,14 +108,17 @@ it.each([
 
 it.each<[string, string, Json]>([
   ["a", "either --person or --role", deployed],
-  ["a person=bob role=admin", "either --person or --role", deployed],
-  ["a person=eve", "(alice, bob)", deployed],
-  ["../a role=user", "lower-case letters", deployed],
-  ["laptop role=user", "expected a new device", deployed],
-  ["a role=user", "Fix: hybrid up --stack main", {}],
+  ["a --person bob --role admin", "either --person or --role", deployed],
+  ["a --person eve", "(alice, bob)", deployed],
+  ["../a --role user", "lower-case letters", deployed],
+  ["laptop --role user", "expected a new device", deployed],
+  ["a --role user", "Fix: hybrid up --stack main", {}],
 ])("refuses '%s' with '%s', and writes nothing", async (words, message, outputs) => {
   write(` ${JSON.stringify({ devices: [laptop] })}`);
   const before = read(stackFile);
   await expect(add(words, outputs)).rejects.toThrow(message);
-  expect([readdirSync(directory), read(stackFile)]).toEqual([[stackFile], before]);
+  expect([readdirSync(directory), read(stackFile)]).toEqual([
+    [stackFile, "Pulumi.yaml", "package.json"],
+    before,
+  ]);
 });

@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
 import { isCommand, type ParsedCommand } from "../../../cli/base/command/parser";
-import { featureWords } from "../../../cli/commands/feature/shortNames";
 import { commandPage, commandReference } from "../../../cli/schema/commandReference";
 import { root } from "../../../config/root";
 import { parseWords, wordsOf } from "../../support/commandLine";
@@ -56,15 +55,6 @@ it("lists every command in its help, and the commands of every feature", () => {
     ...withCommands.map((key) => (key === "remoteAccess" ? "device" : key)),
   ];
   expect(names.filter((name) => !stdout.includes(`\n  ${name} `))).toEqual([]);
-});
-
-it("gives a feature the words of its short name", () => {
-  const { definition, args, options } = accepted(
-    "hybrid postgres restore latest -s mine a --from old",
-  );
-  expect(featureWords(definition.name, { args, options }).join(" ")).toBe(
-    "postgres restore latest a from=old",
-  );
 });
 
 it.each(["status", "outdated", "app password wiki"])(

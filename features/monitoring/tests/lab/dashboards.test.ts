@@ -131,7 +131,6 @@ it("fills each row of the grid, and selects each data source by a variable", () 
 });
 
 it("exports only the dashboards of what a stack has", () => {
-  jest.spyOn(console, "log").mockImplementation();
   const folder = path.join(directory, "dist/dashboards/mine");
   exportDashboards(directory, "mine", settings);
   expect(readdirSync(folder)).toEqual(

@@ -1,1 +1,0 @@
-throw new Error("a file of a feature that is off was loaded");
