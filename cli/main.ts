@@ -9,8 +9,8 @@ import { runCommandLine } from "./commandLine/runCommandLine";
 /* The command `hybrid`: docs/commands.md. */
 
 async function complete(words: readonly string[]): Promise<number> {
-  const { candidates } = await import("./commands/completion/candidates");
-  for (const line of candidates(commands, words, projectDirectory())) console.log(line);
+  const { completionsOf } = await import("./commands/completion/candidates");
+  for (const line of completionsOf(commands, words, projectDirectory())) console.log(line);
   return exitCodes.success;
 }
 

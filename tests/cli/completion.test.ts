@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { commands } from "../../cli/commandLine/commands";
-import { candidates } from "../../cli/commands/completion/candidates";
+import { completionsOf } from "../../cli/commands/completion/candidates";
 import { scripts } from "../../cli/commands/completion/scripts";
 import { shellWord } from "../../cli/base/terminal/shell";
 import { run } from "../../config/processes";
@@ -63,7 +63,7 @@ it.each([
   ["completion z", ["zsh"]],
   ["nothing ", []],
 ])("completes 'hybrid %s' with %j", (line, expected) => {
-  const lines = candidates(commands, line.split(" "), project);
+  const lines = completionsOf(commands, line.split(" "), project);
   expect(lines.map((one) => one.split("\t")[0])).toEqual(expected);
 });
 

@@ -72,7 +72,11 @@ it.each([
   ["postgres restore latest --image postgres", 2, "image: expected a tag"],
   ["postgres restore 2020-11-21T14:30", 2, "moment: expected a time with its zone"],
   ["postgres restore 2999-11-21T14:30+01", 2, "in the past, got 2999-11-21T13:30:00.000Z"],
-  ["postgres restore latest blog", 2, 'expected one with a database (login-system, wiki), got "blog"'],
+  [
+    "postgres restore latest blog",
+    2,
+    'expected one with a database (login-system, wiki), got "blog"',
+  ],
 ])("hybrid %s ends with %i before it reaches the cluster", async (line, expected, message) => {
   const { fake, hybrid } = await deployed();
   const { code, stderr } = await hybrid(line);

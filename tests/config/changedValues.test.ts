@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { livePreview } from "../../cli/commands/preview/previewStack";
+import { previewRunningStack } from "../../cli/commands/preview/previewStack";
 import { fakeContext } from "../support/runHybrid";
 import { readYaml } from "../../cli/base/files/yamlFile";
 import { ConfigError } from "../../config/configError";
@@ -111,7 +111,8 @@ describe("before Pulumi writes a stack file", () => {
 
   it("a live preview stops", async () => {
     writeFileSync(file, misread);
-    const run = async () => await livePreview(fakeContext({ directory: root, stack: "mine" }), []);
+    const run = async () =>
+      await previewRunningStack(fakeContext({ directory: root, stack: "mine" }), []);
     await expect(run()).rejects.toThrow('write "1.10"');
     expect(readFileSync(file, "utf8")).toBe(misread);
   });

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } fr
 import { readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { writeProject } from "../../cli/deploy/interview/project";
+import { writeProjectFiles } from "../../cli/deploy/interview/project";
 import { projectFiles } from "../../cli/stack/project/templates";
 import { readOverrides } from "../../cli/deploy/guard/overrides";
 import { packageDirectory, projectDirectory, root } from "../../config/root";
@@ -200,7 +200,7 @@ it("a package that npm has not built names the fix, without a stack trace", () =
 
 describe("the project", () => {
   it("has the overrides that the pipelines of docs/ci name", () => {
-    writeProject(directory);
+    writeProjectFiles(directory);
     const pipeline = readFileSync(path.join(root, "docs/ci/github-online.yml"), "utf8");
     const [, name = ""] = /--overrides (\S+)/.exec(pipeline) ?? [];
     expect(readOverrides(readFileSync(path.join(directory, name)))).toEqual([]);
@@ -215,7 +215,7 @@ describe("the project", () => {
 
   it("keeps the overrides of a clone without a remark", () => {
     cpSync(path.join(root, "plan-guard.yaml"), path.join(directory, "plan-guard.yaml"));
-    expect(writeProject(directory).todos).toEqual([]);
+    expect(writeProjectFiles(directory).todos).toEqual([]);
   });
 
   const from = (cwd: string): string => {

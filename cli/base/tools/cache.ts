@@ -33,14 +33,14 @@ function entryName({ machine }: Tool, version: string, files: readonly string[])
 }
 
 /** The directories that a tool can have in the cache. */
-export interface Entries {
+export interface CacheEntries {
   /** With its official release. None with `RELEASES=off`. */
   readonly released: string | undefined;
   /** With a build from its Go module, or the program of its wheel. */
   readonly built: string | undefined;
 }
 
-export function entriesOf(tool: Tool, env: NodeJS.ProcessEnv): Entries {
+export function entriesOf(tool: Tool, env: NodeJS.ProcessEnv): CacheEntries {
   const { name, version, release, source, wheel, scripts = {} } = tool;
   const cache = cacheDirectory(env);
   const added = isChart(tool) ? filesIn(name) : Object.values(scripts);

@@ -80,7 +80,7 @@ const reasonOf = (error: unknown): string =>
  * @returns its SHA-256
  * @throws DownloadError
  */
-export async function download(
+export async function downloadFile(
   url: string,
   file: string,
   { env, interruption, progress }: Installation,

@@ -2,7 +2,7 @@ import { appendFileSync, chmodSync, copyFileSync, existsSync, mkdirSync } from "
 import { readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { buildFromSource, installCondaPackage, installWheel } from "./build";
-import { createEntry, type Entries } from "./cache";
+import { createEntry, type CacheEntries } from "./cache";
 import { DownloadError, urlOf, withoutPasswords } from "./download";
 import { type Installation, UnavailableToolError } from "./installation";
 import { findProgram } from "./ownPrograms";
@@ -39,7 +39,7 @@ function fixFor({ name, source, wheel }: Tool, isNetwork: boolean): string {
  */
 export async function obtain(
   tool: Tool,
-  { released, built }: Entries,
+  { released, built }: CacheEntries,
   installation: Installation,
 ): Promise<string> {
   const { directory, env, interruption, progress } = installation;

@@ -4,7 +4,7 @@ import { images, vaultImages } from "../../../catalog/images";
 import { hcloudCliVersion, imageUploaderVersion } from "../../../catalog/tools";
 import { packageDirectory } from "../../../config/root";
 import { isOlder, minorOf, tagOf } from "../../../config/versions";
-import { type Machine, type Target, goTargetOf } from "./platform";
+import { type Platform, type GoTarget, goTargetOf } from "./platform";
 
 /** The official release of a tool for one machine. */
 export interface Release {
@@ -76,7 +76,7 @@ function pinned(directory: string, goModule: string): string {
 const onGitHub = (repository: string, version: string): string =>
   `github.com/${repository}/releases/download/v${version}`;
 
-function pulumi(name: string, { os, arch }: Target): Recipe {
+function pulumi(name: string, { os, arch }: GoTarget): Recipe {
   const version = pinned("pulumi", "github.com/pulumi/pulumi/pkg/v3");
   const variables = [`github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${version}`];
   const host = "pulumi-language-nodejs";
@@ -113,7 +113,7 @@ const builtTalos = (): string => pinned("talosctl", "github.com/siderolabs/talos
 /** @param goPackage absent for a release that `tools/` has no module of */
 function talos(
   name: string,
-  { os, arch }: Target,
+  { os, arch }: GoTarget,
   goPackage?: string,
   version = builtTalos(),
 ): Recipe {
@@ -136,7 +136,7 @@ function talos(
   };
 }
 
-function kubernetes(name: string, { os, arch }: Target): Recipe {
+function kubernetes(name: string, { os, arch }: GoTarget): Recipe {
   const version = pinned("kubernetes", "k8s.io/kubernetes");
   const [major, minor] = version.split(".");
   const variables = [
@@ -156,7 +156,7 @@ function kubernetes(name: string, { os, arch }: Target): Recipe {
   };
 }
 
-function etcd(name: string, { os, arch }: Target, goPackage: string): Recipe {
+function etcd(name: string, { os, arch }: GoTarget, goPackage: string): Recipe {
   const version = pinned("etcd", "go.etcd.io/etcd/server/v3");
   const folder = `etcd-v${version}-${os}-${arch}`;
   return {
@@ -172,7 +172,7 @@ function etcd(name: string, { os, arch }: Target, goPackage: string): Recipe {
   };
 }
 
-function helm(name: string, { os, arch }: Target): Recipe {
+function helm(name: string, { os, arch }: GoTarget): Recipe {
   const version = pinned(name, "helm.sh/helm/v3");
   const file = `helm-v${version}-${os}-${arch}.tar.gz`;
   const members = [`${os}-${arch}/helm`];
@@ -187,7 +187,7 @@ function helm(name: string, { os, arch }: Target): Recipe {
   };
 }
 
-function vault(name: string, { os, arch }: Target): Recipe {
+function vault(name: string, { os, arch }: GoTarget): Recipe {
   const goPackage = "github.com/hashicorp/vault";
   const version = pinned(name, goPackage);
   return {
@@ -205,7 +205,7 @@ function vault(name: string, { os, arch }: Target): Recipe {
 }
 
 /** OpenBao has no Go module that builds. */
-function openBao(name: string, { os, arch }: Target): Recipe {
+function openBao(name: string, { os, arch }: GoTarget): Recipe {
   const version = vaultImages.openbao.tag;
   return {
     version,
@@ -224,7 +224,7 @@ function openBao(name: string, { os, arch }: Target): Recipe {
   };
 }
 
-function hcloud(name: string, { os, arch }: Target): Recipe {
+function hcloud(name: string, { os, arch }: GoTarget): Recipe {
   const version = hcloudCliVersion.slice(1);
   return {
     version,
@@ -241,7 +241,7 @@ function hcloud(name: string, { os, arch }: Target): Recipe {
 }
 
 /** The version that also uploads the cluster's backups. */
-function rclone(name: string, { os, arch }: Target): Recipe {
+function rclone(name: string, { os, arch }: GoTarget): Recipe {
   const version = tagOf(images.rclone);
   const folder = `rclone-v${version}-${os === "darwin" ? "osx" : os}-${arch}`;
   return {
@@ -257,7 +257,7 @@ function rclone(name: string, { os, arch }: Target): Recipe {
   };
 }
 
-function imageUploader(name: string, { os, arch }: Target): Recipe {
+function imageUploader(name: string, { os, arch }: GoTarget): Recipe {
   const version = imageUploaderVersion.slice(1);
   return {
     version,
@@ -302,7 +302,7 @@ const recipes = {
   hcloud,
   rclone,
   "hcloud-upload-image": imageUploader,
-} satisfies Readonly<Record<string, (name: string, target: Target) => Recipe>>;
+} satisfies Readonly<Record<string, (name: string, target: GoTarget) => Recipe>>;
 
 export type ToolName = keyof typeof recipes;
 
@@ -310,17 +310,17 @@ export const toolNames = Object.keys(recipes) as readonly ToolName[];
 
 export interface Tool extends Recipe {
   readonly name: ToolName;
-  readonly machine: Machine;
+  readonly machine: Platform;
 }
 
-export const toolOf = (name: ToolName, { platform, arch }: Machine = process): Tool => ({
+export const toolOf = (name: ToolName, { platform, arch }: Platform = process): Tool => ({
   name,
   machine: { platform, arch },
   ...recipes[name](name, goTargetOf({ platform, arch })),
 });
 
 /** The talosctl of a later minor version than that of `toolOf`, such as `v1.14.6`. It cannot be built. */
-export const newerTalosctl = (release: string, { platform, arch }: Machine = process): Tool => ({
+export const newerTalosctl = (release: string, { platform, arch }: Platform = process): Tool => ({
   name: "talosctl",
   machine: { platform, arch },
   ...talos("talosctl", goTargetOf({ platform, arch }), undefined, release.slice(1)),

@@ -4,7 +4,7 @@ import { unzipSync } from "fflate";
 import { extract } from "tar";
 import { messageOf } from "../../../config/messageOf";
 import { makeChart } from "./chart";
-import { download, urlOf, withoutPasswords } from "./download";
+import { downloadFile, urlOf, withoutPasswords } from "./download";
 import type { Installation } from "./installation";
 import { isChart, type Tool } from "./recipes";
 
@@ -49,8 +49,8 @@ export async function fetchRelease(
   const { name, location, file, sums, members } = tool.release;
   const url = urlOf(`${location}/${file}`, installation.env);
   const [saved, list] = [path.join(scratch, file), path.join(scratch, "sums")];
-  if (sums) await download(urlOf(`${location}/${sums}`, installation.env), list, installation);
-  const found = await download(url, saved, installation);
+  if (sums) await downloadFile(urlOf(`${location}/${sums}`, installation.env), list, installation);
+  const found = await downloadFile(url, saved, installation);
   const expected = sums ? publishedSum(readFileSync(list, "utf8"), file) : found;
   const failure = (problem: string): Error => {
     const otherWay = tool.source

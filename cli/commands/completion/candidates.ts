@@ -83,7 +83,7 @@ function argumentAt(command: CommandDefinition | undefined, index: number): Slot
  * @param words those after `hybrid`. The last one is at the cursor, and may be empty
  * @param directory of the stack files
  */
-export function candidates(
+export function completionsOf(
   table: Table,
   words: readonly string[],
   directory: string,

@@ -4,7 +4,7 @@ import type { Service } from "./service";
 
 const hostVariable = /(HOST(NAME)?S?|SERVERS?|ADDR(ESS)?|UR[LI]|ENDPOINT|UPSTREAM|BACKEND_IP)$/i;
 
-export interface Address {
+export interface ServiceAddress {
   readonly service: Service;
   readonly port: number | undefined;
   /** Without `://`. */
@@ -24,7 +24,7 @@ export function replaceAddresses(
   text: string,
   variable: string,
   services: readonly Service[],
-  replace: (address: Address) => string,
+  replace: (address: ServiceAddress) => string,
 ): string {
   return text.replaceAll(addressPattern, (whole, ...groups: (string | undefined)[]) => {
     const [driver, scheme, , key, host = "", port] = groups;
@@ -52,8 +52,8 @@ const portVariableOf = (variable: string): string => variable.replace(hostVariab
 export function addressesInFiles(
   caller: Service,
   services: readonly Service[],
-): readonly Address[] {
-  const found: Address[] = [];
+): readonly ServiceAddress[] {
+  const found: ServiceAddress[] = [];
   const others = services.filter((service) => service !== caller);
   const lines = caller.configurations.flatMap((text) => text.split("\n"));
   for (const line of lines.filter((one) => one.length < 1_000 && !/^\s*(#|\/\/|;)/.test(one))) {
@@ -68,8 +68,11 @@ export function addressesInFiles(
 }
 
 /** The other services that a service names in its variables and arguments. */
-export function addressesIn(caller: Service, services: readonly Service[]): readonly Address[] {
-  const found: Address[] = [];
+export function addressesIn(
+  caller: Service,
+  services: readonly Service[],
+): readonly ServiceAddress[] {
+  const found: ServiceAddress[] = [];
   const others = services.filter((service) => service !== caller);
   const words = [...caller.entrypoint, ...caller.command].map((word) => ["", word] as const);
   for (const [variable, text] of [...caller.env, ...words]) {

@@ -3,7 +3,7 @@ import { marked } from "../../../config/checks/markedValues";
 import { isPostgres } from "../../../config/planning/knownImages";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
 import type { Entries } from "./composeFile";
-import type { Draft } from "./draft";
+import type { AppDraft } from "./draft";
 import { argumentsOf, environmentOf } from "./environment";
 import { hiddenAddressesOf } from "./hiddenAddresses";
 import { imageNameOf } from "./registry";
@@ -32,7 +32,7 @@ export function seconds(value: unknown): number {
 /** A tag that is an unset variable counts as none. */
 export const writtenImage = (image: string): string => withoutUnset(image).replace(/:$/, "");
 
-export function imageOf(draft: Draft, service: Service): string {
+export function entryImage(draft: AppDraft, service: Service): string {
   const image = writtenImage(service.image);
   if (image === "")
     return marked(
@@ -62,7 +62,7 @@ export function imageOf(draft: Draft, service: Service): string {
  * @param isNeeded false if the entry can leave the user to the image
  */
 export function userOf(
-  draft: Draft,
+  draft: AppDraft,
   service: Service,
   isNeeded: boolean,
 ): number | string | undefined {
@@ -104,7 +104,7 @@ export const capabilitiesOf = ({ written }: Service): readonly string[] =>
 /** Compose sets no limit, and a pod needs one. The limits on a VPS count against its memory. */
 export const defaultLimitMiB = (site: string): number => (site === "home" ? 2_048 : 1_024);
 
-export function memoryOf({ site }: Draft, { written }: Service): Entries {
+export function memoryOf({ site }: AppDraft, { written }: Service): Entries {
   const resources = valueAt(written, "deploy", "resources");
   const request = mebibytes(
     written["mem_reservation"] ?? valueAt(resources, "reservations", "memory"),
@@ -124,7 +124,7 @@ const isPlainRequest = (check: string): boolean =>
   /\bwget\b|\s(-[a-zA-Z]*f|--fail)|\| *grep/.test(check);
 
 /** @param port the port that `health` would probe */
-export function probeOf(draft: Draft, service: Service, port: number | undefined): Entries {
+export function probeOf(draft: AppDraft, service: Service, port: number | undefined): Entries {
   const check = service.written["healthcheck"];
   if (!isRecord(check) || isTrue(check["disable"])) return {};
   const { test } = check;
@@ -161,8 +161,8 @@ function withDataDirectory(service: Service, env: Record<string, string>): Entri
   return directory === undefined ? env : { ...env, PGDATA: `${directory}/pgdata` };
 }
 
-export const programOf = (draft: Draft, service: Service): Entries => ({
-  image: imageOf(draft, service),
+export const programOf = (draft: AppDraft, service: Service): Entries => ({
+  image: entryImage(draft, service),
   command: argumentsOf(draft, service, service.entrypoint),
   args: argumentsOf(draft, service, service.command),
   env: {

@@ -1,4 +1,4 @@
-import { type Pod, programsOf } from "./pods";
+import { type Pod, servicesOfPod } from "./pods";
 import type { Service } from "./service";
 import { withoutUnset } from "./variables";
 
@@ -63,7 +63,7 @@ export function secondDatabaseIn(pod: Pod, client: Service, variable: string): s
   if (database === undefined) return undefined;
   // Tools connect to `postgres` only because it always exists.
   const isOwn = (name: string): boolean => name !== "" && name !== "postgres";
-  const first = programsOf(pod)
+  const first = servicesOfPod(pod)
     .flatMap((one) => [...one.env.keys()].map((name) => databaseNameIn(one, name, database)))
     .find(isOwn);
   const name = databaseNameIn(client, variable, database);

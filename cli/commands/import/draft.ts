@@ -5,7 +5,7 @@ import type { Secrets } from "./secrets";
 import type { Service } from "./service";
 
 /** What the translation of one application works with. */
-export interface Draft {
+export interface AppDraft {
   readonly compose: ComposeFile;
   readonly pod: Pod;
   readonly pods: readonly Pod[];

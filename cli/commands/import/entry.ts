@@ -3,7 +3,7 @@ import { textOrEmpty, valueAt } from "../../../config/values";
 import type { Entries } from "./composeFile";
 import {
   capabilitiesOf,
-  imageOf,
+  entryImage,
   mebibytes,
   memoryOf,
   probeOf,
@@ -11,28 +11,28 @@ import {
   seconds,
   userOf,
 } from "./container";
-import type { Draft } from "./draft";
+import type { AppDraft } from "./draft";
 import { environmentOf } from "./environment";
 import { fillStepOf, handedOverBy } from "./imageFiles";
-import { labelOf, membersOf, programsOf, takeName } from "./pods";
+import { toDnsLabel, membersOf, servicesOfPod, takeName } from "./pods";
 import { clashesOf, portsOf, routesOf } from "./ports";
 import { isPgvector } from "./roles";
 import type { Service } from "./service";
-import { type Storage, storageOf } from "./storage";
+import { type StorageKeys, storageOf } from "./storage";
 
 /** The standard `baseline` allows these, and a container that runs as root has most of them. */
 const baselineCapability =
   /^(AUDIT_WRITE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|MKNOD|NET_BIND_SERVICE|SETFCAP|SETGID|SETPCAP|SETUID|SYS_CHROOT)$/;
 
 /** @returns undefined for the default, which is everything */
-function mountsOf({ mounts }: Storage, service: Service): unknown {
+function mountsOf({ mounts }: StorageKeys, service: Service): unknown {
   const own = Object.entries(mounts.get(service) ?? {});
   const all = new Set([...mounts.values()].flatMap((paths) => Object.values(paths)));
   if (own.some(([target, path]) => target !== path)) return Object.fromEntries(own);
   return own.length === all.size ? undefined : own.map(([target]) => target);
 }
 
-function noteReplaced(draft: Draft): void {
+function noteReplaced(draft: AppDraft): void {
   const { database, cache, hostnames, port, main } = draft.pod;
   if (database?.mounts.some(({ target }) => target.startsWith("/docker-entrypoint-initdb.d"))) {
     const fix = "Name extensions in 'database', and run SQL in a 'setup' step";
@@ -44,7 +44,7 @@ function noteReplaced(draft: Draft): void {
   if (cache?.mounts.some(({ target }) => /^\/(data|bitnami)/.test(target))) {
     draft.note(cache, "volumes", "'cache' is empty in each new pod, so queued jobs are lost");
   }
-  const creator = programsOf(draft.pod).find(({ entrypoint, command }) =>
+  const creator = servicesOfPod(draft.pod).find(({ entrypoint, command }) =>
     /create[-_ ]?(db|database)|\bdb[: _-]create/i.test([...entrypoint, ...command].join(" ")),
   );
   if (database !== undefined && creator !== undefined) {
@@ -61,7 +61,7 @@ function noteReplaced(draft: Draft): void {
 }
 
 /** The key `vpn` for Gluetun. Its secrets leave those of the application. */
-function vpnOf(draft: Draft, tunnel: Service) {
+function vpnOf(draft: AppDraft, tunnel: Service) {
   const set = /^(VPN_SERVICE_PROVIDER|FIREWALL_(INPUT_PORTS|OUTBOUND_SUBNETS))$/;
   const variables = Object.entries(environmentOf(draft, tunnel)).filter(
     ([name]) => !set.test(name),
@@ -83,7 +83,7 @@ function vpnOf(draft: Draft, tunnel: Service) {
   };
 }
 
-function databaseOf({ pod: { database }, site }: Draft): unknown {
+function databaseOf({ pod: { database }, site }: AppDraft): unknown {
   if (database === undefined) return undefined;
   const options = database.env.get("POSTGRES_INITDB_ARGS") ?? "";
   const locale = /--(?:locale|lc-collate)[= ]['"]?(C|[a-z]{2}_[A-Z]{2}\.UTF-8)(?![\w.])/.exec(
@@ -96,10 +96,10 @@ function databaseOf({ pod: { database }, site }: Draft): unknown {
 }
 
 /** The entry of `hybrid:apps` for a pod. Its keys without a value are undefined or empty. */
-export function entryOf(draft: Draft): Entries {
+export function entryOf(draft: AppDraft): Entries {
   const { pod, site } = draft;
   const { main } = pod;
-  const programs = programsOf(pod);
+  const programs = servicesOfPod(pod);
   const { image, ...program } = programOf(draft, main);
   const storage = storageOf(draft);
   // Volumes need the user of the application, which is the default of its other containers.
@@ -112,7 +112,7 @@ export function entryOf(draft: Draft): Entries {
   const otherUserOf = (service: Service): unknown =>
     users.get(service) === user ? undefined : users.get(service);
   const helper = (service: Service): Entries => ({
-    name: takeName(labelOf(service.name), names),
+    name: takeName(toDnsLabel(service.name), names),
     ...programOf(draft, service),
     user: otherUserOf(service),
     mounts: mountsOf(storage, service),
@@ -130,8 +130,8 @@ export function entryOf(draft: Draft): Entries {
   const fillSteps = [main, ...pod.containers].flatMap((service) => {
     const step = fillStepOf(draft, storage, service, users.get(service) === 0);
     if (step === undefined) return [];
-    const name = takeName(`${labelOf(service.name)}-files`, names);
-    return { name, image: imageOf(draft, service), user: otherUserOf(service), ...step };
+    const name = takeName(`${toDnsLabel(service.name)}-files`, names);
+    return { name, image: entryImage(draft, service), user: otherUserOf(service), ...step };
   });
   const setup = [...fillSteps, ...pod.steps.map(helper)];
   const probe = probeOf(draft, main, pod.port);

@@ -1,7 +1,7 @@
 import { marked } from "../../../config/checks/markedValues";
 import { lanAddressIn, replaceAddresses } from "./addresses";
 import { databaseVariable, secondDatabaseIn, withDatabaseLogin } from "./databaseLogin";
-import type { Draft } from "./draft";
+import type { AppDraft } from "./draft";
 import { withOwnAddress } from "./ownAddress";
 import { isPasswordFlag, isSample, isSecretVariable } from "./passwords";
 import { membersOf, type Pod } from "./pods";
@@ -12,10 +12,10 @@ import { requiredIn, unsetIn, withoutUnset } from "./variables";
 
 /* The variables and arguments of a service, with the addresses and passwords of the cluster. */
 
-export const podOf = ({ pods }: Draft, service: Service): Pod | undefined =>
+export const podOfService = ({ pods }: AppDraft, service: Service): Pod | undefined =>
   pods.find((pod) => membersOf(pod).includes(service));
 
-export function withAddresses(draft: Draft, variable: string, text: string): string {
+export function withAddresses(draft: AppDraft, variable: string, text: string): string {
   const { pod } = draft;
   const replaced = replaceAddresses(text, variable, draft.pods.flatMap(membersOf), (address) => {
     const { service, port } = address;
@@ -23,7 +23,7 @@ export function withAddresses(draft: Draft, variable: string, text: string): str
       port === undefined ? host : `${host}:${number}`;
     if (service === pod.database) return withPort("$(PGHOST)", "$(PGPORT)");
     if (service === pod.cache) return withPort("$(REDIS_HOST)", "$(REDIS_PORT)");
-    const other = podOf(draft, service);
+    const other = podOfService(draft, service);
     if (other === undefined || other === pod) return withPort("127.0.0.1");
     return withPort(`${other.name}.${other.name}`);
   });
@@ -32,7 +32,7 @@ export function withAddresses(draft: Draft, variable: string, text: string): str
 
 /** The service without an entry that a text names. */
 function omittedIn(
-  { omitted }: Draft,
+  { omitted }: AppDraft,
   service: Service,
   variable: string,
   text: string,
@@ -44,7 +44,7 @@ function omittedIn(
 }
 
 /** @param variable empty for an argument */
-function translated(draft: Draft, service: Service, variable: string, text: string): string {
+function translated(draft: AppDraft, service: Service, variable: string, text: string): string {
   // Compose does not expand `$(NAME)`, and Kubernetes does.
   const literal = text.replaceAll(/\$\((\w+)\)/g, (whole, name: string) =>
     service.env.has(name) ? `$${whole}` : whole,
@@ -75,14 +75,18 @@ function translated(draft: Draft, service: Service, variable: string, text: stri
   return withoutUnset(result);
 }
 
-export const argumentsOf = (draft: Draft, service: Service, words: readonly string[]): string[] =>
+export const argumentsOf = (
+  draft: AppDraft,
+  service: Service,
+  words: readonly string[],
+): string[] =>
   words.map((word, index) =>
     isPasswordFlag(words[index - 1]) && !word.startsWith("-")
       ? `$(${draft.secrets.add(draft.pod, `${variableNameOf(service.name)}_PASSWORD`, word)})`
       : translated(draft, service, "", word),
   );
 
-function valueOf(draft: Draft, service: Service, name: string, value: string): string {
+function valueOf(draft: AppDraft, service: Service, name: string, value: string): string {
   const { pod, secrets } = draft;
   const ofDatabase = pod.database && databaseVariable(service, name, pod.database);
   const second = secondDatabaseIn(pod, service, name);
@@ -126,7 +130,7 @@ function valueOf(draft: Draft, service: Service, name: string, value: string): s
 const maximumEmpty = 10;
 
 /** Without the variables that the application has by itself, such as its secrets. */
-export function environmentOf(draft: Draft, service: Service): Record<string, string> {
+export function environmentOf(draft: AppDraft, service: Service): Record<string, string> {
   const ofImage = draft.images.get(service.image)?.variables ?? [];
   const isEmpty = ([name, value]: readonly [string, string]): boolean =>
     withoutUnset(value) === "" && requiredIn(value).length === 0 && !ofImage.includes(name);

@@ -1,9 +1,9 @@
 import { marked } from "../../../config/checks/markedValues";
 import { addressesIn, addressesInFiles } from "./addresses";
 import { databaseVariable } from "./databaseLogin";
-import type { Draft } from "./draft";
-import { podOf, withAddresses } from "./environment";
-import { membersOf, programsOf } from "./pods";
+import type { AppDraft } from "./draft";
+import { podOfService, withAddresses } from "./environment";
+import { membersOf, servicesOfPod } from "./pods";
 import { variableNameOf } from "./secrets";
 import { grantsOf, type Service } from "./service";
 
@@ -14,7 +14,7 @@ const asVariable = (what: string, value: string): string =>
     `no variable names ${what}. Rename this one to the program's variable for it, and write ${value}`,
   );
 
-function hiddenLogin(draft: Draft, program: Service, database: Service): Record<string, string> {
+function hiddenLogin(draft: AppDraft, program: Service, database: Service): Record<string, string> {
   const { env, command, entrypoint } = program;
   const texts = [...env, ...[...entrypoint, ...command].map((word) => ["", word] as const)].map(
     ([name, value]) =>
@@ -42,9 +42,9 @@ function hiddenLogin(draft: Draft, program: Service, database: Service): Record<
 }
 
 /** Marked variables for one container. Another container does not have the variables of the main one. */
-export function hiddenAddressesOf(draft: Draft, program: Service): Record<string, string> {
+export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<string, string> {
   const { pod } = draft;
-  const programs = programsOf(pod);
+  const programs = servicesOfPod(pod);
   const all = draft.pods.flatMap(membersOf);
   const names = (caller: Service, service: Service, find = addressesIn): boolean =>
     find(caller, all).some((address) => address.service === service);
@@ -58,7 +58,7 @@ export function hiddenAddressesOf(draft: Draft, program: Service): Record<string
     return [pod.database, pod.cache, ...pod.callees].includes(service) && users.includes(program);
   };
   const marks = all.flatMap((service): [string, string][] => {
-    const other = podOf(draft, service);
+    const other = podOfService(draft, service);
     const address =
       service === pod.database
         ? "$(PGHOST), with $(PGUSER), $(PGPASSWORD) and $(PGDATABASE)"

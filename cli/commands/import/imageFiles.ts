@@ -1,10 +1,10 @@
 import { shellWord } from "../../base/terminal/shell";
 import type { Entries } from "./composeFile";
-import type { Draft } from "./draft";
-import { programsOf } from "./pods";
+import type { AppDraft } from "./draft";
+import { servicesOfPod } from "./pods";
 import { endsTls, isBackend, isWebServer } from "./roles";
 import type { Mount, Service } from "./service";
-import type { Storage } from "./storage";
+import type { StorageKeys } from "./storage";
 
 /* Docker gives a new named volume the files and the owner of the image's directory. Kubernetes does not. */
 
@@ -14,9 +14,9 @@ const namedVolumesOf = ({ mounts }: Service): readonly Mount[] =>
 const isFront = (service: Service): boolean => isWebServer(service) || endsTls(service);
 
 /** The volumes through which a service hands the files of its image to a web server. */
-export function handedOverBy({ pod }: Draft, service: Service): readonly Mount[] {
+export function handedOverBy({ pod }: AppDraft, service: Service): readonly Mount[] {
   if (isFront(service) || isBackend(service) || pod.steps.includes(service)) return [];
-  const readers = programsOf(pod).filter(({ image }) => image !== service.image);
+  const readers = servicesOfPod(pod).filter(({ image }) => image !== service.image);
   return namedVolumesOf(service).filter(({ source }) =>
     readers.some((reader) =>
       reader.mounts.some(
@@ -33,13 +33,13 @@ export function handedOverBy({ pod }: Draft, service: Service): readonly Mount[]
  * @returns undefined if there are none
  */
 export function fillStepOf(
-  draft: Draft,
-  { mounts }: Storage,
+  draft: AppDraft,
+  { mounts }: StorageKeys,
   service: Service,
   isRoot: boolean,
 ): Entries | undefined {
   const targets = handedOverBy(draft, service).map(({ target }) => target);
-  const twin = programsOf(draft.pod).find(({ image }) => image === service.image) ?? service;
+  const twin = servicesOfPod(draft.pod).find(({ image }) => image === service.image) ?? service;
   const isRepeated = JSON.stringify(twin.mounts) === JSON.stringify(service.mounts);
   if (twin !== service && isRepeated) return undefined;
   if (isRoot && !isBackend(service) && namedVolumesOf(service).length > targets.length) {

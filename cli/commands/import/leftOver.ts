@@ -1,7 +1,7 @@
 import { ownValue } from "../../../config/json";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
 import type { ComposeFile } from "./composeFile";
-import type { Draft } from "./draft";
+import type { AppDraft } from "./draft";
 import { asList, type Service } from "./service";
 import { hasProxyRules } from "./web";
 
@@ -54,7 +54,7 @@ const keysOf = (value: unknown, prefix = ""): readonly string[] =>
   });
 
 /** @returns the keys that the cluster makes unnecessary */
-export function noteLeftOver(draft: Draft, service: Service): readonly string[] {
+export function noteLeftOver(draft: AppDraft, service: Service): readonly string[] {
   const { written } = service;
   const isInPod = /^(service:|bridge$)/.test(textOrEmpty(written["network_mode"]));
   const isConfined = asList(written["security_opt"]).every((option) =>

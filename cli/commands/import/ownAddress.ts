@@ -1,6 +1,6 @@
 import { marked } from "../../../config/checks/markedValues";
-import type { Draft } from "./draft";
-import { addressOf, isOwnVariable } from "./ownHosts";
+import type { AppDraft } from "./draft";
+import { parseAddress, isOwnVariable } from "./ownHosts";
 import type { Pod } from "./pods";
 import { withoutProgram } from "./roles";
 import type { Service } from "./service";
@@ -29,17 +29,17 @@ function mayBeOwnHost(variable: string, service: Service): boolean {
 }
 
 /** The application whose HTTP port had this number on the old host. */
-const podAt = ({ pod, pods }: Draft, port: string): Pod | undefined =>
+const podAt = ({ pod, pods }: AppDraft, port: string): Pod | undefined =>
   [pod, ...pods].find(({ main, port: http }) =>
     main.ports.some((one) => one.port === http && String(one.onHost) === port),
   );
 
 /** A list of allowed hosts or origins, with the new names of the application and of those that it had. */
-function withNewNames(draft: Draft, variable: string, text: string): string {
+function withNewNames(draft: AppDraft, variable: string, text: string): string {
   const { pod } = draft;
   const hasScheme = /ORIGINS$/i.test(variable);
   const others = text.split(/[, ]+/).flatMap((item) => {
-    const { host = "", port = "80", scheme } = addressOf(item) ?? {};
+    const { host = "", port = "80", scheme } = parseAddress(item) ?? {};
     const target = isLocal(host) && scheme ? podAt(draft, port) : undefined;
     return target === pod ? [] : (target?.hostnames.map((name) => `https://${name}`) ?? []);
   });
@@ -55,13 +55,13 @@ const completesDomain = (service: Service, variable: string, text: string): bool
     `${variable}=${text}`,
   ) &&
   [...service.env].some(([name, value]) => {
-    const address = addressOf(value);
+    const address = parseAddress(value);
     return address !== undefined && address.scheme === undefined && mayBeOwnName(name, service);
   });
 
 /** Replaces the address at which a browser reached a service, or marks one that may be such an address. */
 export function withOwnAddress(
-  draft: Draft,
+  draft: AppDraft,
   service: Service,
   variable: string,
   text: string,
@@ -83,7 +83,7 @@ export function withOwnAddress(
     const inner = withOwnAddress(draft, service, variable, quoted);
     return inner === quoted ? text : inner;
   }
-  const address = addressOf(text);
+  const address = parseAddress(text);
   if (address === undefined) return text;
   const { scheme, host, port = "80", rest } = address;
   if (pods.some(({ main }) => main.aliases.includes(host))) return text;

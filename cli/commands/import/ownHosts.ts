@@ -8,7 +8,7 @@ const ownName =
   /^(NEXT_PUBLIC_)?((APP|APPLICATION|BASE|EXTERNAL|FRONTEND|NEXTAUTH|PUBLIC|ROOT|SERVER|SITE|WEB|DEFAULT)_*)*(URL|DOMAIN(_?NAME)?|ORIGIN|FQDN|ADDRESS|HOST_?NAME|(?<=SERVER_?)NAME)$/;
 
 /** A URL, or a host with an optional port. */
-export function addressOf(text: string) {
+export function parseAddress(text: string) {
   const [, scheme, host, port, rest = ""] =
     /^(https?:\/\/)?(localhost|[a-z\d-]+(?:\.[a-z\d-]+)+)(?::(\d+))?(\/\S*)?$/i.exec(
       withoutUnset(text),
@@ -24,5 +24,5 @@ export const isOwnVariable = (variable: string, service: Service): boolean =>
 /** The hosts that the variables of a service call its own. */
 export const ownHostsOf = (service: Service): readonly string[] =>
   [...service.env].flatMap(([variable, value]) =>
-    isOwnVariable(variable, service) ? (addressOf(value)?.host ?? []) : [],
+    isOwnVariable(variable, service) ? (parseAddress(value)?.host ?? []) : [],
   );

@@ -1,10 +1,10 @@
 import { textOrEmpty } from "../../../config/values";
-import { type Address, addressesIn, addressesInFiles } from "./addresses";
+import { type ServiceAddress, addressesIn, addressesInFiles } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";
 import { endsTls, isBackend, isCache, isGluetun, isPostgres, usualPortOf } from "./roles";
 import { asList, hasFileName, isConfiguration, type Mount, type Service } from "./service";
-import { hasProxyRules, hostnamesOf, httpPortOf, routedNamesOf, webPortsOf } from "./web";
+import { hasProxyRules, entryHostnames, httpPortOf, routedNamesOf, webPortsOf } from "./web";
 
 /** The services that become one application. */
 export interface Pod {
@@ -40,18 +40,18 @@ export interface PodOptions {
   readonly proxies: readonly Service[];
 }
 
-export const programsOf = ({ main, containers, steps }: Pod): readonly Service[] => [
+export const servicesOfPod = ({ main, containers, steps }: Pod): readonly Service[] => [
   main,
   ...containers,
   ...steps,
 ];
 
 export const membersOf = (pod: Pod): readonly Service[] => [
-  ...programsOf(pod),
+  ...servicesOfPod(pod),
   ...[pod.database, pod.cache, pod.vpn].filter((service) => service !== undefined),
 ];
 
-export const labelOf = (text: string): string =>
+export const toDnsLabel = (text: string): string =>
   text
     .normalize("NFKD")
     .toLowerCase()
@@ -102,7 +102,7 @@ const waitsForEnd = ({ dependsOn }: Service, { name }: Service): boolean =>
 
 function calleesOf(
   caller: Service,
-  addresses: readonly Address[],
+  addresses: readonly ServiceAddress[],
   services: readonly Service[],
 ): readonly Service[] {
   const links = asList(caller.written["links"]).map((link) => textOrEmpty(link).split(":")[0]);
@@ -161,7 +161,7 @@ function restrictionOf(
   return isPrivate ? "Docker did not publish its proxy on all addresses" : undefined;
 }
 
-export function podsOf(
+export function groupIntoPods(
   services: readonly Service[],
   { project, domain, images, proxies }: PodOptions,
 ): readonly Pod[] {
@@ -175,7 +175,7 @@ export function podsOf(
   const callees = new Map(
     [...addresses].map(([service, named]) => [service, calleesOf(service, named, services)]),
   );
-  const addressesOf = (service: Service, among: readonly Service[]): readonly Address[] =>
+  const addressesOf = (service: Service, among: readonly Service[]): readonly ServiceAddress[] =>
     among.flatMap((caller) => addresses.get(caller) ?? []).filter((one) => one.service === service);
   const proxyOf = (service: Service): Service | undefined =>
     isBackend(service) ? undefined : proxies.find((proxy) => callees.get(proxy)?.includes(service));
@@ -229,12 +229,12 @@ export function podsOf(
           main.written["network_mode"] !== "host"));
     const port = hasPort ? http.port : undefined;
 
-    const own = labelOf(main.name);
+    const own = toDnsLabel(main.name);
     const isNamed = own.includes(project) || (isEntry && !genericName.test(own));
     const wanted = isNamed ? own : isEntry && !taken.has(project) ? project : `${project}-${own}`;
-    const name = takeName(labelOf(wanted), taken);
+    const name = takeName(toDnsLabel(wanted), taken);
     const hostnames =
-      isVisited && (port !== undefined || isUnknown) ? hostnamesOf(main, name, domain) : [];
+      isVisited && (port !== undefined || isUnknown) ? entryHostnames(main, name, domain) : [];
     const restriction = restrictionOf(main, proxy, proxies);
     return {
       name,

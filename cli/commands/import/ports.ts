@@ -2,8 +2,8 @@ import { marked } from "../../../config/checks/markedValues";
 import { cachePort } from "../../../config/planning/appContainers";
 import { addressesIn, addressesInFiles } from "./addresses";
 import type { Entries } from "./composeFile";
-import type { Draft } from "./draft";
-import { labelOf, membersOf, type Pod, programsOf } from "./pods";
+import type { AppDraft } from "./draft";
+import { toDnsLabel, membersOf, type Pod, servicesOfPod } from "./pods";
 import { isBackend, usualPortOf } from "./roles";
 import type { Port, Service } from "./service";
 import { httpPortOf, routedNamesOf, webPortsOf } from "./web";
@@ -11,7 +11,7 @@ import { httpPortOf, routedNamesOf, webPortsOf } from "./web";
 /* The ports of an application besides its HTTP port. */
 
 /** The other containers that browsers reached, with their ports. */
-const otherPagesOf = ({ pod, images }: Draft) =>
+const otherPagesOf = ({ pod, images }: AppDraft) =>
   pod.containers.flatMap((service) => {
     const isReached =
       routedNamesOf(service).length > 0 ||
@@ -20,10 +20,10 @@ const otherPagesOf = ({ pod, images }: Draft) =>
     return isReached && pod.port !== undefined && port !== undefined ? [{ service, port }] : [];
   });
 
-export const routesOf = (draft: Draft): Entries =>
+export const routesOf = (draft: AppDraft): Entries =>
   Object.fromEntries(
     otherPagesOf(draft).map(({ service, port }) => [
-      `/${labelOf(service.name)}`,
+      `/${toDnsLabel(service.name)}`,
       marked(
         `${service.name} has a port of its own. If browsers need it, write its path as this key, and ${port} as the value`,
       ),
@@ -31,7 +31,7 @@ export const routesOf = (draft: Draft): Entries =>
   );
 
 /** Whether nothing in the file connects it with another application, so that one may know it by a default name. */
-const isUnconnected = ({ pod, pods }: Draft): boolean =>
+const isUnconnected = ({ pod, pods }: AppDraft): boolean =>
   pods.length > 1 &&
   pods.every((other) => other === pod || other.main.image !== pod.main.image) &&
   pod.callees.length === 0 &&
@@ -39,7 +39,7 @@ const isUnconnected = ({ pod, pods }: Draft): boolean =>
   pod.hostnames.length === 0;
 
 /** The question for an application that others may call, and that has no port. */
-function missingPortOf(draft: Draft): string | undefined {
+function missingPortOf(draft: AppDraft): string | undefined {
   const { pod, pods } = draft;
   const isCalled = pods.some(({ callees }) => callees.includes(pod.main));
   if (isCalled) return "it has no address until you write the port that its callers use";
@@ -51,7 +51,7 @@ function missingPortOf(draft: Draft): string | undefined {
 }
 
 /** No port is opened to the internet unasked: behind a router, a published port of Docker is not public. */
-export function portsOf(draft: Draft): readonly (Entries | string)[] {
+export function portsOf(draft: AppDraft): readonly (Entries | string)[] {
   const { pod, pods } = draft;
   const pages = [pod.port, ...otherPagesOf(draft).map(({ port }) => port)];
   const isHttp = ({ port, protocol }: Port): boolean => pages.includes(port) && protocol === "tcp";
@@ -94,7 +94,7 @@ export function portsOf(draft: Draft): readonly (Entries | string)[] {
 function listenersOf(service: Service, pods: readonly Pod[]): readonly number[] {
   const all = pods.flatMap(membersOf);
   const called = pods
-    .flatMap(programsOf)
+    .flatMap(servicesOfPod)
     .flatMap((caller) => [...addressesIn(caller, all), ...addressesInFiles(caller, all)])
     .flatMap((address) => (address.service === service ? (address.port ?? []) : []));
   const own = service.ports.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
@@ -102,7 +102,7 @@ function listenersOf(service: Service, pods: readonly Pod[]): readonly number[] 
 }
 
 /** The containers of a pod share one address. @returns the marked `port` of each that has the port of another */
-export function clashesOf(draft: Draft): ReadonlyMap<Service, string> {
+export function clashesOf(draft: AppDraft): ReadonlyMap<Service, string> {
   const { pod, pods } = draft;
   const users = new Map<number, Service>(pod.port === undefined ? [] : [[pod.port, pod.main]]);
   if (pod.cache !== undefined) users.set(cachePort, pod.cache);

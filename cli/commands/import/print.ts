@@ -97,7 +97,7 @@ function linesOf({
 }
 
 /** The entries as a list without indentation, each with its comments. */
-export const entryLines = ({ apps }: Translation): readonly string[] =>
+export const entryListLines = ({ apps }: Translation): readonly string[] =>
   apps.flatMap((app, index) => [...(index > 0 ? [""] : []), ...linesOf(app)]);
 
 /** The comments on the compose file as a whole. */
@@ -134,7 +134,7 @@ export function remarkLines({ apps, notes, managedKeys }: Translation): readonly
 export function printed(translation: Translation): string {
   const key = translation.apps.length === 0 ? [] : ["hybrid:apps:"];
   return indentedLines(
-    [...remarkLines(translation), ...key, ...indentedLines(entryLines(translation), 2)],
+    [...remarkLines(translation), ...key, ...indentedLines(entryListLines(translation), 2)],
     2,
   ).join("\n");
 }

@@ -8,7 +8,7 @@ import {
   isSample,
   isSecretVariable,
 } from "./passwords";
-import { type Pod, programsOf, takeName } from "./pods";
+import { type Pod, servicesOfPod, takeName } from "./pods";
 import { isBackend } from "./roles";
 import type { Service } from "./service";
 import { unsetIn, withoutUnset } from "./variables";
@@ -81,7 +81,7 @@ export class Secrets {
   private readonly distinctive: readonly string[];
 
   public constructor(pods: readonly Pod[], { variables, keepsValues, takenKeys }: SecretOptions) {
-    const services = pods.flatMap(programsOf);
+    const services = pods.flatMap(servicesOfPod);
     this.keepsValues = keepsValues;
     this.configKeys = new Set(takenKeys);
     this.uses = services.flatMap(usesOf);

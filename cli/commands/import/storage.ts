@@ -4,15 +4,15 @@ import { marked } from "../../../config/checks/markedValues";
 import { valueAt } from "../../../config/values";
 import { shellWord } from "../../base/terminal/shell";
 import { dataDirectoryOf } from "./container";
-import type { Draft } from "./draft";
-import { isBelow, isOfHost, labelOf, programsOf, takeName } from "./pods";
+import type { AppDraft } from "./draft";
+import { isBelow, isOfHost, toDnsLabel, servicesOfPod, takeName } from "./pods";
 import { variableNameOf } from "./secrets";
 import { grantsOf, hasFileName, isConfiguration, type Mount, type Service } from "./service";
 import { isFile, shown } from "./sources";
 import { withoutUnset } from "./variables";
 
 /** The keys of an application for its files and directories. */
-export interface Storage {
+export interface StorageKeys {
   readonly volumes: Record<string, number | string>;
   readonly scratch: string[];
   readonly files: Record<string, string | { readonly file: string }>;
@@ -30,10 +30,15 @@ function hostReason({ source }: Mount): string {
   return "an application cannot mount the files of its node";
 }
 
-export function storageOf(draft: Draft): Storage {
+export function storageOf(draft: AppDraft): StorageKeys {
   const { pod, compose, secrets } = draft;
-  const programs = programsOf(pod);
-  const storage: Omit<Storage, "mounts"> = { volumes: {}, scratch: [], files: {}, templates: {} };
+  const programs = servicesOfPod(pod);
+  const storage: Omit<StorageKeys, "mounts"> = {
+    volumes: {},
+    scratch: [],
+    files: {},
+    templates: {},
+  };
   const [pathsBySource, paths, copies] = [
     new Map<string, string>(),
     new Set<string>(),
@@ -153,7 +158,7 @@ export function storageOf(draft: Draft): Storage {
           secrets.addFile(
             pod,
             source,
-            `${variableNameOf(labelOf(source))}_CONTENT`,
+            `${variableNameOf(toDnsLabel(source))}_CONTENT`,
             draft.secretFiles.get(source),
           );
         storage.templates[at] = `$(${name})`;

@@ -1,10 +1,17 @@
 import path from "node:path";
 import { textOrEmpty } from "../../../config/values";
 import type { ComposeFile, Entries } from "./composeFile";
-import type { Draft } from "./draft";
+import type { AppDraft } from "./draft";
 import { entryOf } from "./entry";
 import { leftOverOfFile, noteLeftOver } from "./leftOver";
-import { labelOf, membersOf, type Pod, type PodOptions, podsOf, programsOf } from "./pods";
+import {
+  toDnsLabel,
+  membersOf,
+  type Pod,
+  type PodOptions,
+  groupIntoPods,
+  servicesOfPod,
+} from "./pods";
 import { readyMadeOf } from "./roles";
 import { type SecretOptions, Secrets } from "./secrets";
 import { selectServices } from "./selection";
@@ -37,7 +44,7 @@ export interface TranslationOptions
   extends
     Pick<PodOptions, "domain" | "images">,
     Omit<SecretOptions, "variables">,
-    Pick<Draft, "site" | "secretFiles"> {
+    Pick<AppDraft, "site" | "secretFiles"> {
   /** The reason for each service that Compose does not start, by its name. */
   readonly optional: ReadonlyMap<string, string>;
 }
@@ -49,16 +56,16 @@ export function translate(
 ): Translation {
   const { site, images, secretFiles } = options;
   const directory = path.basename(path.dirname(path.resolve(compose.file)));
-  const project = labelOf(textOrEmpty(compose.content["name"]) || directory);
+  const project = toDnsLabel(textOrEmpty(compose.content["name"]) || directory);
   const { kept, proxies, omitted: replaced } = selectServices(services);
   const omitted = new Map([...replaced, ...options.optional]);
-  const pods = podsOf(kept, { ...options, project, proxies });
+  const pods = groupIntoPods(kept, { ...options, project, proxies });
   const secrets = new Secrets(pods, { ...options, variables: compose.variables });
   const managedKeys = new Set<string>();
 
   const appOf = (pod: Pod): ImportedApp => {
     const notes = new Set<string>();
-    const draft: Draft = {
+    const draft: AppDraft = {
       compose,
       pod,
       pods,
@@ -70,14 +77,14 @@ export function translate(
       note: ({ name }, key, reason) => notes.add(`${name}${key && `.${key}`}: ${reason}`),
     };
     const entry = entryOf(draft);
-    for (const service of programsOf(pod)) {
+    for (const service of servicesOfPod(pod)) {
       for (const key of noteLeftOver(draft, service)) managedKeys.add(key);
     }
     const own = [...secrets.of(pod)];
     return {
       pod,
       entry,
-      readyMade: programsOf(pod).map(readyMadeOf).find(Boolean),
+      readyMade: servicesOfPod(pod).map(readyMadeOf).find(Boolean),
       notes: [...notes],
       givenSecrets: own.flatMap(([variable, secret]) =>
         "config" in secret && !secrets.values.has(secret.config)

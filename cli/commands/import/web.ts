@@ -1,5 +1,5 @@
 import { textOrEmpty, valueAt } from "../../../config/values";
-import type { Address } from "./addresses";
+import type { ServiceAddress } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";
 import { endsTls, isUsualHttpPort, mayBeHttp, readyMadeOf } from "./roles";
@@ -43,7 +43,7 @@ export const webPortsOf = ({ ports }: Service): readonly Port[] =>
   );
 
 /** The ports to which the compose file itself sends HTTP. */
-function provenPorts(service: Service, calls: readonly Address[]): readonly number[] {
+function provenPorts(service: Service, calls: readonly ServiceAddress[]): readonly number[] {
   const test = asList(valueAt(service.written, "healthcheck", "test"))
     .map(textOrEmpty)
     .join(" ");
@@ -63,7 +63,7 @@ function provenPorts(service: Service, calls: readonly Address[]): readonly numb
 export function httpPortOf(
   service: Service,
   image: ImageFacts | undefined,
-  calls: readonly Address[],
+  calls: readonly ServiceAddress[],
 ): HttpPort {
   const [ofProxy] = [
     ...labelValues(service, /^traefik\.http\.services\..*\.server\.port$/),
@@ -105,7 +105,7 @@ export function httpPortOf(
 }
 
 /** The host names of an entry: that which the program already has below the domain, or else a new one. */
-export function hostnamesOf(
+export function entryHostnames(
   service: Service,
   name: string,
   domain: string | undefined,

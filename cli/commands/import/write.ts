@@ -11,7 +11,7 @@ import type { StackContext } from "../../stack/context";
 import { selectStack } from "../../stack/selectStack";
 import { writeAtomically } from "../../base/files/atomicFile";
 import { encrypted } from "./encryption";
-import { compact, entryLines, remarkLines } from "./print";
+import { compact, entryListLines, remarkLines } from "./print";
 import { asList } from "./service";
 import { withAdditions } from "../../stack/project/stackEdit";
 import type { Translation } from "./translate";
@@ -74,7 +74,7 @@ export class TargetStack {
     const entries = translation.apps.map(({ entry }) => compact(entry));
     const text = withAdditions(file, {
       entries,
-      lines: [...remarkLines(translation), ...entryLines(translation)],
+      lines: [...remarkLines(translation), ...entryListLines(translation)],
       secrets: await encrypted(this.#context, file, values),
     });
     if (text === undefined) {

@@ -16,7 +16,7 @@ import { askBackup } from "./backup";
 import { Draft, unfinishedStacks } from "./draft";
 import { Interview, type Setting } from "../../deploy/interview/interview";
 import { createFile, isTaken } from "../../base/files/newFile";
-import { writeBackupSettings, writeProject } from "../../deploy/interview/project";
+import { writeBackupSettings, writeProjectFiles } from "../../deploy/interview/project";
 import { showSetup } from "../../deploy/interview/proxmoxAccount";
 import { flagOf, type QuestionKey, questions, shapes } from "../../deploy/interview/questions";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";
@@ -108,7 +108,7 @@ async function writeTrial(
   await applyTrialOptions(interview, document, stack);
   const text = document.text(directory);
   parseSettings(text, stack, dialog.warn, directory, features);
-  const { todos } = writeProject(directory);
+  const { todos } = writeProjectFiles(directory);
   createFile(path.join(directory, stackFileOf(stack)), text);
   dialog.show(trialSummaryOf(stack, todos));
 }
@@ -165,7 +165,7 @@ interface Project {
 /** Writes the files without which Pulumi does not run, and chooses the backend. */
 async function openProject(interview: Interview, request: InitRequest): Promise<Project> {
   const { directory, interruption } = request;
-  const { todos } = writeProject(directory);
+  const { todos } = writeProjectFiles(directory);
   const backend = await askBackend(interview, directory);
   return {
     todos,
@@ -240,7 +240,7 @@ async function resume(request: InitRequest, draft: Draft): Promise<void> {
 
 /** For a stack file that was copied into a new project. Its state exists elsewhere, so no stack is created. */
 function completeProject({ directory, dialog }: InitRequest, stack: string): void {
-  const { created, todos } = writeProject(directory);
+  const { created, todos } = writeProjectFiles(directory);
   const wrote = created.length === 0 ? "No file is missing." : `Wrote ${created.join(", ")}.`;
   dialog.show([`${stackFileOf(stack)} exists, and was kept. ${wrote}`, ...todos]);
 }

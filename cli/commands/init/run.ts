@@ -1,35 +1,15 @@
-import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
-import { initProject } from "./initProject";
 import { findProject } from "../../deploy/interview/project";
-import type { Options } from "../../deploy/interview/questions";
+import type { AnswerOptions } from "../../deploy/interview/questions";
+import type { Invocation } from "../../stack/command";
+import { initProject } from "./initProject";
 
-export async function run({
-  directory: typedIn,
-  options,
-  interruption,
-  terminal,
-  prepare,
-  hetzner,
-  proxmox,
-}: Invocation<Options>): Promise<number> {
-  const directory = findProject(typedIn);
-  const installPulumi = async (): Promise<NodeJS.ProcessEnv> => {
-    await prepare({ tools: ["pulumi"] });
-    return process.env;
-  };
+export async function run(invocation: Invocation<AnswerOptions>): Promise<number> {
+  const { options, interruption, terminal, open, prepare } = invocation;
+  const directory = findProject(invocation.directory);
   const dialog = await terminal.dialog();
   try {
-    await initProject({
-      directory,
-      dialog,
-      options,
-      env: process.env,
-      interruption,
-      installPulumi,
-      hetzner,
-      proxmox,
-    });
+    await initProject({ directory, dialog, options, env: process.env, interruption, open, prepare });
   } catch (error) {
     if (!interruption.aborted) throw error;
     throw new Error("Interrupted. Run 'hybrid init' again to go on.", { cause: error });

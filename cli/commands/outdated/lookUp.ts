@@ -11,7 +11,7 @@ import { newerTags } from "./newer";
 import type { Pin } from "./pins";
 import { contact, listTags } from "./tagList";
 
-export interface Result extends Pick<Pin, "app" | "container" | "path" | "image"> {
+export interface PinResult extends Pick<Pin, "app" | "container" | "path" | "image"> {
   /** `unordered`: its tag is no version. `unknown`: the registry gave no list. */
   readonly state: "current" | "outdated" | "unordered" | "unknown";
   /** The versions are written as the key of `path` takes them. */
@@ -84,7 +84,7 @@ export async function lookUp(
   pins: readonly Pin[],
   registries: Registries,
   onProgress: (done: number) => void = () => undefined,
-): Promise<readonly Result[]> {
+): Promise<readonly PinResult[]> {
   const ordered = pins.filter(({ image }) => releaseOf(tagOf(image)) !== undefined);
   const failures = await unreachable(ordered, registries);
   const lists = new Map<string, Promise<ReadonlySet<string>>>();
@@ -103,7 +103,7 @@ export async function lookUp(
     lists.set(key, list);
     return list;
   };
-  const resultOf = async (pin: Pin): Promise<Result> => {
+  const resultOf = async (pin: Pin): Promise<PinResult> => {
     const { app, container, path, image } = pin;
     const written = (tag: string): string =>
       path.endsWith(".version") ? imageVersion(`${repositoryOf(image)}:${tag}`) : tag;
@@ -125,7 +125,7 @@ export async function lookUp(
       return { ...known, state: "unknown", reason: messageOf(error) };
     }
   };
-  const results: Result[] = [];
+  const results: PinResult[] = [];
   const waiting = pins.entries();
   let done = 0;
   const work = async (): Promise<void> => {

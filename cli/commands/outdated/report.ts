@@ -1,24 +1,24 @@
 import { table } from "../../base/terminal/table";
-import type { Result } from "./lookUp";
+import type { PinResult } from "./lookUp";
 
-const nameOf = ({ app, container }: Result): string =>
+const nameOf = ({ app, container }: PinResult): string =>
   container === undefined ? app : `${app} (${container})`;
 
-const keyOf = ({ path }: Result): string => `hybrid:${path}`;
+const keyOf = ({ path }: PinResult): string => `hybrid:${path}`;
 
 const section = (title: string, rows: readonly (readonly string[])[]): readonly string[] =>
   rows.length === 0 ? [] : [`${title}\n${table(rows)}`];
 
 /** The next major version, and the later ones. */
-function majorCells({ version, majors: [next, ...later] = [] }: Result): readonly string[] {
+function majorCells({ version, majors: [next, ...later] = [] }: PinResult): readonly string[] {
   const listed = later.length > 2 ? [later[0], "…", later.at(-1)] : later;
   return [`${version} → ${next}${later.length === 0 ? "" : `, then ${listed.join(", ")}`}`];
 }
 
 /** The results by what the owner can do about them. */
-export function outdatedReport(results: readonly Result[]): string {
+export function outdatedReport(results: readonly PinResult[]): string {
   if (results.length === 0) return "hybrid:apps has no application with an image.";
-  const inState = (wanted: Result["state"]): readonly Result[] =>
+  const inState = (wanted: PinResult["state"]): readonly PinResult[] =>
     results.filter(({ state }) => state === wanted);
   const [current, outdated] = [inState("current"), inState("outdated")];
   const hasDigest = outdated.some(({ image }) => image.includes("@"));

@@ -91,7 +91,10 @@ async function runPreview(
  *
  * @returns the exit code of `pulumi preview`
  */
-export async function livePreview(context: Context, options: readonly string[]): Promise<number> {
+export async function previewRunningStack(
+  context: Context,
+  options: readonly string[],
+): Promise<number> {
   const { directory: root, terminal, state } = context;
   const stack = path.basename(context.stack);
   const written = readStackFile(root, stack);

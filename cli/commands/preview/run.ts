@@ -3,7 +3,7 @@ import { packageDirectory } from "../../../config/root";
 import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
-import { livePreview, offlinePreview } from "./previewStack";
+import { previewRunningStack, offlinePreview } from "./previewStack";
 
 type Options = Readonly<Record<"live" | "diff" | "json" | "skipTypes", boolean>>;
 
@@ -13,7 +13,10 @@ export async function timedPreview(invocation: Invocation<Options>): Promise<num
   const flags = (["diff", "json"] as const).flatMap((name) => (options[name] ? `--${name}` : []));
   checkPolicyConfigFiles(args);
   const start = performance.now();
-  const code = await (options.live ? livePreview : offlinePreview)(invocation, [...flags, ...args]);
+  const code = await (options.live ? previewRunningStack : offlinePreview)(invocation, [
+    ...flags,
+    ...args,
+  ]);
   const seconds = (performance.now() - start) / 1_000;
   // Standard output can be JSON for another program. A rejected preview ends with its findings.
   if (code === 0) terminal.note(`preview of ${stack}: ${seconds.toFixed(1)} s`);

@@ -5,7 +5,7 @@ import { UsageError } from "../../base/command/exitCodes";
 import { UnavailableError } from "../../base/unavailableError";
 import { InvalidAnswer, listIn, withoutPadding } from "./answers";
 import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
-import { flagOf, type Options, type QuestionKey, questions } from "./questions";
+import { flagOf, type AnswerOptions, type QuestionKey, questions } from "./questions";
 
 /** Keeps answers for the next run. */
 export interface Memory {
@@ -15,7 +15,7 @@ export interface Memory {
 
 export interface Setting {
   readonly dialog: Dialog;
-  readonly options: Options;
+  readonly options: AnswerOptions;
   readonly env: NodeJS.ProcessEnv;
   readonly interruption: AbortSignal;
 }

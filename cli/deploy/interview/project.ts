@@ -63,7 +63,7 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
 }
 
 /** Writes the files of a project that are missing. A clone has its own. */
-export function writeProject(directory: string): Written {
+export function writeProjectFiles(directory: string): Written {
   if (directory === packageDirectory) return { created: [], todos: [] };
   const files = Object.entries(projectFiles);
   const created = files.filter(([name, text]) => createFile(path.join(directory, name), text));

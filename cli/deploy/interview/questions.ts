@@ -231,7 +231,7 @@ export type QuestionKey = keyof typeof table;
 export const questions: Readonly<Record<QuestionKey, Question>> = table;
 
 /** The values of the options. A switch is `true` or `false`. */
-export type Options = Readonly<
+export type AnswerOptions = Readonly<
   Partial<Record<QuestionKey | "defaults", string | boolean | undefined>>
 >;
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { askBackup } from "../../../cli/commands/init/backup";
 import { Interview } from "../../../cli/deploy/interview/interview";
-import type { Options } from "../../../cli/deploy/interview/questions";
+import type { AnswerOptions } from "../../../cli/deploy/interview/questions";
 import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
@@ -21,7 +21,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-async function settingsFor(options: Options) {
+async function settingsFor(options: AnswerOptions) {
   const interview = new Interview({
     dialog: { say: jest.fn(), show: jest.fn(), warn: jest.fn() },
     options: { backupBucket: "all", ...options },
@@ -46,7 +46,7 @@ it("takes the root of a NAS from a file, which reaches the backups", async () =>
   expect(cluster.etcd.snapshots?.ca).toContain("BEGIN CERTIFICATE");
 });
 
-it.each<[Options, string]>([
+it.each<[AnswerOptions, string]>([
   [{ backupEndpoint: "https://nas.lan/all" }, "expected a URL without a path"],
   [{ backupEndpoint: "https://me:secret@nas.lan" }, "expected a URL without user, password"],
   [{ backupEndpoint: "nas.lan", backupCaFile: "nas.key" }, "got a private key"],

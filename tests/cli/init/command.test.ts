@@ -9,7 +9,7 @@ import { Stacks } from "../../../cli/deploy/interview/backend";
 import { Draft } from "../../../cli/commands/init/draft";
 import { initProject } from "../../../cli/commands/init/initProject";
 import { findProject, writeBackupSettings } from "../../../cli/deploy/interview/project";
-import type { Options } from "../../../cli/deploy/interview/questions";
+import type { AnswerOptions } from "../../../cli/deploy/interview/questions";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import { outputOf } from "../../../config/processes";
 import { runPulumi } from "../../../config/pulumi/process";
@@ -36,7 +36,7 @@ const files = (): Readonly<Record<string, string>> =>
   );
 
 /** Runs the command in this process, without a terminal. @returns what it printed */
-async function init(options: Options, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+async function init(options: AnswerOptions, variables: NodeJS.ProcessEnv = {}): Promise<string> {
   const lines: string[] = [];
   const say = (...texts: readonly string[]): void => void lines.push(...texts);
   const { directory } = world();

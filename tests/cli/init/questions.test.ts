@@ -3,7 +3,7 @@ import type { Prompts } from "../../../cli/base/terminal/dialog";
 import { answers, freeAddresses } from "../../../cli/commands/init/freeAddresses";
 import { Interview } from "../../../cli/deploy/interview/interview";
 import { endpointIn } from "../../../cli/deploy/interview/proxmoxAccount";
-import { type Options, questions, shapes } from "../../../cli/deploy/interview/questions";
+import { type AnswerOptions, questions, shapes } from "../../../cli/deploy/interview/questions";
 import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { placeholderProblems } from "../../../config/checks/placeholders";
 import { parseSettings } from "../../../config/stackSettings";
@@ -30,7 +30,7 @@ import { fakeContext, hetznerAt } from "../../support/runHybrid";
 const world = useWorld();
 
 interface Run {
-  readonly options?: Options;
+  readonly options?: AnswerOptions;
   readonly env?: NodeJS.ProcessEnv;
   readonly prompts?: Prompts;
   readonly stack?: string;
@@ -62,7 +62,7 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
 }
 
 /** Without a terminal, with all values that have no default. */
-const script = (shape: string, options: Options = {}, rest: Run = {}) =>
+const script = (shape: string, options: AnswerOptions = {}, rest: Run = {}) =>
   ask(shape, {
     ...rest,
     options: { proxmox: world().proxmox, email: "me@mine.test", defaults: true, ...options },
@@ -127,9 +127,9 @@ it.each(Object.entries({ "one-vps": 3, vps: 3, "one-vm": 4, home: 4, entry: 5, h
 describe("the suggestions in the stack file", () => {
   const env = { CLOUDFLARE_API_TOKEN: "cloudflare-token" };
   const domain = "my-domain.net";
-  const answers: readonly Options[] = [{}, { domain }, { domain, dns: "cloudflare" }];
+  const answers: readonly AnswerOptions[] = [{}, { domain }, { domain, dns: "cloudflare" }];
 
-  async function uncommented(shape: string, options: Options) {
+  async function uncommented(shape: string, options: AnswerOptions) {
     const { document } = await script(shape, options, { env });
     const text = document
       .text(world().directory)
@@ -394,7 +394,7 @@ describe("typed text", () => {
     });
   });
 
-  it.each<[string, Options, string]>([
+  it.each<[string, AnswerOptions, string]>([
     ["one-vm", { email: "me@example.org" }, "--email: expected an address of your own"],
     ["one-vm", { email: "a: {b}\n#" }, "--email: expected an e-mail address"],
     ["one-vm", { domain: "*.mine.test" }, "--domain: expected a domain"],

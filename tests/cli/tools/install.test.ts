@@ -11,7 +11,7 @@ import { zipSync } from "fflate";
 import { Progress } from "../../../cli/base/terminal/progress";
 import { redirectTarget } from "../../../cli/base/http/redirect";
 import { install } from "../../../cli/base/tools/install";
-import type { Machine } from "../../../cli/base/tools/platform";
+import type { Platform } from "../../../cli/base/tools/platform";
 import { drillToolOf, programsOf, type ToolName, toolOf } from "../../../cli/base/tools/recipes";
 import { root } from "../../../config/root";
 import { minorOf, talosctlFor } from "../../../config/versions";
@@ -144,9 +144,9 @@ const spellings = {
 
 type MachineName = keyof typeof spellings;
 
-function machineOf(name: string): Machine {
+function machineOf(name: string): Platform {
   const [platform, processor] = name.split("-");
-  return { platform, arch: processor } as Machine;
+  return { platform, arch: processor } as Platform;
 }
 
 function releasesFor(machine: MachineName): readonly Parameters<typeof publish>[] {
