@@ -7,7 +7,6 @@ import { UsageError } from "../../base/command/exitCodes";
 import { labStack } from "../../stack/selectStack";
 import { folderFindings } from "../../health/doctor/bucket";
 import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
-import { createContext } from "../../stack/createContext";
 import { runChecks } from "../../health/checks/runChecks";
 import { InvalidAnswer, parseAnswer } from "../../deploy/interview/answers";
 import { applyTrialOptions, askCluster } from "./askCluster";
@@ -24,11 +23,7 @@ import { StackDocument } from "./stackDocument";
 import { summaryOf, trialSummaryOf } from "./summary";
 import { extended, type StackContext } from "../../stack/context";
 
-export interface InitRequest extends Setting, Pick<StackContext, "hetzner" | "proxmox"> {
-  readonly directory: string;
-  /** Installs the Pulumi CLI. @returns the environment that finds it */
-  readonly installPulumi: () => Promise<NodeJS.ProcessEnv>;
-}
+export type InitRequest = Setting & Pick<StackContext, "directory" | "open" | "prepare">;
 
 const stackFileOf = (stack: string): string => `Pulumi.${stack}.yaml`;
 
@@ -122,16 +117,15 @@ async function askStackFile(
   const { directory, dialog } = request;
   const { stack, cipher } = draft;
   const interview = new Interview(request, draft);
+  const opened = request.open({ directory, stack });
   const secrets = {
-    ...(await askCluster(interview, document, stack, request)),
+    ...(await askCluster(interview, document, stack, opened)),
     ...(await askBackup(interview, document, directory)),
   };
   const values = { ...secrets, ...(await generateSealingKeys()) };
   const text = document.text(directory, { values, cipher });
   const settings = parseSettings(text, stack, dialog.warn, directory, features);
-  const context = extended(createContext(directory, stack, settings), {
-    secrets: () => Promise.resolve(values),
-  });
+  const context = extended(opened, { settings, secrets: () => Promise.resolve(values) });
   // The stack has no state yet.
   const bucket = {
     name: "bucket",
@@ -164,13 +158,11 @@ interface Project {
 
 /** Writes the files without which Pulumi does not run, and chooses the backend. */
 async function openProject(interview: Interview, request: InitRequest): Promise<Project> {
-  const { directory, interruption } = request;
+  const { directory } = request;
   const { todos } = writeProjectFiles(directory);
   const backend = await askBackend(interview, directory);
-  return {
-    todos,
-    stacks: new Stacks(backend, directory, await request.installPulumi(), interruption),
-  };
+  await request.prepare({ tools: ["pulumi"] });
+  return { todos, stacks: new Stacks(backend, request.open({ directory })) };
 }
 
 /** Each step can run again, and the draft is removed last. */

@@ -9,7 +9,15 @@ export async function run(invocation: Invocation<AnswerOptions>): Promise<number
   const directory = findProject(invocation.directory);
   const dialog = await terminal.dialog();
   try {
-    await initProject({ directory, dialog, options, env: process.env, interruption, open, prepare });
+    await initProject({
+      directory,
+      dialog,
+      options,
+      env: process.env,
+      interruption,
+      open,
+      prepare,
+    });
   } catch (error) {
     if (!interruption.aborted) throw error;
     throw new Error("Interrupted. Run 'hybrid init' again to go on.", { cause: error });

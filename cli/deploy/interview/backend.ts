@@ -2,12 +2,13 @@ import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
 import { formatValue } from "../../../config/problem";
-import { PulumiCli } from "../../../config/pulumi/cli";
+import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { PulumiError } from "../../../config/pulumi/error";
 import { pulumiHome, userDirectory } from "../../../config/pulumiHome";
 import { parseYaml } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { shellWord } from "../../base/terminal/shell";
+import type { StackContext } from "../../stack/context";
 import { InvalidAnswer } from "./answers";
 import type { Interview } from "./interview";
 
@@ -111,9 +112,7 @@ export const describeBackend = ({ url, isLocal }: Backend): readonly string[] =>
 export class Stacks {
   public constructor(
     public readonly backend: Backend,
-    private readonly directory: string,
-    private readonly env: NodeJS.ProcessEnv,
-    private readonly signal: AbortSignal,
+    private readonly context: Pick<StackContext, "pulumi" | "interruption">,
   ) {}
 
   public async names(): Promise<readonly string[]> {
@@ -132,7 +131,7 @@ export class Stacks {
   }
 
   #pulumi(variables: NodeJS.ProcessEnv = {}): PulumiCli {
-    const { backend, directory: cwd, env, signal } = this;
+    const { backend, context } = this;
     const url = shown(backend.url);
     const explain = ({ reason }: PulumiError): Error => {
       const cause = reason.replace(/^error: /, "").replaceAll(backend.url, url);
@@ -140,6 +139,7 @@ export class Stacks {
         `${url}: ${cause}\nFix: make 'pulumi login ${shellWord(url)}' work, or run 'hybrid init --backend local'`,
       );
     };
-    return new PulumiCli({ cwd, env: { ...env, ...variables }, signal, explain });
+    const env = { ...process.env, ...variables };
+    return context.pulumi.with({ stack: undefined, env, signal: context.interruption, explain });
   }
 }

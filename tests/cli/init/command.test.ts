@@ -5,9 +5,9 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { parse } from "yaml";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { loadBackupSettings } from "../../../cli/backups/state/settings";
+import { optionWords } from "../../../cli/commandLine/alias";
 import { Stacks } from "../../../cli/deploy/interview/backend";
 import { Draft } from "../../../cli/commands/init/draft";
-import { initProject } from "../../../cli/commands/init/initProject";
 import { findProject, writeBackupSettings } from "../../../cli/deploy/interview/project";
 import type { AnswerOptions } from "../../../cli/deploy/interview/questions";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
@@ -20,7 +20,7 @@ import { fillToolCache } from "../../support/toolCache";
 import { VendorStub } from "../doctor/vendorStub";
 import { keys, Pty } from "./pty";
 import { tokens, useWorld } from "./vendors";
-import { fakeContext, hetznerAt } from "../../support/runHybrid";
+import { runHybrid } from "../../support/runHybrid";
 
 const world = useWorld();
 
@@ -35,23 +35,22 @@ const files = (): Readonly<Record<string, string>> =>
       .map((name) => [name, read(name)]),
   );
 
-/** Runs the command in this process, without a terminal. @returns what it printed */
+/** Runs the command in this process, without a terminal. @returns what it printed @throws Error with the message of a refusal */
 async function init(options: AnswerOptions, variables: NodeJS.ProcessEnv = {}): Promise<string> {
-  const lines: string[] = [];
-  const say = (...texts: readonly string[]): void => void lines.push(...texts);
-  const { directory } = world();
-  const env = { ...world().env, PATH: path.join(root, ".tools", "bin"), ...variables };
-  await initProject({
-    directory,
-    options,
-    env,
-    dialog: { say, warn: say, show: (some) => void lines.push(...some) },
-    interruption: new AbortController().signal,
-    installPulumi: () => Promise.resolve(env),
-    hetzner: hetznerAt(world().hetzner),
-    proxmox: fakeContext().proxmox,
-  });
-  return lines.join("\n");
+  const flags = Object.entries(options).map(
+    ([key, value]) =>
+      [key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), value] as const,
+  );
+  const { code, output, stderr } = await runHybrid(
+    ["init", ...optionWords(Object.fromEntries(flags))],
+    {
+      directory: world().directory,
+      env: { ...world().env, PATH: `${path.join(root, ".tools", "bin")}:/usr/bin`, ...variables },
+      programs: { pulumi: "real", rclone: "real" },
+    },
+  );
+  if (code !== 0) throw new Error(stderr.trimEnd());
+  return output;
 }
 
 afterEach(() => jest.restoreAllMocks());
