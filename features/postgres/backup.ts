@@ -1,24 +1,16 @@
 import { bucketFiles } from "../../cli/backups/data/bucketFiles";
-import type {
-  Backup,
-  BackupContext,
-  Holder,
-  HolderSearch,
-  Log,
-} from "../../cli/backups/data/holder";
+import type { Backup, BackupContext, Holder, HolderSearch } from "../../cli/backups/data/holder";
 import { nameOf } from "../../cli/stack/cluster/objects";
-import { readObject } from "../../cli/stack/cluster/apiObjects";
-import { ensureTools } from "../../cli/base/tools/ensureTools";
 import type { BucketSettings } from "../../config/bucketSchema";
-import { type Json, objectsAt, textAt } from "../../config/json";
+import { type Json, textAt } from "../../config/json";
 import { barmanApi, folderOf, inPrimary, storeName, storeSpec } from "./backups";
 import { backUp } from "./baseBackup";
 import { type Cluster, clustersOf } from "./clusters";
-import { cnpgApi, namespace } from "./databases";
+import { cnpgApi } from "./databases";
 import { archiveNow, recoveryName, type Source } from "./recovery";
 import { createCopies, dropCopies, swapCopies, withRecovery } from "./restore";
 import type { Postgres } from "./schema";
-import { Session } from "./session";
+import { pathOf, Session } from "./session";
 
 interface Archive {
   readonly context: BackupContext;
@@ -46,10 +38,6 @@ async function baseBackups(
 /** @param cluster lists the databases of this holder; none for the cluster itself */
 function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
   const { context, own, bucket, store } = archive;
-  const sessionWith = async (log: Log): Promise<Session> => {
-    await ensureTools(["kubectl"], context.interruption);
-    return new Session(context.cluster, context.interruption, log);
-  };
   const sourceAt = ({ time }: Backup): Source => ({
     bucket,
     time: new Date(time),
@@ -69,14 +57,14 @@ function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
     isContinuous: true,
     list: () => baseBackups(archive, cluster),
     backUp: async (log) => {
-      const session = await sessionWith(log);
+      const session = new Session(context, log);
       await backUp(session, cluster);
       await flush(session);
     },
     flush: async (log) =>
-      textAt(store, ...window) === "" ? holder.backUp(log) : flush(await sessionWith(log)),
+      textAt(store, ...window) === "" ? holder.backUp(log) : flush(new Session(context, log)),
     test: async (backup, log) => {
-      const session = await sessionWith(log);
+      const session = new Session(context, log);
       await archiveNow(session, cluster);
       await withRecovery(session, cluster, own, sourceAt(backup), async () => {
         log("reading every table …");
@@ -90,7 +78,7 @@ function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
   return {
     ...holder,
     prepareRestore: async ({ backup, log }) => {
-      const session = await sessionWith(log);
+      const session = new Session(context, log);
       await archiveNow(session, cluster);
       await createCopies(session, cluster, own, sourceAt(backup));
       return {
@@ -122,19 +110,16 @@ async function find(context: BackupContext, owner?: string): Promise<readonly Ho
     )
     .filter(([name]) => name === (owner ?? name));
   if (bucket === undefined || wanted.length === 0) return [];
-  const read = (api: string, resource: string): Promise<Json> =>
-    readObject(context.cluster, `/apis/${api}/namespaces/${namespace}/${resource}`);
-  const store = await read(barmanApi, `objectstores/${storeName}`);
-  if (store === null) return [];
-  // KUBECONFIG may be that of another stack, whose databases would get the data of this one.
+  const store = await context.cluster.find(pathOf(barmanApi, "objectstores", storeName));
+  if (store === undefined) return [];
   const expected = storeSpec(bucket).configuration.destinationPath;
   const found = textAt(store, "spec", "configuration", "destinationPath");
   if (found !== expected) {
     throw new Error(
-      `expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: if you have changed the bucket, deploy that; otherwise unset KUBECONFIG; hybrid credentials --stack ${stack}`,
+      `expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: hybrid up --stack ${stack}`,
     );
   }
-  const deployed = objectsAt(await read(cnpgApi, "clusters"), "items").map(nameOf);
+  const deployed = (await context.cluster.list(pathOf(cnpgApi, "clusters"))).map(nameOf);
   return wanted
     .filter(([, { name }]) => deployed.includes(name))
     .map(([name, cluster]) => holderOf({ context, own, bucket, store }, cluster, name));

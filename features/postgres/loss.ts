@@ -5,7 +5,6 @@ import { type BucketContext, clusterOf, type DataContext } from "../../cli/backu
 import { apply, patch } from "../../cli/backups/loss/manifest";
 import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
 import { readObject, remove, waitUntilGone } from "../../cli/stack/cluster/apiObjects";
-import { ensureTools } from "../../cli/base/tools/ensureTools";
 import { fieldManager } from "../../config/fieldManager";
 import { type JsonObject, mergeJson, objectAt, valueAt } from "../../config/json";
 import { archiverOf, folderOf } from "./backups";
@@ -13,15 +12,12 @@ import { type Cluster, clusterObject, clustersOf } from "./clusters";
 import { cnpgApi, namespace } from "./databases";
 import { archiveNow, awaitRecovery } from "./recovery";
 import type { Postgres } from "./schema";
-import { Session } from "./session";
+import { pathOf, Session } from "./session";
 
 /*
  * A lost cluster recovers from its own archive, and continues it on a new timeline. So it keeps its folder, and every
  * earlier moment can still be restored.
  */
-
-const pathOf = (resource: string, name: string): string =>
-  `/apis/${cnpgApi}/namespaces/${namespace}/${resource}/${name}`;
 
 /** The program then takes it as its own. */
 const applyCluster = (
@@ -31,14 +27,14 @@ const applyCluster = (
   more: JsonObject = {},
 ): Promise<void> =>
   apply(context, {
-    path: pathOf("clusters", cluster.name),
+    path: pathOf(cnpgApi, "clusters", cluster.name),
     manager: fieldManager,
     object: objectAt(mergeJson(clusterObject(cluster, own) as JsonObject, more)),
   });
 
 /** No application has used it. Its volumes are retained. */
 async function removeCluster(context: DataContext, { name }: Cluster): Promise<void> {
-  const path = pathOf("clusters", name);
+  const path = pathOf(cnpgApi, "clusters", name);
   await remove(context, path, { propagationPolicy: "Foreground" });
   await waitUntilGone(context, path, `the empty cluster ${name} is not deleted`);
 }
@@ -48,7 +44,7 @@ async function applyAgain(context: DataContext, { databases }: Cluster): Promise
   const status = { observedGeneration: null, applied: null };
   for (const resource of ["databaseroles", "databases"])
     for (const { app } of databases)
-      await patch(context, `${pathOf(resource, app)}/status`, { status });
+      await patch(context, `${pathOf(cnpgApi, resource, app)}/status`, { status });
 }
 
 async function restore(
@@ -57,10 +53,9 @@ async function restore(
   own: Postgres,
   log: Log,
 ): Promise<void> {
-  await ensureTools(["kubectl"], context.interruption);
-  const session = new Session(context.cluster, context.interruption, log);
+  const session = new Session(context, log);
   const { name, parameters } = archiverOf(cluster);
-  const found = await readObject(context.cluster, pathOf("clusters", cluster.name));
+  const found = await readObject(context.cluster, pathOf(cnpgApi, "clusters", cluster.name));
   if (valueAt(found, "spec", "bootstrap", "recovery") === undefined) {
     await removeCluster(context, cluster);
     await applyCluster(context, cluster, own, {

@@ -5,15 +5,14 @@ import { list, readObject, remove } from "../../cli/stack/cluster/apiObjects";
 import { textAt } from "../../config/json";
 import { cnpgApi, databaseNameOf, namespace, ownClusterOf, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";
-import { Session } from "./session";
+import { pathOf, Session } from "./session";
 
-const clusterPath = (name: string): string =>
-  `/apis/${cnpgApi}/namespaces/${namespace}/clusters/${name}`;
+const clusterPath = (name: string): string => pathOf(cnpgApi, "clusters", name);
 
 /** Its user, with the database and the former ones that restores have left. */
 async function inSharedCluster(context: PurgeContext): Promise<readonly Leftover[]> {
   if ((await readObject(context.cluster, clusterPath(sharedCluster))) === null) return [];
-  const session = new Session(context.cluster, context.interruption);
+  const session = new Session(context);
   const sql = (statement: string) => session.sql(sharedCluster, [statement]);
   const dropping = (what: string, statement: string): Leftover => ({
     what,
@@ -43,8 +42,7 @@ async function ownCluster(context: PurgeContext): Promise<readonly Leftover[]> {
     what: `PostgreSQL instance ${name}`,
     delete: async () => {
       await remove(context, clusterPath(name));
-      const policies = `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`;
-      await remove(context, `${policies}/${name}`);
+      await remove(context, pathOf("networking.k8s.io/v1", "networkpolicies", name));
     },
   };
   const exists = (await readObject(context.cluster, clusterPath(name))) !== null;

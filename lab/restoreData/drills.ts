@@ -29,6 +29,7 @@ import { options as ofBackups } from "../backup/setup";
 import { hybrid, tenant } from "../backup/stack";
 import { ofTenant } from "../backup/workloads";
 import type { Drill } from "../drills/drill";
+import { contextOfKubeconfig } from "../drills/commandContext";
 import { becomesReady, type Context, shellOf } from "../pods/podDrill";
 import { vaultImage } from "../pods/vault";
 import { RealNodeStage } from "../realNode/stage";
@@ -133,12 +134,12 @@ const before: Drill<RealNodeStage> = {
 };
 
 /** A row that the backup of the volume does not know, and that the archive has. */
-async function addLaterRow(context: Context, { cluster }: DataContext): Promise<void> {
+async function addLaterRow(context: Context, data: DataContext): Promise<void> {
   const insert = `psql -qc "INSERT INTO notes (text) VALUES ('later')"`;
   context.check("a later row", await shellOf(context, "wiki", "deployment/wiki")(insert), "");
   context.check(
     "it is archived",
-    await archiveNow(new Session(cluster), { name: sharedCluster }),
+    await archiveNow(new Session(data), { name: sharedCluster }),
     true,
   );
 }
@@ -280,7 +281,9 @@ const node: Drill<RealNodeStage> = {
       "deployment/sql",
     )(`psql -qc "INSERT INTO notes (text) VALUES ('newer')"`);
     await hybrid(context, "backup objects");
-    await archiveNow(new Session(stage.kubeconfigFile), { name: sharedCluster });
+    await archiveNow(new Session(contextOfKubeconfig(stage.kubeconfigFile)), {
+      name: sharedCluster,
+    });
     await remember(context);
     const former = await stage.client.list("v1", "PersistentVolume");
     await context.step("the cluster is lost", () => stage.replaceCluster());

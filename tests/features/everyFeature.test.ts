@@ -127,7 +127,7 @@ describe("the list of features", () => {
 
 for (const [key, feature] of Object.entries(features)) {
   describe(`the feature ${key}`, () => {
-    it.each(["component", "rules", "doctor", "command", "purge", "backup", "loss", "up"] as const)(
+    it.each(["component", "rules", "doctor", "purge", "backup", "loss", "up"] as const)(
       "has no %s.ts without a default export",
       (name) => {
         expect(() => featureFile(key, name)).not.toThrow();

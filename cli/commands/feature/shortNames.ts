@@ -1,4 +1,4 @@
-import type { GroupDefinition } from "../../base/command/definition";
+import type { GroupDefinition, Needs } from "../../base/command/definition";
 import { type Command, defineCommand } from "../../stack/command";
 import { withSection } from "../../stack/featureCommand";
 
@@ -8,7 +8,7 @@ const common = (key: string) =>
   ({
     stack: true,
     details: `It needs the section hybrid:${key}.`,
-    needs: () => ({ tools: ["pulumi"], passphrase: "stored" }),
+    needs: (): Needs => ({ tools: ["pulumi"], passphrase: "stored" }),
   }) as const;
 
 const login = () => import("../../../features/login/command");

@@ -3,6 +3,7 @@ import path from "node:path";
 import type { JsonObject } from "../../../config/json";
 import type { Drill } from "../../../lab/drills/drill";
 import { becomesReady, type Context } from "../../../lab/pods/podDrill";
+import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
 import { download, recordedBy, upload } from "../../../lab/volumes/recordedBucket";
 import { folderOf } from "../backups";
@@ -81,7 +82,9 @@ export const recordTo = (directory: string): Drill<RealNodeStage> => ({
     context.check("rows before the base backup", await sql(samples), "");
     await backUp(context);
     context.check("rows after it", await sql(laterSamples), "");
-    await archiveNow(new Session(context.stage.kubeconfigFile), { name: sharedCluster });
+    await archiveNow(new Session(contextOfKubeconfig(context.stage.kubeconfigFile)), {
+      name: sharedCluster,
+    });
     const folder = folderOf({ name: sharedCluster, image: images.postgres });
     await download(`postgres/${folder}`, `${directory}/bucket`);
     keepLastBackup(`${directory}/bucket/postgres/${folder}`);

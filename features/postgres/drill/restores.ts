@@ -1,4 +1,5 @@
 import { seconds } from "../../../lab/daemons/command";
+import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
 import type { Drill } from "../../../lab/drills/drill";
 import { type Context, shellOf } from "../../../lab/pods/podDrill";
 import type { RealNodeStage } from "../../../lab/realNode/stage";
@@ -102,7 +103,7 @@ async function afterLoss(context: Context): Promise<void> {
   const [wiki, bot] = [sqlOf(context, "wiki"), sqlOf(context, "chat-bot")];
   const state = () => Promise.all([wiki("SELECT count(*) FROM writes"), bot(notes)]);
   const [count] = await state();
-  await archiveNow(new Session(stage.kubeconfigFile), { name: "postgres" });
+  await archiveNow(new Session(contextOfKubeconfig(stage.kubeconfigFile)), { name: "postgres" });
   await stage.kubectl("delete", "-n", namespace, "clusters.postgresql.cnpg.io", "postgres");
   await context.eventually("left of the cluster", "", () =>
     stage.kubectl("get", "-n", namespace, "pods,pvc", "-l=cnpg.io/cluster=postgres", "-o=name"),

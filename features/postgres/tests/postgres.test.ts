@@ -18,7 +18,6 @@ import { recordStack } from "../../../tests/support/featureExamples";
 import { postgres } from "..";
 import { operatorVersion } from "../chart";
 import { connectionOf, type DatabaseRequest, databaseSecret } from "../requests";
-import type { Postgres } from "../schema";
 
 const features = { postgres };
 const wiki = { name: "wiki", image: "ghcr.io/me/wiki:1.4.2", site: "home", port: 80 };

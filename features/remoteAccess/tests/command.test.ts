@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { Json } from "../../../config/json";
+import type { JsonObject } from "../../../config/json";
 import { parseSettings } from "../../../config/stackSettings";
 import { exampleText } from "../../../tests/support/examples";
 import { closeFakes, fakeProject } from "../../../tests/support/fakeCluster";
@@ -31,7 +31,7 @@ function write(section: string, lineEnd = "\n", shape = "hybrid"): void {
 /** @returns the standard output @throws Error with the message of a refusal */
 async function add(
   words: string,
-  outputs: Json = deployed,
+  outputs: JsonObject = deployed,
   isTerminal = false,
   name = "device",
 ): Promise<string> {
@@ -106,7 +106,7 @@ it.each([
   expect(read(stackFile)).not.toMatch(/[^\r]\n/);
 });
 
-it.each<[string, string, Json]>([
+it.each<[string, string, JsonObject]>([
   ["a", "either --person or --role", deployed],
   ["a --person bob --role admin", "either --person or --role", deployed],
   ["a --person eve", "(alice, bob)", deployed],

@@ -94,7 +94,7 @@ export async function loadDump(
   app: DeployedApp,
   dump: () => Chunks,
 ): Promise<void> {
-  const { progress, interruption } = context;
+  const { progress } = context;
   const read = (api: string, resource: string) =>
     readObject(app.cluster, pathOf(api, namespace, resource));
   const [database, role] = await Promise.all(
@@ -111,7 +111,7 @@ export async function loadDump(
   }
   const secret = await read("v1", `secrets/${textAt(role, "spec", "passwordSecret", "name")}`);
   const password = Buffer.from(textAt(secret, "data", "password"), "base64").toString();
-  const session = new Session(app.cluster, interruption);
+  const session = new Session(context);
   const existing = await session.sql(cluster, [ownRelations], name);
   if (existing.length > 0) {
     const empty = inPrimary(cluster, "psql", "-d", name, "-c", `'DROP OWNED BY ${name}'`).join(" ");
