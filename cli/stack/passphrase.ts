@@ -6,7 +6,6 @@ import { readStackFile } from "../../config/stackFile";
 import { stackNames } from "../../config/stackNames";
 import { decodeText, parseYaml } from "../../config/yamlText";
 import type { Needs } from "../base/command/definition";
-import { Terminal } from "../base/terminal/terminal";
 import type { StackContext } from "./context";
 
 /** The folder of a project with the keys that `hybrid init` generates. Git ignores it. */
@@ -61,17 +60,18 @@ function dropOtherPassphrase(directory: string, stack: string): void {
  * Gives the passphrase of a stack to the Pulumi commands of this process. Its sources, in this order: the
  * file in `keys/` if it is correct, Pulumi's variables, a question on a terminal. A stack with another secrets provider needs none.
  *
- * @throws Error if there is no source
+ * @throws Error if it is required, and there is no source
  */
-export async function ensurePassphrase(
-  directory: string,
-  stack: string,
-  interruption: AbortSignal,
-  terminal = new Terminal(process, interruption),
+export async function preparePassphrase(
+  { directory, stack, terminal }: Pick<StackContext, "directory" | "stack" | "terminal">,
+  need: Needs["passphrase"],
 ): Promise<void> {
+  const file = passphraseFile(directory, stack);
+  const canAsk =
+    need === "optional" && terminal.isInteractive && stackNames(directory).includes(stack);
+  if (need !== "required" && !canAsk && !existsSync(file)) return;
   dropOtherPassphrase(directory, stack);
   if (useStoredPassphrase(stack, directory)) return;
-  const file = passphraseFile(directory, stack);
   const salt = saltOf(directory, stack);
   if (salt === undefined) return;
   if (!terminal.isInteractive) {
@@ -84,16 +84,4 @@ export async function ensurePassphrase(
     isHidden: true,
     problemOf: (text) => (isPassphraseOf(salt, text) ? undefined : "Incorrect passphrase."),
   });
-}
-
-/** Gives a command the passphrase of its stack, as far as its definition asks for it. */
-export async function preparePassphrase(
-  { directory, stack, interruption, terminal }: StackContext,
-  need: Needs["passphrase"],
-): Promise<void> {
-  const canAsk =
-    need === "optional" && terminal.isInteractive && stackNames(directory).includes(stack);
-  if (need === "required" || canAsk || existsSync(passphraseFile(directory, stack))) {
-    await ensurePassphrase(directory, stack, interruption, terminal);
-  }
 }

@@ -1,4 +1,4 @@
-import type { Terminal } from "./terminal";
+import type { Readable, Writable } from "node:stream";
 
 export interface Choice {
   readonly value: string;
@@ -41,16 +41,13 @@ export async function answerOf<T>(
   throw new Error(cancelled);
 }
 
-/** A dialog on standard output. It has prompts only if both streams are a terminal. */
-export async function dialogOn(terminal: Terminal, signal: AbortSignal): Promise<Dialog> {
-  const { stdin: input, stdout: output } = terminal.streams;
-  const show = (lines: readonly string[]): void => {
-    terminal.print(["", ...lines, ""].join("\n"));
-  };
-  if (!terminal.isInteractive || !output.isTTY || process.env["TERM"] === "dumb")
-    return { say: terminal.print, warn: terminal.warn, show };
+/** A dialog with prompts, on streams that are a terminal. */
+export async function promptDialog(
+  on: { readonly input: Readable; readonly output: Writable; readonly signal: AbortSignal },
+  show: Dialog["show"],
+): Promise<Dialog> {
+  const { output, signal } = on;
   const { log, multiselect, password, select, text } = await import("@clack/prompts");
-  const on = { input, output, signal };
   const prompts: Prompts = {
     text: (message, offered = "", initialValue = "") =>
       answerOf(

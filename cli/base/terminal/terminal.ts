@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { answerOf, type Dialog, dialogOn } from "./dialog";
+import { answerOf, type Dialog, promptDialog } from "./dialog";
 import { printableLines } from "./printable";
 import type { Screen } from "./progress";
 
@@ -99,9 +99,15 @@ export class Terminal {
     return answerOf(ask, signal, "interrupted: nothing was changed");
   }
 
-  /** For a series of questions, such as those of `hybrid init`. */
-  public dialog(): Promise<Dialog> {
-    return dialogOn(this, this.interruption);
+  /** For a series of questions, such as those of `hybrid init`. It has prompts only if input and output are a terminal. */
+  public async dialog(): Promise<Dialog> {
+    const { stdin: input, stdout: output } = this.streams;
+    const show = (lines: readonly string[]): void => {
+      this.print(["", ...lines, ""].join("\n"));
+    };
+    if (!this.isInteractive || !output.isTTY || process.env["TERM"] === "dumb")
+      return { say: this.print, warn: this.warn, show };
+    return promptDialog({ input, output, signal: this.interruption }, show);
   }
 
   /** Reads standard input to its end. */

@@ -1,7 +1,8 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { ensurePassphrase, isPassphraseOf, passphraseFile } from "../../../cli/stack/passphrase";
+import { isPassphraseOf, passphraseFile } from "../../../cli/stack/passphrase";
+import { fakeContext } from "../../support/runHybrid";
 
 /** Pulumi wrote its salt for the passphrase `recorded`. */
 const recorded = path.join(__dirname, "../../compatibility/f4e3235/Pulumi.prod.yaml");
@@ -12,10 +13,9 @@ it("recognizes the passphrase of a salt that Pulumi wrote", () => {
 });
 
 describe("the passphrase without a terminal", () => {
-  const { isTTY } = process.stdin;
   let directory: string;
   const ensure = async (): Promise<string | undefined> => {
-    await ensurePassphrase(directory, "prod", new AbortController().signal);
+    await fakeContext({ directory, stack: "prod" }).prepare({ tools: [], passphrase: "required" });
     return process.env["PULUMI_CONFIG_PASSPHRASE"];
   };
   const save = (content: string | Buffer): void => {
@@ -27,10 +27,8 @@ describe("the passphrase without a terminal", () => {
     directory = mkdtempSync(path.join(tmpdir(), "hybrid-passphrase-"));
     copyFileSync(recorded, path.join(directory, "Pulumi.prod.yaml"));
     jest.replaceProperty(process, "env", {});
-    process.stdin.isTTY = false;
   });
   afterEach(() => {
-    process.stdin.isTTY = isTTY;
     jest.restoreAllMocks();
     rmSync(directory, { recursive: true });
   });
