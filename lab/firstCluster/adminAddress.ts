@@ -5,15 +5,13 @@ import { parse } from "yaml";
 import { connectionError } from "../../cli/health/doctor/reachability";
 import { type Json, objectsAt, textAt } from "../../config/json";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
-import { serveVendors } from "../../simulation/http/serveVendors";
 import { networkSettings } from "../../simulation/network/network";
 import { changeSetting } from "../../simulation/settings";
 import type { Drill, DrillContext } from "../drills/drill";
 import { leftovers } from "../leftovers";
-import { startSupervisor } from "../supervisor/control";
 import { checkEnd, prepareForLab } from "./drill";
-import { serveImageFactory } from "./imageFactory";
 import { Owner, stack } from "./owner";
+import { startVendors } from "./vendors";
 
 /** None of them is contacted. A deployment refuses the domains and addresses of the documentation. */
 const domain = "admin-address.test";
@@ -124,25 +122,16 @@ async function destroyedAndCreated({ context, owner }: Home): Promise<void> {
 }
 
 async function run(context: DrillContext): Promise<void> {
-  const { directory, world } = context.stage.lab;
+  const { world } = context.stage.lab;
   const cloud = new HetznerCloud(world);
   const accounts = {
     hetznerTokens: { [token]: "read and write" } as const,
     proxmoxTokens: [],
     publicAddress: first,
   };
-  changeSetting(world, networkSettings.homeAddress, first);
-  await startSupervisor(directory, "fast");
-  const [vendors, factory] = await Promise.all([
-    serveVendors(world, accounts),
-    serveImageFactory(world),
-  ]);
+  const vendors = await startVendors(context.stage.lab, accounts);
   try {
-    const owner = new Owner(context.stage, {
-      HCLOUD_ENDPOINT: vendors.hetzner,
-      HYBRID_IMAGE_FACTORY: factory.url,
-      HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
-    });
+    const owner = new Owner(context.stage, vendors.variables);
     const home: Home = {
       context,
       owner,
@@ -187,7 +176,6 @@ async function run(context: DrillContext): Promise<void> {
     );
   } finally {
     vendors.close();
-    factory.close();
   }
 }
 

@@ -7,9 +7,7 @@ import { loadBackupSettings } from "../../cli/backups/state/settings";
 import { identityFile, passphraseFile } from "../../cli/stack/passphrase";
 import { Faults } from "../../simulation/faults";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
-import { hostNetworkSetting } from "../../simulation/http/proxmox";
-import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
-import { networkSettings } from "../../simulation/network/network";
+import type { ServedVendors } from "../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { atlas, hostsSetting } from "../../simulation/proxmox/home";
 import { migrateVm } from "../../simulation/proxmox/migration";
@@ -18,10 +16,9 @@ import { changeSetting } from "../../simulation/settings";
 import type { Drill, DrillContext } from "../drills/drill";
 import { ApiClient } from "../kubernetes/apiClient";
 import type { Finished } from "../lab";
-import { startSupervisor } from "../supervisor/control";
 import { enginesOf } from "../supervisor/labProcesses";
-import { serveImageFactory } from "./imageFactory";
 import { type Conversation, Owner, stack } from "./owner";
+import { startVendors } from "./vendors";
 
 /** Neither is contacted. A deployment refuses the domains and addresses of the documentation. */
 const domain = "first-cluster.test";
@@ -354,24 +351,12 @@ async function changes({ context, owner, cloud }: FirstCluster): Promise<void> {
 }
 
 async function run(context: DrillContext): Promise<void> {
-  const { directory, world, networks } = context.stage.lab;
-  const home = (host: number): string => `${networks.homePrefix}.${host}`;
-  const lan = { addresses: [`${home(253)}/24`], gateway: home(254), nameservers: [home(254)] };
-  changeSetting(world, hostNetworkSetting, lan);
-  changeSetting(world, networkSettings.homeAddress, publicAddress);
-  await startSupervisor(directory, "fast");
+  const { world } = context.stage.lab;
   const tokens: FirstCluster["tokens"] = { [hetznerToken]: "read and write" };
   const accounts = { hetznerTokens: tokens, proxmoxTokens: [proxmoxToken], publicAddress };
-  const [vendors, factory] = await Promise.all([
-    serveVendors(world, accounts),
-    serveImageFactory(world),
-  ]);
+  const vendors = await startVendors(context.stage.lab, accounts);
   try {
-    const owner = new Owner(context.stage, {
-      HCLOUD_ENDPOINT: vendors.hetzner,
-      HYBRID_IMAGE_FACTORY: factory.url,
-      HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
-    });
+    const owner = new Owner(context.stage, vendors.variables);
     const first = { context, owner, vendors, tokens, cloud: new HetznerCloud(world) };
     await context.step("'hybrid init' refuses wrong tokens, and continues after Ctrl-C", () =>
       init(first),
@@ -403,7 +388,6 @@ async function run(context: DrillContext): Promise<void> {
     context.check("stack traces", printed.match(/^ +at .*:\d+:\d+\)?$/gm), null);
   } finally {
     vendors.close();
-    factory.close();
   }
 }
 

@@ -1,12 +1,8 @@
 import type { JsonObject } from "../../config/json";
-import { hostNetworkSetting } from "../../simulation/http/proxmox";
-import { serveVendors } from "../../simulation/http/serveVendors";
-import { changeSetting } from "../../simulation/settings";
 import type { DrillContext } from "../drills/drill";
-import { startSupervisor } from "../supervisor/control";
 import { checkEnd, prepareForLab } from "./drill";
-import { serveImageFactory } from "./imageFactory";
 import { Owner } from "./owner";
+import { startVendors } from "./vendors";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */
 const domain = "remove-app.test";
@@ -40,21 +36,13 @@ export async function withHome(
   apps: readonly JsonObject[],
   work: (home: Home) => Promise<void>,
 ): Promise<void> {
-  const { directory, world, networks } = context.stage.lab;
-  const host = (number: number): string => `${networks.homePrefix}.${number}`;
-  const lan = { addresses: [`${host(253)}/24`], gateway: host(254), nameservers: [host(254)] };
-  changeSetting(world, hostNetworkSetting, lan);
-  await startSupervisor(directory, "fast");
-  const [vendors, factory] = await Promise.all([
-    serveVendors(world, { hetznerTokens: {}, proxmoxTokens: [token], publicAddress: "5.6.7.8" }),
-    serveImageFactory(world),
-  ]);
+  const vendors = await startVendors(context.stage.lab, {
+    hetznerTokens: {},
+    proxmoxTokens: [token],
+    publicAddress: "5.6.7.8",
+  });
   try {
-    const owner = new Owner(context.stage, {
-      HCLOUD_ENDPOINT: vendors.hetzner,
-      HYBRID_IMAGE_FACTORY: factory.url,
-      HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
-    });
+    const owner = new Owner(context.stage, vendors.variables);
     const setApps: Home["setApps"] = (...entries) => {
       owner.edit((file) => {
         file.setIn(["config", "hybrid:apps"], JSON.parse(JSON.stringify(entries)));
@@ -74,6 +62,5 @@ export async function withHome(
     await work(home);
   } finally {
     vendors.close();
-    factory.close();
   }
 }

@@ -8,22 +8,18 @@ import { readStackFile } from "../../config/stackFile";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import type { HetznerTokens } from "../../simulation/http/hetzner";
-import { hostNetworkSetting } from "../../simulation/http/proxmox";
-import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
-import { networkSettings } from "../../simulation/network/network";
+import type { ServedVendors } from "../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { stopVm } from "../../simulation/proxmox/vmPower";
-import { changeSetting } from "../../simulation/settings";
 import { ApiClient } from "../kubernetes/apiClient";
 import { createDisk } from "../destroy/disks";
 import type { DrillContext } from "../drills/drill";
 import { checkEnd, prepareForLab } from "../firstCluster/drill";
 import { up } from "../firstCluster/home";
-import { serveImageFactory } from "../firstCluster/imageFactory";
 import { Owner, stack } from "../firstCluster/owner";
+import { startVendors } from "../firstCluster/vendors";
 import type { ApiObject } from "../kubernetes/apiObject";
 import type { Finished } from "../lab";
-import { startSupervisor } from "../supervisor/control";
 import { DrillBucket } from "./bucket";
 
 /** Neither is contacted. */
@@ -51,35 +47,19 @@ export async function withEstate(
   context: DrillContext,
   work: (estate: Estate) => Promise<void>,
 ): Promise<void> {
-  const { directory, world, networks } = context.stage.lab;
-  const host = (number: number): string => `${networks.homePrefix}.${number}`;
-  changeSetting(world, hostNetworkSetting, {
-    addresses: [`${host(253)}/24`],
-    gateway: host(254),
-    nameservers: [host(254)],
-  });
-  changeSetting(world, networkSettings.homeAddress, publicAddress);
-  const bucket = new DrillBucket(host(250));
-  await startSupervisor(directory, "fast");
+  const { directory, networks } = context.stage.lab;
+  const bucket = new DrillBucket(`${networks.homePrefix}.250`);
   const accounts = {
     hetznerTokens: { [hetznerToken(1)]: "read and write" as const },
     proxmoxTokens: [proxmoxToken(1)],
     publicAddress,
   };
-  const [vendors, factory] = await Promise.all([
-    serveVendors(world, accounts),
-    serveImageFactory(world),
-  ]);
+  const vendors = await startVendors(context.stage.lab, accounts);
   const laptops: Owner[] = [];
   const newLaptop = (): Owner => {
     const backend = path.join(directory, `state-${laptops.length}`);
     mkdirSync(backend);
-    const variables = {
-      HCLOUD_ENDPOINT: vendors.hetzner,
-      HYBRID_IMAGE_FACTORY: factory.url,
-      HYBRID_PUBLIC_ADDRESS_URL: vendors.publicAddressUrl,
-      PULUMI_BACKEND_URL: `file://${backend}`,
-    };
+    const variables = { ...vendors.variables, PULUMI_BACKEND_URL: `file://${backend}` };
     const owner = new Owner(context.stage, variables, `project-${laptops.length}`);
     laptops.push(owner);
     return owner;
@@ -103,7 +83,7 @@ export async function withEstate(
     );
     context.check("secrets in the output", shown.length, 0);
   } finally {
-    for (const server of [vendors, factory, bucket]) server.close();
+    for (const server of [vendors, bucket]) server.close();
   }
 }
 
