@@ -13,10 +13,20 @@ import { policyPack } from "./policyPack";
 import { growth, plain, release } from "./ratios";
 import { status } from "./statusTimes";
 import { tests } from "./testTimes";
+import { waiting } from "./waitingTimes";
 
 /* `make bench`: runs the short benchmarks, or the one in the arguments, and updates docs/development/benchmarks.md. */
 
-const benches: readonly Bench[] = [release, plain, growth, policyPack, preview, status, labTimes];
+const benches: readonly Bench[] = [
+  release,
+  plain,
+  growth,
+  policyPack,
+  preview,
+  status,
+  waiting,
+  labTimes,
+];
 
 /** They take much longer than all others together, and run only by name. */
 const longBenches: readonly Bench[] = [tests, ...firstRuns];

@@ -32,7 +32,8 @@ export class Owner {
   public readonly project: string;
   /** Everything that the commands have printed. */
   public transcript = "";
-  readonly #env: NodeJS.ProcessEnv;
+  /** The variables of the shell. */
+  public readonly env: NodeJS.ProcessEnv;
 
   /** @param endpoints the variables that lead to the simulated vendors */
   public constructor(
@@ -60,7 +61,7 @@ export class Owner {
     writeFileSync(path.join(folder("bin"), "hcloud-upload-image"), script, { mode: 0o700 });
     fillToolCache(folder("cache"));
     const { PULUMI_CONFIG_PASSPHRASE: _passphrase, ...env } = forOperators.env;
-    this.#env = {
+    this.env = {
       ...env,
       ...endpoints,
       HOME: folder("owner"),
@@ -89,7 +90,7 @@ export class Owner {
     const { code, output } = await run(file, rest, {
       cwd: this.project,
       // Without a status line, which would fill the transcript.
-      env: { ...this.#env, TERM: "dumb", ...env },
+      env: { ...this.env, TERM: "dumb", ...env },
       stdio: [at === undefined ? "ignore" : "pipe", "pipe", "pipe"],
       signal: this.stage.signal,
       onStart: (child) => (command = child),
@@ -113,7 +114,7 @@ export class Owner {
       ["-euc", `hybrid() { ${hybrid} "$@"; }\n${commands}`],
       {
         cwd: this.project,
-        env: { ...this.#env, KUBECONFIG: path.join(this.project, "kubeconfig"), ...env },
+        env: { ...this.env, KUBECONFIG: path.join(this.project, "kubeconfig"), ...env },
         signal: this.stage.signal,
       },
     );
