@@ -1,24 +1,21 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { clusterMap, mapPage } from "../cli/commands/map/page";
 import { readCluster } from "../cli/commands/map/readCluster";
-import { changesOf, warningsOf } from "../cli/stack/state/engineOutput";
 import type { Progress } from "../cli/base/terminal/progress";
-import { engineFailure } from "../cli/stack/state/runEngine";
 import { ensureTools } from "../cli/base/tools/ensureTools";
 import { Connection } from "../components/kubernetes/connection";
-import { offerCount } from "../policies/engine/stackFileLine";
 import { WatchedClient } from "./kubernetes/watchedClient";
 import { defaultNetworks, Lab, LabError, type LabOptions } from "./lab";
 import { labTools } from "./labTools";
 import { recoverKilled } from "./recover/recoverLab";
-import { forSourceFile } from "./stackFile/messages";
 import { makeLab, readSource, type Source, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
 import { type ClusterView, awaited, clusterView, isSettled } from "./summary/clusterView";
 import { summary } from "./summary/summary";
 import { supervisorStatus } from "./supervisor/control";
 import { exclusively } from "./supervisor/supervisorSocket";
+import { upOnLab } from "./upOnLab";
 
 const settlingSeconds = 120;
 const mapNote =
@@ -76,22 +73,11 @@ async function deploy(
     });
     interruption.throwIfAborted();
     const kubeconfigFile = path.join(directory, "kubeconfig");
-    const deployment = await progress.phase("deploying", () =>
-      existsSync(kubeconfigFile) ? lab.deployChanges() : lab.deploy(),
+    const result = await progress.phase("deploying", () =>
+      upOnLab(lab, { record, progress, interruption }),
     );
-    const { logFile } = lab;
-    if (deployment.code !== 0) {
-      const merged =
-        offerCount(deployment.output) > 1
-          ? "\n'hybrid preview' prints the settings that allow it as one section, ready to paste."
-          : "";
-      throw new LabError(
-        `${forSourceFile(engineFailure("up", deployment, { logFile, progress }), record)}. ` +
-          `Fix: correct the cause and run '${makeLab(file)}' again, or 'hybrid lab down' to start from the beginning${merged}`,
-      );
-    }
     const view = await progress.phase("waiting for the pods", async () => {
-      const kubeconfig = String((deployment.outputs ?? (await lab.outputs()))["kubeconfig"]);
+      const kubeconfig = String((await lab.outputs())["kubeconfig"]);
       writeFileSync(kubeconfigFile, kubeconfig, { mode: 0o600 });
       return settledView(kubeconfig, options);
     });
@@ -103,9 +89,8 @@ async function deploy(
     writeFileSync(mapFile, mapPage(clusterMap(settings, objects, [mapNote])));
     progress.say(
       summary(view, {
-        changes: changesOf(deployment.output),
-        warnings: warningsOf(deployment.output).map((one) => forSourceFile(one, record)),
-        logFile: path.relative(root, logFile),
+        ...result,
+        logFile: path.relative(root, lab.logFile),
         kubeconfigFile: path.relative(root, kubeconfigFile),
         mapFile,
         stackFile: file,
@@ -121,7 +106,7 @@ async function deploy(
 }
 
 /**
- * Deploys a stack file as the stack `lab` to simulated vendors, and prints what runs where.
+ * Deploys a stack file with `hybrid up` as the stack `lab` to simulated vendors, and prints what runs where.
  *
  * @returns the exit code: 1 if not every pod is ready
  * @throws LabError that says how to continue, also after an interruption

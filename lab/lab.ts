@@ -68,10 +68,6 @@ export interface Finished {
 
 type Outputs = Readonly<Record<string, unknown>>;
 
-interface Deployment extends Finished {
-  readonly outputs?: Outputs | undefined;
-}
-
 interface Command extends PulumiOptions {
   readonly variables?: NodeJS.ProcessEnv;
 }
@@ -127,6 +123,11 @@ export class Lab {
 
   public get directory(): string {
     return this.#options.directory;
+  }
+
+  /** Directory of the program's Pulumi.yaml. */
+  public get root(): string {
+    return this.#options.root;
   }
 
   /** Contains the output of every deployment. */
@@ -241,22 +242,9 @@ export class Lab {
     return new PulumiCli({ stack, start: (args, options) => this.#run(args, options) });
   }
 
-  /** Previews and deploys as a user does. Rules that compare resources can only reject a preview. */
-  public deploy(): Promise<Deployment> {
+  /** Previews and deploys with `pulumi up`. Rules that compare resources can only reject a preview. */
+  public deploy(): Promise<Finished> {
     return this.pulumi(["up", "--yes", ...this.#policies]);
-  }
-
-  /**
-   * Previews a deployed stack, and deploys only if the preview shows changes.
-   *
-   * @returns the result; it includes the stack outputs if nothing was deployed
-   */
-  public async deployChanges(): Promise<Deployment> {
-    // Pulumi's startup is slow and uses one core, so both commands run in parallel. Each return waits for both.
-    const outputs = this.outputs().catch(() => undefined);
-    const preview = await this.pulumi(["preview", ...this.#policies]);
-    if (preview.code === 0 && !isUnchanged(preview.output)) return this.up().finally(() => outputs);
-    return { ...preview, outputs: await outputs };
   }
 
   /** Deploys without a preview, with the policy pack. */

@@ -8,7 +8,7 @@ import { requireLinux } from "../base/lab/linux";
 import type { Command, Invocation } from "../stack/command";
 import { UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
-import { defaultStack, labStack, selectStack } from "../stack/selectStack";
+import { defaultStack, insideLabVariable, labStack, selectStack } from "../stack/selectStack";
 import type { Machine } from "../base/machine";
 import { withAddressNote } from "../deploy/adminAddress/note";
 import { extended, type StackContext } from "../stack/context";
@@ -21,6 +21,8 @@ export interface Process {
   /** Lets the next signal end the process. */
   readonly stopAtOnce: () => void;
 }
+
+const isInsideLab = (): boolean => process.env[insideLabVariable] !== undefined;
 
 function enterProject(isOptional: boolean): string {
   const directory = projectDirectory();
@@ -51,7 +53,9 @@ function invocationOf(
   const { definition, args, options } = parsed;
   const typedIn = process.cwd();
   const directory =
-    definition.project === false ? typedIn : enterProject(definition.stack === "optional");
+    definition.project === false || isInsideLab()
+      ? typedIn
+      : enterProject(definition.stack === "optional");
   const located = (file: string): string => {
     const local = path.resolve(typedIn, file);
     const isOnOtherHost = /^[^/]+:./.test(file) && !existsSync(local);
@@ -97,10 +101,11 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
   const { needs, onLab, stopsAtOnce, load } = parsed.definition;
   const { atEnd, end } = cleanUps(stopsAtOnce === true);
   const invocation = invocationOf(parsed, own, atEnd);
-  const labProgram = invocation.stack === labStack ? onLab?.(invocation) : undefined;
+  const labProgram =
+    invocation.stack === labStack && !isInsideLab() ? onLab?.(invocation) : undefined;
   // Before any tool is installed.
   if (labProgram !== undefined) requireLinux();
-  const needed = needs?.(invocation.options);
+  const needed = isInsideLab() ? undefined : needs?.(invocation.options);
   // The lab has its own passphrase, and its simulated nodes run etcdctl.
   if (needed)
     await invocation.prepare(labProgram ? { tools: [...needed.tools, "etcdctl"] } : needed);

@@ -5,7 +5,7 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { parseDocument } from "yaml";
 import { decrypt } from "../../cli/backups/state/encryption";
 import { run } from "../../config/processes";
-import { program, root } from "../../config/root";
+import { root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { Faults } from "../../simulation/faults";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
@@ -22,7 +22,7 @@ import { onOwnLabs } from "../drills/ownLabs";
 import { Terminal } from "../drills/terminal";
 import type { Finished, Lab } from "../lab";
 import { leftovers } from "../leftovers";
-import { inLab } from "../operatorShell";
+import { hybridProgram, inLab } from "../operatorShell";
 import { DrillBucket } from "../restore/bucket";
 import { withApps } from "../shapes/drill";
 import { enginesOf } from "../supervisor/labProcesses";
@@ -40,7 +40,7 @@ async function destroy(
 ): Promise<Finished> {
   const { cwd, env } = inLab(lab);
   let [command, printed]: [ChildProcess | undefined, string] = [undefined, ""];
-  const words = [...program("lab/runbooks/hybrid.ts"), "destroy", "--stack", "lab", ...args];
+  const words = [...hybridProgram, "destroy", "--stack", "lab", ...args];
   const { code, output } = await run(process.execPath, words, {
     cwd,
     env: { ...env, HCLOUD_ENDPOINT: vendors.hetzner },

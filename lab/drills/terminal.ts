@@ -1,18 +1,22 @@
-import { chmodSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { shellWord } from "../../cli/base/terminal/shell";
+import { messageOf } from "../../config/messageOf";
 import { program } from "../../config/root";
-import { pulumiScript } from "../operatorShell";
+import { hybridProgram, inLabProject, labUpOptions } from "../operatorShell";
+import { withHetznerApi } from "../runbooks/hetznerApi";
 import { stepOf } from "../runbooks/page";
 import { runCommands, type Variables } from "../runbooks/runCommands";
 import type { DrillContext } from "./drill";
 
-const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+const node = (...args: readonly string[]): string =>
+  `exec ${[process.execPath, ...args].map(shellWord).join(" ")} "$@"`;
 
-const preview = 'pulumi preview -s "$STACK" --policy-pack policies';
-const update = 'pulumi up -s "$STACK" --policy-pack policies';
+/** The overrides that a refusal of the plan guard prints. */
+const printedOverrides = /^ {2}- resource[^]*expires: .*/m;
 
 /**
- * Runs the commands of the runbooks in a directory of its own, with the real `kubectl`, `talosctl` and
+ * Runs the commands of the runbooks in a directory of its own, with the real `hybrid`, `kubectl`, `talosctl` and
  * `pulumi`, and stubs for `hcloud` and `qm`.
  */
 export class Terminal {
@@ -24,47 +28,24 @@ export class Terminal {
 
   /** Opens a terminal with the kubeconfig and the talosconfig from the stack's outputs. */
   public static async open(context: DrillContext, values: Variables = {}): Promise<Terminal> {
-    const { lab, options } = context.stage;
-    const { env, configFile } = lab.forOperators;
-    const directory = path.join(lab.directory, "terminal");
-    const bin = path.join(directory, "bin");
+    const { lab } = context.stage;
+    const { cwd, env } = inLabProject(lab, "terminal");
+    const bin = path.join(cwd, "bin");
     mkdirSync(bin, { recursive: true, mode: 0o700 });
-    const node = (file: string): string => ["exec node", ...program(file).map(quoted)].join(" ");
-    const hybrid = `${node("lab/runbooks/hybrid.ts")} "$@"`;
     const scripts = {
-      pulumi: pulumiScript(lab, options.root),
-      hcloud: `${node("lab/runbooks/hcloud.ts")} ${quoted(lab.directory)} "$@"`,
-      qm: `${node("lab/runbooks/qm.ts")} ${quoted(lab.directory)} "$@"`,
-      hybrid: [
-        'case "$1" in',
-        // The other checks would call the real vendors. A drill reads the report, also with problems.
-        `doctor) (${hybrid} --only certificates) || [ $? = 1 ] ;;`,
-        `replace-node) : "$HCLOUD_ENDPOINT"; ${hybrid} 1>&2 ;;`,
-        // The checks of `hybrid up` would call the real vendors. The plan guard and the deployment remain.
-        `up) PULUMI_ENABLE_STREAMING_JSON_PREVIEW=false ${preview} --json --show-sames >plan.json ||`,
-        "  { cat plan.json >&2; exit 1; }",
-        `  (${node("lab/runbooks/hybrid.ts")} plan-guard plan.json >&2)`,
-        `  ${update} ;;`,
-        `preview) ${preview} --expect-no-changes ;;`,
-        `destroy | render | credentials | secret | state) ${hybrid} ;;`,
-        "*) exit 2 ;; esac",
-      ].join("\n"),
+      hcloud: node(...program("lab/runbooks/hcloud.ts"), lab.directory),
+      qm: node(...program("lab/runbooks/qm.ts"), lab.directory),
+      hybrid: `[ "$1" != up ] || set -- "$@" ${labUpOptions.join(" ")}\n${node(...hybridProgram)}`,
     };
     for (const [name, script] of Object.entries(scripts)) {
-      writeFileSync(path.join(bin, name), `#!/bin/sh -eu\n${script}\n`);
-      chmodSync(path.join(bin, name), 0o700);
+      writeFileSync(path.join(bin, name), `#!/bin/sh -eu\n${script}\n`, { mode: 0o700 });
     }
     const outputs = await lab.outputs();
     const access = ["kubeconfig", "talosconfig"].map((name) => {
-      writeFileSync(path.join(directory, name), String(outputs[name]), { mode: 0o600 });
-      return [name.toUpperCase(), path.join(directory, name)];
+      writeFileSync(path.join(cwd, name), String(outputs[name]), { mode: 0o600 });
+      return [name.toUpperCase(), path.join(cwd, name)];
     });
-    for (const file of [configFile, path.join(lab.directory, "Pulumi.yaml")]) {
-      const link = path.join(directory, path.basename(file));
-      rmSync(link, { force: true });
-      symlinkSync(file, link);
-    }
-    return new Terminal(context, directory, {
+    return new Terminal(context, cwd, {
       ...(env as Variables),
       PATH: `${bin}:${env["PATH"] ?? ""}`,
       PULUMI_SKIP_CONFIRMATIONS: "true",
@@ -84,19 +65,38 @@ export class Terminal {
    * @throws StepError if it fails
    */
   public run(step: string, values: Variables = {}, input?: string): Promise<string> {
-    this.context.stage.signal.throwIfAborted();
     this.context.runSteps.add(step);
-    return runCommands(stepOf(step), { ...this.variables, ...values }, undefined, {
-      directory: this.directory,
-      ...(input !== undefined && { input }),
+    return this.#type(stepOf(step), values, input);
+  }
+
+  /**
+   * Runs the `hybrid up` in the text of a runbook.
+   *
+   * @param overridesGuard after a refusal of the plan guard, runs it again with the overrides that it has printed
+   */
+  public async deploy({ overridesGuard = false } = {}): Promise<string> {
+    const up = (): Promise<string> => this.#type('hybrid up --stack "$STACK"');
+    const file = path.join(this.directory, "plan-guard.yaml");
+    return up().catch((error: unknown) => {
+      const [overrides] = printedOverrides.exec(messageOf(error)) ?? [];
+      if (!overridesGuard || overrides === undefined) throw error;
+      // The printed day ends at midnight.
+      const lasting = overrides.replaceAll(/(?<=expires: )\S+/g, "2999-01-01");
+      writeFileSync(file, lasting.replaceAll('""', "the runbook asks for it"));
+      return up().finally(() => {
+        rmSync(file);
+      });
     });
   }
 
-  /** The deployment of `hybrid up`, without its checks and without the plan guard. */
-  public deploy(): Promise<string> {
-    this.context.stage.signal.throwIfAborted();
-    return runCommands(update, this.variables, undefined, {
-      directory: this.directory,
-    });
+  #type(commands: string, values: Variables = {}, input?: string): Promise<string> {
+    const { lab, signal } = this.context.stage;
+    signal.throwIfAborted();
+    return withHetznerApi(lab, (HCLOUD_ENDPOINT) =>
+      runCommands(commands, { HCLOUD_ENDPOINT, ...this.variables, ...values }, undefined, {
+        directory: this.directory,
+        ...(input !== undefined && { input }),
+      }),
+    );
   }
 }

@@ -6,7 +6,8 @@ import { adoptOrphans, type Adoption } from "../../cli/deploy/recovery/orphans";
 import { endProcess, identityOf } from "../../cli/stack/state/processIdentity";
 import { simulatedHetzner } from "../../cli/deploy/recovery/vendors";
 import type { Lab } from "../lab";
-import { enginesOf } from "../supervisor/labProcesses";
+import { hybridProgram } from "../operatorShell";
+import { enginesOf, labProcesses } from "../supervisor/labProcesses";
 import { repeatCancelledUpdates } from "./cancelledUpdates";
 
 /** An interrupted engine first finishes the operations that it has started. */
@@ -29,6 +30,11 @@ export async function recoverLab(lab: Lab): Promise<Adoption> {
 
 /** Interrupts engines whose command was killed: they hold the lock of the stack. */
 export async function endEngines(directory: string, say: (line: string) => void): Promise<void> {
+  // The `hybrid up` of a killed `hybrid lab` would start another engine.
+  for (const { pid, command } of labProcesses(directory)) {
+    const identity = hybridProgram.every((word) => command.includes(word)) && identityOf(pid);
+    if (identity) await endProcess(identity, interruptionSeconds);
+  }
   for (const { pid } of enginesOf(directory)) {
     say(`ending the engine of a killed command (pid ${pid}) …`);
     const identity = identityOf(pid);

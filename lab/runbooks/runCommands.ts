@@ -4,7 +4,7 @@ import { inside } from "../daemons/command";
 /** Environment variables of a command. */
 export type Variables = Readonly<Record<string, string>>;
 
-/** A command of a runbook failed. The message contains the command and its error output. */
+/** A command of a runbook failed. The message contains the command and its output. */
 export class StepError extends Error {}
 
 export interface CommandOptions {
@@ -30,7 +30,7 @@ export async function runCommands(
   const args = ["-eu", "-c", commands];
   const [command, options] = machine === undefined ? ["sh", args] : inside(machine, "sh", ...args);
   const env = { ...process.env, ...variables };
-  const { code, stdout, stderr } = await run(command, options, { cwd: directory, env, input });
-  if (code !== 0) throw new StepError(`${commands}\nexit code ${code}\n${stderr}`);
+  const { code, stdout, output } = await run(command, options, { cwd: directory, env, input });
+  if (code !== 0) throw new StepError(`${commands}\nexit code ${code}\n${output}`);
   return stdout.trimEnd();
 }

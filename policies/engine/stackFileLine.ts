@@ -46,9 +46,6 @@ const offerPrefix = "\nTo allow it, write in the stack file: ";
 export const offerLine = (rule: string, settings: Section): string =>
   offerPrefix + stackFileLine(rule, settings);
 
-/** The number of such lines in the output of the engine. */
-export const offerCount = (output: string): number => output.split(offerPrefix.trim()).length - 1;
-
 /** Separates a violation from the part of `hybrid:policy` that `offerLine` has added. */
 export function splitOffer(message: string): { readonly text: string; readonly offer?: Json } {
   const prefix = `${offerPrefix}${policyKey}: `;

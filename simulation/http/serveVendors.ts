@@ -17,6 +17,8 @@ export interface VendorAccounts {
   readonly proxmoxTokens: readonly string[];
   /** What `publicAddressUrl` returns. Default: it fails. */
   readonly publicAddress?: string;
+  /** Called with each request, before it is answered. */
+  readonly beforeReply?: (request: Request) => void;
 }
 
 export interface ServedVendors {
@@ -60,6 +62,7 @@ export async function serveVendors(store: Store, accounts: VendorAccounts): Prom
           body: sent,
         };
         requests.push(request);
+        accounts.beforeReply?.(request);
         const { status, phrase, body } = replyTo(request);
         response
           .writeHead(status, phrase)

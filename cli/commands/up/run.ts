@@ -1,6 +1,7 @@
 import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { extended } from "../../stack/context";
+import { labStack } from "../../stack/selectStack";
 import { logFileOf } from "../../stack/state/runEngine";
 import type { UpContext } from "../../deploy/up/context";
 import { deploy } from "../../deploy/up/deploy";
@@ -35,6 +36,8 @@ export async function run(invocation: UpInvocation): Promise<number> {
   let isDeployed = false;
   try {
     if (prepared.hasChanges) await deploy(context, prepared);
+    // The lab has no backups, and prints its own result.
+    if (context.stack === labStack) return exitCodes.success;
     isDeployed = true;
     code = await finish(context, prepared);
   } finally {

@@ -3,6 +3,7 @@ import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/st
 import { backUpStateNow } from "../../backups/state/backUp";
 import { checkDestinations } from "../../health/doctor/stateBackup";
 import { sheetProblem } from "../../backups/sheet/record";
+import { labStack } from "../../stack/selectStack";
 import { indented, type UpContext } from "./context";
 
 export interface BackupResult {
@@ -42,6 +43,7 @@ export async function backUpAfterRun(
   hasChanged: boolean,
 ): Promise<BackupResult> {
   const { directory, stack, progress, interruption } = context;
+  if (stack === labStack) return {};
   const task = (cause: string): string =>
     `${risk}\n${indented(cause)}\nAfter the fix: hybrid state backup --stack ${stack}`;
   const settings = await stackSettings(directory, stack, "backup").catch(messageOf);

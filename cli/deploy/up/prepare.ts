@@ -6,6 +6,7 @@ import type { ExportedState } from "../../../config/pulumi/state";
 import { messageOf } from "../../../config/messageOf";
 import { UnavailableError } from "../../base/unavailableError";
 import { extended } from "../../stack/context";
+import { labStack } from "../../stack/selectStack";
 import { resourceType } from "../../../config/resourceTypes";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import { refuseDuringDestruction } from "../removal/record";
@@ -43,7 +44,7 @@ function firstOverview({ state }: UpContext): Promise<ExportedState> {
   });
 }
 
-/** The program refuses them too, but only after the snapshot was created. */
+/** The program refuses them too, but only after the snapshot was created. The lab accepts placeholders. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
   const isDeployed = (): boolean =>
     state.deployment.resources.some(({ type }) => type === resourceType.machineSecrets);
@@ -106,7 +107,7 @@ export async function prepare(
   const [findings, silent, unrecorded] = await progress.phase("checking", async () => {
     const state = await firstOverview(context);
     refuseDuringDestruction(state, stack);
-    refusePlaceholders(context, state);
+    if (stack !== labStack) refusePlaceholders(context, state);
     await refuseDuringRestore(context);
     const note = await validateMachineConfigs(context.settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
@@ -147,7 +148,9 @@ export async function prepare(
     );
     return { hasChanges: false, isFirst: false, warnings, plan, findings };
   }
-  const guard = guardPlan(directory, plan, new Date().toISOString(), canAsk(context));
+  // The lab has no data, so its `--yes` also accepts a removal.
+  const mayRemove = canAsk(context) || stack === labStack;
+  const guard = guardPlan(directory, plan, new Date().toISOString(), mayRemove);
   const outputs = changesResources
     ? []
     : [`These stack outputs change: ${changedOutputs.join(", ")}`];
@@ -171,7 +174,7 @@ export async function prepare(
     [...reused, `${guard.question} this to the stack ${stack}${cost}?`].join("\n"),
     context.consent,
   );
-  const waysBack = await backUpUpdated(context, plan);
+  const waysBack = stack === labStack ? [] : await backUpUpdated(context, plan);
   await requireSameInputs(context, inputs, previewed);
   interruption.throwIfAborted();
   if (pendingRevisions.length > 0)

@@ -62,7 +62,7 @@ class Operator {
   }
 
   public async replace(NODE: string): Promise<void> {
-    const failure = await replaceNode(this.context, this.terminal, { NODE });
+    const failure = await replaceNode(this.terminal, { NODE });
     if (failure !== "") throw new Error(failure);
   }
 

@@ -113,9 +113,9 @@ export class Owner {
     }
   }
 
-  /** Runs `pulumi up` with the policy pack, deletes the removed nodes, and checks the cluster. */
+  /** Runs `hybrid up` with the overrides that it prints, deletes the removed nodes, and checks the cluster. */
   public async update(removed: readonly string[] = []): Promise<void> {
-    await (await this.terminal()).deploy();
+    await (await this.terminal()).deploy({ overridesGuard: true });
     if (removed.length > 0) await this.run("shrink#delete-nodes", { NODES: removed.join(" ") });
     await this.check();
   }

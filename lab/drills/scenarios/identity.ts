@@ -13,7 +13,7 @@ import { recoverLab } from "../../recover/recoverLab";
 import type { Cluster } from "../cluster";
 import type { Drill, DrillContext } from "../drill";
 import { Terminal } from "../terminal";
-import { replaceNode } from "./replacements";
+import { checkNothingLeft, replaceNode } from "./replacements";
 import { disagreements, vendorObjects } from "./convergence";
 
 /** Created after the backup of the state. */
@@ -146,10 +146,10 @@ async function restore(context: DrillContext, exported: string): Promise<void> {
     missingIn(output, `${oldNode} (`, "the machine belongs to another", "reset --graceful=false"),
     [],
   );
-  context.check("'hybrid replace-node' replaces it", await replaceNode(context, terminal), "");
+  context.check("'hybrid replace-node' replaces it", await replaceNode(terminal), "");
   await terminal.run("lost-state#up");
   context.check("the imported server keeps its power", powerOfServer(), power);
-  await terminal.run("replace-control-plane#nothing-left");
+  await checkNothingLeft(context, terminal);
 }
 
 export const identity: Drill = {

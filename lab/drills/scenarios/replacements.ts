@@ -4,7 +4,6 @@ import { HetznerCloud, revokedToken } from "../../../simulation/hetzner/cloud";
 import { deleteServer, protectServer } from "../../../simulation/hetzner/servers";
 import { Outages } from "../../../simulation/outages";
 import { etcdEvents } from "../../../simulation/talos/records";
-import { withHetznerApi } from "../../runbooks/hetznerApi";
 import { runReplaceNode } from "../../replaceNode/command";
 import type { Variables } from "../../runbooks/runCommands";
 import type { Cluster } from "../cluster";
@@ -24,14 +23,17 @@ export interface Replacement {
 
 /** Runs `hybrid replace-node`. @returns its output if it fails, otherwise nothing */
 export const replaceNode = (
-  context: DrillContext,
   terminal: Terminal,
   values: Variables = {},
   answer = "yes",
 ): Promise<string> =>
-  withHetznerApi(context.stage.lab, (HCLOUD_ENDPOINT) =>
-    terminal.run("replace-control-plane#replace", { ...values, HCLOUD_ENDPOINT }, `${answer}\n`),
-  ).then(() => "", messageOf);
+  terminal.run("replace-control-plane#replace", values, `${answer}\n`).then(() => "", messageOf);
+
+/** Runs the preview after a replacement. */
+export async function checkNothingLeft(context: DrillContext, terminal: Terminal): Promise<void> {
+  const report = await terminal.run("replace-control-plane#nothing-left");
+  context.check("the preview shows no changes", report.includes("no changes, ") || report, true);
+}
 
 function checkFailure(context: DrillContext, what: string, output: string, message: string): void {
   context.check(what, output.includes(message) ? message : output, message);
@@ -48,14 +50,14 @@ async function renewToken(context: DrillContext, terminal: Terminal): Promise<vo
   checkFailure(
     context,
     "the token is refused",
-    await replaceNode(context, terminal),
+    await replaceNode(terminal),
     "hybrid secret set hcloudToken",
   );
   await setToken(lab.secrets["hybrid:hcloudToken"]);
   checkFailure(
     context,
     "the token in the state is refused",
-    await replaceNode(context, terminal),
+    await replaceNode(terminal),
     "the previous token, which is invalid",
   );
   await storeTokens();
@@ -68,7 +70,7 @@ const homeControlPlane: Replacement = { node: "lab-pve-cp-0" };
 const worker: Replacement = {
   node: "lab-pve-worker-0",
   prepare: async (context, terminal) => {
-    const output = await replaceNode(context, terminal, {}, "no");
+    const output = await replaceNode(terminal, {}, "no");
     checkFailure(context, "the plan is to drain the node", output, "1. drain the node");
     checkFailure(context, "the command ends after a no", output, "Not confirmed");
   },
@@ -90,7 +92,7 @@ const soldOutVps: Replacement = {
       kind: "stockExhausted",
     } as const;
     const id = faults.inject({ ...fault, times: "until removed" });
-    const output = await replaceNode(context, terminal);
+    const output = await replaceNode(terminal);
     faults.remove(id);
     checkFailure(context, "the order fails", output, "To continue: hybrid replace-node");
   },
@@ -101,7 +103,7 @@ const deadVps: Replacement = {
     const machine = cluster.machine(firstVps).id;
     new Outages(context.stage.lab.world).begin({ kind: "machineDown", machine });
     await context.eventually("the others have a quorum", 0, () => cluster.etcd().margin);
-    const output = await replaceNode(context, terminal, { NODE: secondVps });
+    const output = await replaceNode(terminal, { NODE: secondVps });
     checkFailure(
       context,
       "the other VPS is not replaced",
@@ -145,14 +147,14 @@ export async function replace(
   const eventCount = etcdEvents(lab.world).length;
   await prepare?.(context, terminal, cluster);
   const failure = await (switches === undefined
-    ? replaceNode(context, terminal)
+    ? replaceNode(terminal)
     : withStateBackups(context, lab.directory, () =>
         runReplaceNode(context.stage, node, switches),
       ).then(({ code, output }) => (code === 0 ? "" : output)));
   if (failure !== "") throw new Error(failure);
   await context.stage.cluster();
   await verify?.(context, cluster);
-  await terminal.run("replace-control-plane#nothing-left");
+  await checkNothingLeft(context, terminal);
   const after = idsOf(cluster);
   context.check(
     "exactly this machine and its etcd member are new",

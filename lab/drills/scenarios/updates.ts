@@ -48,23 +48,23 @@ function edited(stackFile: string, { apps, powerDns, sections }: Edit): string {
   });
 }
 
-/** The steps of `hybrid lab` with an edited stack file. */
-async function makeLab({ stage }: DrillContext, edit: Edit, isFirst = false): Promise<Finished> {
+/** Recovers a killed run, and runs `pulumi up` with an edited stack file. */
+async function deployEdit({ stage }: DrillContext, edit: Edit): Promise<Finished> {
   const { lab, stackFile } = stage;
   await lab.start();
   lab.configure(edited(stackFile, edit));
   await recoverKilled(lab, () => undefined);
-  return isFirst ? lab.deploy() : lab.deployChanges();
+  return lab.deploy();
 }
 
-async function succeeds(context: DrillContext, edit: Edit, isFirst = false): Promise<void> {
-  const { code, output } = await makeLab(context, edit, isFirst);
+async function succeeds(context: DrillContext, edit: Edit): Promise<void> {
+  const { code, output } = await deployEdit(context, edit);
   context.check("the run succeeds", code, 0);
   if (code !== 0) throw new Error(output);
 }
 
 async function fails(context: DrillContext, edit: Edit, message: string): Promise<void> {
-  const { code, output } = await makeLab(context, edit);
+  const { code, output } = await deployEdit(context, edit);
   const isReported = code !== 0 && output.includes(message);
   context.check(`the run fails with "${message}"`, isReported ? "" : output, "");
 }
@@ -95,7 +95,7 @@ async function readyImages(client: ApiClient, namespace: string): Promise<readon
 /** Kills the engine while it waits for the new Deployment of the wiki, which the state then lacks. */
 async function killRun(context: DrillContext, client: ApiClient, edit: Edit): Promise<void> {
   const command = { isOver: false };
-  const finished = makeLab(context, edit).finally(() => {
+  const finished = deployEdit(context, edit).finally(() => {
     command.isOver = true;
   });
   while (!command.isOver && (await deploymentOf(client, "wiki")) === undefined) await sleep(100);
@@ -194,7 +194,7 @@ export const updates: Drill = {
     "a broken version stops at the first name server; its repair and a killed run continue",
   run: async (context) => {
     await context.step("the first deployment", () =>
-      succeeds(context, { apps: [wiki("1.0.0"), blog({})] }, true),
+      succeeds(context, { apps: [wiki("1.0.0"), blog({})] }),
     );
     const { adminKubeconfig = "" } = supervisorStatus(context.stage.lab.directory) ?? {};
     const connection = Connection.fromKubeconfig(readFileSync(adminKubeconfig, "utf8"));

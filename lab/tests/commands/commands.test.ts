@@ -129,8 +129,9 @@ describeWithControlPlane("the commands of the lab", () => {
     expect(readFileSync(kubeconfigFile, "utf8")).toBe(kubeconfig);
     const rejected = await start("bringUp", smallStackFile("cpx41")).ended;
     expect(rejected).toMatchObject({ code: 1 });
-    expect(rejected.stderr).toMatch(/\[mandatory\].*monthly-cost-is-within-budget/);
-    expect(rejected.stderr).toContain(`Its log is ${logFile}. Fix:`);
+    expect(rejected.stderr).toMatch(
+      /REJECTED.*monthly-cost-is-within-budget.*Nothing was deployed/s,
+    );
     expect(readFileSync(logFile, "utf8").slice(loggedLength)).not.toContain("Updating (lab)");
   });
 
