@@ -20,9 +20,9 @@ import { type Owner, stack } from "./owner";
 import { recordPulumiStarts } from "./pulumiStarts";
 
 /** How often a `hybrid up` without a change may start the Pulumi CLI, with the starts by the program and the pack. */
-const maxPulumiStarts = 14;
+const maxPulumiStarts = 7;
 /** How many of these starts may export the state. */
-const maxStateExports = 7;
+const maxStateExports = 2;
 
 const withVolume = (name: string): JsonObject =>
   app(name, { site: "vps", volumes: { "/data": 10 }, secrets: { KEY: { generate: 32 } } });

@@ -1,16 +1,16 @@
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { skippable } from "../../cli/deploy/up/skippableChecks";
 import type { RunOptions } from "../../config/processes";
+import type { StateResource } from "../../config/pulumi/state";
 import { factsVariable, type RunFact } from "../../config/pulumi/runFacts";
 import { resourceType } from "../../config/resourceTypes";
 import { exampleText } from "../support/examples";
+import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";
 import { type CommandResult, runHybrid } from "../support/runHybrid";
 import { planText } from "./planGuard/plans";
 
-/* `hybrid up` up to its question, with answers in place of the engine. The drill `life` runs it whole. */
+/* `hybrid up` with answers in place of the engine. The drill `life` runs it with the real one. */
 
 interface Engine {
   readonly warnings?: readonly string[];
@@ -21,6 +21,8 @@ interface Engine {
   /** The state after the preview has another resource. */
   readonly changesState?: true;
   readonly answer?: string;
+  /** With it, the plan has no change. */
+  readonly resources?: readonly StateResource[];
 }
 
 const deployed = [{ urn: "secrets", type: resourceType.machineSecrets }];
@@ -45,26 +47,24 @@ function preview(args: readonly string[], { env, stdio }: RunOptions, engine: En
   ];
   writeFileSync(fileOf("--event-log"), lines(events));
   writeFileSync(fileOf("--save-plan"), "{}");
-  writeFileSync(stdio?.[1] as number, planText([added], { diagnostics }));
+  writeFileSync(stdio?.[1] as number, planText([{ ...added, action: engine.resources ? "same" : "create" }], { diagnostics }));
   const facts = env?.[factsVariable];
   if (facts !== undefined) appendFileSync(facts, lines(engine.facts ?? []));
 }
 
-async function up(engine: Engine): Promise<CommandResult> {
-  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-up-command-"));
+async function up(engine: Engine, env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
   const stackFile = exampleText("one-vm")
     .replace("192.168.1.2:8006", "127.0.0.1:1")
     .replace(
       /^config:\n/m,
       "config:\n  hybrid:apps: [{ use: gitea, hostname: git.example.org }]\n",
     );
-  writeFileSync(path.join(directory, "package.json"), "{}");
-  writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\n");
-  writeFileSync(path.join(directory, "Pulumi.main.yaml"), stackFile);
-  let resources = deployed;
+  const directory = fakeProject({ "Pulumi.main.yaml": stackFile });
+  let { resources = deployed } = engine;
   const pulumi = (args: readonly string[], options: RunOptions) => {
     if (args[0] === "config") return { stdout: JSON.stringify(secrets) };
     if (args[0] === "whoami") return { stdout: '{"url": "https://api.pulumi.com"}' };
+    if (args[1] === "ls") return { stdout: "[]" };
     if (args[0] !== "preview") return { stdout: stateText(resources) };
     preview(args, options, engine);
     if (engine.changesState) resources = [...deployed, ...deployed];
@@ -72,10 +72,10 @@ async function up(engine: Engine): Promise<CommandResult> {
   };
   const words = ["up", ...skippable.flatMap((check) => ["--skip-check", check])];
   const input = `${engine.answer ?? "no"}\n`;
-  return runHybrid(words, { directory, input, programs: { pulumi } }).finally(() => {
-    rmSync(directory, { recursive: true });
-  });
+  return runHybrid(words, { directory, input, env, programs: { pulumi } });
 }
+
+afterEach(closeFakes);
 
 const started = ({ calls }: CommandResult, command: string): readonly string[] =>
   calls.filter((call) => call.startsWith(`pulumi ${command} `));
@@ -119,4 +119,18 @@ it("reads the state afresh after the answer, and deploys nothing if it has chang
   const result = await up({ changesState: true, answer: "yes" });
   expect(result.stderr).toContain("the state: changed during this run");
   expect(started(result, "up")).toEqual([]);
+});
+
+it("without a change, reads its own cluster although $KUBECONFIG is of another one", async () => {
+  const own = await FakeCluster.start({ controlPlanes: ["home-0"] });
+  const other = await FakeCluster.start({ stack: "other", controlPlanes: ["home-0"] });
+  const KUBECONFIG = `${fakeProject({ kubeconfig: other.kubeconfig })}/kubeconfig`;
+  const provider = "urn:pulumi:main::hybrid::a$pulumi:providers:kubernetes::one-vm::1";
+  const object = { urn: "object", type: added.type, provider };
+  const result = await up({ resources: [...own.resources, object] }, { KUBECONFIG });
+  expect(result.stdout).toContain("main: no changes");
+  expect(result.stdout).not.toMatch(/Cluster one-vm: unknown|cannot look for/);
+  expect(own.requests).toEqual(expect.arrayContaining(["GET /api/v1", "GET /api/v1/nodes"]));
+  expect([own.changes, other.requests]).toEqual([[], []]);
+  expect(result.calls.filter((call) => call.includes(" export "))).toHaveLength(1);
 });
