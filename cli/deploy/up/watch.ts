@@ -1,5 +1,3 @@
-import { type Json, textAt } from "../../../config/json";
-import { type ExportedState, unwrapSecrets } from "../../../config/pulumi/state";
 import type { StackContext } from "../../stack/context";
 import type { Plan, PlannedResource } from "../guard/plan";
 import { EngineSteps } from "../../stack/state/engineOutput";
@@ -13,14 +11,6 @@ const quietSeconds = 6;
 const reconnectSeconds = 30;
 /** Time for the engine to start the steps that follow a completed one. */
 const idleSeconds = 4;
-
-/** The kubeconfig of the provider in a decrypted state. The stack has no outputs before its first deployment ends. */
-export function providerKubeconfig({ deployment }: ExportedState, cluster: string): string {
-  const provider = deployment.resources.find(({ urn }) =>
-    urn.endsWith(`$pulumi:providers:kubernetes::${cluster}`),
-  );
-  return textAt(unwrapSecrets(provider?.inputs) as Json, "kubeconfig");
-}
 
 type WatchContext = Pick<StackContext, "state" | "administrator" | "progress" | "wait">;
 
