@@ -47,7 +47,10 @@ function preview(args: readonly string[], { env, stdio }: RunOptions, engine: En
   ];
   writeFileSync(fileOf("--event-log"), lines(events));
   writeFileSync(fileOf("--save-plan"), "{}");
-  writeFileSync(stdio?.[1] as number, planText([{ ...added, action: engine.resources ? "same" : "create" }], { diagnostics }));
+  writeFileSync(
+    stdio?.[1] as number,
+    planText([{ ...added, action: engine.resources ? "same" : "create" }], { diagnostics }),
+  );
   const facts = env?.[factsVariable];
   if (facts !== undefined) appendFileSync(facts, lines(engine.facts ?? []));
 }

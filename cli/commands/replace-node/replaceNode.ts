@@ -12,7 +12,7 @@ import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
-import { targetOf } from "../../deploy/nodes/upgradeTarget";
+import { namedVersions } from "../../stack/state/clusterVersions";
 import { hetznerRefusals } from "./hetzner";
 import { identityOf, pulumiOptions } from "../../deploy/nodes/machine";
 import { addressAfter, describePlan, type Plan, readPlan, refusals, shapeRefusals } from "./plan";
@@ -63,7 +63,7 @@ async function checkedPlan(
 ): Promise<Plan> {
   const plan = await readPlan(context, node, options);
   const found = [
-    ...(await versionRefusals(context, targetOf(context))),
+    ...(await versionRefusals(context, namedVersions(context))),
     ...schematicRefusals(context, node),
     ...(await hetznerRefusals(context, node)),
     ...refusals(plan, options, context.command),

@@ -6,7 +6,7 @@ import type { Plan, PlannedResource } from "../../deploy/guard/plan";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import { guardPlan } from "../../deploy/up/guard";
-import { livePreview, refreshMovedVms } from "../../deploy/up/preview";
+import { previewDeployment, refreshMovedVms } from "../../deploy/up/preview";
 import type { RestoreRun } from "./context";
 
 const containers: readonly string[] = [
@@ -25,8 +25,8 @@ export function isOfMachines({ urn }: Pick<PlannedResource, "urn">): boolean {
 
 /** Previews the whole program with the policy pack. @param isGuarded false if the state has only keys */
 export async function checkedPlan(run: RestoreRun, isGuarded: boolean): Promise<Plan> {
-  let preview = await livePreview(run);
-  if (await refreshMovedVms(run, preview)) preview = await livePreview(run);
+  let preview = await previewDeployment(run);
+  if (await refreshMovedVms(run, preview)) preview = await previewDeployment(run);
   const { plan, report } = preview;
   if (plan === undefined) throw new Error(`${report}\nThe preview failed.`);
   const guard = guardPlan(run.directory, plan, new Date().toISOString());

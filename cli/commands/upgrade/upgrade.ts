@@ -17,7 +17,7 @@ import {
   showDeprecatedApis,
   showPreview,
 } from "./plan";
-import { targetOf } from "../../deploy/nodes/upgradeTarget";
+import { namedVersions } from "../../stack/state/clusterVersions";
 import { planText } from "./planText";
 import {
   gpuRefusals,
@@ -71,7 +71,7 @@ export async function upgrade(
   const { directory, stack, settings, command, interruption, terminal } = context;
   await requireTalosctl(context);
   const checkStackFile = guardStackFile(directory, stack);
-  const target = targetOf(context);
+  const target = namedVersions(context);
   const earlier = journal.progress;
   const isNew = earlier === undefined;
   if (!isNew)

@@ -21,7 +21,7 @@ import { featureNotes } from "./featureNotes";
 import { guardPlan } from "./guard";
 import { refreshIncomplete } from "./incomplete";
 import { changedInputs, type Inputs, projectInputs } from "./inputs";
-import { livePreview, refreshMovedVms, reportOf } from "./preview";
+import { previewDeployment, refreshMovedVms, reportOf } from "./preview";
 import { refreshObjects } from "./refresh";
 import { reusedNames } from "./reusedNames";
 import { ensureSnapshot, needsSnapshot } from "./snapshot";
@@ -125,10 +125,10 @@ export async function prepare(
   await refreshIncomplete(context);
   await refreshObjects(context, unrecorded);
   let previewed = await context.state.decrypted();
-  let preview = await livePreview(context);
+  let preview = await previewDeployment(context);
   if (await refreshMovedVms(context, preview)) {
     previewed = await context.state.decrypted();
-    preview = await livePreview(context);
+    preview = await previewDeployment(context);
   }
   const { events, report, plan, changedOutputs, monthlyEuros } = preview;
   const { warnings } = events;

@@ -90,7 +90,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
 }
 
 /** Previews the changes to the running stack, with the policy pack. */
-export function livePreview(context: UpContext): Promise<Preview> {
+export function previewDeployment(context: UpContext): Promise<Preview> {
   return context.progress.phase("previewing", async () => {
     context.interruption.throwIfAborted();
     const folder = mkdtempSync(path.join(tmpdir(), "hybrid-up-"));
