@@ -20,7 +20,12 @@ import {
   refuseDuringDestruction,
   withDestruction,
 } from "../../cli/deploy/removal/record";
-import { fatesOf, keyOf, nameOf, type Resource } from "../../cli/stack/state/resources";
+import {
+  fatesOf,
+  referenceOf,
+  resourceNameOf,
+  type Resource,
+} from "../../cli/stack/state/resources";
 import { without } from "../../cli/deploy/removal/stateEdits";
 import { destructionText } from "../../cli/commands/destroy/text";
 import { extended } from "../../cli/stack/context";
@@ -62,7 +67,7 @@ const resource = (types: string, name: string, more: Partial<Resource> = {}): Re
   ...more,
 });
 
-const names = (resources: readonly Resource[]): readonly string[] => resources.map(nameOf);
+const names = (resources: readonly Resource[]): readonly string[] => resources.map(resourceNameOf);
 const pvc = (digit: number): string => `pvc-00000000-0000-4000-8000-00000000000${digit}`;
 
 describe.each(["576cf37", "f4e3235", "f328bef9", "2984b9e6"])("the state of %s", (commit) => {
@@ -84,7 +89,7 @@ describe.each(["576cf37", "f4e3235", "f328bef9", "2984b9e6"])("the state of %s",
 
   it("has no link to a removed resource afterwards", () => {
     const text = JSON.stringify(without(state, inCluster, kept).deployment.resources);
-    const urns = new Set([...kept, ...deleted].flatMap((one) => [one.urn, keyOf(one)]));
+    const urns = new Set([...kept, ...deleted].flatMap((one) => [one.urn, referenceOf(one)]));
     expect(text.match(/(?<=")urn:pulumi:[^"]+/g)?.filter((urn) => !urns.has(urn))).toEqual([]);
   });
 
@@ -143,7 +148,7 @@ describe("the owner's resources", () => {
       const provider = resource(resourceType.kubernetesProvider, name, { inputs });
       return [
         provider,
-        resource("kubernetes:core/v1:Secret", `in-${name}`, { provider: keyOf(provider) }),
+        resource("kubernetes:core/v1:Secret", `in-${name}`, { provider: referenceOf(provider) }),
       ];
     };
     const { inCluster, deleted } = fatesOf([

@@ -12,7 +12,7 @@ export interface BucketContext extends Omit<BackupContext, "cluster"> {
 export interface DataContext extends BucketContext, BackupContext {}
 
 /** The storage of a cluster before its loss. */
-export interface Storage {
+export interface ClusterStorage {
   readonly namespaces: readonly JsonObject[];
   /** Those with a volume. `spec.volumeName` is the name of its disk. */
   readonly claims: readonly JsonObject[];
@@ -26,7 +26,7 @@ export interface Storage {
 export interface Loss {
   /** The Kubernetes objects are lost too. */
   readonly isNewCluster: boolean;
-  readonly storage: Storage;
+  readonly storage: ClusterStorage;
   /** The claims whose disks are gone, as `<namespace>/<name>`. */
   readonly lostClaims: readonly string[];
   /** For a new cluster: a PersistentVolume for each disk that has survived, with namespace and name in `claimRef`. */

@@ -6,7 +6,7 @@ import { apply, type Manifest, patch, restoreManager } from "./manifest";
 import type { Store } from "./store";
 
 /** Data of one namespace that returns from a backup. */
-export interface Part {
+export interface LostPart {
   /** `volumes` are those of an application; a `database` is in a store, and returns to the time of the other parts. */
   readonly kind: "objects" | "volumes" | "claim" | "dump" | "bucket" | "database";
   /** Of a claim, or of the cluster of a dump. */
@@ -20,7 +20,7 @@ export interface Part {
 /** A namespace whose pods wait for data. */
 export interface Waiting {
   readonly name: string;
-  readonly parts: readonly Part[];
+  readonly parts: readonly LostPart[];
   /** The names of the lost stores that it uses. */
   readonly stores: readonly string[];
   /** Its parts return to one time. */

@@ -14,7 +14,7 @@ import {
 } from "./hetzner";
 import { inventoryOf } from "./inventory";
 import type { DestroyPlan } from "./plan";
-import { isOfProgram, isReal, keyOf, type Resource } from "../../stack/state/resources";
+import { isOfProgram, isReal, referenceOf, type Resource } from "../../stack/state/resources";
 import { without } from "../../deploy/removal/stateEdits";
 
 /* The steps after the confirmation. Each of them can be repeated. */
@@ -91,9 +91,9 @@ export async function deleteResources(
   { deleted }: DestroyPlan,
 ): Promise<void> {
   const { pulumi, interruption } = context;
-  const keys = new Set(deleted.map(keyOf));
+  const keys = new Set(deleted.map(referenceOf));
   const left = async (): Promise<readonly Resource[]> =>
-    (await pulumi.state()).deployment.resources.filter((one) => keys.has(keyOf(one)));
+    (await pulumi.state()).deployment.resources.filter((one) => keys.has(referenceOf(one)));
   const engine = async (args: readonly string[], resources: readonly Resource[]) => {
     interruption.throwIfAborted();
     // Without a target, the engine would take every resource.

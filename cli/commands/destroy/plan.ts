@@ -11,7 +11,7 @@ import {
   inputsOf,
   isOfProgram,
   isReal,
-  nameOf,
+  resourceNameOf,
   type Resource,
 } from "../../stack/state/resources";
 
@@ -104,7 +104,7 @@ function atHome({ fates, claims, accounts, inventory: { home } }: Input) {
       (guest.name === undefined || home.offlineHosts.includes(guest.node))
     ) {
       throw new Error(
-        `${nameOf(vm)}: its Proxmox host ${guest.node} does not report it. Fix: start the host. '--skip-site home' destroys the rest now`,
+        `${resourceNameOf(vm)}: its Proxmox host ${guest.node} does not report it. Fix: start the host. '--skip-site home' destroys the rest now`,
       );
     }
     const name = textAt(inputsOf(vm), "name");
@@ -157,7 +157,7 @@ export function survivorsOf(plan: DestroyPlan, { vps, home }: Inventory): readon
     ...among(plan.servers, vps?.servers),
     ...among(plan.addresses, vps?.addresses),
     ...among(plan.volumes, vps?.volumes),
-    ...plan.deleted.filter((one) => isOfProgram(one) && isListed(one)).map(nameOf),
+    ...plan.deleted.filter((one) => isOfProgram(one) && isListed(one)).map(resourceNameOf),
     ...(home?.disks ?? [])
       .map(({ volid }) => volid)
       .filter((volid) => plan.disks.some((disk) => disk.volid === volid)),

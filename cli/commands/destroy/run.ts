@@ -17,7 +17,7 @@ import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } 
 import { inventoryOf, requireTokens } from "./inventory";
 import { type DestroyPlan, isEmptyPlan, planOf, survivorsOf } from "./plan";
 import { type Destruction, destructionIn, withDestruction } from "../../deploy/removal/record";
-import { fatesOf, keyOf, nameOf } from "../../stack/state/resources";
+import { fatesOf, referenceOf, resourceNameOf } from "../../stack/state/resources";
 import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal/stateEdits";
 import { destructionText, stayingLines } from "./text";
 
@@ -74,7 +74,8 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   }
   if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
   const component = resources.find(({ type }) => type === resourceType.hybridCluster);
-  const cluster = started?.cluster ?? (component ? nameOf(component) : settings.cluster.name);
+  const cluster =
+    started?.cluster ?? (component ? resourceNameOf(component) : settings.cluster.name);
   const plan = planOf({
     fates,
     claims,
@@ -140,9 +141,9 @@ async function begin(
   // The backup of a half-destroyed state would be the newest.
   if (!isContinued && !invocation.options.skipBackup) await backUpState(invocation);
   const state = await pulumi.state();
-  const shown = [...plan.kept, ...plan.inCluster, ...plan.deleted, ...plan.gone].map(keyOf);
+  const shown = [...plan.kept, ...plan.inCluster, ...plan.deleted, ...plan.gone].map(referenceOf);
   const known = new Set(shown);
-  if (state.deployment.resources.some((one) => !known.has(keyOf(one)))) {
+  if (state.deployment.resources.some((one) => !known.has(referenceOf(one)))) {
     throw new Error(
       "the state: changed during this run. Nothing was deleted. Fix: run the command again",
     );

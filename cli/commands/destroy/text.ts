@@ -16,7 +16,7 @@ import {
   isOfProgram,
   isProtectedByOwner,
   isReal,
-  nameOf,
+  resourceNameOf,
   outputsOf,
   type Resource,
 } from "../../stack/state/resources";
@@ -67,8 +67,8 @@ const kindOf = ({ type }: Resource): string =>
     .toLowerCase();
 
 const machineRows: Readonly<Record<string, (resource: Resource) => Row>> = {
-  [resourceType.server]: (one) => ["server", nameOf(one), serverDetails(one)],
-  [resourceType.homeVm]: (one) => ["VM", nameOf(one), `ID ${one.id ?? ""}, with its disks`],
+  [resourceType.server]: (one) => ["server", resourceNameOf(one), serverDetails(one)],
+  [resourceType.homeVm]: (one) => ["VM", resourceNameOf(one), `ID ${one.id ?? ""}, with its disks`],
   [resourceType.primaryIp]: (one) => ["address", textAt(outputsOf(one), "ipAddress"), ""],
 };
 
@@ -82,7 +82,9 @@ function deletedRows({ deleted, volumes, disks }: DestroyPlan): readonly Row[] {
     ),
     ...volumes.map(({ claim, size }) => ["volume", claim, `${size} GB at Hetzner`]),
     ...disks.map(({ claim, size, datastore }) => ["volume", claim, `${gib(size)} on ${datastore}`]),
-    ...others.filter((one) => !isOfProgram(one)).map((one) => ["your own", nameOf(one), one.type]),
+    ...others
+      .filter((one) => !isOfProgram(one))
+      .map((one) => ["your own", resourceNameOf(one), one.type]),
     ...(kinds.length === 0 ? [] : [["other", "", kinds.join(", ")]]),
   ];
 }
@@ -137,7 +139,9 @@ function keptRows({ kept }: DestroyPlan, settings: Settings): readonly Row[] {
       "backups",
       `the bucket ${bucket}, which its vendor keeps billing`,
     ]),
-    ...kept.filter(isProtectedByOwner).map((one) => ["protected", `${nameOf(one)} (${one.type})`]),
+    ...kept
+      .filter(isProtectedByOwner)
+      .map((one) => ["protected", `${resourceNameOf(one)} (${one.type})`]),
     ["names", "domains, delegations and records at your registrar and DNS provider"],
   ];
 }

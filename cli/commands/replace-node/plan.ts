@@ -13,7 +13,7 @@ import {
 import type { ReplaceOptions } from "./switches";
 
 /** A node before its replacement, and the rest of its cluster. */
-export interface Plan {
+export interface ReplacementPlan {
   readonly node: DeployedNode;
   /** The stack file can give a VM another address. */
   readonly newAddress?: string | undefined;
@@ -43,11 +43,11 @@ export function addressAfter({ settings }: NodeContext, { name, address }: Deplo
   return entry?.site === "home" ? entry.address : address;
 }
 
-export async function readPlan(
+export async function planReplacement(
   context: NodeContext,
   node: DeployedNode,
   { lost }: ReplaceOptions,
-): Promise<Plan> {
+): Promise<ReplacementPlan> {
   const { clients, controlPlanes } = context;
   const responds = !lost && (await isResponding(context, node));
   const [volumes, etcd, otherProblems] = await Promise.all([
@@ -69,7 +69,7 @@ export async function readPlan(
   };
 }
 
-function etcdProblems({ node, etcd }: Plan): readonly string[] {
+function etcdProblems({ node, etcd }: ReplacementPlan): readonly string[] {
   if (etcd.membersUnknown !== undefined)
     return [`its members are unknown (${etcd.membersUnknown})`];
   const others = etcd.controlPlanes.filter(({ name, member }) => name !== node.name && member);
@@ -92,7 +92,11 @@ export const shapeRefusals = (
     : [];
 
 /** Why the node must not be replaced now, each with its fix. */
-export function refusals(plan: Plan, options: ReplaceOptions, command: string): readonly string[] {
+export function refusals(
+  plan: ReplacementPlan,
+  options: ReplaceOptions,
+  command: string,
+): readonly string[] {
   const { node, responds, volumes, otherProblems } = plan;
   const hasGpu = node.site === "home" && node.gpu?.allowReboot === false;
   const isMember = plan.etcd.controlPlanes.some(({ name, member }) => name === node.name && member);
@@ -135,7 +139,7 @@ export function describePlan({
   responds,
   isOnlyEntry,
   volumes,
-}: Plan): string {
+}: ReplacementPlan): string {
   const onControlPlane = (step: string): readonly string[] =>
     node.role === "controlplane" ? [step] : [];
   const steps = [

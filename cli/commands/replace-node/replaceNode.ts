@@ -14,8 +14,15 @@ import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
 import { namedVersions } from "../../stack/state/clusterVersions";
 import { hetznerRefusals } from "./hetzner";
-import { identityOf, pulumiOptions } from "../../deploy/nodes/machine";
-import { addressAfter, describePlan, type Plan, readPlan, refusals, shapeRefusals } from "./plan";
+import { machineIdentity, pulumiOptions } from "../../deploy/nodes/machine";
+import {
+  addressAfter,
+  describePlan,
+  type ReplacementPlan,
+  planReplacement,
+  refusals,
+  shapeRefusals,
+} from "./plan";
 import { createRecord, deleteRecord, recordedIdentity } from "../../deploy/nodes/replacementRecord";
 import { rejectedTokens } from "../../stack/vendors/rejectedToken";
 import { awaitNewNode, retire } from "./steps";
@@ -60,8 +67,8 @@ async function checkedPlan(
   context: NodeContext,
   node: DeployedNode,
   options: ReplaceOptions,
-): Promise<Plan> {
-  const plan = await readPlan(context, node, options);
+): Promise<ReplacementPlan> {
+  const plan = await planReplacement(context, node, options);
   const found = [
     ...(await versionRefusals(context, namedVersions(context))),
     ...schematicRefusals(context, node),
@@ -77,7 +84,7 @@ async function confirmedPlan(
   context: NodeContext,
   node: DeployedNode,
   options: ReplaceOptions,
-): Promise<Plan> {
+): Promise<ReplacementPlan> {
   const text = describePlan(await checkedPlan(context, node, options));
   await preview(context, node, true);
   context.progress.say(text);
@@ -103,7 +110,7 @@ export async function replaceNode(
   // Before the first request: if this node is lost, there is no API.
   const reasons = shapeRefusals(context.controlPlanes, node);
   if (reasons.length > 0) throw refused(node, reasons);
-  const identity = identityOf(context, node);
+  const identity = machineIdentity(context, node);
   const recorded = await recordedIdentity(context, node.name);
   await context.cluster.announce();
   if (recorded !== undefined) {

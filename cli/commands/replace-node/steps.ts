@@ -16,11 +16,14 @@ import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { prepareServerDeletion } from "./hetzner";
 import { heartbeatOf, runsTalos } from "../../deploy/nodes/liveness";
-import { type Plan, volumesOn } from "./plan";
+import { type ReplacementPlan, volumesOn } from "./plan";
 import { ignoreMissing } from "../../deploy/nodes/replacementRecord";
 import { describeVolume, isReplica } from "../../deploy/nodes/volumes";
 
-async function removePods(context: NodeContext, { node, responds }: Plan): Promise<void> {
+async function removePods(
+  context: NodeContext,
+  { node, responds }: ReplacementPlan,
+): Promise<void> {
   if (responds) {
     await drain(context, node.name).catch((error: unknown) => {
       context.interruption.throwIfAborted();
@@ -49,7 +52,10 @@ async function removePods(context: NodeContext, { node, responds }: Plan): Promi
 }
 
 /** A pod whose claim is bound to a deleted disk would never start. */
-async function deleteVolumes(context: NodeContext, { node, volumes }: Plan): Promise<void> {
+async function deleteVolumes(
+  context: NodeContext,
+  { node, volumes }: ReplacementPlan,
+): Promise<void> {
   const ask = (method: "GET" | "DELETE", path: string) =>
     context.cluster.ask({ method, path: `/api/v1/${path}` }).catch(ignoreMissing);
   for (const volume of volumes) {
@@ -94,7 +100,10 @@ async function leaveDiscovery(context: NodeContext, node: DeployedNode): Promise
 }
 
 /** @returns whether the node has left by a reset */
-async function leaveEtcd(context: NodeContext, { node, responds }: Plan): Promise<boolean> {
+async function leaveEtcd(
+  context: NodeContext,
+  { node, responds }: ReplacementPlan,
+): Promise<boolean> {
   await passGate(context, node.name, "before-change");
   const others = context.controlPlanes.filter(({ name }) => name !== node.name);
   const status = async () => {
@@ -121,7 +130,7 @@ async function leaveEtcd(context: NodeContext, { node, responds }: Plan): Promis
 }
 
 /** Prepares the deletion of the server or VM. Each step can be repeated. */
-export async function retire(context: NodeContext, plan: Plan): Promise<void> {
+export async function retire(context: NodeContext, plan: ReplacementPlan): Promise<void> {
   const isControlPlane = plan.node.role === "controlplane";
   if (isControlPlane) await saveEtcdSnapshot(context);
   await removePods(context, plan);

@@ -6,7 +6,7 @@ import { configurationUrn } from "../../deploy/nodes/health";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
-import type { Target } from "../../deploy/nodes/upgradeSteps";
+import type { UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 
 /**
  * A new node gets the versions of the stack file, so it would be upgraded without the checks of an upgrade.
@@ -15,7 +15,7 @@ import type { Target } from "../../deploy/nodes/upgradeSteps";
  */
 export async function versionRefusals(
   { cluster, stack, resources }: NodeContext,
-  wanted: Target,
+  wanted: UpgradeTarget,
 ): Promise<readonly string[]> {
   if ((await Journal.read(cluster)).progress !== undefined) {
     return [

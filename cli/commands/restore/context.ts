@@ -41,14 +41,14 @@ export const invocationAt = (
 ): RestoreInvocation => extended(open(place), { args, options });
 
 /** The value of `--at`. @throws UsageError */
-export function timeOf({ options }: RestoreInvocation): Date {
+export function requestedTime({ options }: RestoreInvocation): Date {
   const at = parseTime(options.at);
   if (at instanceof Date) return at;
   throw new UsageError(at.problem);
 }
 
 export const timeLimitOf = (invocation: RestoreInvocation): string | undefined =>
-  timeOf(invocation) === maximumTime ? undefined : timeOf(invocation).toISOString();
+  requestedTime(invocation) === maximumTime ? undefined : requestedTime(invocation).toISOString();
 
 const variable = "PULUMI_CONFIG_PASSPHRASE";
 const ofShell = process.env[variable];
@@ -105,7 +105,7 @@ export const nodesOf = (run: RestoreRun): Promise<NodeContext> =>
   openNodes(run, `hybrid restore --stack ${run.stack}`);
 
 /** @throws Error with all problems, each of which has its fix */
-export function refuse(problems: readonly string[]): void {
+export function refuseRestore(problems: readonly string[]): void {
   if (problems.length === 0) return;
   throw new Error(
     ["The restore cannot start. The cluster was not changed.", ...problems.map(indented)].join(

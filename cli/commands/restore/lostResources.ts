@@ -5,8 +5,8 @@ import {
   fatesOf,
   isAt,
   isOfProgram,
-  keyOf,
-  nameOf,
+  referenceOf,
+  resourceNameOf,
   type Resource,
 } from "../../stack/state/resources";
 import { without } from "../../deploy/removal/stateEdits";
@@ -15,7 +15,7 @@ import { isListed, type Verdict } from "./verdict";
 
 /** Tells a lost resource from its successor, which can have the same URN and ID. */
 export const fingerprintOf = (resource: Resource): string =>
-  checksumOf(`${keyOf(resource)} ${resource.created ?? ""}`).slice(0, 16);
+  checksumOf(`${referenceOf(resource)} ${resource.created ?? ""}`).slice(0, 16);
 
 /** The resources that the state must forget, so that a deployment creates them. @param resources of the decrypted state */
 export function lostResourcesOf(
@@ -27,7 +27,8 @@ export function lostResourcesOf(
   const parents = resources
     .filter(
       (node) =>
-        node.type === resourceType.talosNode && lost.some(({ name }) => name === nameOf(node)),
+        node.type === resourceType.talosNode &&
+        lost.some(({ name }) => name === resourceNameOf(node)),
     )
     .map(({ urn }) => urn);
   const providers = resources
@@ -42,7 +43,7 @@ export function lostResourcesOf(
     if (
       content.has(resource) ||
       providers.includes(provider) ||
-      providers.includes(keyOf(resource))
+      providers.includes(referenceOf(resource))
     )
       return true;
     if (!isOfProgram(resource)) return false;

@@ -13,7 +13,7 @@ import {
   openStack,
   type RestoreInvocation,
   type RestoreRun,
-  timeOf,
+  requestedTime,
 } from "./context";
 import { recoveryText } from "./data/text";
 import { carryOut } from "./execute";
@@ -85,7 +85,7 @@ async function reportNoLoss(context: RestoreRun, { doubts }: NoLoss): Promise<nu
 
 export async function run(typed: RestoreInvocation): Promise<number> {
   refuseIdleOptions(typed);
-  timeOf(typed);
+  requestedTime(typed);
   const located = inProject(typed);
   const { stack, hasNewPackages } = await ensureProject(located);
   if (hasNewPackages) return continueInProject(typed, stack);

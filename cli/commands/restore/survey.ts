@@ -18,7 +18,7 @@ import {
   bucketContextOf,
   nodesOf,
   openStack,
-  refuse,
+  refuseRestore,
   type RestoreRun,
   timeLimitOf,
 } from "./context";
@@ -74,7 +74,7 @@ async function adminAddressChange(
   const address = await addressTowards(servers, run.interruption);
   if (address === undefined || isAdmitted(adminCidrs, address)) return [];
   if (!canAsk(run)) {
-    refuse([
+    refuseRestore([
       `${refusalText(address, adminCidrs)}. Fix: add ${address}/32 to that list, or run the command on a terminal without --yes`,
     ]);
   }
@@ -177,7 +177,7 @@ async function propose(
     );
   const doubts = [...verdict.doubts, ...silent];
   const hasLoss = lostNodes.length > 0 || isNewCluster;
-  refuse([...verdict.refusals, ...(hasLoss ? doubts : [])]);
+  refuseRestore([...verdict.refusals, ...(hasLoss ? doubts : [])]);
   if (doubts.length > 0) return { doubts };
 
   const {
@@ -192,7 +192,7 @@ async function propose(
   const created = run.settings.nodes
     .map(({ name }) => name)
     .filter((name) => !existing.includes(name));
-  refuse([
+  refuseRestore([
     ...ofDisks,
     ...(await unmetRequirements(run, created, views)),
     ...refusedEdits(
@@ -238,7 +238,7 @@ export async function surveyLoss(opened: RestoreRun): Promise<Proposal | NoLoss>
     ? await progress.phase("asking the nodes", () => respondingNodes(admitted))
     : [];
   const evidence = { resources, views: former, named: options.lost, responding };
-  refuse(verdictOf(evidence).refusals);
+  refuseRestore(verdictOf(evidence).refusals);
   const { run, edits } = await askNewAccounts(admitted, former);
   const views = Object.keys(edits.secrets).length > 0 ? await askVendors(run, resources) : former;
   return progress.phase("looking for disks and backups", () =>

@@ -5,7 +5,7 @@ import {
   inputsOf,
   isAt,
   isOfProgram,
-  nameOf,
+  resourceNameOf,
   outputsOf,
   type Resource,
 } from "../../stack/state/resources";
@@ -55,7 +55,9 @@ export function isListed({ vps, home }: Views, resource: Resource): boolean {
   }
   const guest = home?.guests.find(({ vmid }) => `${vmid}` === resource.id);
   // An offline host does not report the names of its guests.
-  return guest?.type === "qemu" && (guest.name ?? nameOf(resource)) === nameOf(resource);
+  return (
+    guest?.type === "qemu" && (guest.name ?? resourceNameOf(resource)) === resourceNameOf(resource)
+  );
 }
 
 /** With the token of another project, every machine would seem to be gone. */
@@ -78,7 +80,7 @@ function judgedNodes(evidence: Evidence): readonly JudgedNode[] {
       );
       const isConfirmed = named.includes(site) || isFormerAccount(evidence, site);
       return {
-        name: nameOf(node),
+        name: resourceNameOf(node),
         site,
         role: stated("role"),
         fate: exists ? "exists" : isConfirmed ? "lost" : "unknown",

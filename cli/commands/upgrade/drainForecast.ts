@@ -14,9 +14,11 @@ import type { NodeContext } from "../../deploy/nodes/context";
 import { mayRunOn, requestOf, selects, shortages } from "../../health/pods/podFit";
 
 /** The objects that decide the result of a drain. */
-export type Placement = Readonly<Record<"nodes" | "pods" | "volumes" | "budgets", readonly Json[]>>;
+export type DrainObjects = Readonly<
+  Record<"nodes" | "pods" | "volumes" | "budgets", readonly Json[]>
+>;
 
-export const readPlacement = async ({ cluster }: NodeContext): Promise<Placement> => ({
+export const readDrainObjects = async ({ cluster }: NodeContext): Promise<DrainObjects> => ({
   nodes: await cluster.list("/api/v1/nodes"),
   pods: (await cluster.list("/api/v1/pods")).filter(isActive),
   volumes: await cluster.list("/api/v1/persistentvolumes"),
@@ -50,7 +52,7 @@ const covers = (budget: Json, pod: Json): boolean =>
 /** Places the pods of a node on the others, the largest first. Those of tenants yield their room, and can wait. */
 export function forecastDrain(
   node: string,
-  { nodes, pods, volumes, budgets }: Placement,
+  { nodes, pods, volumes, budgets }: DrainObjects,
 ): DrainForecast {
   const podsOn = (name: string): Json[] =>
     pods.filter((pod) => nodeNameOf(pod) === name && !isOfTenant(pod));

@@ -7,13 +7,17 @@ import { isNotFound } from "../../../components/kubernetes/connection";
 import { uncordon } from "../../deploy/nodes/drain";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { isDeadLocalProcess } from "../../stack/state/lock";
-import type { Journal, Progress } from "../../deploy/nodes/upgradeJournal";
-import { refuse } from "./refusals";
-import { describeStep, type Step, type Target } from "../../deploy/nodes/upgradeSteps";
+import type { Journal, UnfinishedUpgrade } from "../../deploy/nodes/upgradeJournal";
+import { refuseUpgrade } from "./refusals";
+import {
+  describeStep,
+  type UpgradeStep,
+  type UpgradeTarget,
+} from "../../deploy/nodes/upgradeSteps";
 
 export const describeTarget = (
-  { talosVersion, kubernetesVersion }: Target,
-  steps: readonly Step[] = [],
+  { talosVersion, kubernetesVersion }: UpgradeTarget,
+  steps: readonly UpgradeStep[] = [],
 ): string =>
   [
     talosVersion && `Talos ${talosVersion}`,
@@ -25,8 +29,8 @@ export const describeTarget = (
 
 /** Why this run cannot continue an earlier one. */
 export function earlierRunRefusals(
-  { holder, target }: Progress,
-  wanted: Target,
+  { holder, target }: UnfinishedUpgrade,
+  wanted: UpgradeTarget,
   command: string,
 ): readonly string[] {
   const giveUp = `'${command} --abandon'`;
@@ -47,8 +51,8 @@ export function earlierRunRefusals(
 }
 
 /** The interrupted step may have installed its schematic already, so it cannot continue with another one. */
-export function schematicRefusals(
-  { step }: Progress,
+export function changedSchematicRefusals(
+  { step }: UnfinishedUpgrade,
   settings: Settings,
   command: string,
 ): readonly string[] {
@@ -69,7 +73,8 @@ export async function abandon(context: NodeContext, journal: Journal): Promise<v
     return;
   }
   const { holder, step, target } = progress;
-  if (holder?.host === hostname()) refuse(earlierRunRefusals(progress, target, context.command));
+  if (holder?.host === hostname())
+    refuseUpgrade(earlierRunRefusals(progress, target, context.command));
   if (step?.part === "talos") {
     await uncordon(context, step.node).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;

@@ -9,15 +9,15 @@ import {
 import { deployNodes } from "../../deploy/nodes/programs";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { policyPack } from "../../stack/state/runEngine";
-import { forecastDrain, readPlacement } from "./drainForecast";
+import { forecastDrain, readDrainObjects } from "./drainForecast";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { kubernetesRollback, upgradeKubernetes } from "./kubernetesStep";
 import { runningVersions } from "../../deploy/nodes/runningVersions";
 import {
   describeStep,
-  type Step,
+  type UpgradeStep,
   stepsTo,
-  type Target,
+  type UpgradeTarget,
   unknownVersions,
 } from "../../deploy/nodes/upgradeSteps";
 import { talosRollback, upgradeTalos } from "./talosStep";
@@ -26,20 +26,23 @@ import { talosRollback, upgradeTalos } from "./talosStep";
 export const wholeStack = { variables: { [upgradeVariable]: "{}" } } as const;
 
 /** Waits until the cluster can take the next step. Earlier drains have moved pods since the plan. */
-async function nextStep(context: NodeContext, target: Target): Promise<Step | undefined> {
-  let step: Step | undefined;
+async function nextStep(
+  context: NodeContext,
+  target: UpgradeTarget,
+): Promise<UpgradeStep | undefined> {
+  let step: UpgradeStep | undefined;
   const obstacles = async (): Promise<readonly string[]> => {
     const running = await runningVersions(context);
     const problems = [...(await healthProblems(context)), ...unknownVersions(running)];
     [step] = stepsTo(target, running);
     if (problems.length > 0 || step?.part !== "talos") return problems;
-    return forecastDrain(step.node, await readPlacement(context)).refusals;
+    return forecastDrain(step.node, await readDrainObjects(context)).refusals;
   };
   await waitForNodes(context, "a healthy cluster", obstacles, afterRestart);
   return step;
 }
 
-async function runStep(context: NodeContext, journal: Journal, step: Step): Promise<void> {
+async function runStep(context: NodeContext, journal: Journal, step: UpgradeStep): Promise<void> {
   const node = context.nodes.find(({ name }) => name === step.node);
   if (node === undefined) return;
   const isTalos = step.part === "talos";
@@ -67,7 +70,7 @@ async function runStep(context: NodeContext, journal: Journal, step: Step): Prom
 export async function execute(
   context: NodeContext,
   journal: Journal,
-  target: Target,
+  target: UpgradeTarget,
   stepCount: number,
   checkStackFile: () => void,
 ): Promise<void> {

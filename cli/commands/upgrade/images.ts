@@ -5,12 +5,12 @@ import { messageOf } from "../../../config/messageOf";
 import { talosctl } from "../../deploy/nodes/programs";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
-import { keyOf, type Step } from "../../deploy/nodes/upgradeSteps";
+import { versionKeyOf, type UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 
 async function pullOn(
   context: NodeContext,
   node: DeployedNode,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
 ): Promise<readonly string[]> {
   for (const { part, to, schematic } of steps.filter((step) => step.node === node.name)) {
     const images =
@@ -28,7 +28,7 @@ async function pullOn(
           : "";
         return [
           `${node.name}: cannot pull ${image} (${messageOf(error)}). ` +
-            `Fix: check that the release in hybrid:cluster.${keyOf(part)} exists${extensions}, and that the node reaches the registry`,
+            `Fix: check that the release in hybrid:cluster.${versionKeyOf(part)} exists${extensions}, and that the node reaches the registry`,
         ];
       }
     }
@@ -39,7 +39,7 @@ async function pullOn(
 /** Pulls the images of all steps on their nodes. Returns a line for each node that lacks one. */
 export async function pullImages(
   context: NodeContext,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
 ): Promise<readonly string[]> {
   context.progress.say("pulling the images on the nodes …");
   return (await Promise.all(context.nodes.map((node) => pullOn(context, node, steps)))).flat();

@@ -9,7 +9,7 @@ import { pulumiOf } from "../../deploy/nodes/programs";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { shellWord } from "../../base/terminal/shell";
 import { runningVersions } from "../../deploy/nodes/runningVersions";
-import { partNames, type Step } from "../../deploy/nodes/upgradeSteps";
+import { partNames, type UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 
 /**
  * Changes one part in the machine config of one node. Pulumi applies it, so the state always has what
@@ -17,7 +17,7 @@ import { partNames, type Step } from "../../deploy/nodes/upgradeSteps";
  */
 export async function upgradeKubernetes(
   context: NodeContext,
-  { node, part, to, held }: Step,
+  { node, part, to, held }: UpgradeStep,
 ): Promise<void> {
   await awaitHealthy(context, node);
   const args = ["up", "--yes", "--skip-preview", "--target", configurationUrn(context, node)];
@@ -34,7 +34,7 @@ export async function upgradeKubernetes(
 /** How to return the part to its previous version. */
 export function kubernetesRollback(
   context: NodeContext,
-  { node, part, from, held }: Step,
+  { node, part, from, held }: UpgradeStep,
 ): readonly string[] {
   const versions = shellWord(JSON.stringify({ ...held, [part]: from }));
   const urn = shellWord(configurationUrn(context, node));

@@ -7,9 +7,9 @@ import type { NodeContext } from "../../deploy/nodes/context";
 import { snapshotCommand } from "../../deploy/render/renderedFiles";
 import { policyPack } from "../../stack/state/runEngine";
 import { deprecatedApis } from "./deprecatedApis";
-import { type DrainForecast, forecastDrain, readPlacement } from "./drainForecast";
+import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
 import { wholeStack } from "./execute";
-import type { Step } from "../../deploy/nodes/upgradeSteps";
+import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 
 export async function healthRefusals(context: NodeContext): Promise<readonly string[]> {
   const problems = await healthProblems(context);
@@ -22,9 +22,9 @@ export async function healthRefusals(context: NodeContext): Promise<readonly str
 
 export async function forecastDrains(
   context: NodeContext,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
 ): Promise<readonly DrainForecast[]> {
-  const placement = await readPlacement(context);
+  const placement = await readDrainObjects(context);
   return steps
     .filter(({ part }) => part === "talos")
     .map(({ node }) => forecastDrain(node, placement));
@@ -32,7 +32,7 @@ export async function forecastDrains(
 
 export async function showDeprecatedApis(
   context: NodeContext,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
 ): Promise<void> {
   const step = steps.find(({ part }) => part === "apiServer");
   if (step === undefined) return;
@@ -45,7 +45,7 @@ export async function showDeprecatedApis(
 /** Each step of Kubernetes is a Pulumi run for one node. Some other edits of the stack file would make it fail. */
 export async function otherChangeRefusals(
   context: NodeContext,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
 ): Promise<readonly string[]> {
   const nodes = new Set(steps.filter(({ part }) => part !== "talos").map(({ node }) => node));
   if (nodes.size === 0) return [];
@@ -56,7 +56,10 @@ export async function otherChangeRefusals(
 }
 
 /** Shows what the last step changes, including other edits of the stack file. */
-export async function showPreview(context: NodeContext, steps: readonly Step[]): Promise<void> {
+export async function showPreview(
+  context: NodeContext,
+  steps: readonly UpgradeStep[],
+): Promise<void> {
   try {
     const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
     await pulumiOf(context, { ...wholeStack, isShown: true }).runOrFail(args);

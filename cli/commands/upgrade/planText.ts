@@ -2,7 +2,12 @@ import { topologyOf } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import { table } from "../../base/terminal/table";
 import type { DrainForecast } from "./drainForecast";
-import { describeChange, partNames, raisesEtcd, type Step } from "../../deploy/nodes/upgradeSteps";
+import {
+  describeChange,
+  partNames,
+  raisesEtcd,
+  type UpgradeStep,
+} from "../../deploy/nodes/upgradeSteps";
 
 /** Estimates. Talos publishes no figures. */
 const minutes = { talos: 6, kubernetes: 1, update: 3 } as const;
@@ -11,7 +16,7 @@ const noWayBack =
   "This Talos can bring a newer etcd. Once all control planes run it, the only way back is the etcd\n" +
   "snapshot that this command saves first.";
 
-function minutesOf({ nodes, cluster }: Settings, { part, node }: Step): number {
+function minutesOf({ nodes, cluster }: Settings, { part, node }: UpgradeStep): number {
   const isGated = nodes.some(({ name, role }) => name === node && role === "controlplane");
   const gate = isGated ? Math.round((2 * cluster.gate.settleSeconds) / 60) : 0;
   return gate + (part === "talos" ? minutes.talos : minutes.kubernetes);
@@ -19,7 +24,7 @@ function minutesOf({ nodes, cluster }: Settings, { part, node }: Step): number {
 
 function downtimeRows(
   settings: Settings,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
   drains: readonly DrainForecast[],
 ): readonly string[][] {
   const workloads = [...new Set(drains.flatMap(({ downtimes }) => [...downtimes.keys()]))].sort();
@@ -37,7 +42,7 @@ function downtimeRows(
 }
 
 /** The downtime that clients see while the nodes of the entry reboot. */
-function entryRows(settings: Settings, reboots: readonly Step[]): readonly string[][] {
+function entryRows(settings: Settings, reboots: readonly UpgradeStep[]): readonly string[][] {
   const { site, nodes, address } = topologyOf(settings).entry;
   const step = reboots.find(({ node }) => nodes.some(({ name }) => name === node));
   if (step === undefined) return [];
@@ -61,7 +66,7 @@ function entryRows(settings: Settings, reboots: readonly Step[]): readonly strin
 
 function downtimesOf(
   settings: Settings,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
   drains: readonly DrainForecast[],
 ): readonly string[][] {
   const reboots = steps.filter(({ part }) => part === "talos");
@@ -86,7 +91,7 @@ function downtimesOf(
 /** Order, time and downtimes of an upgrade. */
 export function planText(
   settings: Settings,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
   drains: readonly DrainForecast[],
 ): string {
   const total = steps.reduce<number>(

@@ -13,26 +13,33 @@ import {
   versionObstacle,
 } from "../../../config/versions";
 import type { RunningNode } from "../../deploy/nodes/runningVersions";
-import { keyOf, type Step, type Target } from "../../deploy/nodes/upgradeSteps";
+import {
+  versionKeyOf,
+  type UpgradeStep,
+  type UpgradeTarget,
+} from "../../deploy/nodes/upgradeSteps";
 
 /** @throws Error with the reasons, if there are any */
-export function refuse(reasons: readonly string[]): void {
+export function refuseUpgrade(reasons: readonly string[]): void {
   if (reasons.length === 0) return;
   throw new Error(["The upgrade is refused:", ...new Set(reasons)].join("\n  "));
 }
 
 /** Skipped and older minor versions. */
-export const pathRefusals = (steps: readonly Step[]): readonly string[] =>
+export const pathRefusals = (steps: readonly UpgradeStep[]): readonly string[] =>
   steps.flatMap(({ part, from, to }) => {
     const obstacle = versionObstacle(from, to);
     if (obstacle === undefined) return [];
     const next = minorOf(parseVersion(from).inc("minor").version);
     const fix = minorDistance(from, to) < 0 ? from : `the newest release of ${next} first`;
-    return `hybrid:cluster.${keyOf(part)}: ${obstacle}, got ${formatValue(to)} for ${formatValue(from)}. Fix: set it to ${fix}`;
+    return `hybrid:cluster.${versionKeyOf(part)}: ${obstacle}, got ${formatValue(to)} for ${formatValue(from)}. Fix: set it to ${fix}`;
   });
 
 /** Pairs of Talos and Kubernetes that a node would run during or after the upgrade, and that are not supported. */
-export const pairRefusals = (target: Target, running: readonly RunningNode[]): readonly string[] =>
+export const pairRefusals = (
+  target: UpgradeTarget,
+  running: readonly RunningNode[],
+): readonly string[] =>
   running.flatMap(({ versions }) => {
     const talos = target.talosVersion ?? versions.talos[0];
     if (talos === undefined) return [];
@@ -53,7 +60,7 @@ export const pairRefusals = (target: Target, running: readonly RunningNode[]): r
 /** Images in `talosPatches`, which would keep a part of Kubernetes at its version. */
 export function patchRefusals(
   { talosPatches }: Settings,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
 ): readonly string[] {
   const patches = Object.values(talosPatches).flat() as readonly Json[];
   return steps.flatMap(({ part }) =>
@@ -67,7 +74,10 @@ export function patchRefusals(
 }
 
 /** Installers in `talosPatches` that have another version than their node must boot. */
-export const installerRefusals = (settings: Settings, steps: readonly Step[]): readonly string[] =>
+export const installerRefusals = (
+  settings: Settings,
+  steps: readonly UpgradeStep[],
+): readonly string[] =>
   steps.flatMap(({ part, node: name, to }) => {
     const node = settings.nodes.find((one) => one.name === name);
     if (part !== "talos" || node === undefined) return [];
@@ -80,7 +90,7 @@ export const installerRefusals = (settings: Settings, steps: readonly Step[]): r
 /** GPU nodes that would reboot without `gpu.allowReboot`. */
 export const gpuRefusals = (
   { nodes }: Settings,
-  steps: readonly Step[],
+  steps: readonly UpgradeStep[],
   command: string,
 ): readonly string[] =>
   nodes

@@ -11,7 +11,7 @@ import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { reportedSchematic } from "../../deploy/nodes/runningVersions";
-import { raisesEtcd, type Step } from "../../deploy/nodes/upgradeSteps";
+import { raisesEtcd, type UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 
 interface Boot {
   readonly id: string;
@@ -31,7 +31,7 @@ async function bootedSchematic(context: NodeContext, node: DeployedNode): Promis
   return textAt(found, "spec", "metadata", "version");
 }
 
-const hasBooted = ({ to, schematic }: Step, boot: Boot): boolean =>
+const hasBooted = ({ to, schematic }: UpgradeStep, boot: Boot): boolean =>
   boot.version === to && boot.schematic === schematic?.to;
 
 /** During a short reboot, the Node keeps its old status. */
@@ -45,7 +45,7 @@ function isReportedBy(object: Json, { id, version, schematic }: Boot): boolean {
 async function awaitBoot(
   context: NodeContext,
   node: DeployedNode,
-  step: Step,
+  step: UpgradeStep,
   previous?: Boot,
 ): Promise<Boot> {
   const readId = async (): Promise<string> =>
@@ -80,7 +80,7 @@ export async function upgradeTalos(
   context: NodeContext,
   journal: Journal,
   node: DeployedNode,
-  step: Step,
+  step: UpgradeStep,
 ): Promise<void> {
   let boot = await awaitBoot(context, node, step);
   if (!hasBooted(step, boot) && boot.id === journal.progress?.bootId) {
@@ -140,7 +140,7 @@ export async function upgradeTalos(
 export function talosRollback(
   { stack }: NodeContext,
   node: DeployedNode,
-  step: Step,
+  step: UpgradeStep,
 ): readonly string[] {
   const { from, to, schematic } = step;
   const client = `talosctl --talosconfig talosconfig -e ${node.address} -n ${node.address}`;

@@ -6,7 +6,7 @@ import { unlockStack } from "../../deploy/nodes/programs";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
-import { describeTarget, earlierRunRefusals, schematicRefusals } from "./earlierRun";
+import { describeTarget, earlierRunRefusals, changedSchematicRefusals } from "./earlierRun";
 import { execute } from "./execute";
 import { pullImages } from "./images";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
@@ -25,11 +25,11 @@ import {
   pairRefusals,
   patchRefusals,
   pathRefusals,
-  refuse,
+  refuseUpgrade,
 } from "./refusals";
 import { runningVersions } from "../../deploy/nodes/runningVersions";
 import { guardStackFile } from "./stackFileGuard";
-import { type Step, stepsTo, type Target } from "../../deploy/nodes/upgradeSteps";
+import { type UpgradeStep, stepsTo, type UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 
 interface UpgradeOptions {
   /** Start without a question. */
@@ -38,20 +38,23 @@ interface UpgradeOptions {
   readonly gpu: boolean;
 }
 
-function isInState({ resources }: NodeContext, target: Target): boolean {
+function isInState({ resources }: NodeContext, target: UpgradeTarget): boolean {
   const deployed = deployedVersions(resources);
   return versionKeys.every((key) => target[key] === undefined || target[key] === deployed?.[key]);
 }
 
 /** The interrupted step is first, even if its node already reports the new version. */
-const startingWith = (first: Step | undefined, steps: readonly Step[]): readonly Step[] =>
+const startingWith = (
+  first: UpgradeStep | undefined,
+  steps: readonly UpgradeStep[],
+): readonly UpgradeStep[] =>
   first === undefined
     ? steps
     : [first, ...steps.filter(({ node, part }) => node !== first.node || part !== first.part)];
 
 function showResult(
   { terminal, controlPlanes, resources }: NodeContext,
-  target: Target,
+  target: UpgradeTarget,
   goal: string,
 ): void {
   terminal.print(`The cluster runs ${goal}.`);
@@ -75,9 +78,9 @@ export async function upgrade(
   const earlier = journal.progress;
   const isNew = earlier === undefined;
   if (!isNew)
-    refuse([
+    refuseUpgrade([
       ...earlierRunRefusals(earlier, target, command),
-      ...schematicRefusals(earlier, settings, command),
+      ...changedSchematicRefusals(earlier, settings, command),
     ]);
   const running = await runningVersions(context);
   const steps = startingWith(earlier?.step, stepsTo(target, running));
@@ -88,13 +91,13 @@ export async function upgrade(
     return;
   }
 
-  refuse([
+  refuseUpgrade([
     ...pathRefusals(steps),
     ...pairRefusals(target, running),
     ...patchRefusals(settings, steps),
     ...installerRefusals(settings, steps),
   ]);
-  if (isNew) refuse(await healthRefusals(context));
+  if (isNew) refuseUpgrade(await healthRefusals(context));
   const drains = await forecastDrains(context, steps);
   const refusals = [
     ...(isNew ? drains.flatMap((drain) => drain.refusals) : []),
@@ -102,21 +105,21 @@ export async function upgrade(
   ];
   const settingsHash = createHash("sha256").update(JSON.stringify(settings)).digest("hex");
   if (refusals.length === 0 && settingsHash !== earlier?.settingsHash) {
-    refuse(await otherChangeRefusals(context, steps));
+    refuseUpgrade(await otherChangeRefusals(context, steps));
     await showPreview(context, steps);
   }
   const goal = describeTarget(target, steps);
   if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);
   terminal.print(`\n${planText(settings, steps, drains)}\n`);
   if (isNew) await showDeprecatedApis(context, steps);
-  refuse(refusals);
+  refuseUpgrade(refusals);
 
   if (!options.yes && !(await terminal.confirm(`Upgrade ${stack} to ${goal}?`))) {
     throw new Error(
       `Not confirmed; nothing was changed. Without a terminal, use '${command} --yes'.`,
     );
   }
-  if (isNew) refuse(await pullImages(context, steps));
+  if (isNew) refuseUpgrade(await pullImages(context, steps));
   if (isNew) await backUpState(context);
   interruption.throwIfAborted();
   const snapshot = earlier?.snapshot ?? (await saveEtcdSnapshot(context));

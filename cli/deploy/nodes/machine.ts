@@ -17,7 +17,7 @@ export const machineOf = (
   resources.find(({ urn }) => urn.endsWith(`$${typeOf(node)}::${node.name}`));
 
 /** Tells the old server or VM from the new one; empty if the state has none. A new VM has the same ID. */
-export function identityOf(context: NodeContext, node: DeployedNode): string {
+export function machineIdentity(context: NodeContext, node: DeployedNode): string {
   const machine = machineOf(context, node);
   const [device] = objectsAt(machine?.outputs as Json | undefined, "networkDevices");
   return textAt(device, "macAddress") || (machine?.id ?? "");

@@ -7,7 +7,7 @@ import { nameOf, qualifiedName } from "../../stack/cluster/objects";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "./context";
 
-export type Part = "talos" | KubernetesPart;
+export type NodePart = "talos" | KubernetesPart;
 
 /** The schematic that a node has booted, empty if it reports none, and the one of the stack file. */
 export interface SchematicChange {
@@ -18,7 +18,7 @@ export interface SchematicChange {
 /** The versions that a node reports. A part has none while it restarts, or if the node does not run it. */
 export interface RunningNode {
   readonly node: DeployedNode;
-  readonly versions: Readonly<Record<Part, readonly string[]>>;
+  readonly versions: Readonly<Record<NodePart, readonly string[]>>;
   /** Set if the node runs another schematic than its installer has. */
   readonly schematic?: SchematicChange | undefined;
 }

@@ -2,11 +2,11 @@ import { hostname } from "node:os";
 import { textAt } from "../../../config/json";
 import { ApiError } from "../../../components/kubernetes/connection";
 import type { Cluster } from "../../stack/cluster/cluster";
-import type { Step, Target } from "./upgradeSteps";
+import type { UpgradeStep, UpgradeTarget } from "./upgradeSteps";
 
 /** An upgrade that has started and not ended. */
-export interface Progress {
-  readonly target: Target;
+export interface UnfinishedUpgrade {
+  readonly target: UpgradeTarget;
   /** Hash of the settings whose preview was confirmed. */
   readonly settingsHash: string;
   /** File of the etcd snapshot. */
@@ -14,7 +14,7 @@ export interface Progress {
   /** The process that works on it, or that was killed. */
   readonly holder?: { readonly host: string; readonly pid: number } | undefined;
   /** The step that has started. */
-  readonly step?: Step | undefined;
+  readonly step?: UpgradeStep | undefined;
   /** The boot of its node during which the installation has started. */
   readonly bootId?: string | undefined;
 }
@@ -27,19 +27,19 @@ const path = `${collection}/${name}`;
 export class Journal {
   private constructor(
     private readonly cluster: Cluster,
-    public progress?: Progress,
+    public progress?: UnfinishedUpgrade,
     private readonly resourceVersion = "",
   ) {}
 
   public static async read(cluster: Cluster): Promise<Journal> {
     const object = await cluster.find(path);
     if (object === undefined) return new Journal(cluster);
-    const progress = JSON.parse(textAt(object, "data", "progress")) as Progress;
+    const progress = JSON.parse(textAt(object, "data", "progress")) as UnfinishedUpgrade;
     return new Journal(cluster, progress, textAt(object, "metadata", "resourceVersion"));
   }
 
   /** Makes this process the holder. @throws Error if another run has written since `read` */
-  public async claim(start: Progress): Promise<void> {
+  public async claim(start: UnfinishedUpgrade): Promise<void> {
     const { resourceVersion } = this;
     const progress = { ...start, holder: { host: hostname(), pid: process.pid } };
     const body = {
@@ -61,7 +61,7 @@ export class Journal {
     this.progress = progress;
   }
 
-  public async update(change: Partial<Progress>): Promise<void> {
+  public async update(change: Partial<UnfinishedUpgrade>): Promise<void> {
     if (this.progress === undefined) return;
     this.progress = { ...this.progress, ...change };
     const body = { metadata: { name }, data: { progress: JSON.stringify(this.progress) } };

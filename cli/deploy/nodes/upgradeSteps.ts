@@ -4,14 +4,14 @@ import { hasGpu } from "../../../config/nodeLabels";
 import { shortSchematic } from "../../../config/schematicId";
 import { type HeldVersions, kubernetesParts } from "../../../config/upgradeRun";
 import { minorDistance } from "../../../config/versions";
-import type { Part, RunningNode, SchematicChange } from "./runningVersions";
+import type { NodePart, RunningNode, SchematicChange } from "./runningVersions";
 
 /** The versions that the stack file names. A missing one keeps what runs. */
-export type Target = Partial<ClusterVersions>;
+export type UpgradeTarget = Partial<ClusterVersions>;
 
 /** The upgrade of one part on one node. */
-export interface Step {
-  readonly part: Part;
+export interface UpgradeStep {
+  readonly part: NodePart;
   readonly node: string;
   readonly from: string;
   readonly to: string;
@@ -21,21 +21,21 @@ export interface Step {
   readonly held: HeldVersions;
 }
 
-export const partNames: Readonly<Record<Part, string>> = {
+export const partNames: Readonly<Record<NodePart, string>> = {
   talos: "Talos",
   apiServer: "API server",
   controllers: "controller manager and scheduler",
   kubelet: "kubelet",
 };
 
-export const keyOf = (part: Part): keyof Target =>
+export const versionKeyOf = (part: NodePart): keyof UpgradeTarget =>
   part === "talos" ? "talosVersion" : "kubernetesVersion";
 
 /** Whether a step raises the minor version of Talos, and with it that of etcd. */
-export const raisesEtcd = ({ part, from, to }: Step): boolean =>
+export const raisesEtcd = ({ part, from, to }: UpgradeStep): boolean =>
   part === "talos" && minorDistance(from, to) > 0;
 
-export const describeChange = ({ from, to, schematic }: Step): string =>
+export const describeChange = ({ from, to, schematic }: UpgradeStep): string =>
   [
     from === to ? to : `${from} to ${to}`,
     ...(schematic
@@ -43,7 +43,7 @@ export const describeChange = ({ from, to, schematic }: Step): string =>
       : []),
   ].join(", ");
 
-export const describeStep = (step: Step): string =>
+export const describeStep = (step: UpgradeStep): string =>
   `${step.node}: ${partNames[step.part]} ${describeChange(step)}`;
 
 /** A worker tries a version first, because the quorum does not need it. A GPU may hang, so it is last. */
@@ -51,14 +51,17 @@ const rank = ({ node }: RunningNode): number =>
   2 * Number(hasGpu(node)) + Number(node.role === "controlplane");
 
 /** The steps from the running versions to the target. Talos is first: it must support the new Kubernetes. */
-export function stepsTo(target: Target, running: readonly RunningNode[]): readonly Step[] {
+export function stepsTo(
+  target: UpgradeTarget,
+  running: readonly RunningNode[],
+): readonly UpgradeStep[] {
   const nodes = running.toSorted((one, other) => rank(one) - rank(other));
   return (["talos", ...kubernetesParts] as const).flatMap((part, index) =>
     nodes.flatMap(({ node, versions, schematic: change }) => {
       const schematic = part === "talos" ? change : undefined;
       // A new schematic is also installed with the version that runs.
       const reinstalled = schematic && versions.talos[0];
-      const to = target[keyOf(part)] ?? reinstalled;
+      const to = target[versionKeyOf(part)] ?? reinstalled;
       const from = versions[part].find((version) => version !== to) ?? reinstalled;
       if (to === undefined || from === undefined) return [];
       const held = kubernetesParts

@@ -6,7 +6,7 @@ import type { ExportedState } from "../../../config/pulumi/state";
 import { isBootstrap, withBootstrap } from "./bootstrap";
 import {
   type Candidate,
-  candidates,
+  importCandidates,
   type ImportFile,
   importFileFor,
   missingProviders,
@@ -87,7 +87,7 @@ class OrphanImport {
       urns,
       this.log,
     );
-    const found = candidates(steps);
+    const found = importCandidates(steps);
     const ids = await this.#findIds(found);
     const bootstraps = [...ids].filter(([candidate]) => isBootstrap(candidate));
     for (const [bootstrap] of bootstraps) ids.delete(bootstrap);

@@ -8,7 +8,7 @@ import {
   inputsOf,
   isAt,
   isOfProgram,
-  keyOf,
+  referenceOf,
   packages,
   type Resource,
 } from "../../stack/state/resources";
@@ -28,7 +28,7 @@ function providerOf(resources: readonly Resource[], site: Site): Resource | unde
   const used = resources.find((one) => isAt(site, one) && isOfProgram(one))?.provider;
   const name = `pulumi:providers:${packages[site]}::${site === "vps" ? "hetzner" : "home"}`;
   return resources.find((one) =>
-    used === undefined ? one.urn.endsWith(name) : keyOf(one) === used,
+    used === undefined ? one.urn.endsWith(name) : referenceOf(one) === used,
   );
 }
 
@@ -44,7 +44,7 @@ export function accountsOf(
   const accountAt = <Client>(site: Site, own: Client, stored: (inputs: Json) => Client) => {
     if (site === skippedSite) return undefined;
     const provider = providerOf(resources, site);
-    if (provider) return { provider: keyOf(provider), client: stored(inputsOf(provider)) };
+    if (provider) return { provider: referenceOf(provider), client: stored(inputsOf(provider)) };
     return hasSite(context.settings, site) ? { client: own } : undefined;
   };
   const { hetzner, proxmox } = context;

@@ -1,6 +1,6 @@
 import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
-import { isProvider, keyOf, type Resource } from "../../stack/state/resources";
+import { isProvider, referenceOf, type Resource } from "../../stack/state/resources";
 
 /** The engine refuses a link to a resource that the state lacks, and the deletion of one that another needs. */
 function linkedOnlyTo(urns: ReadonlySet<string>, resource: Resource, root?: string): Resource {
@@ -32,15 +32,18 @@ export function without(
   removed: readonly Resource[],
   kept: readonly Resource[] = [],
 ): ExportedState {
-  const [removedKeys, keptKeys] = [new Set(removed.map(keyOf)), new Set(kept.map(keyOf))];
-  const left = state.deployment.resources.filter((one) => !removedKeys.has(keyOf(one)));
+  const [removedKeys, keptKeys] = [
+    new Set(removed.map(referenceOf)),
+    new Set(kept.map(referenceOf)),
+  ];
+  const left = state.deployment.resources.filter((one) => !removedKeys.has(referenceOf(one)));
   const [urns, keptUrns] = [
     new Set(left.map(({ urn }) => urn)),
     new Set(kept.map(({ urn }) => urn)),
   ];
   const root = left.find(({ type }) => type === resourceType.stack)?.urn;
   const resources = left.map((one) =>
-    linkedOnlyTo(keptKeys.has(keyOf(one)) ? keptUrns : urns, one, root),
+    linkedOnlyTo(keptKeys.has(referenceOf(one)) ? keptUrns : urns, one, root),
   );
   return { ...state, deployment: { ...state.deployment, resources, pending_operations: [] } };
 }
@@ -51,7 +54,7 @@ export function withoutUnusedProviders(state: ExportedState): ExportedState {
   const used = new Set(resources.map(({ provider }) => provider));
   return without(
     state,
-    resources.filter((one) => isProvider(one) && !used.has(keyOf(one))),
+    resources.filter((one) => isProvider(one) && !used.has(referenceOf(one))),
   );
 }
 

@@ -102,7 +102,7 @@ const typesWithLostSecret: readonly string[] = ["proxmoxve:user/token:Token"];
  * again: they exist only in the state (passwords, secrets), the provider adopts existing ones (grants, machine
  * configs, Kubernetes objects), or it overwrites them (disk images).
  */
-export function candidates(steps: readonly PreviewStep[]): readonly Candidate[] {
+export function importCandidates(steps: readonly PreviewStep[]): readonly Candidate[] {
   return steps.flatMap(({ op, urn, newState }) => {
     if (op !== "create" || newState === undefined) return [];
     const { type, inputs = {} } = newState;

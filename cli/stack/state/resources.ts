@@ -15,10 +15,10 @@ export interface Resource extends StateResource {
 
 export const packages: Readonly<Record<Site, string>> = { vps: "hcloud", home: "proxmoxve" };
 
-export const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
+export const resourceNameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
 
 /** A replaced resource can have the URN of its successor. */
-export const keyOf = ({ urn, id = "" }: Resource): string => `${urn}::${id}`;
+export const referenceOf = ({ urn, id = "" }: Resource): string => `${urn}::${id}`;
 
 export const isProvider = ({ type }: Resource): boolean => type.startsWith("pulumi:providers:");
 
@@ -52,7 +52,7 @@ function clusterProviders(resources: readonly Resource[]): readonly string[] {
   return resources
     .filter(({ type }) => type === resourceType.kubernetesProvider)
     .filter((provider) => isOfProgram(provider) || hasAuthority(provider))
-    .map(keyOf);
+    .map(referenceOf);
 }
 
 /** What becomes of each resource of a state. */
@@ -80,7 +80,7 @@ export const isAt = (site: Site | undefined, { type }: Resource): boolean =>
 export function fatesOf(resources: readonly Resource[], skippedSite?: Site): Fates {
   const providers = clusterProviders(resources);
   const isInCluster = (one: Resource): boolean =>
-    providers.includes(keyOf(one)) ||
+    providers.includes(referenceOf(one)) ||
     providers.includes(one.provider ?? "") ||
     (one.type.startsWith("talos:") && isOfProgram(one) && !isIdentity(one));
   const others = resources.filter((one) => !isInCluster(one));
@@ -93,7 +93,7 @@ export function fatesOf(resources: readonly Resource[], skippedSite?: Site): Fat
       const isNeeded = one.urn === resource.parent || needs.includes(one.urn);
       // Nothing keeps a part of the cluster.
       const isPart = isOfProgram(one) && isReal(one);
-      if (keyOf(one) === resource.provider || (isNeeded && !isPart)) keep(one);
+      if (referenceOf(one) === resource.provider || (isNeeded && !isPart)) keep(one);
     }
   };
   // The providers have the tokens for a later run.

@@ -1,19 +1,11 @@
-import { Readable } from "node:stream";
-import { confirm } from "../../../cli/base/terminal/confirm";
-
-afterEach(() => {
-  jest.restoreAllMocks();
-});
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 it.each([
   ["\n\nyes\n", true, true],
   ["\nno\nyes\n", true, false],
   ["\n", true, false],
   ["\nyes\n", false, false],
-])("the input %j, on a terminal: %s, confirms: %s", async (input, isTTY, confirms) => {
-  const stdin = Object.assign(Readable.from([input]), { isTTY });
-  const host: { readonly stdin: Readable } = process;
-  jest.spyOn(host, "stdin", "get").mockReturnValue(stdin);
-  jest.spyOn(process.stdout, "write").mockReturnValue(true);
-  expect(await confirm("Deploy?", new AbortController().signal)).toBe(confirms);
+])("the input %j, on a terminal: %s, confirms: %s", async (input, isTerminal, confirms) => {
+  const { terminal } = fakeContext({}, fakeMachine({ input, isTerminal }));
+  expect(await terminal.confirm("Deploy?")).toBe(confirms);
 });

@@ -6,7 +6,7 @@ import { hostname, tmpdir } from "node:os";
 import path from "node:path";
 import { unknownValue } from "../../../cli/stack/state/engineValues";
 import {
-  candidates,
+  importCandidates,
   importFileFor,
   missingProviders,
   type PreviewStep,
@@ -44,7 +44,7 @@ describe("a resource that a preview would create", () => {
       { by: "bootstrap", node: "10.0.0.1" },
     ],
   ])("of the type %s can exist already, and is found by its inputs", (type, inputs, lookup) => {
-    expect(candidates([step(type, inputs)])).toMatchObject([{ name: "res", lookup }]);
+    expect(importCandidates([step(type, inputs)])).toMatchObject([{ name: "res", lookup }]);
   });
 
   it.each([
@@ -62,7 +62,7 @@ describe("a resource that a preview would create", () => {
       step("talos:machine/bootstrap:Bootstrap", { node: unknownValue }),
     ],
   ])("is not searched for %s", (_, previewStep) => {
-    expect(candidates([previewStep])).toEqual([]);
+    expect(importCandidates([previewStep])).toEqual([]);
   });
 
   it("keeps its known inputs, without placeholders", () => {
@@ -72,7 +72,7 @@ describe("a resource that a preview would create", () => {
       userData: "[secret]",
       backups: true,
     };
-    const [found] = candidates([step("hcloud:index/server:Server", inputs)]);
+    const [found] = importCandidates([step("hcloud:index/server:Server", inputs)]);
     expect(found?.inputs).toEqual({ name: "n", backups: true });
   });
 
@@ -88,7 +88,9 @@ describe("a resource that a preview would create", () => {
   });
 
   it("is imported with its parent components, the outermost first", () => {
-    const [found] = candidates([step("proxmoxve:index/roleLegacy:RoleLegacy", { roleId: "csi" })]);
+    const [found] = importCandidates([
+      step("proxmoxve:index/roleLegacy:RoleLegacy", { roleId: "csi" }),
+    ]);
     if (found === undefined) throw new Error("expected a candidate");
     const component = { type: "hybrid:x:Y", component: true };
     const file = {
@@ -114,7 +116,7 @@ describe("a resource that a preview would create", () => {
 describe("the bootstrap of a running cluster", () => {
   const bootstrapType = "talos:machine/bootstrap:Bootstrap";
   const urn = `urn:pulumi:prod::hybrid::parent$${bootstrapType}::res`;
-  const [candidate] = candidates([step(bootstrapType, { node: "10.0.0.1" })]);
+  const [candidate] = importCandidates([step(bootstrapType, { node: "10.0.0.1" })]);
   const encrypted = { clientKey: { ciphertext: "v1:x" } };
   const secrets = {
     urn: "s",

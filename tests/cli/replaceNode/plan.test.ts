@@ -1,7 +1,7 @@
 import type { DeployedNode } from "../../../cli/stack/cluster/fromState";
 import {
   describePlan,
-  type Plan,
+  type ReplacementPlan,
   refusals,
   shapeRefusals,
 } from "../../../cli/commands/replace-node/plan";
@@ -88,7 +88,7 @@ it.each<[string, readonly string[], object, Partial<ReplaceOptions>]>([
   ["consent to reset the GPU", [], { node: gpuNode }, { gpu: true }],
 ])("with %s, the refusals are %j", (_, expected, plan, consent) => {
   const found = refusals(
-    { ...healthy, ...plan } as unknown as Plan,
+    { ...healthy, ...plan } as unknown as ReplacementPlan,
     consent as ReplaceOptions,
     "make",
   );
@@ -120,6 +120,6 @@ it("expects no replica of the only Vault server", () => {
 });
 
 it.each([true, false])("announces the downtime of the only entry: %s", (isOnlyEntry) => {
-  const text = describePlan({ ...healthy, isOnlyEntry } as unknown as Plan);
+  const text = describePlan({ ...healthy, isOnlyEntry } as unknown as ReplacementPlan);
   expect(text.includes("no client reaches the cluster")).toBe(isOnlyEntry);
 });

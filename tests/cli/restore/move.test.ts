@@ -1,5 +1,10 @@
 import { parseDocument } from "yaml";
-import { isReal, keyOf, nameOf, type Resource } from "../../../cli/stack/state/resources";
+import {
+  isReal,
+  referenceOf,
+  resourceNameOf,
+  type Resource,
+} from "../../../cli/stack/state/resources";
 import { carriedResources, carriedSettings } from "../../../cli/commands/restore/move/keys";
 import { moveProblems } from "../../../cli/commands/restore/move/move";
 import { root } from "../../../config/root";
@@ -40,10 +45,12 @@ describe("a move", () => {
     );
     const isKey = ({ type }: Resource): boolean => type.startsWith("random:");
     const keys = recordedState.deployment.resources.filter(isKey);
-    expect(carried.filter(isReal).map((key) => [nameOf(key), key.outputs])).toEqual(
-      keys.filter(isReal).map((key) => [nameOf(key).replace(/^hybrid/, "big"), key.outputs]),
+    expect(carried.filter(isReal).map((key) => [resourceNameOf(key), key.outputs])).toEqual(
+      keys
+        .filter(isReal)
+        .map((key) => [resourceNameOf(key).replace(/^hybrid/, "big"), key.outputs]),
     );
-    const known = carried.flatMap((resource) => [resource.urn, keyOf(resource)]);
+    const known = carried.flatMap((resource) => [resource.urn, referenceOf(resource)]);
     expect(
       carried
         .flatMap(({ parent, provider }) => [parent, provider])

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { nameOf, type Resource } from "../../../cli/stack/state/resources";
+import { resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
 import type { HetznerView, ProxmoxView, Views } from "../../../cli/commands/restore/vendors";
 import { isMachine } from "../../../cli/commands/restore/verdict";
 import { parseState } from "../../../config/pulumi/state";
@@ -21,8 +21,8 @@ export function viewsWithout(
 ): Views & { readonly vps: HetznerView; readonly home: ProxmoxView } {
   const left = (type: string) =>
     ofType(type)
-      .filter((resource) => !isMachine(resource) || !lost.test(nameOf(resource)))
-      .map((resource) => ({ id: Number(resource.id), name: nameOf(resource) }));
+      .filter((resource) => !isMachine(resource) || !lost.test(resourceNameOf(resource)))
+      .map((resource) => ({ id: Number(resource.id), name: resourceNameOf(resource) }));
   const types = [resourceType.server, resourceType.primaryIp, resourceType.firewall];
   const guests = left(resourceType.homeVm).map(({ id, name }) => ({
     type: "qemu",

@@ -1,4 +1,4 @@
-import { keyOf, nameOf, type Resource } from "../../../cli/stack/state/resources";
+import { referenceOf, resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
 import { refuseOutdated, type RestoreJournal } from "../../../cli/backups/loss/journal";
 import { fingerprintOf, lostResourcesOf } from "../../../cli/commands/restore/lostResources";
 import { stateFault } from "../../../cli/commands/restore/state";
@@ -70,8 +70,8 @@ describe("what the state forgets", () => {
   it("is all of Proxmox and the machine configs of its VMs for a new host", () => {
     const isAtHome = ({ type, urn }: Resource): boolean =>
       type.includes("proxmoxve") || urn.includes("ConfigurationApply::talos-pve");
-    expect(forgotten(otherHost, { named: ["home"] }).map(keyOf)).toEqual(
-      resources.filter(isAtHome).map(keyOf),
+    expect(forgotten(otherHost, { named: ["home"] }).map(referenceOf)).toEqual(
+      resources.filter(isAtHome).map(referenceOf),
     );
   });
 
@@ -86,7 +86,7 @@ describe("what the state forgets", () => {
     expect(
       kept.map(({ type }) => type).filter((type) => /kubernetes|Bootstrap/.test(type)),
     ).toEqual([]);
-    expect(kept.filter(isMachine).map(nameOf)).toEqual(vms.slice(1));
+    expect(kept.filter(isMachine).map(resourceNameOf)).toEqual(vms.slice(1));
   });
 
   it("is not the new VM with the ID of a lost one", () => {

@@ -1,4 +1,4 @@
-import { forecastDrain, type Placement } from "../../../cli/commands/upgrade/drainForecast";
+import { forecastDrain, type DrainObjects } from "../../../cli/commands/upgrade/drainForecast";
 import { planText } from "../../../cli/commands/upgrade/planText";
 import type { Json, JsonObject } from "../../../config/json";
 import { homeNode, settings, vpsNode } from "../../support/settings";
@@ -46,7 +46,7 @@ const apart = {
   },
 };
 
-const forecast = (placement: Partial<Placement>) =>
+const forecast = (placement: Partial<DrainObjects>) =>
   forecastDrain("a", {
     nodes: [node("a"), node("b")],
     pods: [pod("wiki", "a")],
@@ -55,7 +55,7 @@ const forecast = (placement: Partial<Placement>) =>
     ...placement,
   });
 
-it.each<[string, Partial<Placement>, string]>([
+it.each<[string, Partial<DrainObjects>, string]>([
   [
     "a pod that just fits",
     { pods: [pod("wiki", "a", requesting({ memory: "4Gi" }))] },
@@ -83,7 +83,7 @@ it.each<[string, Partial<Placement>, string]>([
   expect(planText(settings(), [step], [drain])).toContain(`apps/wiki  ${downtime}`);
 });
 
-it.each<[string, Partial<Placement>, string]>([
+it.each<[string, Partial<DrainObjects>, string]>([
   [
     "too little memory",
     { pods: [pod("wiki", "a", large), pod("git", "b", large)] },

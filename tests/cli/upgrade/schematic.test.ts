@@ -1,9 +1,13 @@
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
-import { schematicRefusals } from "../../../cli/commands/upgrade/earlierRun";
+import { changedSchematicRefusals } from "../../../cli/commands/upgrade/earlierRun";
 import { planText } from "../../../cli/commands/upgrade/planText";
 import { installerRefusals } from "../../../cli/commands/upgrade/refusals";
 import { runningVersions } from "../../../cli/deploy/nodes/runningVersions";
-import { type Step, stepsTo, type Target } from "../../../cli/deploy/nodes/upgradeSteps";
+import {
+  type UpgradeStep,
+  stepsTo,
+  type UpgradeTarget,
+} from "../../../cli/deploy/nodes/upgradeSteps";
 import { nodeSchematic, schematic } from "../../../components/schematic";
 import type { Settings } from "../../../config/schema";
 import { schematicAnnotation } from "../../../config/schematicId";
@@ -30,8 +34,8 @@ const ownInstaller = (tag: string): Settings =>
 /** The steps for a cluster whose nodes have booted the schematics of `old`. */
 async function stepsFor(
   wanted: Settings,
-  target: Target = { talosVersion: runs },
-): Promise<readonly Step[]> {
+  target: UpgradeTarget = { talosVersion: runs },
+): Promise<readonly UpgradeStep[]> {
   const nodes = old.nodes.map((node) => ({
     metadata: {
       name: node.name,
@@ -85,8 +89,8 @@ it("refuses a patched installer with another version", async () => {
 it("continues an interrupted step only with its schematic", async () => {
   const [step] = await stepsFor(withExtensions([]));
   const progress = { target: {}, settingsHash: "", snapshot: "", step };
-  expect(schematicRefusals(progress, withExtensions([]), "hybrid upgrade")).toEqual([]);
-  expect(schematicRefusals(progress, old, "hybrid upgrade")).toEqual([
+  expect(changedSchematicRefusals(progress, withExtensions([]), "hybrid upgrade")).toEqual([]);
+  expect(changedSchematicRefusals(progress, old, "hybrid upgrade")).toEqual([
     expect.stringContaining("hybrid upgrade --abandon"),
   ]);
 });

@@ -18,7 +18,7 @@ import { confirmedBackups, lastUntil } from "../../../backups/loss/files";
 import { createClaim, endJobs } from "./hold";
 import type { DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest } from "../../../backups/loss/manifest";
-import { type Part, RestoreRecord, type Waiting } from "../../../backups/loss/record";
+import { type LostPart, RestoreRecord, type Waiting } from "../../../backups/loss/record";
 import { bucketsOf } from "./stores";
 import { restoreObjects } from "./tenantObjects";
 
@@ -82,7 +82,7 @@ export class NamespaceRestore {
     return this.#notes;
   }
 
-  async #restore({ survives }: Part, { holder, volumes }: Source): Promise<void> {
+  async #restore({ survives }: LostPart, { holder, volumes }: Source): Promise<void> {
     const { log } = this;
     const backup = await this.#backupOf(holder);
     if (backup === undefined) return;
@@ -134,7 +134,7 @@ export class NamespaceRestore {
     return undefined;
   }
 
-  async #sourcesOf({ kind, name = "" }: Part): Promise<readonly Source[]> {
+  async #sourcesOf({ kind, name = "" }: LostPart): Promise<readonly Source[]> {
     const { context, log } = this;
     const owner = this.waiting.name;
     switch (kind) {

@@ -12,7 +12,7 @@ import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
 import { findClaims } from "../../../backups/data/claims/search";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../../../backups/loss/loss";
-import type { LostStore, Part, Waiting } from "../../../backups/loss/record";
+import type { LostStore, LostPart, Waiting } from "../../../backups/loss/record";
 import type { Store } from "../../../backups/loss/store";
 import { bucketsOf } from "./stores";
 import { partTitle } from "./text";
@@ -28,7 +28,7 @@ interface Facts {
 }
 
 /** Without a time, it has no backup. */
-type Wanted = Omit<Part, "time"> & { readonly time?: string | undefined };
+type Wanted = Omit<LostPart, "time"> & { readonly time?: string | undefined };
 
 /** Only `hybrid:backup` marks them. Without it, nothing else of a namespace is in a repository. */
 function isOfApp(claim: JsonObject, settings: Settings): boolean {
@@ -99,7 +99,7 @@ export function planNamespace(
     ...ofClaims(name, lost, facts),
     ...(isBucketLost ? [bucket] : []),
   ];
-  const parts = wanted.filter((part): part is Part => part.time !== undefined);
+  const parts = wanted.filter((part): part is LostPart => part.time !== undefined);
   const stores = facts.stores.filter(({ users }) => users.includes(name));
   const hasDatabase =
     entries.some(({ backup }) => backup.by === "barman") && stores.every(({ backup }) => backup);

@@ -12,7 +12,7 @@ import { enforce } from "./policy";
 import {
   dataStep,
   type LostStore,
-  type Part,
+  type LostPart,
   RestoreRecord,
   steps,
   storeStep,
@@ -174,7 +174,7 @@ class DataRestore {
       );
     }
     // The claims of a removed application stay in the cluster.
-    const isRemoved = ({ kind }: Part): boolean =>
+    const isRemoved = ({ kind }: LostPart): boolean =>
       kind === "volumes" && !deployer.apps.includes(name);
     const parts = waiting.parts.filter((part) => !isRemoved(part));
     const restore = new NamespaceRestore(

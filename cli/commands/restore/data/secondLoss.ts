@@ -2,7 +2,7 @@ import { type JsonObject, mergeJson, objectAt } from "../../../../config/json";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
-import { type Part, type Recovery, RestoreRecord } from "../../../backups/loss/record";
+import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";
 import { partTitle } from "./text";
 
 /* A loss during a restore. The disks that the first restore has created can be half filled. */
@@ -42,7 +42,7 @@ export function withUnfinished(
       partTitle,
     );
     // A database follows the time of the other parts.
-    const rank = ({ kind }: Part): number => Number(kind === "database");
+    const rank = ({ kind }: LostPart): number => Number(kind === "database");
     return {
       ...one,
       parts: parts.toSorted((a, b) => rank(a) - rank(b)),

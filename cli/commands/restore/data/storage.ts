@@ -7,7 +7,7 @@ import { outputsOf } from "../../../stack/state/resources";
 import { qualifiedName } from "../../../stack/cluster/objects";
 import { readObject } from "../../../stack/cluster/apiObjects";
 import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
-import type { BucketContext, Storage } from "../../../backups/loss/loss";
+import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
 
 /** The objects of a backup by the path of their list. */
 export type SavedObjects = ReadonlyMap<string, readonly JsonObject[]>;
@@ -30,7 +30,7 @@ export async function savedObjects(context: BucketContext, file: string): Promis
   );
 }
 
-function storageIn(objects: SavedObjects): Storage {
+function storageIn(objects: SavedObjects): ClusterStorage {
   const at = (path: string): readonly JsonObject[] =>
     (objects.get(path) ?? []).filter((one) => textAt(one, "metadata", "deletionTimestamp") === "");
   return {
@@ -40,7 +40,7 @@ function storageIn(objects: SavedObjects): Storage {
   };
 }
 
-export async function liveStorage(cluster: Pick<Connection, "ask">): Promise<Storage> {
+export async function liveStorage(cluster: Pick<Connection, "ask">): Promise<ClusterStorage> {
   const lists = Object.values(storagePaths).map(
     async (path) => [path, itemsOf(await readObject(cluster, path))] as const,
   );
@@ -65,7 +65,7 @@ export async function formerStorage(
   context: BucketContext,
   resources: readonly StateResource[],
   at?: string,
-): Promise<Storage> {
+): Promise<ClusterStorage> {
   const files = await timedFiles(context, backupFolder(context.settings, "objects"), objectsSuffix);
   const backup = lastUntil(files, at);
   const saved = storageIn(backup ? await savedObjects(context, backup.id) : new Map());

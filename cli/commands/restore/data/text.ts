@@ -2,9 +2,9 @@ import { nameOf } from "../../../stack/cluster/objects";
 import { table } from "../../../base/terminal/table";
 import { ageOf, timeText } from "../../../backups/data/text";
 import { claimOfVolume } from "../../../backups/loss/loss";
-import type { Part, Recovery } from "../../../backups/loss/record";
+import type { LostPart, Recovery } from "../../../backups/loss/record";
 
-const nouns: Readonly<Record<Part["kind"], string>> = {
+const nouns: Readonly<Record<LostPart["kind"], string>> = {
   objects: "Kubernetes objects",
   volumes: "volumes",
   claim: "volume",
@@ -13,7 +13,7 @@ const nouns: Readonly<Record<Part["kind"], string>> = {
   database: "database",
 };
 
-export const partTitle = ({ kind, name }: Pick<Part, "kind" | "name">): string =>
+export const partTitle = ({ kind, name }: Pick<LostPart, "kind" | "name">): string =>
   name === undefined ? nouns[kind] : `${nouns[kind]} ${name}`;
 
 const when = (time: string): readonly string[] => [timeText(time), ageOf({ id: "", time })];

@@ -1,7 +1,7 @@
 import type { ExportedState } from "../../../../config/pulumi/state";
 import { resourceType } from "../../../../config/resourceTypes";
 import type { Settings } from "../../../../config/schema";
-import { keyOf, type Resource } from "../../../stack/state/resources";
+import { referenceOf, type Resource } from "../../../stack/state/resources";
 import { without } from "../../../deploy/removal/stateEdits";
 import type { StackEdits } from "../stackEdits";
 
@@ -21,7 +21,8 @@ export function carriedResources(
   // The loop also visits what it adds.
   for (const { parent, provider } of kept) {
     for (const other of resources) {
-      if ((other.urn === parent && !other.custom) || keyOf(other) === provider) kept.add(other);
+      if ((other.urn === parent && !other.custom) || referenceOf(other) === provider)
+        kept.add(other);
     }
   }
   const renamed = (urn: string): string => {

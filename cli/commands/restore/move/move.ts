@@ -12,7 +12,7 @@ import { StackSecrets } from "../../../stack/project/stackSecrets";
 import {
   bucketContextOf,
   openStack,
-  refuse,
+  refuseRestore,
   type RestoreRun,
   timeLimitOf,
   usePassphrase,
@@ -109,18 +109,18 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
   const opened = await openStack(old, stack);
   const { settings, progress, pulumi } = opened;
   if (!isEmpty(await pulumi.state())) {
-    refuse([
+    refuseRestore([
       `--into: expected a stack that was never deployed, got "${stack}". Fix: create another one with 'hybrid init'`,
     ]);
   }
   const inFile = (problem: string): string => `Pulumi.${stack}.yaml: ${problem}`;
-  refuse(moveProblems(old.settings, settings).map(inFile));
+  refuseRestore(moveProblems(old.settings, settings).map(inFile));
   const edits = carriedSettings(from, await keysOf(opened));
   const run = withPending(opened, edits.secrets);
   const created = settings.nodes.map(({ name }) => name);
   await progress.phase("asking the vendors", async () => {
     const views = await askVendors(run, []);
-    refuse(
+    refuseRestore(
       [
         ...(await unmetRequirements(run, created, views)),
         ...addressProblems(old.settings, settings, views),
@@ -171,7 +171,7 @@ export async function carryOver(run: RestoreRun, movedFrom: string): Promise<voi
   const [state, from] = [await old.pulumi.decryptedState(), await keysOf(old)];
   await usePassphrase(run);
   const to = await keysOf(run);
-  refuse(moveProblems(old.settings, run.settings));
+  refuseRestore(moveProblems(old.settings, run.settings));
   await progress.phase("copying the backups", async () => {
     await copyBackups(from, to, run);
     // Completes a backup that the old cluster has written meanwhile.
