@@ -9,4 +9,6 @@ import { options } from "./setup";
  * failed; 3: a prerequisite is missing.
  */
 
-runOnRealNode(__filename, options, (stage) => runDrills(stage, [...drills, ...commands]));
+runOnRealNode(__filename, { ...options, stack: "drill" }, (stage) =>
+  runDrills(stage, [...drills, ...commands]),
+);

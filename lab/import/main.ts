@@ -7,4 +7,4 @@ import { drills, options } from "./drills";
  * failed; 3: a prerequisite is missing.
  */
 
-runOnRealNode(__filename, options, (stage) => runDrills(stage, drills));
+runOnRealNode(__filename, { ...options, stack: "drill" }, (stage) => runDrills(stage, drills));

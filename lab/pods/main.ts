@@ -15,6 +15,6 @@ const images = [...new Set(chosen.flatMap((drill) => drill.images))];
 const programs = podNeeds.programs.filter((name) => name !== "bao" || chosen.includes(vault));
 const needs = { ...podNeeds, programs };
 
-runOnRealNode(__filename, { images, hostnames: [bucketHost], needs }, (stage) =>
+runOnRealNode(__filename, { stack: "prod", images, hostnames: [bucketHost], needs }, (stage) =>
   runDrills(stage, drills),
 );

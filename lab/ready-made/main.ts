@@ -30,6 +30,11 @@ const withItsImages = (drill: PodDrill): PodDrill => ({
 
 runOnRealNode(
   __filename,
-  { images: imagesOf(chosen), importsImagesLater: true, hostnames: [providerHost, modelHost] },
+  {
+    stack: "drill",
+    images: imagesOf(chosen),
+    importsImagesLater: true,
+    hostnames: [providerHost, modelHost],
+  },
   (stage) => runDrills(stage, drills.map(withItsImages)),
 );

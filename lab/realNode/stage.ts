@@ -17,6 +17,7 @@ import { clusterDns, coreDnsImage } from "./clusterDns";
 import { pauseImage } from "./configuration";
 import { nodeCredentials, startControlPlane } from "./controlPlane";
 import { assemble, fullName, type Image } from "./images";
+import { markOf } from "../drills/markOf";
 import { createBridge, podSubnet } from "./network";
 import { nodesDirectory, RealNode, systemDirectory, unpackSystem } from "./node";
 import { directoryOf, provision, storageClass } from "./volumes";
@@ -30,6 +31,8 @@ export interface RealNodeOptions {
     readonly name: string;
     readonly labels?: Readonly<Record<string, string>>;
   }[];
+  /** The stack whose commands the drill runs. */
+  readonly stack?: string;
   /** Names that pods resolve to `drillAddress`. */
   readonly hostnames?: readonly string[];
   /** Default: 1500. */
@@ -151,8 +154,9 @@ export class RealNodeStage implements DaemonStage {
   }
 
   async #startDns(): Promise<void> {
-    const { hostnames = [] } = this.options;
-    for (const object of [storageClass, ...clusterDns(hostnames)]) {
+    const { hostnames = [], stack } = this.options;
+    const marks = stack === undefined ? [] : [markOf(stack)];
+    for (const object of [storageClass, ...marks, ...clusterDns(hostnames)]) {
       await this.client.apply(object, { manager });
     }
 

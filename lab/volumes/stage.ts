@@ -20,6 +20,7 @@ import { waitFor } from "../daemons/command";
 import { localHosts, podDirectory } from "../daemons/container";
 import { renderApps } from "../daemons/renderedApp";
 import type { DaemonStage } from "../daemons/run";
+import { markOf } from "../drills/markOf";
 import { ApiClient } from "../kubernetes/apiClient";
 import type { ApiObject } from "../kubernetes/apiObject";
 import { appBackups, bucketHost, bucketPort, startBucket } from "./bucket";
@@ -93,7 +94,7 @@ export class VolumeStage implements DaemonStage {
     const inOrder = objects.toSorted(
       (a, b) => Number(b["kind"] === "Namespace") - Number(a["kind"] === "Namespace"),
     );
-    for (const object of [storageClass, ...(inOrder as ApiObject[])]) {
+    for (const object of [storageClass, markOf("prod"), ...(inOrder as ApiObject[])]) {
       if (object.kind !== "CiliumNetworkPolicy") await client.apply(object, { manager: "drill" });
     }
     await startKubelet(kubeconfig, tls, objects);

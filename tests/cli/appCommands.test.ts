@@ -134,7 +134,7 @@ describe("logs", () => {
     expect(lines.slice(0, 4)).toEqual(["old", "dying", crash, "again"]);
   });
 
-  it.each([60, 900])("follows on after the connection was cut for %d s", async (seconds) => {
+  it.each([60, 330])("follows on after the connection was cut for %d s", async (seconds) => {
     const { stdout, stderr } = await followed((api, growing) => {
       growing["wiki"] = ["1 old", "2 meanwhile"];
       api.cut(seconds);

@@ -246,6 +246,7 @@ it.each([
       env: { KUBECONFIG: "kubeconfig" },
       input,
       onPause: own.onPause,
+      pauseSeconds: 30,
       programs: { pulumi: () => ({ stdout }) },
     });
     expect([result.code, own.changes, other.requests]).toEqual([code, changes, []]);

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { backups } from "../../cli/backups/leftovers/backups";
+import { leftoverBackups } from "../../cli/backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { inheritance } from "../../cli/deploy/up/reusedNames";
 import { extended } from "../../cli/stack/context";
@@ -38,7 +38,7 @@ it("finds the backups on a NAS with a private root", async () => {
   const secrets = () => Promise.resolve({ backupAccessKeyId: "id", backupSecretKey: "secret" });
   const settings = { appBackups } as PurgeContext["settings"];
   const onNas = extended(fakeContext({ settings, secrets, run }), { name: "wiki" });
-  expect(await inheritance(onNas, jest.fn(), [backups])).toContain(
+  expect(await inheritance(onNas, jest.fn(), [leftoverBackups])).toContain(
     "  backups in b/apps/wiki at https://nas.example.org",
   );
 });

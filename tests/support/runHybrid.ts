@@ -38,6 +38,8 @@ export interface MachineInput {
   readonly answers?: readonly string[];
   /** Called after each pause, with the seconds since the start. No pause takes real time. */
   readonly onPause?: (seconds: number) => void;
+  /** Makes each pause at least this long, so that a long wait needs few looks. */
+  readonly pauseSeconds?: number;
 }
 
 export interface FakeMachine extends Machine {
@@ -59,7 +61,7 @@ function keyboard(answers: readonly string[]): Readable {
 }
 
 export function fakeMachine(given: MachineInput = {}): FakeMachine {
-  const { programs = {}, input = "", answers, onPause } = given;
+  const { programs = {}, input = "", answers, onPause, pauseSeconds = 0 } = given;
   const { isTerminal: isTTY = answers !== undefined } = given;
   const printed = { stdout: "", stderr: "", output: "" };
   const calls: string[] = [];
@@ -87,7 +89,7 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
       milliseconds: () => elapsed,
       sleep: async (milliseconds, signal) => {
         await new Promise((resolve) => setImmediate(resolve));
-        elapsed += milliseconds;
+        elapsed += Math.max(milliseconds, pauseSeconds * 1_000);
         onPause?.(elapsed / 1_000);
         signal?.throwIfAborted();
       },

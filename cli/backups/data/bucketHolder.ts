@@ -19,7 +19,7 @@ export interface OwnBucket {
   /** The namespace that uses it. */
   readonly owner: string;
   readonly bucket: string;
-  /** That of the server, which has the CronJob of the owner. */
+  /** The namespace of the server, which has the CronJob of the owner. */
   readonly namespace: string;
 }
 

@@ -16,7 +16,7 @@ export async function deployedSettings(
   return objectsAt(clusters, "items").length > 0 ? settings : withoutPostgres;
 }
 
-/** It gets Pulumi, the passphrase and rclone when a holder needs them, so that a role in the cluster can be enough. */
+/** A context that gets Pulumi, the passphrase and rclone when a holder needs them, so that a role in the cluster can be enough. */
 export function backupContext(context: StackContext, settings: Settings): StackContext {
   const secrets = once(async () => {
     await context.prepare({ tools: ["pulumi"], passphrase: "required" });

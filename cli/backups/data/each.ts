@@ -3,7 +3,7 @@ import type { Progress } from "../../base/terminal/progress";
 import type { Holder, Log } from "./holder";
 import { titleOf } from "./text";
 
-export type Outcome<Result> = { readonly holder: Holder } & (
+export type HolderOutcome<Result> = { readonly holder: Holder } & (
   | { readonly result: Result; readonly error?: undefined }
   | { readonly result?: undefined; readonly error: string }
 );
@@ -14,7 +14,7 @@ export interface Task<Result> {
   readonly work: (holder: Holder, log: Log) => Promise<Result>;
   /** The number of holders at a time. Each can start a pod. */
   readonly width: number;
-  /** It takes backups. One run can save several names, each in a series of its own. */
+  /** The task takes backups. One run can save several names, each in a series of its own. */
   readonly isBackup?: true;
   /** The line that is printed when a holder is done. */
   readonly done?: (titles: string, result: Result) => string;
@@ -44,10 +44,10 @@ export async function forEachHolder<Result>(
   { title, work, width, done, isBackup }: Task<Result>,
   progress: Progress,
   interruption: AbortSignal,
-): Promise<readonly Outcome<Result>[]> {
+): Promise<readonly HolderOutcome<Result>[]> {
   const waiting = [...groupsOf(holders, isBackup === true)];
   const total = waiting.length;
-  const outcomes: Outcome<Result>[] = [];
+  const outcomes: HolderOutcome<Result>[] = [];
   /** The last line of each that runs. */
   const running = new Map<string, string>();
   const show = (): void => {
@@ -93,7 +93,7 @@ export async function forEachHolder<Result>(
   return holders.flatMap((holder) => outcomes.filter((one) => one.holder === holder));
 }
 
-export const failedOf = (outcomes: readonly Outcome<unknown>[]): readonly Holder[] =>
+export const failedOf = (outcomes: readonly HolderOutcome<unknown>[]): readonly Holder[] =>
   outcomes.filter(({ error }) => error !== undefined).map(({ holder }) => holder);
 
 export const ownersOf = (holders: readonly Holder[]): readonly string[] => [

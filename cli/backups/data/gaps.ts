@@ -48,7 +48,7 @@ export function gapsOf(settings: Settings, holders: readonly Holder[] | undefine
   });
 }
 
-/** Those with the same reason share a line. */
+/** Gaps with the same reason share a line. */
 export function gapLines(gaps: readonly Gap[]): readonly string[] {
   const reasons = [...new Set(gaps.map(({ reason }) => reason))];
   const lines = reasons.map((reason) => {

@@ -31,16 +31,16 @@ export interface Backup {
   readonly isBeforeRestore?: boolean;
   /** A repair has removed damaged data from it. */
   readonly isIncomplete?: boolean;
-  /** It is in a repository of 0.2.0 or 0.3.0, from which a restore first copies it. */
+  /** The backup is in a repository of 0.2.0 or 0.3.0, from which a restore first copies it. */
   readonly isOld?: boolean;
 }
 
 export interface RestoreRequest {
-  /** One of `list`. For a continuous holder, only its `time` counts. */
+  /** A backup from `list`. For a continuous holder, only its `time` counts. */
   readonly backup: Backup;
   /** `--volume`: a path or a claim. */
   readonly volume?: string | undefined;
-  /** Its volume is new, and other restores wait for the end of this one. */
+  /** The volume is new, and other restores wait for the end of this one. */
   readonly isAfterLoss?: boolean;
   readonly log: Log;
 }
@@ -68,7 +68,7 @@ export interface Holder {
   readonly name?: string;
   /** Holders with the same value share each backup, so `backUp` runs for one of them. */
   readonly sharedAs?: string;
-  /** It can return to any moment since its first backup. */
+  /** The data can return to any moment since its first backup. */
   readonly isContinuous?: true;
   /** Oldest first. Empty before the first backup. */
   readonly list: (log: Log) => Promise<readonly Backup[]>;

@@ -19,7 +19,7 @@ interface Part {
   readonly owner: string;
   readonly bucketOf: (settings: Settings) => BucketSettings | undefined;
   readonly pattern: string;
-  /** Of its CronJob. */
+  /** The API path of its CronJob. */
   readonly path: string;
 }
 

@@ -8,7 +8,7 @@ import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
 
-/** Always the same, so that the next test finds what a killed one has left. */
+/** The name is always the same, so that the next test finds what a killed one has left. */
 export const scratchClaim = "hybrid--backup-test";
 
 const gibibyte = 2 ** 30;
@@ -55,7 +55,7 @@ async function removeScratchVolume(context: Application): Promise<void> {
 export interface ScratchRequest {
   /** The claim whose storage class it gets. */
   readonly like: string;
-  /** Of the files that it must hold. By default, it is as large as `like`. */
+  /** The size of the files that the volume must hold. By default, it is as large as `like`. */
   readonly sizeBytes?: number | undefined;
 }
 

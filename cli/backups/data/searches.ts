@@ -17,7 +17,7 @@ export const searchesOf = ({ features = [] }: Settings): readonly HolderSearch[]
   ),
 ];
 
-export interface Found {
+export interface FoundHolders {
   readonly holders: readonly Holder[];
   /** For each search that has failed, what it looks for and the cause. */
   readonly failures: readonly string[];
@@ -28,7 +28,7 @@ export async function findHolders(
   context: BackupContext,
   owners: readonly string[] = [],
   searches = searchesOf(context.settings),
-): Promise<Found> {
+): Promise<FoundHolders> {
   const failures: string[] = [];
   const found = searches.map(({ what, find }) =>
     find(context, owners.length === 1 ? owners[0] : undefined).catch((error: unknown) => {

@@ -9,7 +9,7 @@ import {
   valueAt,
 } from "../../../config/json";
 import type { Application } from "../../stack/cluster/application";
-import { runStep, type Step } from "../../stack/cluster/job";
+import { runStep, type JobStep } from "../../stack/cluster/job";
 import { bucketFix } from "../volumes/snapshots";
 import type { Backup } from "./holder";
 
@@ -38,7 +38,7 @@ function backupOf(snapshot: Json, kind: SeriesKind): TaggedBackup {
 /** Oldest first. @param path empty for all of the kind */
 export async function listSeries(
   app: Application,
-  target: Pick<Step, "template" | "claims">,
+  target: Pick<JobStep, "template" | "claims">,
   kind: SeriesKind,
   path: string,
 ): Promise<readonly TaggedBackup[]> {
@@ -60,7 +60,7 @@ export async function listSeries(
 export async function saveForUndo(
   app: Application,
   kind: SeriesKind,
-  step: Omit<Step, "results">,
+  step: Omit<JobStep, "results">,
 ): Promise<string> {
   const variables = { ...step.variables, SERIES: undoHost(kind) };
   const [saved = ""] = await runStep(app, { ...step, variables, results: /^snapshot \w+ saved/ });

@@ -19,7 +19,7 @@ const stateHolder = (context: BackupContext): Holder => ({
   },
 });
 
-/** It needs no cluster. */
+/** The search for the backups of the state, which needs no cluster. */
 export const state: HolderSearch = {
   what: "the state",
   find: (context) => {

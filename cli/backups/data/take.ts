@@ -1,5 +1,5 @@
 import type { Progress } from "../../base/terminal/progress";
-import { forEachHolder, type Outcome, type Task } from "./each";
+import { forEachHolder, type HolderOutcome, type Task } from "./each";
 import type { Holder } from "./holder";
 import { hasId, isId, selectBackup } from "./selection";
 import { shortId, sizeText, timeText } from "./text";
@@ -15,8 +15,8 @@ export async function takeBackups(
   progress: Progress,
   interruption: AbortSignal,
   isQuick = false,
-): Promise<readonly Outcome<void>[]> {
-  const run = (title: string, isContinuous: boolean): Promise<readonly Outcome<void>[]> => {
+): Promise<readonly HolderOutcome<void>[]> {
+  const run = (title: string, isContinuous: boolean): Promise<readonly HolderOutcome<void>[]> => {
     const task: Task<void> = {
       title,
       work: ({ backUp, flush = backUp }, log) => (isQuick ? flush : backUp)(log),
@@ -48,13 +48,13 @@ async function withId(
   return found.length > 0 ? found : holders;
 }
 
-/** One at a time, because each needs the room of its data. */
+/** Tests one backup at a time, because each needs the room of its data. */
 export async function testBackups(
   holders: readonly Holder[],
   at: string,
   progress: Progress,
   interruption: AbortSignal,
-): Promise<readonly Outcome<string>[]> {
+): Promise<readonly HolderOutcome<string>[]> {
   const task: Task<string> = {
     title: "testing",
     width: 1,

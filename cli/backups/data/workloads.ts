@@ -14,7 +14,7 @@ import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 
 export interface WorkloadSelection {
-  /** Only the workloads that mount one of them. By default, all of the namespace. */
+  /** Only the workloads that mount one of these claims. By default, all workloads of the namespace. */
   readonly claims?: readonly string[];
   /** Only the workload of an application with volumes, and its backups. `start` also starts them if they did not run. */
   readonly isApplication?: boolean;
@@ -104,7 +104,7 @@ export class Workloads {
     await this.app.wait.until(look, { what: "the end of pods", seconds: Infinity });
   }
 
-  /** Also works after Ctrl-C. A workload whose entry has `stopped: true` stays stopped. */
+  /** Starts what `stop` has stopped, also after Ctrl-C. A workload whose entry has `stopped: true` stays stopped. */
   public async start(): Promise<void> {
     for (const one of await this.#workloads()) {
       const mark = annotationOf(one, restoringAnnotation) || (this.#isOwn(one) ? "1" : "");
@@ -141,7 +141,7 @@ export class Workloads {
     return workloads.some(({ object }) => names.includes(nameOf(object)));
   }
 
-  /** Without those of an operator, such as Knative, which would start them again. The backups are first. */
+  /** The selected workloads, the backups first. An operator such as Knative would start its own again, so they are left out. */
   async #workloads(): Promise<readonly Workload[]> {
     const { claims, isApplication } = this.selection;
     const kinds = [

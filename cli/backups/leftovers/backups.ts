@@ -38,7 +38,7 @@ export class BackupFolders {
   }
 }
 
-export const backups: LeftoverSearch = {
+export const leftoverBackups: LeftoverSearch = {
   kind: "backups of volumes",
   find: async (context) => {
     const { name, settings } = context;

@@ -22,7 +22,7 @@ export interface PurgeContext extends Pick<
   | "progress"
   | "interruption"
 > {
-  /** Of the application, and of its namespace. */
+  /** The name of the application, and of its namespace. */
   readonly name: string;
 }
 

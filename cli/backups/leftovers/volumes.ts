@@ -45,7 +45,7 @@ export async function volumesOf(
     .map((volume) => leftoverOf(context, volume));
 }
 
-export const volumes: LeftoverSearch = {
+export const leftoverVolumes: LeftoverSearch = {
   kind: "volumes",
   find: async (context) => {
     const path = `/api/v1/namespaces/${context.name}`;

@@ -1,7 +1,7 @@
 import { backupNamespace } from "../../../config/backups/server";
 import type { Json } from "../../../config/json";
 import { Application } from "../../stack/cluster/application";
-import { runStep, type Step } from "../../stack/cluster/job";
+import { runStep, type JobStep } from "../../stack/cluster/job";
 import { maintenanceCronJob } from "./maintenance";
 
 /** The template of the jobs beside the backup server. */
@@ -14,7 +14,7 @@ export async function serverTemplate({ name, cluster }: Application): Promise<Js
 }
 
 /** Runs a script of `components/backup/scripts.ts` on the repository of an application. */
-export const runBesideServer = (app: Application, step: Step): Promise<readonly string[]> =>
+export const runBesideServer = (app: Application, step: JobStep): Promise<readonly string[]> =>
   runStep(new Application(app, backupNamespace, app.log), {
     ...step,
     givesUp: true,

@@ -42,7 +42,7 @@ async function oldSnapshots(app: Application): Promise<readonly JsonObject[]> {
   }
 }
 
-/** A copy keeps it. */
+/** The id that a snapshot shares with its copies. */
 const originOf = (snapshot: JsonObject): string =>
   textAt(snapshot, "original") || textAt(snapshot, "id");
 

@@ -8,7 +8,7 @@ import {
 import { mergeJson } from "../../../config/json";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
-import { runStep, type Step } from "../../stack/cluster/job";
+import { runStep, type JobStep } from "../../stack/cluster/job";
 import type { Terminal } from "../../base/terminal/terminal";
 import { readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
@@ -18,7 +18,10 @@ import { recordRepair } from "./maintenance";
 const fix = "correct the cause, and repeat the command. 'hybrid doctor' checks the bucket";
 
 /** Runs a script beside the server. @returns the lines that start with `word`, without it */
-type Run = (step: Pick<Step, "title" | "script" | "variables">, word?: string) => Promise<string[]>;
+type Run = (
+  step: Pick<JobStep, "title" | "script" | "variables">,
+  word?: string,
+) => Promise<string[]>;
 
 /** @throws Error unless the owner agrees */
 type Consent = (question: string) => Promise<void>;

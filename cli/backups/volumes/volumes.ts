@@ -21,13 +21,13 @@ import { type Api, readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
-import { claimsOf, runStep, type Step } from "../../stack/cluster/job";
+import { claimsOfCronJob, runStep, type JobStep } from "../../stack/cluster/job";
 import { Workloads } from "../data/workloads";
 import { bucketFix, listSnapshots } from "./snapshots";
 
 /* The volumes of an application. Its CronJobs `backup` and `restore` are the templates of all Jobs. */
 
-type Target = Pick<Step, "template" | "claims" | "variables">;
+type Target = Pick<JobStep, "template" | "claims" | "variables">;
 
 export async function backUpVolumes(app: Application): Promise<void> {
   await runStep(app, {
@@ -81,7 +81,7 @@ async function prepareRestore(
   { backup, volume, isAfterLoss }: RestoreRequest,
 ): Promise<PreparedRestore> {
   const template = await app.cronJob("restore");
-  const claims = selectClaims(claimsOf(template), volume);
+  const claims = selectClaims(claimsOfCronJob(template), volume);
   const variables = { SNAPSHOT: await readableId(app, backup), CLAIMS: claims.join(" ") };
   const target = { template, claims, variables, ...(isAfterLoss && { givesUp: true as const }) };
   await runStep(app, {
@@ -131,7 +131,7 @@ function withClaim(template: Json, claimName: string): Json {
 async function test(app: Application, backup: Backup): Promise<void> {
   const template = await app.cronJob("restore");
   const id = await readableId(app, backup);
-  for (const claim of claimsOf(template)) {
+  for (const claim of claimsOfCronJob(template)) {
     const request = { like: claim, sizeBytes: backup.sizeBytes };
     await withScratchVolume(app, request, async (scratch) => {
       const lines = await runStep(app, {

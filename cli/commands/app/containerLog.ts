@@ -31,14 +31,16 @@ export function runsOf({ status }: PodContainer): readonly ContainerRun[] {
 export function failureOf({ end }: ContainerRun): string | undefined {
   if (end === undefined || numberAt(end, "exitCode") === 0) return undefined;
   const reason = textAt(end, "reason");
-  // Otherwise the message can be a part of the log.
+  // For any other reason, the message can be a part of the log.
   const message = reason === "StartError" ? `: ${textAt(end, "message")}` : "";
   const cause = reason === "OOMKilled" ? "out of memory" : reason + message;
   return `ended with exit code ${numberAt(end, "exitCode")} (${cause})`;
 }
 
-export const timeOf = (date: Date, fraction = String(date.getUTCMilliseconds()).padStart(3, "0")) =>
-  `${date.toISOString().slice(0, 19)}.${fraction.padEnd(9, "0")}Z`;
+export const logTimeOf = (
+  date: Date,
+  fraction = String(date.getUTCMilliseconds()).padStart(3, "0"),
+) => `${date.toISOString().slice(0, 19)}.${fraction.padEnd(9, "0")}Z`;
 
 /** @returns undefined for a text without a time */
 export function parseLine(line: string): LogLine | undefined {
@@ -46,7 +48,7 @@ export function parseLine(line: string): LogLine | undefined {
   const [stamp, seconds = "", fraction = "", zone = ""] = form.exec(line) ?? [];
   const date = new Date(seconds + zone);
   if (stamp === undefined || Number.isNaN(date.getTime())) return undefined;
-  return { time: timeOf(date, fraction), text: line.slice(stamp.length) };
+  return { time: logTimeOf(date, fraction), text: line.slice(stamp.length) };
 }
 
 /** The request for the log of a run. @param since a time as in `LogLine`, or empty */

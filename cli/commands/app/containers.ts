@@ -35,7 +35,7 @@ export function containersNamed(
 }
 
 /** Why a container does not run, as the kubelet or the scheduler reports it. Empty if neither does. */
-export function obstacleOf({ pod, status }: PodContainer): string {
+export function containerObstacle({ pod, status }: PodContainer): string {
   const unscheduled = objectsAt(pod, "status", "conditions").find(
     (one) => one["type"] === "PodScheduled" && one["status"] === "False",
   );

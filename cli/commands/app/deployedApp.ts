@@ -56,8 +56,12 @@ export async function findApp(invocation: Invocation): Promise<DeployedApp> {
 
 const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimestamp");
 
-/** Without those of its backups, the oldest first. */
-export async function podsOf({ cluster, name, kind }: DeployedApp): Promise<readonly JsonObject[]> {
+/** The pods of an application, the oldest first, without those of its backups. */
+export async function podsOfApp({
+  cluster,
+  name,
+  kind,
+}: DeployedApp): Promise<readonly JsonObject[]> {
   const labelSelector = kind === "external" ? undefined : `app.kubernetes.io/name=${name}`;
   const pods = await cluster.list(pathOf("v1", name, "pods"), { labelSelector });
   return pods.toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)));

@@ -12,10 +12,15 @@ import {
   logCall,
   parseLine,
   runsOf,
-  timeOf,
+  logTimeOf,
 } from "./containerLog";
-import { containersIn, type containersNamed, obstacleOf, type PodContainer } from "./containers";
-import { type DeployedApp, podsOf } from "./deployedApp";
+import {
+  containersIn,
+  type containersNamed,
+  containerObstacle,
+  type PodContainer,
+} from "./containers";
+import { type DeployedApp, podsOfApp } from "./deployedApp";
 
 /** A line of a container, or with `isNote` one about it. */
 export interface LogEntry extends LogLine {
@@ -57,7 +62,7 @@ export class LogReader {
   public async containers(
     named: typeof containersNamed = (all, name) => all.filter((one) => one.name === name),
   ): Promise<readonly PodContainer[]> {
-    const all = (await podsOf(this.app)).flatMap(containersIn);
+    const all = (await podsOfApp(this.app)).flatMap(containersIn);
     const { container } = this.selection;
     if (container !== undefined) return named(all, container);
     return all.filter(({ name }) => this.app.kind !== "knative" || name !== queueProxy.name);
@@ -110,7 +115,7 @@ export class LogReader {
 
   #since(container: PodContainer): string {
     const { since } = this.selection;
-    return this.#readUntil.get(keyOf(container)) ?? (since ? timeOf(since) : "");
+    return this.#readUntil.get(keyOf(container)) ?? (since ? logTimeOf(since) : "");
   }
 
   #advance(container: PodContainer, { time }: LogLine): void {
@@ -132,7 +137,7 @@ export class LogReader {
   }
 
   #obstacle(container: PodContainer): readonly LogEntry[] {
-    const obstacle = obstacleOf(container);
+    const obstacle = containerObstacle(container);
     // The note of the crash has more.
     const isUsual = /^($|ContainerCreating|PodInitializing|CrashLoopBackOff)/.test(obstacle);
     return isUsual ? [] : this.#note(container, `has not started: ${obstacle}`);

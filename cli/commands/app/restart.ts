@@ -15,14 +15,14 @@ import { readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { failureOf, runsOf } from "./containerLog";
-import { containersIn, obstacleOf, type PodContainer } from "./containers";
+import { containersIn, containerObstacle, type PodContainer } from "./containers";
 import {
   type DeployedApp,
   findApp,
   hasStoppedEntry,
   isScaledDown,
   pathOf,
-  podsOf,
+  podsOfApp,
   withoutPod,
 } from "./deployedApp";
 
@@ -43,11 +43,11 @@ async function deletePods(app: DeployedApp, pods: readonly JsonObject[]): Promis
   for (const name of old) {
     await app.cluster.ask({ method: "DELETE", path: pathOf("v1", app.name, `pods/${name}`) });
   }
-  // It may fall asleep meanwhile.
+  // The application may fall asleep meanwhile.
   return { isNew: (pod) => !old.includes(nameOf(pod)), count: 0 };
 }
 
-/** Its workloads that have pods, with their number. */
+/** The workloads of an application that have pods, with their number. */
 async function workloadsOf({ cluster, name, kind, workload }: DeployedApp) {
   const listed = async (resource: string) =>
     (await cluster.list(pathOf("apps/v1", name, resource))).map(
@@ -99,7 +99,7 @@ const toleratedCrashes = 2;
 
 /** What waiting does not mend. */
 function faultOf(container: PodContainer): string | undefined {
-  const obstacle = obstacleOf(container);
+  const obstacle = containerObstacle(container);
   if (/^(ImagePullBackOff|InvalidImageName|CreateContainerConfigError)/.test(obstacle))
     return obstacle;
   const last = runsOf(container).at(-1);
@@ -124,7 +124,7 @@ async function waitForPods(
 ): Promise<void> {
   const start = wait.clock.milliseconds();
   const look = async (): Promise<NotYet | undefined> => {
-    const pods = await podsOf(app);
+    const pods = await podsOfApp(app);
     const fresh = pods.filter(isNew).filter(isActive);
     const waiting = fresh.filter((pod) => !isReady(pod));
     if (waiting.length === 0 && fresh.length >= count) return undefined;
@@ -139,7 +139,7 @@ async function waitForPods(
     const state =
       fresh.length === 0
         ? "waiting for the end of the old pod"
-        : (containers.map(obstacleOf).find(Boolean) ??
+        : (containers.map(containerObstacle).find(Boolean) ??
           `${fresh.length - waiting.length} of ${Math.max(count, fresh.length)} new pods are ready`);
     progress.status(printable(state));
     const limit = baseSeconds + Math.max(1, count) * Math.max(0, ...pods.map(startSecondsOf));
@@ -158,7 +158,7 @@ export async function run(invocation: Invocation): Promise<number> {
   const { name, kind } = app;
   if (hasStoppedEntry(app)) throw new Error(withoutPod(app));
   if (kind === "job") throw new Error(`${withoutPod(app)}. Each run starts anew`);
-  const awake = kind === "knative" ? (await podsOf(app)).filter(isActive) : undefined;
+  const awake = kind === "knative" ? (await podsOfApp(app)).filter(isActive) : undefined;
   if (awake?.length === 0) {
     progress.say(`${name} sleeps. The next request starts a new pod.`);
     return 0;

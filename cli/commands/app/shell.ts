@@ -6,8 +6,8 @@ import { isActive, nameOf } from "../../stack/cluster/objects";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { isBrokenExec } from "./brokenExec";
-import { containersIn, containersNamed, obstacleOf, type PodContainer } from "./containers";
-import { type DeployedApp, findApp, podsOf, withoutPod } from "./deployedApp";
+import { containersIn, containersNamed, containerObstacle, type PodContainer } from "./containers";
+import { type DeployedApp, findApp, podsOfApp, withoutPod } from "./deployedApp";
 
 function mainContainerOf(pod: JsonObject): readonly PodContainer[] {
   const main =
@@ -18,7 +18,7 @@ function mainContainerOf(pod: JsonObject): readonly PodContainer[] {
 
 /** A running container. It prefers a pod with the application's label, then a ready one, then the newest. */
 async function containerFor(app: DeployedApp, wanted?: string): Promise<PodContainer> {
-  const pods = (await podsOf(app)).filter(isActive);
+  const pods = (await podsOfApp(app)).filter(isActive);
   if (pods.length === 0) throw new Error(withoutPod(app));
   const rank = ({ pod }: PodContainer): number =>
     4 * Number(!nameOf(pod).startsWith(`${externalProxy.name}-`)) +
@@ -32,13 +32,13 @@ async function containerFor(app: DeployedApp, wanted?: string): Promise<PodConta
   const running = candidates.findLast(({ status }) => valueAt(status, "state", "running"));
   if (running !== undefined) return running;
   const last = candidates.at(-1);
-  const obstacle = printable((last && obstacleOf(last)) ?? "") || "it has ended";
+  const obstacle = printable((last && containerObstacle(last)) ?? "") || "it has ended";
   throw new Error(
     `${app.name}: the container ${last?.name ?? ""} does not run (${obstacle}). Fix: read its log with: hybrid app logs ${app.name}`,
   );
 }
 
-/** It never repeats the command: after a broken connection, nobody knows what that has done. */
+/** Runs the command only once: after a broken connection, nobody knows what that has done. */
 export async function run(
   invocation: Invocation<{ readonly container: string | undefined }>,
 ): Promise<number> {

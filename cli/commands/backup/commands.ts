@@ -1,6 +1,6 @@
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
-import { failedOf, forEachHolder, type Outcome, ownersOf } from "../../backups/data/each";
+import { failedOf, forEachHolder, type HolderOutcome, ownersOf } from "../../backups/data/each";
 import { gapLines, notDeployed } from "../../backups/data/gaps";
 import { listDocument, listScreen } from "./list";
 import type { Scope } from "./scope";
@@ -18,7 +18,7 @@ const failureLines = ({ failures }: Scope): readonly string[] =>
 function conclude(
   scope: Scope,
   { args: names, progress }: Command,
-  outcomes: readonly Outcome<unknown>[],
+  outcomes: readonly HolderOutcome<unknown>[],
   [verb, again]: readonly [string, string],
 ): number {
   const failed = failedOf(outcomes);

@@ -1,11 +1,11 @@
 import { table } from "../../base/terminal/table";
-import type { Outcome } from "../../backups/data/each";
+import type { HolderOutcome } from "../../backups/data/each";
 import { type Gap, gapLines } from "../../backups/data/gaps";
 import type { Backup } from "../../backups/data/holder";
 import { regularOf } from "../../backups/data/selection";
 import { ageOf, backupTable, partOf, sizeText, titleOf } from "../../backups/data/text";
 
-type Listed = Outcome<readonly Backup[]>;
+type Listed = HolderOutcome<readonly Backup[]>;
 
 function summaryRow({ holder, result }: Listed): readonly string[] {
   const name = [holder.owner, holder.kind === "snapshot" ? "" : partOf(holder)];

@@ -5,10 +5,10 @@ import { UsageError } from "../../base/command/exitCodes";
 import { ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf } from "../../backups/data/gaps";
 import type { BackupContext } from "../../backups/data/holder";
-import { type Found, findHolders } from "../../backups/data/searches";
+import { type FoundHolders, findHolders } from "../../backups/data/searches";
 
 /** What a command works on. */
-export interface Scope extends Found {
+export interface Scope extends FoundHolders {
   readonly gaps: readonly Gap[];
 }
 
@@ -21,7 +21,7 @@ export async function scopeOf(
   const { settings } = context;
   const { holders, failures } = await findHolders(context, names, searches);
   const gaps = gapsOf(settings, failures.length === 0 ? holders : undefined);
-  const ownersIn = (found: Found): readonly string[] => [
+  const ownersIn = (found: FoundHolders): readonly string[] => [
     ...new Set([...ownersOf(found.holders), ...gaps.flatMap(({ owner }) => owner ?? [])]),
   ];
   const other = names.find((name) => !ownersIn({ holders, failures }).includes(name));

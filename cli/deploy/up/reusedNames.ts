@@ -3,9 +3,9 @@ import { aboutApp } from "../../../config/planning/appChanges";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
 import type { Plan } from "../guard/plan";
-import { backups } from "../../backups/leftovers/backups";
+import { leftoverBackups } from "../../backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../backups/leftovers/leftover";
-import { volumes } from "../../backups/leftovers/volumes";
+import { leftoverVolumes } from "../../backups/leftovers/volumes";
 import type { UpContext } from "./context";
 
 /** The applications that a plan adds. */
@@ -23,7 +23,7 @@ export const addedApps = ({ resources }: Plan): readonly string[] =>
 export async function inheritance(
   context: PurgeContext,
   log: (text: string) => void,
-  searches: readonly LeftoverSearch[] = [volumes, backups],
+  searches: readonly LeftoverSearch[] = [leftoverVolumes, leftoverBackups],
 ): Promise<readonly string[]> {
   const { name } = context;
   const found = await Promise.all(

@@ -6,7 +6,7 @@ import { failedOf, ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf, notDeployed } from "../../backups/data/gaps";
 import type { BackupContext, Holder } from "../../backups/data/holder";
 import { regularOf } from "../../backups/data/selection";
-import { type Found, findHolders } from "../../backups/data/searches";
+import { type FoundHolders, findHolders } from "../../backups/data/searches";
 import { takeBackups } from "../../backups/data/take";
 import { shortId } from "../../backups/data/text";
 import type { Plan } from "../guard/plan";
@@ -90,7 +90,7 @@ async function reportPending(
 export async function backUpFound(
   context: UpContext,
   updates: readonly Update[],
-  { holders, failures }: Found,
+  { holders, failures }: FoundHolders,
 ): Promise<readonly string[]> {
   const { settings, stack, progress, interruption } = context;
   const apps = appsOf(updates);

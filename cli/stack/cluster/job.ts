@@ -18,7 +18,7 @@ import { printable } from "../../base/terminal/printable";
 import type { Application } from "./application";
 
 /** One run of restic in the cluster. */
-export interface Step {
+export interface JobStep {
   /** Such as `reading the backups`. */
   readonly title: string;
   readonly fix: string;
@@ -41,13 +41,13 @@ const blindSeconds = 300;
 
 const jobSpec = (template: Json) => objectAt(template, "spec", "jobTemplate", "spec");
 
-export const claimsOf = (template: Json): readonly string[] =>
+export const claimsOfCronJob = (template: Json): readonly string[] =>
   objectsAt(jobSpec(template), "template", "spec", "volumes")
     .filter((volume) => "persistentVolumeClaim" in volume)
     .map((volume) => textAt(volume, "name"));
 
 /** A backup runs beside the pod that mounts the volumes. Without that pod, such a rule matches no node. */
-async function affinityOf(app: Application, { template }: Step): Promise<JsonObject> {
+async function affinityOf(app: Application, { template }: JobStep): Promise<JsonObject> {
   const affinity = objectAt(jobSpec(template), "template", "spec", "affinity");
   const { podAffinity, ...others } = affinity;
   const [term] = objectsAt(podAffinity, "requiredDuringSchedulingIgnoredDuringExecution");
@@ -59,10 +59,10 @@ async function affinityOf(app: Application, { template }: Step): Promise<JsonObj
   return (await app.pods(selector)).some(isPlaced) ? affinity : others;
 }
 
-function jobOf(step: Step, jobName: string, affinity: JsonObject): Json {
-  const { template, script, claims = claimsOf(template), variables = {} } = step;
+function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
+  const { template, script, claims = claimsOfCronJob(template), variables = {} } = step;
   const pod = objectAt(jobSpec(template), "template");
-  const unused = claimsOf(template).filter((claim) => !claims.includes(claim));
+  const unused = claimsOfCronJob(template).filter((claim) => !claims.includes(claim));
   const isUsed = (volume: Json): boolean => !unused.includes(textAt(volume, "name"));
   const values = { ...variables, RESTIC_PROGRESS_FPS: "0.1" };
   const spec = {
@@ -131,7 +131,7 @@ class StartError extends Error {}
 /** Prints the log of a Job until its end. @returns the lines that match `results`, or the error of the step */
 async function watch(
   app: Application,
-  step: Step,
+  step: JobStep,
   name: string,
 ): Promise<readonly string[] | Error> {
   const { cluster, wait } = app;
@@ -185,7 +185,7 @@ async function watch(
  * @returns the lines that match `results`
  * @throws JobGoesOnError
  */
-export async function runStep(app: Application, step: Step): Promise<readonly string[]> {
+export async function runStep(app: Application, step: JobStep): Promise<readonly string[]> {
   const { interruption } = app;
   interruption.throwIfAborted();
   await app.cluster.announce();

@@ -18,7 +18,7 @@ import {
   type PipedProgram,
   pipeThrough,
 } from "../../../cli/commands/app/copy/streams";
-import { targetOf } from "../../../cli/commands/app/copy/volume";
+import { copyTargetOf } from "../../../cli/commands/app/copy/volume";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 import { writeFiles } from "../import/imported";
 
@@ -156,10 +156,10 @@ describe("the target", () => {
     ["/data/", { claim: "data", directory: ".", user: 33 }],
     ["/var/db/pgdata", { claim: "var-db", directory: "./pgdata", user: 0 }],
   ])("of %s has the user who mounts it", (volume, target) => {
-    expect(targetOf(app, volume)).toEqual(target);
+    expect(copyTargetOf(app, volume)).toEqual(target);
   });
 
   it.each([undefined, "/var", "/data/../etc"])("is not guessed for %s", (volume) => {
-    expect(() => targetOf(app, volume)).toThrow("Fix: choose from /data, /var/db");
+    expect(() => copyTargetOf(app, volume)).toThrow("Fix: choose from /data, /var/db");
   });
 });

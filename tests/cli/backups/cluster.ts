@@ -94,7 +94,7 @@ export class BackupCluster {
     );
   }
 
-  public context(machine = fakeMachine()): StackContext {
+  public context(machine = fakeMachine({ pauseSeconds: 30 })): StackContext {
     const { directory, settings, interruption } = this;
     const secrets = () =>
       Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" });

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Application } from "../../../cli/stack/cluster/application";
 import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
 import { bucketFiles } from "../../../cli/backups/data/bucketFiles";
-import { backups } from "../../../cli/backups/leftovers/backups";
+import { leftoverBackups } from "../../../cli/backups/leftovers/backups";
 import { confirmedBackups } from "../../../cli/backups/loss/files";
 import { noRepository } from "../../../components/backup/client";
 import { maintenanceJob } from "../../../components/backup/pods";
@@ -23,7 +23,7 @@ it("a purge trusts the private root of a NAS", async () => {
     secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
   });
   const trusted = new Set<string>();
-  await backups.find(
+  await leftoverBackups.find(
     extended(context, {
       name: "wiki",
       run: (_program: string, _args: unknown, { variables }: Parameters<RunProgram>[2] = {}) => {
@@ -45,7 +45,9 @@ it("a missing bucket is not an empty one, for a purge and for a list of backups"
   const { appBackups } = context.settings;
   if (appBackups === undefined) throw new Error("no bucket");
   const message = "backups at https://s3.example.net was not found";
-  await expect(backups.find(extended(context, { name: "wiki", run }))).rejects.toThrow(message);
+  await expect(leftoverBackups.find(extended(context, { name: "wiki", run }))).rejects.toThrow(
+    message,
+  );
   await expect(bucketFiles(extended(context, { run }), appBackups, "*")).rejects.toThrow(message);
 });
 

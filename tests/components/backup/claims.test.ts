@@ -1,4 +1,4 @@
-import { findClaims, keyOf } from "../../../cli/backups/data/claims/search";
+import { findClaims, reportKeyOf } from "../../../cli/backups/data/claims/search";
 import { writerOf } from "../../../cli/backups/data/claims/claimHolder";
 import { inTurns } from "../../../cli/backups/data/claims/holders";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
@@ -95,7 +95,7 @@ it("the nightly job and the commands select the same claims, at the same sites",
   const items = await search(claims);
   expect(items.map((one) => `${textAt(one, "key")} ${textAt(one, "site")}`)).toEqual(expected);
   const found = findClaims({ namespaces, claims, reports: [] }, settings);
-  expect(found.map((one) => `${keyOf(one)} ${one.site}`).sort()).toEqual(expected);
+  expect(found.map((one) => `${reportKeyOf(one)} ${one.site}`).sort()).toEqual(expected);
 });
 
 it("takes the smallest claim first", async () => {

@@ -78,7 +78,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     return listed;
   };
 
-  /** Those of the newest backup: the pods may have got another user since an older one. */
+  /** The tags of the newest backup: the pods may have got another user since an older one. */
   const newestTags = async (log: Log): Promise<readonly string[]> => {
     const all = listed ?? (await list(log));
     const newest = regularOf(all).at(-1) ?? all.at(-1);

@@ -7,7 +7,7 @@ import {
 } from "../../../../components/backup/claims/podScripts";
 import { databaseLabel } from "../../../../config/backups/claims";
 import { objectsAt, textAt } from "../../../../config/json";
-import { runStep, type Step } from "../../../stack/cluster/job";
+import { runStep, type JobStep } from "../../../stack/cluster/job";
 import { bucketFix } from "../../volumes/snapshots";
 import { isActive } from "../../../stack/cluster/objects";
 import type { Backup, Holder, Log } from "../holder";
@@ -19,7 +19,7 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
   const { found } = jobs;
   const { namespace, name } = found;
 
-  async function verified(backup: Backup, log: Log): Promise<Omit<Step, "title" | "fix">> {
+  async function verified(backup: Backup, log: Log): Promise<Omit<JobStep, "title" | "fix">> {
     const pods = await jobs.app(log).pods(`${databaseLabel}=${name}`);
     const instance = pods
       .filter(isActive)

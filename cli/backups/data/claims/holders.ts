@@ -49,5 +49,5 @@ async function find(context: BackupContext): Promise<readonly Holder[]> {
   return inTurns(holders);
 }
 
-/** Of tenants, Flux, Helm, `custom/` and Harbor. The name of their owner is their namespace. */
+/** The claims of tenants, Flux, Helm, `custom/` and Harbor. The name of their owner is their namespace. */
 export const foundClaims: HolderSearch = { what: "other claims", find };

@@ -9,13 +9,13 @@ import { runStep } from "../../../stack/cluster/job";
 import { nameOf } from "../../../stack/cluster/objects";
 import { readObject } from "../../../stack/cluster/apiObjects";
 import type { BackupContext, Log } from "../holder";
-import { type Found, keyOf } from "./search";
+import { type FoundClaim, reportKeyOf } from "./search";
 
 /** The Jobs for one claim or database: that of the platform, and those in its own namespace. */
 export class ClaimJobs {
   public constructor(
     public readonly context: BackupContext,
-    public readonly found: Found,
+    public readonly found: FoundClaim,
     private readonly namespace: Json,
   ) {}
 
@@ -44,7 +44,7 @@ export class ClaimJobs {
       return;
     }
     const fix = "correct the cause, and run the command again";
-    await this.#runNightly(log, `backing up ${found.name}`, fix, { ONLY: keyOf(found) });
+    await this.#runNightly(log, `backing up ${found.name}`, fix, { ONLY: reportKeyOf(found) });
   }
 
   /** A namespace that was created again has backups, and no login yet. */

@@ -12,7 +12,7 @@ import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
 import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
 
 /** A claim, or the database of a cluster of CloudNativePG. */
-export interface Found {
+export interface FoundClaim {
   readonly kind: Report["kind"];
   readonly namespace: string;
   readonly name: string;
@@ -21,8 +21,11 @@ export interface Found {
   readonly isBackedUp: boolean;
 }
 
-export const keyOf = ({ kind, namespace, name }: Omit<Found, "site" | "isBackedUp">): string =>
-  `${kind}.${namespace}.${name}`.slice(0, 253);
+export const reportKeyOf = ({
+  kind,
+  namespace,
+  name,
+}: Omit<FoundClaim, "site" | "isBackedUp">): string => `${kind}.${namespace}.${name}`.slice(0, 253);
 
 const markOf = (object: Json | undefined): string =>
   (
@@ -65,7 +68,7 @@ export interface Listed {
 export function findClaims(
   { namespaces, claims, reports }: Listed,
   { skipped, nodeSites, defaultSite }: SearchSettings,
-): readonly Found[] {
+): readonly FoundClaim[] {
   const byName = new Map(namespaces.map((one) => [nameOf(one), one]));
   const former = reports
     .filter(({ owner, lastSuccess }) => lastSuccess !== undefined && byName.has(owner))
@@ -78,7 +81,7 @@ export function findClaims(
     }));
   const current = claims
     .filter((claim) => isSelected(claim, byName.get(namespaceOf(claim)), skipped))
-    .map((claim): Found => {
+    .map((claim): FoundClaim => {
       const cluster = textAt(claim, "metadata", "labels", databaseLabel);
 
       return {
@@ -89,5 +92,5 @@ export function findClaims(
         isBackedUp: true,
       };
     });
-  return [...new Map([...former, ...current].map((one) => [keyOf(one), one])).values()];
+  return [...new Map([...former, ...current].map((one) => [reportKeyOf(one), one])).values()];
 }

@@ -15,12 +15,12 @@ export interface Wish {
   readonly volume: string | undefined;
 }
 
-export interface Part {
+interface Part {
   readonly holder: Holder;
   readonly backup: Backup;
 }
 
-export interface Choice {
+export interface RestoreChoice {
   /** The backup of the first one gives the time of the others. */
   readonly parts: readonly Part[];
   /** The options that select the same parts again. */
@@ -112,7 +112,7 @@ export async function choose(
   holders: readonly Holder[],
   wish: Wish,
   { log, confirm }: Chooser,
-): Promise<Choice> {
+): Promise<RestoreChoice> {
   const all = holders.toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
   const wanted = named(all, wish) ?? (wish.all ? all : undefined);
   const isOptional = ({ kind }: Holder): boolean => wanted === undefined && kind !== "volumes";

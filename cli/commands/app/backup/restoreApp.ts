@@ -1,9 +1,9 @@
 import { messageOf } from "../../../../config/messageOf";
-import { choose, type Choice } from "./choice";
+import { choose, type RestoreChoice } from "./choice";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Holder } from "../../../backups/data/holder";
 import { restoreParts } from "./restoreParts";
-import { type Found, findHolders, searchesOf } from "../../../backups/data/searches";
+import { type FoundHolders, findHolders, searchesOf } from "../../../backups/data/searches";
 import { partOf, shortId } from "../../../backups/data/text";
 import { Workloads } from "../../../backups/data/workloads";
 import type { Invocation } from "../../../stack/command";
@@ -35,7 +35,7 @@ async function confirmsReplacement(terminal: Terminal): Promise<boolean> {
 }
 
 /** Everything but the volumes of an application, which need no stack file. @throws Error if that of `--stack` is unreadable */
-async function otherHolders(invocation: Invocation<AppRestoreOptions>): Promise<Found> {
+async function otherHolders(invocation: Invocation<AppRestoreOptions>): Promise<FoundHolders> {
   const { directory, stack, args, options, cluster, interruption } = invocation;
   try {
     await invocation.prepare({ tools: [], passphrase: "stored" });
@@ -53,7 +53,7 @@ async function otherHolders(invocation: Invocation<AppRestoreOptions>): Promise<
 function usersOf(
   app: Application,
   isApplication: boolean,
-  { parts }: Choice,
+  { parts }: RestoreChoice,
 ): readonly Workloads[] {
   const selections = new Map(parts.map(({ holder: { users } }) => [JSON.stringify(users), users]));
   return [...selections.values()].map((users) =>
@@ -66,7 +66,7 @@ function usersOf(
 /** @throws Error unless a command can restore some part */
 function restorable(
   name: string,
-  { holders, failures }: Found,
+  { holders, failures }: FoundHolders,
   needsAll: boolean,
 ): readonly Holder[] {
   const own = holders.filter(({ prepareRestore }) => prepareRestore !== undefined);

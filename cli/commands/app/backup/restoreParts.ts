@@ -1,5 +1,5 @@
 import { messageOf } from "../../../../config/messageOf";
-import type { Choice } from "./choice";
+import type { RestoreChoice } from "./choice";
 import type { Log, PreparedRestore } from "../../../backups/data/holder";
 import { shortId, titleOf } from "../../../backups/data/text";
 import type { Workloads } from "../../../backups/data/workloads";
@@ -8,7 +8,7 @@ interface Restore {
   /** As the owner types it. */
   readonly command: string;
   readonly name: string;
-  readonly choice: Choice;
+  readonly choice: RestoreChoice;
   readonly volume: string | undefined;
   readonly users: readonly Workloads[];
   /** `--replace` */

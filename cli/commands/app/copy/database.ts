@@ -33,7 +33,7 @@ WHERE c.relkind IN ('r', 'p', 'v', 'm', 'S') AND n.nspname !~ '^(pg_|information
 AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
 ORDER BY 1 LIMIT 3`;
 
-/** It logs in with the password in the first line, so that the dump cannot become the superuser. */
+/** psql logs in with the password in the first line, so that the dump cannot become the superuser. */
 const asRole =
   'IFS= read -r PGPASSWORD; export PGPASSWORD; exec psql -X -qAt -v ON_ERROR_STOP=1 -h 127.0.0.1 -U "$1" -d "$1"';
 

@@ -4,7 +4,7 @@ export const appCopyCommand = defineCommand({
   name: "app copy",
   summary: "copy a directory into a volume of an application, or a dump into its empty database",
   details:
-    "Deploy the application with 'stopped: true' first, so that it creates no data of its own. One that runs is stopped while its volume is filled. A transfer that fails changes nothing.",
+    "Deploy the application with 'stopped: true' first, so that it creates no data of its own. One that runs is stopped while its volume is filled. A transfer that fails changes nothing, and one whose connection breaks starts again.",
   stack: "optional",
   arguments: [
     { name: "<app>", description: "its name in hybrid:apps" },

@@ -5,7 +5,7 @@ import type { Chunks } from "./streams";
 
 const dumpCommand = "pg_dump --format=custom <database>";
 
-/** They name other roles, or objects that an empty database lacks or has already, or they end the transaction. */
+/** Statements that name other roles, or objects that an empty database lacks or has already, or that end the transaction. */
 const skipped =
   /^(ALTER .* OWNER TO |GRANT |REVOKE |ALTER DEFAULT PRIVILEGES |SET SESSION AUTHORIZATION |COMMENT ON EXTENSION |CREATE SCHEMA public;|DROP |ALTER .* DROP (CONSTRAINT|DEFAULT)|SELECT .*lo_unlink|BEGIN;|COMMIT;|\\(un)?restrict )/;
 const ofServer = /^(\\connect |CREATE (DATABASE|ROLE) |-- PostgreSQL database cluster dump)/;

@@ -14,7 +14,7 @@ import {
 import { containerSecurity } from "../../../../config/kubernetes/containerSecurity";
 import { ownersName, volumeName } from "../../../../config/planning/appNames";
 import { formatValue } from "../../../../config/problem";
-import { containersIn, obstacleOf } from "../containers";
+import { containersIn, containerObstacle } from "../containers";
 import { type DeployedApp, pathOf } from "../deployedApp";
 import { UsageError } from "../../../base/command/exitCodes";
 import { remove } from "../../../stack/cluster/apiObjects";
@@ -45,7 +45,7 @@ interface Target {
   readonly claim: string;
   /** Relative to the root of the volume. */
   readonly directory: string;
-  /** That of the first container that mounts it. */
+  /** The user of the first container that mounts the volume. */
   readonly user: number;
 }
 
@@ -69,7 +69,7 @@ const podSpecOf = ({ workload, kind }: Pick<DeployedApp, "workload" | "kind">): 
   );
 
 /** @throws UsageError */
-export function targetOf(
+export function copyTargetOf(
   app: Pick<DeployedApp, "name" | "workload" | "kind">,
   volume: string | undefined,
 ): Target {
@@ -163,7 +163,7 @@ async function startPod(
   const look = async (): Promise<NotYet | undefined> => {
     const pod = objectAt(await cluster.ask({ method: "GET", path: `${pods}/${podName}` }));
     if (isReady(pod)) return undefined;
-    const obstacle = printable(containersIn(pod).map(obstacleOf).join(""));
+    const obstacle = printable(containersIn(pod).map(containerObstacle).join(""));
     progress.status(obstacle);
     if (textAt(pod, "status", "phase") !== "Failed") return new NotYet(obstacle);
     throw new Error(`${name}: the pod of the copy does not start: ${obstacle}. Fix: ${fix}`);
@@ -184,7 +184,7 @@ export async function copyIntoVolume(
   options: VolumeOptions,
 ): Promise<void> {
   const { cluster, progress } = context;
-  const { claim, directory, user } = targetOf(app, options.volume);
+  const { claim, directory, user } = copyTargetOf(app, options.volume);
   const owner = options.owner ?? (user > 0 ? user : undefined);
   // Where root is allowed, it sets any owner. Elsewhere, the files belong to the user who writes them.
   const allowsRoot = valueAt(podSpecOf(app), "securityContext", "runAsNonRoot") !== true;

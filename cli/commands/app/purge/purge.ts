@@ -2,17 +2,17 @@ import { featureFile } from "../../../../config/features/featureFile";
 import { messageOf } from "../../../../config/messageOf";
 import { features } from "../../../../features";
 import { exitCodes } from "../../../base/command/exitCodes";
-import { backups } from "../../../backups/leftovers/backups";
+import { leftoverBackups } from "../../../backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../../backups/leftovers/leftover";
-import { volumes } from "../../../backups/leftovers/volumes";
+import { leftoverVolumes } from "../../../backups/leftovers/volumes";
 
 /** The searches of the core and of all features, also of those that are off: a provider ends with its last user, and its data stays. */
 export const searches = (): readonly LeftoverSearch[] => [
-  volumes,
+  leftoverVolumes,
   ...Object.keys(features).flatMap(
     (key) => (featureFile(key, "purge") as readonly LeftoverSearch[] | undefined) ?? [],
   ),
-  backups,
+  leftoverBackups,
 ];
 
 interface PurgeOptions {

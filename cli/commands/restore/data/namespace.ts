@@ -2,7 +2,7 @@ import { searchSettings } from "../../../../components/backup/claims/search";
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../../../config/json";
 import { messageOf } from "../../../../config/messageOf";
-import { claimsOf } from "../../../stack/cluster/job";
+import { claimsOfCronJob } from "../../../stack/cluster/job";
 import { volumeHolder } from "../../../backups/volumes/volumes";
 import { claimHolder } from "../../../backups/data/claims/claimHolder";
 import { dumpHolder } from "../../../backups/data/claims/dumpHolder";
@@ -182,7 +182,7 @@ export class NamespaceRestore {
       );
     }
     const lost = recovery.claims.map(({ object }) => qualifiedName(object));
-    const all = claimsOf(template);
+    const all = claimsOfCronJob(template);
     const volumes = all.filter((claim) => lost.includes(`${name}/${claim}`));
     return [
       { holder: volumeHolder(context, name), ...(volumes.length < all.length && { volumes }) },

@@ -1,0 +1,345 @@
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { restoreScript } from "../../components/apps/backupScripts";
+import { ApiError } from "../../components/kubernetes/connection";
+import { objectAt, valueAt } from "../../config/json";
+import {
+  closeFakes,
+  FakeCluster,
+  type FakeClusterOptions,
+  fakeStackFile,
+} from "../support/fakeCluster";
+import type { CommandInput } from "../support/runHybrid";
+import { BackupCluster, bucket, scriptOf, wiki } from "./backups/cluster";
+
+/* The commands of applications in the wrong cluster, and with a connection that fails. */
+
+afterEach(closeFakes);
+
+const sections = {
+  appBackups: bucket,
+  apps: [wiki, { name: "git", use: "vaultwarden", hostname: "git.example.org" }],
+};
+const deployment = "/apis/apps/v1/namespaces/wiki/deployments/wiki";
+const backupCronJob = "/apis/batch/v1/namespaces/wiki/cronjobs/backup";
+const ready = { conditions: [{ type: "Ready", status: "True" }] };
+
+const [restore, copy] = [
+  "app restore wiki --only volumes --replace",
+  "app copy wiki old --replace",
+];
+const writing = [
+  "app restart wiki",
+  "app shell wiki -- true",
+  "app backup wiki",
+  restore,
+  copy,
+  "backup wiki",
+];
+const all = [...writing, "app logs wiki", "app password git", "app backups wiki", "backups wiki"];
+
+/** It runs the command of `exec` in the folder `volume`. Each file `break-<n>` replaces its n-th call. */
+const kubectl = `#!/bin/sh
+echo >>calls; fault=break-$(wc -l <calls)
+[ ! -e $fault ] || . ./$fault
+until [ "$1" = -- ]; do shift; done; shift; cd volume; exec "$@"`;
+
+async function project(options?: FakeClusterOptions) {
+  const cluster = await BackupCluster.start(sections, options);
+  const { api, directory } = cluster;
+  const write = (name: string, text: string): void => {
+    mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+    writeFileSync(path.join(directory, name), text, { mode: 0o700 });
+  };
+  for (const name of ["old/a", "old/b", "volume/own"]) write(name, name);
+  write(".tools/bin/kubectl", kubectl);
+  const pod = "/api/v1/namespaces/wiki/pods/wiki";
+  api.set(pod, {
+    metadata: { labels: { "app.kubernetes.io/name": "wiki" } },
+    spec: { containers: [{ name: "wiki" }] },
+    status: {
+      ...ready,
+      containerStatuses: [{ name: "wiki", containerID: "1", state: { running: {} } }],
+    },
+  });
+  cluster.answer = ({ path: own }) => {
+    if (own.includes("/git/secrets/")) return {};
+    return own === `${pod}/log` ? "2026-11-21T15:30:00Z hello\n" : undefined;
+  };
+  cluster.afterChange = ({ method, body }, own) => {
+    if (method === "POST" && own.endsWith("/hybrid-copy")) api.set(own, { status: ready });
+    if (own === deployment) api.set(pod, objectAt(body, "spec", "template"));
+  };
+  const snapshots = JSON.stringify([{ id: "a1", time: "2026-01-01T03:00:00Z", hostname: "wiki" }]);
+  cluster.run = () => `${snapshots}\nsnapshot b2 saved`;
+  const hybrid = (line: string, more: Partial<CommandInput> = {}) =>
+    cluster.hybrid(line, {
+      programs: { sh: "real", kubectl: () => ({}) },
+      ...more,
+      env: { PATH: `${directory}/.tools/bin:${process.env["PATH"] ?? ""}`, ...more.env },
+    });
+  return {
+    cluster,
+    api,
+    write,
+    hybrid,
+    files: () => readdirSync(path.join(directory, "volume")).toSorted(),
+    jobs: () => [...api.objects.keys()].filter((one) => one.includes("/jobs/")),
+    runs: () =>
+      [
+        valueAt(api.objects.get(deployment), "spec", "replicas") === 1,
+        valueAt(api.objects.get(backupCronJob), "spec", "suspend") !== true,
+      ].every(Boolean),
+  };
+}
+
+describe("with two clusters whose nodes have the same name", () => {
+  async function twoStacks() {
+    const larger = await project({ stack: "larger" });
+    const main = await FakeCluster.start();
+    larger.write("Pulumi.larger.yaml", fakeStackFile(sections));
+    larger.write("keys/larger.kubeconfig", larger.api.kubeconfig);
+    larger.write("keys/main.kubeconfig", main.kubeconfig);
+    return { ...larger, main };
+  }
+  const named = (line: string, stack: string): string =>
+    line.replace(/ (wiki|git)/, `$& --stack ${stack}`);
+
+  it("each command refuses the cluster of the other stack, by its authority and by its mark", async () => {
+    const { api, hybrid, cluster } = await twoStacks();
+    const message = "expected the cluster of the stack main, got that of the stack larger";
+    const refuses = async (line: string, env = {}): Promise<void> => {
+      const { code, stderr, calls } = await hybrid(line, { env });
+      expect([line, code, stderr, calls, api.changes]).toEqual([
+        line,
+        2,
+        expect.stringContaining(message),
+        [],
+        [],
+      ]);
+    };
+    for (const line of all) await refuses(line, { PULUMI_STACK: "main", KUBECONFIG: "kubeconfig" });
+    rmSync(path.join(cluster.directory, "keys"), { recursive: true });
+    for (const line of writing) await refuses(named(line, "main"));
+  });
+
+  it("each command that writes names the cluster of --stack, and uses no other", async () => {
+    const { hybrid, main, write } = await twoStacks();
+    write("kubeconfig", main.kubeconfig);
+    const message = "using the cluster of the stack larger";
+    for (const line of writing) {
+      const { code, stderr } = await hybrid(named(line, "larger"), {
+        env: { PULUMI_STACK: "main" },
+      });
+      expect([line, code, stderr, main.requests]).toEqual([
+        line,
+        0,
+        expect.stringContaining(message),
+        [],
+      ]);
+    }
+  });
+
+  it.each([
+    ["app logs wiki", 0],
+    ["app backups wiki", 0],
+    [restore, 2],
+  ])("'%s' ends with %d if no stack is selected", async (line, code) => {
+    expect((await (await twoStacks()).hybrid(line)).code).toBe(code);
+  });
+});
+
+it.each(all.filter((line) => /^app (?!password)/.test(line)))(
+  "'%s' needs only a kubeconfig",
+  async (line) => {
+    const { hybrid, cluster } = await project({ stack: null });
+    for (const name of ["keys", "Pulumi.main.yaml"])
+      rmSync(path.join(cluster.directory, name), { recursive: true });
+    expect(await hybrid(line)).toMatchObject({ code: 0 });
+  },
+);
+
+it("'app copy' finds its source from the folder in which it is typed", async () => {
+  const { hybrid, cluster, files, write } = await project();
+  write(".tools/bin/ssh", "#!/bin/sh\necho no ssh here >&2; exit 1");
+  const directory = path.join(cluster.directory, "old");
+  const { code } = await hybrid("app copy wiki . --replace", { directory });
+  expect([code, files()]).toEqual([0, ["a", "b"]]);
+  expect((await hybrid("app copy wiki me@old:/srv --replace", { directory })).stderr).toContain(
+    "no ssh here",
+  );
+});
+
+describe.each(all)("'%s'", (line) => {
+  it("ends well with the first of three control planes down, and alike if its requests are cut off for a minute", async () => {
+    const ofRun = async ({ api, hybrid, runs, files }: Awaited<ReturnType<typeof project>>) => {
+      const { code, output, calls } = await hybrid(line, { pauseSeconds: 30 });
+      expect([code, output]).toEqual([0, expect.any(String)]);
+      const created = api.changes
+        .filter((one) => !one.startsWith("PATCH"))
+        .map((one) => one.replace(/-\w{8}$/, ""));
+      return { calls: calls.join(), output, result: { created, runs: runs(), files: files() } };
+    };
+    const three = await project({ controlPlanes: ["a", "b", "c"] });
+    three.api.down.add(0);
+    const usual = await ofRun(three);
+    expect(usual.calls).not.toContain(`${three.api.controlPlanes[0]?.address}:`);
+
+    // Each write, and each first look at a Job or a pod, is carried out and loses its response.
+    const own = await project();
+    const { answer } = own.cluster;
+    const seen = new Set<string>();
+    own.cluster.answer = (request) => {
+      const key = JSON.stringify([request.method, request.path, request.body]);
+      const isChosen = request.method !== "GET" || /\/(jobs|pods|deployments\/)/.test(request.path);
+      if (isChosen && !seen.has(key)) own.api.cut(60);
+      seen.add(key);
+      return answer(request);
+    };
+    const cut = await ofRun(own);
+    expect(cut.output).toContain("waiting for the Kubernetes API");
+    expect(cut.result).toEqual({ ...usual.result, runs: true });
+  });
+
+  it("ends at once after a 403", async () => {
+    const { cluster, hybrid } = await project();
+    cluster.answer = ({ path: own }) => {
+      if (/\/(wiki|git)\//.test(own) || own.endsWith("/cronjobs"))
+        throw new ApiError(403, "Forbidden", "it is forbidden");
+      return undefined;
+    };
+    const onPause = jest.fn();
+    const { output } = await hybrid(line, { onPause });
+    expect(output).toContain("it is forbidden");
+    expect(onPause).not.toHaveBeenCalled();
+  });
+});
+
+describe("the Job that writes the volumes", () => {
+  /** @param meanwhile runs at the first look at that Job, which does not end */
+  async function restored(meanwhile: (cluster: BackupCluster) => void) {
+    const own = await project();
+    const { cluster } = own;
+    const { run } = cluster;
+    let isWriting = false;
+    cluster.run = (pod) => ((isWriting = scriptOf(pod) === restoreScript) ? undefined : run(pod));
+    cluster.answer = ({ method }) => {
+      if (isWriting && method === "GET") meanwhile(cluster);
+      return undefined;
+    };
+    return { ...own, ...(await own.hybrid(restore, { pauseSeconds: 100 })) };
+  }
+  const failWith = (status: number) => (): never => {
+    throw new ApiError(status, "", "no");
+  };
+
+  it.each<[string, (cluster: BackupCluster) => void]>([
+    [
+      "the connection does not return",
+      ({ api }) => {
+        api.cut(Infinity);
+      },
+    ],
+    ["the API servers keep failing", failWith(503)],
+    ["the credentials are rejected", failWith(401)],
+  ])("goes on if %s", async (_, meanwhile) => {
+    const { code, output, jobs, runs } = await restored(meanwhile);
+    expect([code, jobs().length, runs()]).toEqual([1, 1, false]);
+    expect(output).toMatch(
+      /wiki stays stopped.*Fix: hybrid app restore wiki --at a1 --replace[^]*The Job restore-\w+ goes on/,
+    );
+  });
+
+  it("is deleted after Ctrl-C", async () => {
+    const { jobs, runs } = await restored(({ interruption }) => {
+      interruption.abort();
+    });
+    expect([jobs(), runs()]).toEqual([[], false]);
+  });
+});
+
+it("a restore shows for which pod it waits, and completes one that 0.4.0 has left", async () => {
+  const { api, hybrid, runs } = await project();
+  api.set(deployment, { spec: { replicas: 0 } });
+  api.set(backupCronJob, { spec: { suspend: true } });
+  const pod = "/api/v1/namespaces/wiki/pods/slow";
+  api.set(pod, {
+    spec: { nodeName: "a", volumes: [{ persistentVolumeClaim: { claimName: "data" } }] },
+  });
+  const onPause = (seconds: number): void => void (seconds > 65 && api.objects.delete(pod));
+  const { code, stdout } = await hybrid(restore, { onPause, pauseSeconds: 30 });
+  expect([code, runs()]).toEqual([0, true]);
+  expect(stdout).toMatch(
+    /waiting for the end of pods, 60 s: slow[^]*An earlier restore has not finished/,
+  );
+});
+
+describe("a copy", () => {
+  const lost = 'echo "error: lost connection to pod" >&2; exit 1';
+  const silent = "exit 0";
+  /** It deletes the files of the volume, as the last step does first. */
+  const halfMoved = `rm volume/own; ${lost}`;
+
+  it.each([
+    ["", 1, "expected an empty volume, got files such as own", ["own"]],
+    [" --replace", 0, "wiki: copied 2 files, for the user 1000", ["a", "b"]],
+  ])("with '%s' runs while the application is stopped", async (option, code, message, expected) => {
+    const { api, hybrid, files, runs } = await project();
+    expect(await hybrid(`app copy wiki old${option}`)).toMatchObject({
+      code,
+      output: expect.stringContaining(message) as string,
+    });
+    expect([files(), runs()]).toEqual([expected, true]);
+    expect(api.changes.filter((one) => /deployments|^(POST|DELETE)/.test(one))).toEqual([
+      "PATCH deployments/wiki",
+      "POST pods/hybrid-copy",
+      "PATCH deployments/wiki",
+      "DELETE pods/hybrid-copy",
+    ]);
+  });
+
+  it.each([
+    ["the transfer", 1, lost],
+    ["the transfer, without an error of kubectl", 1, silent],
+    ["the last step", 2, halfMoved],
+    ["the last step, without an error of kubectl", 2, silent],
+  ])("starts again if the connection breaks in %s", async (_, call, fault) => {
+    const { hybrid, write, files, runs } = await project();
+    write(`break-${call}`, fault);
+    const { code, stdout } = await hybrid(copy);
+    expect([code, files(), runs()]).toEqual([0, ["a", "b"], true]);
+    expect(stdout).toContain("The copy starts again.");
+  });
+
+  it("does not take a volume for empty whose listing was lost", async () => {
+    const { hybrid, write, files } = await project();
+    write("break-1", silent);
+    expect([(await hybrid("app copy wiki old")).code, files()]).toEqual([1, ["own"]]);
+  });
+
+  it("leaves the application stopped over an incomplete volume, until a copy succeeds", async () => {
+    const { hybrid, write, files, runs } = await project();
+    write("break-2", halfMoved);
+    for (const call of [3, 5]) write(`break-${call}`, lost);
+    const { code, stdout } = await hybrid(copy);
+    expect([code, runs()]).toEqual([1, false]);
+    expect(stdout).toContain(
+      "wiki stays stopped, because the volume may be incomplete. Fix: repeat the command with --replace",
+    );
+    write("volume/a", "");
+    expect([(await hybrid("app copy wiki old")).code, runs()]).toEqual([1, false]);
+    expect([(await hybrid(copy)).code, files(), runs()]).toEqual([0, ["a", "b"], true]);
+  });
+});
+
+it("the copy of a dump reports success only after PostgreSQL has confirmed its end", async () => {
+  const { api, hybrid, write } = await project();
+  const spec = { name: "app_wiki", cluster: { name: "postgres" } };
+  api.set("/apis/postgresql.cnpg.io/v1/namespaces/databases/databases/wiki", { spec });
+  write("dump", "-- PostgreSQL database dump\n-- PostgreSQL database dump complete\n");
+  write(".tools/bin/psql", `#!/bin/sh\nsed -n "s/^SELECT '\\(.*\\)';/\\1/p"`);
+  write("break-1", "exit 0");
+  const load = async () => (await hybrid("app copy wiki dump --database")).output;
+  expect(await load()).toContain("has all of it or nothing. Fix: repeat the command");
+  expect(await load()).toContain("wiki: loaded the dump into app_wiki");
+});
