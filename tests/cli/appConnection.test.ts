@@ -222,7 +222,10 @@ describe("the Job that writes the volumes", () => {
     const { cluster } = own;
     const { run } = cluster;
     let isWriting = false;
-    cluster.run = (pod) => ((isWriting = scriptOf(pod) === restoreScript) ? undefined : run(pod));
+    cluster.run = (pod) => {
+      isWriting = scriptOf(pod) === restoreScript;
+      return isWriting ? undefined : run(pod);
+    };
     cluster.answer = ({ method }) => {
       if (isWriting && method === "GET") meanwhile(cluster);
       return undefined;
@@ -266,7 +269,9 @@ it("a restore shows for which pod it waits, and completes one that 0.4.0 has lef
   api.set(pod, {
     spec: { nodeName: "a", volumes: [{ persistentVolumeClaim: { claimName: "data" } }] },
   });
-  const onPause = (seconds: number): void => void (seconds > 65 && api.objects.delete(pod));
+  const onPause = (seconds: number): void => {
+    if (seconds > 65) api.objects.delete(pod);
+  };
   const { code, stdout } = await hybrid(restore, { onPause, pauseSeconds: 30 });
   expect([code, runs()]).toEqual([0, true]);
   expect(stdout).toMatch(
