@@ -393,12 +393,17 @@ describe("at the vendors", () => {
   });
 
   it("outlasts a vendor that does not respond once", async () => {
-    const plan = await planFor([serverOf(addServer("vps-0"))]);
-    const steps = context();
-    const client = steps.accounts.vps?.client;
-    if (client) jest.spyOn(client, "send").mockRejectedValueOnce(new NoResponseError("silent", ""));
-    await removeProtections(steps, plan);
+    createVolume(cloud(), { name: pvc(1), sizeGb: 10, location: "fsn1" });
+    const plan = await planFor([serverOf(addServer("vps-0"))], [{ name: "a/1", volume: pvc(1) }]);
+    for (const step of [removeProtections, deleteVolumes]) {
+      const steps = context();
+      const client = steps.accounts.vps?.client;
+      if (client)
+        jest.spyOn(client, "send").mockRejectedValueOnce(new NoResponseError("silent", ""));
+      await step(steps, plan);
+    }
     expect(cloud().all("server")).toMatchObject([{ protection: { delete: false } }]);
+    expect(cloud().all("volume")).toEqual([]);
   });
 
   it("refuses a token that cannot delete, or does not see every VM", async () => {
