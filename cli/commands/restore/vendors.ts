@@ -7,7 +7,6 @@ import type { Site } from "../../../config/schema";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import { proxmoxTokenFault } from "../../deploy/removal/proxmox";
 import type { Resource } from "../../stack/state/resources";
-import type { CheckContext } from "../../stack/checkContext";
 import type { ClusterResource } from "../../stack/vendors/proxmox";
 import type { RestoreRun } from "./context";
 
@@ -56,7 +55,7 @@ const collections = [
   ["hcloud:index/placementGroup:PlacementGroup", "placement_groups"],
 ] as const;
 
-async function askHetzner({ hetzner }: CheckContext, { vps }: Accounts): Promise<HetznerView> {
+async function askHetzner({ hetzner }: RestoreRun, { vps }: Accounts): Promise<HetznerView> {
   const token = await hetzner.token();
   const lists = collections.map(
     async ([type, key]) => [type, await hetzner.list(key, named)] as const,
@@ -69,7 +68,7 @@ async function askHetzner({ hetzner }: CheckContext, { vps }: Accounts): Promise
 }
 
 async function askProxmox(
-  { proxmox, settings }: CheckContext,
+  { proxmox, settings }: RestoreRun,
   { home }: Accounts,
 ): Promise<ProxmoxView> {
   const { token } = await proxmox.login();
@@ -106,7 +105,7 @@ export async function askVendors(run: RestoreRun, resources: readonly Resource[]
   const silence: Partial<Record<Site, string>> = {};
   const ask = async <View>(
     site: Site,
-    read: (context: CheckContext, accounts: Accounts) => Promise<View>,
+    read: (context: RestoreRun, accounts: Accounts) => Promise<View>,
   ) => {
     try {
       return hasSite(run.settings, site) ? await read(run, former) : undefined;

@@ -12,7 +12,7 @@ export interface VerifyContext extends Pick<StackContext, "settings" | "run" | "
   readonly probes: () => Promise<Probes>;
 }
 
-export interface Check {
+export interface ClusterCheck {
   /** For the progress display. */
   readonly title: string;
   /** The reason if the stack does not have the subject. It is reported only for `--only`. */

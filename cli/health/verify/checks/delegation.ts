@@ -1,7 +1,7 @@
 import { Resolver } from "node:dns/promises";
 import { isWithin } from "../../../../config/planning/zones/names";
 import { type Finding, ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { codeOf, failed, notChecked } from "../diagnosis";
 import { askServer, type DnsResponse, tcpQuery } from "../dnsMessage";
 import { inBatches } from "../inBatches";
@@ -129,7 +129,7 @@ async function resolverProblem(
   return undefined;
 }
 
-export const delegation: Check = {
+export const delegation: ClusterCheck = {
   title: "following the delegation of the zones",
   lacking: lackingZones("delegation"),
   run: async (context) => {

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { acmeDirectoryOf } from "../../../../components/platform/clusterIssuer";
 import { ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { failed } from "../diagnosis";
 import { onEachNode, type Probe, withoutPods } from "../probes";
 
@@ -22,7 +22,7 @@ const addressesIn = (output = ""): readonly string[] =>
   [...output.matchAll(/Name: \S+ Address: ([\d.]+)/g)].map(([, address = ""]) => address);
 
 /** The outside name is that of the certificate authority: every stack needs it, also one without the internet. */
-export const dns: Check = {
+export const dns: ClusterCheck = {
   title: "resolving names",
   run: async ({ sandbox, settings, probes }) => {
     const { hostname } = new URL(acmeDirectoryOf(settings.certificates));

@@ -5,7 +5,7 @@ import { httpListener } from "../../../../config/planning/gatewayListeners";
 import { topologyOf } from "../../../../config/planning/topology";
 import { type Finding, ok } from "../../checks/check";
 import { announcingNode } from "../announcingNode";
-import type { Check, VerifyContext } from "../check";
+import type { ClusterCheck, VerifyContext } from "../check";
 import { failed, notChecked, restartCilium } from "../diagnosis";
 import { type Probe, type Probes, withoutPods } from "../probes";
 import type { Sandbox } from "../sandbox";
@@ -134,7 +134,7 @@ async function findingOf(
   });
 }
 
-export const gateway: Check = {
+export const gateway: ClusterCheck = {
   title: "sending requests through the Gateway",
   run: async (context) => {
     const { sandbox, settings } = context;

@@ -15,7 +15,7 @@ import { homeAccessOf, homeNamespace } from "../../../../config/planning/homeAcc
 import { topologyOf } from "../../../../config/planning/topology";
 import type { Finding } from "../../checks/check";
 import { printable } from "../../../base/terminal/printable";
-import type { Check, VerifyContext } from "../check";
+import type { ClusterCheck, VerifyContext } from "../check";
 import { codeOf, failed, notChecked } from "../diagnosis";
 import { type Hostname, hostnamesOf, textsAt } from "../hostnames";
 import { httpsVerdict, type Observation } from "../httpsVerdict";
@@ -93,7 +93,7 @@ const worstOf = (findings: readonly Finding[]): Finding | undefined =>
   )[0];
 
 /** From this machine, as a visitor: pods at home get the cluster's own answers, and do not pass the router. */
-export const https: Check = {
+export const https: ClusterCheck = {
   title: "visiting each host name",
   run: async (context) => {
     const { sandbox, settings } = context;

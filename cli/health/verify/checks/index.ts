@@ -1,5 +1,5 @@
 import { ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import type { CheckName } from "../checkNames";
 import { delegation } from "./delegation";
 import { dns } from "./dns";
@@ -15,7 +15,7 @@ import { services } from "./services";
 import { vault } from "./vault";
 import { volumes } from "./volumes";
 
-const pods: Check = {
+const pods: ClusterCheck = {
   title: "starting a pod on each node",
   run: async ({ probes }) => {
     const { running, failures } = await probes();
@@ -23,7 +23,7 @@ const pods: Check = {
   },
 };
 
-export const checks: Readonly<Record<CheckName, Check>> = {
+export const checks: Readonly<Record<CheckName, ClusterCheck>> = {
   kubespan: kubeSpan,
   pods,
   network,

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { type Json, textAt } from "../../../../config/json";
 import type { Settings } from "../../../../config/schema";
 import { type Finding, ok } from "../../checks/check";
-import type { Check, VerifyContext } from "../check";
+import type { ClusterCheck, VerifyContext } from "../check";
 import { failed, notChecked, notJoined } from "../diagnosis";
 import { inBatches } from "../inBatches";
 import { nodeAddresses } from "../nodeAddresses";
@@ -82,7 +82,7 @@ async function fromNode(
   return [notChecked(node.name, `the Talos API does not respond: ${reason}`, fix)];
 }
 
-export const kubeSpan: Check = {
+export const kubeSpan: ClusterCheck = {
   title: "reading the peers of KubeSpan",
   lacking: ({ nodes }) =>
     nodes.length > 1

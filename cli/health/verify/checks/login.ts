@@ -8,7 +8,7 @@ import { type Login, namespace } from "../../../../features/login/requests";
 import type { LoginSettings } from "../../../../features/login/schema";
 import { type Finding, ok } from "../../checks/check";
 import { printable } from "../../../base/terminal/printable";
-import type { Check, VerifyContext } from "../check";
+import type { ClusterCheck, VerifyContext } from "../check";
 import { type Diagnosis, failed, notChecked, useProduction } from "../diagnosis";
 import { inBatches } from "../inBatches";
 import { onEachNode, withoutPods } from "../probes";
@@ -136,7 +136,7 @@ async function discover(
   return discoveryVerdict(subject, login, visited);
 }
 
-export const login: Check = {
+export const login: ClusterCheck = {
   title: "fetching the login's discovery document",
   lacking: (settings) =>
     loginsOf(settings).length > 0

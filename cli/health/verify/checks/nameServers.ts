@@ -1,5 +1,5 @@
 import { type Finding, ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
 import { flagsOf, tcpQuery } from "../dnsMessage";
 import { onEachNode, type Probe, withoutPods } from "../probes";
@@ -75,7 +75,7 @@ async function ask(
 }
 
 /** One zone shows the path. The check `delegation` asks each name server for each zone. */
-export const nameServers: Check = {
+export const nameServers: ClusterCheck = {
   title: "querying the name servers from each node",
   lacking: lackingZones("nameservers"),
   run: async (context) => {

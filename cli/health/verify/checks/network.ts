@@ -1,7 +1,7 @@
 import { clusterMtu } from "../../../../config/planning/mtuChain";
 import type { Settings } from "../../../../config/schema";
 import { type Finding, ok } from "../../checks/check";
-import type { Check, VerifyContext } from "../check";
+import type { ClusterCheck, VerifyContext } from "../check";
 import { type Diagnosis, failed, notChecked, restartCilium } from "../diagnosis";
 import { download, largeKiB, namesOf, onEachNode, ports, type Probe, withoutPods } from "../probes";
 
@@ -79,7 +79,7 @@ async function fromNode(
   return [ok(node.name, `pods reach ${peers} with packets of ${mtuBytes} bytes`)];
 }
 
-export const network: Check = {
+export const network: ClusterCheck = {
   title: "sending packets between all nodes",
   lacking: ({ nodes }) =>
     nodes.length > 1

@@ -1,6 +1,6 @@
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { failed, notChecked, restartCilium } from "../diagnosis";
 import { idle, obstacleOf, onNode, podOf, startPod } from "../pods";
 import { download, ports, type Probe, withoutPods } from "../probes";
@@ -14,7 +14,7 @@ const notEnforced = {
 };
 
 /** A denial counts only if the port was open before the policy, and the allowed port is open after the denial. */
-export const policy: Check = {
+export const policy: ClusterCheck = {
   title: "testing a network policy",
   run: async ({ sandbox, probes }) => {
     const { running } = await probes();

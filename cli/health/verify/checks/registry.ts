@@ -2,7 +2,7 @@ import { registryCaches } from "../../../../catalog/registry";
 import { isStopped } from "../../../../config/apps/stopped";
 import { registryOf } from "../../../../config/planning/readyMade";
 import { ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { failed, noSocketPrograms, notChecked } from "../diagnosis";
 import { image } from "../pods";
 import { download, onEachNode, withoutPods } from "../probes";
@@ -12,7 +12,7 @@ const accept =
   "Accept: application/vnd.oci.image.index.v1+json, application/vnd.docker.distribution.manifest.list.v2+json";
 
 /** The nodes fall back to the upstream without a message, so a pull proves nothing about a cache. */
-export const registry: Check = {
+export const registry: ClusterCheck = {
   title: "calling the registry's caches",
   lacking: ({ apps }) => {
     const entry = registryOf(apps);

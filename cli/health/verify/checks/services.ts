@@ -1,10 +1,10 @@
 import { ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { failed, noSocketPrograms, restartCilium } from "../diagnosis";
 import { download, onEachNode, withoutPods } from "../probes";
 
 /** Each node calls the Service of its own pod, so that the result does not depend on the network between nodes. */
-export const services: Check = {
+export const services: ClusterCheck = {
   title: "calling Services",
   run: async ({ sandbox, probes }) => {
     const findings = await onEachNode(

@@ -11,7 +11,7 @@ import {
 import { servicesMountOf } from "../../../../components/vault/external";
 import { type Json, textAt } from "../../../../config/json";
 import { ok } from "../../checks/check";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { failed, notChecked } from "../diagnosis";
 
 /** External Secrets may not delete entries, so all runs use one. The name of an application has no dot. */
@@ -35,7 +35,7 @@ const conditionOf = (object: Json | undefined): string =>
   textAt(readyConditionOf(object), "message");
 
 /** The objects are those of a generated secret of an application. */
-export const vault: Check = {
+export const vault: ClusterCheck = {
   title: "reading a secret from Vault",
   run: async ({ sandbox, settings }) => {
     for (const name of Object.values(secretStoreNames)) {

@@ -8,7 +8,7 @@ import type { Settings } from "../../../../config/schema";
 import { onSite } from "../../../../config/siteLabel";
 import { type Finding, ok } from "../../checks/check";
 import { nameOf } from "../../../stack/cluster/objects";
-import type { Check } from "../check";
+import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
 import { lacksImage, noImage, obstacleOf, phaseOf, podOf, startPod } from "../pods";
 import type { NewObject, Sandbox } from "../sandbox";
@@ -136,7 +136,7 @@ async function checkClass(
   return ok(subject, "a pod writes to a new volume, and another reads it");
 }
 
-export const volumes: Check = {
+export const volumes: ClusterCheck = {
   title: "creating a volume of each class",
   run: async ({ sandbox, settings }) => {
     const expected = classesOf(settings);
