@@ -1,4 +1,4 @@
-import { fakeContext, fakeMachine } from "../../support/runHybrid";
+import { fakeContext, fakeMachine } from "../support/runHybrid";
 
 it.each([
   ["\n\nyes\n", true, true],
