@@ -30,6 +30,7 @@ import { PersistentAuth } from "./persistentAuth";
 import { withHelmValues } from "./platform/charts";
 import { backupIdentity } from "./platform/sealBackup";
 import { sharedGateway } from "./platform/sharedGateway";
+import { markCluster } from "./platform/stackMark";
 import { ProviderDns } from "./providerDns";
 import { Vault } from "./vault";
 import { createLoginJob } from "./vault/loginJob";
@@ -71,6 +72,7 @@ export function createProgram(features: Features): StackOutputs {
   );
   const { network, platform } = hybrid;
   const inCluster = { provider: hybrid.kubernetes };
+  markCluster(`${cluster.name}-mark`, { ...inCluster, parent: hybrid, dependsOn: [...platform] });
   const backupKeys = secrets.backup;
 
   const dns =

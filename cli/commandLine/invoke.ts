@@ -8,7 +8,13 @@ import { requireLinux } from "../base/lab/linux";
 import type { Command, Invocation } from "../stack/command";
 import { UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
-import { defaultStack, insideLabVariable, labStack, selectStack } from "../stack/selectStack";
+import {
+  defaultStack,
+  insideLabVariable,
+  labStack,
+  selectStack,
+  stacksWithCluster,
+} from "../stack/selectStack";
 import type { Machine } from "../base/machine";
 import { withAddressNote } from "../deploy/adminAddress/note";
 import { extended, type StackContext } from "../stack/context";
@@ -38,7 +44,8 @@ function enterProject(isOptional: boolean): string {
 function stackOf({ definition, options }: ParsedCommand, directory: string): string {
   if (!definition.stack) return "";
   const given = options["stack"] as string | undefined;
-  if (definition.stack === "optional" && given === undefined) return defaultStack(directory);
+  if (definition.stack === "optional" && given === undefined)
+    return defaultStack(directory, stacksWithCluster(directory));
   if (options["all"] !== true) return selectStack(directory, given);
   if (given === undefined) return "";
   throw new UsageError(`--all: excludes --stack, got "${given}". Fix: give one of them`);

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { pulumiHome } from "../../config/pulumiHome";
+import { packageDirectory } from "../../config/root";
 import { stackNames } from "../../config/stackNames";
 import { UsageError } from "../base/command/exitCodes";
 
@@ -46,9 +47,25 @@ function selectedStack(directory: string, env: NodeJS.ProcessEnv): string | unde
 const ownStacks = (directory: string): readonly string[] =>
   stackNames(directory).filter((name) => name !== labStack);
 
+/** Pulumi writes these keys into the file of a stack that has a state. */
+export const mayBeDeployed = (text: string): boolean =>
+  /\b(encryptionsalt|secretsprovider|secure)["']?\s*:/.test(text);
+
+/** The stacks to which a kubeconfig can belong. A clone has sample stacks that nobody has created. */
+export const stacksWithCluster = (directory: string): readonly string[] =>
+  ownStacks(directory).filter(
+    (name) =>
+      directory !== packageDirectory ||
+      mayBeDeployed(readFileSync(path.join(directory, `Pulumi.${name}.yaml`), "utf8")),
+  );
+
 /** The selected stack, or else the only one, or else empty. */
-export function defaultStack(directory: string, env = process.env): string {
-  const [only = "", ...others] = ownStacks(directory);
+export function defaultStack(
+  directory: string,
+  names: readonly string[],
+  env = process.env,
+): string {
+  const [only = "", ...others] = names;
   return selectedStack(directory, env) ?? (others.length === 0 ? only : "");
 }
 
@@ -58,9 +75,9 @@ export function defaultStack(directory: string, env = process.env): string {
  * @throws UsageError if there is none, or more than one
  */
 export function selectStack(directory: string, given?: string, env = process.env): string {
-  const stack = given ?? defaultStack(directory, env);
-  if (stack !== "") return stack;
   const names = ownStacks(directory);
+  const stack = given ?? defaultStack(directory, names, env);
+  if (stack !== "") return stack;
   throw new UsageError(
     names.length === 0
       ? `--stack: missing, and ${directory} has no stack file. Fix: hybrid init, or --stack <name>`

@@ -21,7 +21,7 @@ import { becomesReady, type Context } from "../pods/podDrill";
 import type { Image } from "../realNode/images";
 import type { RealNodeStage } from "../realNode/stage";
 import { startS3Server } from "./s3Server";
-import { nodeName, rendered, stackSettings, writeProject } from "./stack";
+import { directory, nodeName, rendered, stackSettings, writeProject } from "./stack";
 
 /** Only its image states its user. */
 export const shellImage: Image = { name: "ghcr.io/me/shell:1", user: "1234:1234" };
@@ -85,7 +85,9 @@ export const setup: Drill<RealNodeStage> = {
     const objects = (await rendered(settings)).map(withoutDownload);
     await Promise.all([
       startS3Server(),
-      writeProject(),
+      writeProject().then(() => {
+        stage.giveKeys(directory);
+      }),
       installOperators(context, settings, objects),
     ]);
     await context.eventually("the webhooks accept the objects", undefined, () =>

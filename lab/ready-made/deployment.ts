@@ -112,6 +112,7 @@ export async function firstLogin({ stage }: Context, entry: Entry): Promise<Firs
       path.join(cwd, "Pulumi.drill.yaml"),
       JSON.stringify({ config: Object.fromEntries(config) }),
     );
+    stage.giveKeys(cwd);
     const command = ["app", "password", textAt(entry, "name") || entry.use, "--json"];
     const env = { ...process.env, KUBECONFIG: stage.kubeconfigFile };
     const output = await outputOf(process.execPath, [...program("cli/main.ts"), ...command], {

@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { credentialsFile } from "../../cli/stack/cluster/credentialFiles";
 import { UnreachableError } from "../../components/kubernetes/connection";
 import type { JsonObject } from "../../config/json";
 import { outputOf, run } from "../../config/processes";
@@ -198,6 +199,12 @@ export class RealNodeStage implements DaemonStage {
   /** @returns the standard output @throws Error if kubectl fails */
   public kubectl(...args: readonly string[]): Promise<string> {
     return outputOf(programOf("kubectl"), args, { env: this.#kubectlVariables });
+  }
+
+  /** Makes this cluster that of the stack `drill` in a project, as `hybrid up` does. */
+  public giveKeys(project: string): void {
+    mkdirSync(path.join(project, "keys"), { recursive: true });
+    cpSync(this.kubeconfigFile, path.join(project, credentialsFile("drill", "kubeconfig")));
   }
 
   /** kubectl writes its cache to the home directory. */

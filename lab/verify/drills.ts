@@ -107,6 +107,7 @@ const interrupted = scenario(
       [130, true],
     );
     const other = await hybridVerify(context, {
+      isWithoutKeys: true,
       changes: {
         "hybrid:nodes": [{ ...stackNodes[0], name: "other" }],
         "hybrid:sites": { home: null },
@@ -114,7 +115,7 @@ const interrupted = scenario(
     });
     context.check(
       "with the nodes of another stack",
-      other.stderr.includes("expected a cluster with the nodes of") ? other.code : other.output,
+      other.stderr.includes("got one with the nodes") ? other.code : other.output,
       2,
     );
   },

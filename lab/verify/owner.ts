@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import { stringify } from "yaml";
@@ -63,6 +63,8 @@ export interface Call {
   readonly args?: readonly string[];
   /** Merged into the sections of the stack file. */
   readonly changes?: JsonObject;
+  /** The project has only the file `kubeconfig`. */
+  readonly isWithoutKeys?: boolean;
   /** Receives the command when it has printed this text. */
   readonly at?: readonly [string, (command: ChildProcess) => void];
 }
@@ -70,7 +72,7 @@ export interface Call {
 /** Runs `hybrid verify` in a project whose stack has the nodes of the drill. */
 export function hybridVerify(
   { stage }: Context,
-  { args = [], changes = {}, at }: Call,
+  { args = [], changes = {}, isWithoutKeys, at }: Call,
 ): Promise<RunResult> {
   if (!existsSync(project)) {
     mkdirSync(project);
@@ -80,6 +82,8 @@ export function hybridVerify(
       writeFileSync(path.join(project, file), "{}");
   }
   writeFileSync(path.join(project, "Pulumi.drill.yaml"), stackFile(changes));
+  if (isWithoutKeys) rmSync(path.join(project, "keys"), { recursive: true, force: true });
+  else stage.giveKeys(project);
   let command: ChildProcess | undefined;
   return run(process.execPath, [...program("cli/main.ts"), "verify", ...args], {
     cwd: project,

@@ -1,5 +1,7 @@
+import { stacksWithCluster } from "../../cli/stack/selectStack";
 import { ApiError } from "../../components/kubernetes/connection";
 import { authorityConfigMap, clusterMarkPath, originOf } from "../../config/clusterMark";
+import { packageDirectory } from "../../config/root";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { fakeContext, fakeMachine } from "../support/runHybrid";
 
@@ -141,6 +143,10 @@ describe("with only a kubeconfig", () => {
     const kubeconfig = fake.kubeconfig.replaceAll("hybrid-", "hybrid-login-");
     const files = { "Pulumi.main.yaml": stackFile(cluster, ["a"]), kubeconfig };
     expect((await outcome(files)).may).toBe(may);
+  });
+
+  it("takes no sample stack of a clone for the owner's", () => {
+    expect(stacksWithCluster(packageDirectory)).toEqual([]);
   });
 
   it("names the cluster by its mark without a stack file, and asks for a stack among several", async () => {

@@ -5,6 +5,7 @@ import { readStackFile } from "../../../config/stackFile";
 import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../../stack/context";
+import { mayBeDeployed } from "../../stack/selectStack";
 import type { ClusterObjects } from "./livePlacement";
 import type { ClusterMap } from "./model";
 import { clusterMap, mapPage } from "./page";
@@ -15,10 +16,6 @@ interface Options {
   readonly offline: boolean;
   readonly kubeconfig: string | undefined;
 }
-
-/** Pulumi writes these keys into the file of a stack that has a state. */
-const mayBeDeployed = (text: string): boolean =>
-  /\b(encryptionsalt|secretsprovider|secure)["']?\s*:/.test(text);
 
 /** @returns undefined before the first deployment @throws Error if the state or the cluster cannot be read */
 async function deployedObjects(context: StackContext): Promise<ClusterObjects | undefined> {

@@ -3,13 +3,18 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { accessOfFiles } from "../../../components/kubernetes/clusterAccess";
 import { ApiError, type Connection } from "../../../components/kubernetes/connection";
-import { authorityConfigMap, clusterMark, clusterMarkPath } from "../../../config/clusterMark";
-import { originOf } from "../../../config/clusterMark";
+import {
+  authorityConfigMap,
+  clusterMark,
+  clusterMarkPath,
+  originOf,
+} from "../../../config/clusterMark";
 import { type Json, objectsAt, textAt } from "../../../config/json";
-import { readStackFile, stackNames } from "../../../config/stackFile";
+import { readStackFile } from "../../../config/stackFile";
 import { parseStackFile } from "../../../config/stackText";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../context";
+import { labStack, stacksWithCluster } from "../selectStack";
 import type { Identity, Route } from "./apiServers";
 import { credentialsFile, filesFor } from "./credentialFiles";
 import { nameOf } from "./objects";
@@ -55,14 +60,16 @@ async function proveAuthority(suspect: Suspect, own: string, expected?: string):
   );
   if (isSamePem(expected, textAt(published, "data", "ca.crt"))) return;
   const { stack } = await markOf(suspect);
+  if (stack !== "" && stack !== suspect.stack)
+    throw refusal(
+      suspect,
+      `that of the stack ${stack}`,
+      `unset KUBECONFIG, or use --stack ${stack}`,
+    );
   throw refusal(
     suspect,
-    stack === "" || stack === suspect.stack
-      ? `one with another authority than ${own}`
-      : `that of the stack ${stack}`,
-    stack === "" || stack === suspect.stack
-      ? `unset KUBECONFIG, or name its stack with --stack. If the cluster was built anew: hybrid credentials --stack ${suspect.stack}`
-      : `unset KUBECONFIG, or use --stack ${stack}`,
+    `one with another authority than ${own}`,
+    `unset KUBECONFIG, or name its stack with --stack. If the cluster was built anew: hybrid credentials --stack ${suspect.stack}`,
   );
 }
 
@@ -85,7 +92,7 @@ async function compareNodes(suspect: Suspect): Promise<Error | undefined> {
   const list = await ifReadable(suspect.connection, "/api/v1/nodes");
   const found = objectsAt(list, "items").map(nameOf);
   const own = fitOf(suspect, suspect.stack, found);
-  const best = stackNames(suspect.directory)
+  const best = stacksWithCluster(suspect.directory)
     .filter((other) => other !== suspect.stack)
     .reduce((highest, other) => {
       try {
@@ -108,12 +115,14 @@ async function compareMark(suspect: Suspect): Promise<Error | undefined> {
   const { stack, origin } = await markOf(suspect);
   if (stack === "") return compareNodes(suspect);
   if (stack !== suspect.stack) throw refusal(suspect, `that of the stack ${stack}`);
+  // The lab runs on a copy of a stack file.
+  if (stack === labStack) return undefined;
   const own = originOf(readStackFile(suspect.directory, stack));
   if (origin === "" || own === "" || origin === own) return undefined;
   throw refusal(
     suspect,
-    "that of another project, or of an earlier passphrase",
-    `change into its project, or run 'hybrid credentials --stack ${stack}'`,
+    "that of another project",
+    `change into that project. If only the passphrase is new: hybrid up --stack ${stack}`,
   );
 }
 
@@ -121,7 +130,7 @@ async function compareMark(suspect: Suspect): Promise<Error | undefined> {
 async function withoutStack(suspect: Suspect): Promise<Identity> {
   const { stack } = await markOf(suspect);
   const name = `the cluster of ${stack === "" ? suspect.files : `the stack ${stack}`}`;
-  const names = stackNames(suspect.directory).filter((other) => other !== "lab");
+  const names = stacksWithCluster(suspect.directory);
   if (names.length === 0) return { name };
   const fix = `--stack <name>, with one of ${names.join(", ")}`;
   return { name, doubt: new UsageError(`--stack: missing, and no stack is selected. Fix: ${fix}`) };
