@@ -1,4 +1,5 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { kubeconfigOf } from "../../components/kubeconfig";
 import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
 import type { StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
@@ -31,6 +32,7 @@ beforeEach(async () => {
   context = openContext({ ...place, atEnd: (cleanUp) => cleanUps.push(cleanUp) }, machine);
 });
 afterEach(() => {
+  delete process.env["KUBECONFIG"];
   end();
   closeFakes();
 });
@@ -86,6 +88,32 @@ describe("the way to the cluster", () => {
     fake.cut(Infinity);
     await expect(context.cluster.list(jobs)).rejects.toThrow(UnreachableError);
     expect(machine.clock.milliseconds()).toBe(362_000);
+  });
+
+  it("does not wait for a request to which a working API server stays silent", async () => {
+    fake.answer = ({ path }) => (path.endsWith("/log") ? new Promise(() => undefined) : undefined);
+    const log = context.cluster.askText({ method: "GET", path: `${jobs}/a/log`, seconds: 0.05 });
+    await expect(log).rejects.toThrow("no response within");
+    expect(machine.clock.milliseconds()).toBe(0);
+  });
+
+  it("logs in once for all API servers of a login's kubeconfig", async () => {
+    const file = (name: string): string => `${context.directory}/${name}`;
+    const script = `echo >>${file("logins")}; echo '{"status": {"token": "t"}}'`;
+    const exec = {
+      apiVersion: "client.authentication.k8s.io/v1",
+      command: "sh",
+      args: ["-c", script],
+    };
+    const user = { name: "login", user: { exec } };
+    writeFileSync(
+      file("login"),
+      kubeconfigOf("login", fake.controlPlanes, fake.secrets.certs.k8s.cert, user),
+    );
+    process.env["KUBECONFIG"] = file("login");
+    fake.down.add(0).add(1);
+    expect(await context.cluster.server()).toBe(urlOf(2));
+    expect(readFileSync(file("logins"), "utf8")).toBe("\n");
   });
 
   it.each([401, 403])("ends at once after %i", async (status) => {

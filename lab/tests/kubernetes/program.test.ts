@@ -2,6 +2,7 @@ import { Workloads } from "../../../cli/backups/data/workloads";
 import { contextOfKubeconfig } from "../../drills/commandContext";
 import { Application } from "../../../cli/stack/cluster/application";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
+import { authorityConfigMap, clusterMark, clusterMarkPath } from "../../../config/clusterMark";
 import { objectAt, objectsAt, textAt } from "../../../config/json";
 import { features } from "../../../features";
 import type { Item } from "../../../simulation/plugins/inventory";
@@ -134,6 +135,26 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
       return found.length >= nodes.length ? found : undefined;
     });
     expect(ready).toEqual(nodes);
+  });
+
+  it("let every login read the mark of the stack, and nothing else beside it", async () => {
+    const api = cluster.connect();
+    const isAllowed = async (verb: string, name: string): Promise<unknown> => {
+      const resourceAttributes = { ...clusterMark, resource: "configmaps", verb, name };
+      const spec = { user: "oidc:bob", groups: ["system:authenticated"], resourceAttributes };
+      const path = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+      return objectAt(await api.ask({ method: "POST", path, body: { spec } }), "status")["allowed"];
+    };
+    const mark = await api.ask({ method: "GET", path: clusterMarkPath });
+    const rights = [
+      await isAllowed("get", clusterMark.name),
+      await isAllowed("get", authorityConfigMap),
+      await isAllowed("update", clusterMark.name),
+      await isAllowed("get", "other"),
+    ];
+    api.close();
+    expect(textAt(mark, "data", "stack")).not.toBe("");
+    expect(rights).toEqual([true, true, false, false]);
   });
 
   it("bind every PersistentVolumeClaim", async () => {
