@@ -250,6 +250,22 @@ describe("restart", () => {
     ]);
   });
 
+  it("ends if every look at the new pods fails", async () => {
+    const { api, hybrid } = await appWith(server);
+    api.answer = ({ path }) => {
+      if (path.endsWith("/pods")) throw new ApiError(503, "", "etcd has no leader");
+      return undefined;
+    };
+    const end = new AbortController();
+    const onPause = (seconds: number): void => {
+      if (seconds > 3_600) end.abort();
+    };
+    const given = { onPause, pauseSeconds: 200, interruption: end.signal };
+    expect((await hybrid("app restart wiki", given)).stderr).toMatch(
+      /waited 300 s for the list of the pods of wiki: .*etcd has no leader/,
+    );
+  });
+
   it.each([
     [{}, []],
     [{ "pods/a": pod("a", {}) }, ["DELETE pods/a"]],

@@ -123,8 +123,9 @@ async function waitForPods(
   { progress, wait }: Invocation,
 ): Promise<void> {
   const start = wait.clock.milliseconds();
+  const listing = { what: `the list of the pods of ${app.name}`, seconds: 300 };
   const look = async (): Promise<NotYet | undefined> => {
-    const pods = await podsOfApp(app);
+    const pods = await wait.until(() => podsOfApp(app), listing);
     const fresh = pods.filter(isNew).filter(isActive);
     const waiting = fresh.filter((pod) => !isReady(pod));
     if (waiting.length === 0 && fresh.length >= count) return undefined;
