@@ -40,7 +40,7 @@ export const isTransient = (error: unknown): boolean =>
   error instanceof NoResponseError ||
   (error instanceof ApiError && (error.status >= 500 || error.status === 429));
 
-/** For a look by `kubectl`, whose errors are only texts: every failure but a refusal can pass. */
+/** For a look by `kubectl` or an operator, whose errors are only texts: every failure but a refusal can pass. */
 export const mayPass = (error: unknown): boolean =>
   error instanceof ApiError
     ? isTransient(error)

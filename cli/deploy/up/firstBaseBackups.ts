@@ -1,6 +1,6 @@
 import { messageOf } from "../../../config/messageOf";
 import { valueAt } from "../../../config/values";
-import { NotYet, type Wait } from "../../base/wait";
+import { mayPass, NotYet, type Wait } from "../../base/wait";
 import { failedOf, forEachHolder, type Task } from "../../backups/data/each";
 import type { Holder, Log } from "../../backups/data/holder";
 import { findHolders, searchesOf } from "../../backups/data/searches";
@@ -51,7 +51,7 @@ export async function backUpInNewPlace(
     return isThere || new NotYet("the base backup is not there");
   };
   const what = "the instances to use the new bucket";
-  await wait.until(attempt, { ...patience, what, fix: "hybrid doctor", tolerates: () => true });
+  await wait.until(attempt, { ...patience, what, fix: "hybrid doctor", tolerates: mayPass });
 }
 
 /** @returns whether each cluster has a base backup in its place, as far as this plan has changed that */

@@ -1,6 +1,7 @@
 import type { Backup } from "../../../cli/backups/data/holder";
 import type { PlannedResource } from "../../../cli/deploy/guard/plan";
 import { backUpInNewPlace, movesArchive } from "../../../cli/deploy/up/firstBaseBackups";
+import { ApiError } from "../../../components/kubernetes/connection";
 import { storeSpec } from "../../../features/postgres/backups";
 import { recordedText } from "../../support/recordedState";
 import { fakeContext } from "../../support/runHybrid";
@@ -41,6 +42,7 @@ function backUpWith(results: readonly string[]): Promise<number> {
   const backUp = (): Promise<void> => {
     const result = results[attempts++];
     if (result === "new place") stored.push({ id: "new", time: "" });
+    if (result === "refused") return Promise.reject(new ApiError(403, "", "it is forbidden"));
     return result === "fails" ? Promise.reject(new Error("no plugin")) : Promise.resolve();
   };
   const holder = { backUp, list: () => Promise.resolve([...stored]) };
@@ -50,4 +52,8 @@ function backUpWith(results: readonly string[]): Promise<number> {
 it("repeats a base backup until it is in the new place, and gives up with the cause", async () => {
   expect(await backUpWith(["fails", "former place", "new place"])).toBe(3);
   await expect(backUpWith(Array<string>(99).fill("fails"))).rejects.toThrow("no plugin");
+});
+
+it("does not repeat a base backup that the API server refuses", async () => {
+  await expect(backUpWith(["refused", "new place"])).rejects.toThrow("it is forbidden");
 });
