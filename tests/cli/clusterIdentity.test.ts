@@ -104,6 +104,7 @@ describe("with only a kubeconfig", () => {
     ["all nodes are equal", stackFile("renamed", ["a", "b"]), "", "write"],
     ["a node is not deployed yet", stackFile("hybrid", ["a", "b", "c"]), "", "write"],
     ["a node is not removed yet", stackFile("hybrid", ["a"]), "", "write"],
+    ["each has a node that the other lacks", stackFile("hybrid", ["a", "c"]), "", "read"],
     ["no node is equal", stackFile("hybrid", ["c"]), "", "nothing"],
     ["only one node is equal", stackFile("small", ["a"]), "", "read"],
     [

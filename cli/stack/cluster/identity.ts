@@ -81,7 +81,7 @@ function fitOf({ directory, context }: Suspect, stack: string, found: readonly s
   // A node that was added to the file or removed from it may not be deployed yet.
   const hasAll = planned.every((name) => found.includes(name));
   const hasNoOther = found.every((name) => planned.includes(name));
-  if (!hasAll && !hasNoOther && !found.some((name) => planned.includes(name))) return 0;
+  if (!hasAll && !hasNoOther) return Number(found.some((name) => planned.includes(name)));
   const contexts = [...planned, ...found].flatMap((node) => [node, `login-${node}`]);
   const isNamedAfter = contexts.some((end) => context === `${cluster}-${end}`);
   return 1 + Number(hasAll && hasNoOther) + 2 * Number(isNamedAfter);
