@@ -14,7 +14,7 @@ export const sectionSchemas = (features: Features): JsonObject =>
   );
 
 /** One key of a section. */
-export interface Row {
+export interface KeyRow {
   readonly path: string;
   readonly schema: JsonObject;
   readonly isRequired: boolean;
@@ -36,7 +36,7 @@ const selectorOf = (variant: JsonObject) =>
   );
 
 /** The key that selects between variants, with all its values. */
-function selectorRows(path: string, schema: JsonObject): readonly Row[] {
+function selectorRows(path: string, schema: JsonObject): readonly KeyRow[] {
   const selectors = variantsOf(schema)
     .map(selectorOf)
     .filter((selector) => selector !== undefined);
@@ -48,9 +48,9 @@ function selectorRows(path: string, schema: JsonObject): readonly Row[] {
 }
 
 /** All keys below a schema. A map comes before its keys. */
-export function rowsBelow(path: string, schema: JsonObject): readonly Row[] {
+export function rowsBelow(path: string, schema: JsonObject): readonly KeyRow[] {
   const required = isList(schema["required"]) ? schema["required"] : [];
-  const own = Object.entries(objectAt(schema, "properties")).flatMap(([key, below]): Row[] => {
+  const own = Object.entries(objectAt(schema, "properties")).flatMap(([key, below]): KeyRow[] => {
     if (!isObject(below) || key === selectorOf(schema)?.[0]) return [];
     const row = { path: `${path}${key}`, schema: below, isRequired: required.includes(key) };
     return [row, ...rowsBelow(`${row.path}.`, below)];
@@ -61,10 +61,10 @@ export function rowsBelow(path: string, schema: JsonObject): readonly Row[] {
 }
 
 /** The keys of all variants. Variants share a row if they define its key in the same way. */
-function variantRows(path: string, schema: JsonObject): readonly Row[] {
+function variantRows(path: string, schema: JsonObject): readonly KeyRow[] {
   // The short forms of a key, such as `database: postgres`, have no keys.
   const variants = variantsOf(schema).filter((one) => !("const" in one || "enum" in one));
-  const rows = new Map<string, { row: Row; conditions: readonly string[] }>();
+  const rows = new Map<string, { row: KeyRow; conditions: readonly string[] }>();
   for (const variant of variants) {
     const [, value] = selectorOf(variant) ?? [];
     for (const row of rowsBelow(path, variant)) {
@@ -85,5 +85,5 @@ function variantRows(path: string, schema: JsonObject): readonly Row[] {
 }
 
 /** The path of a section's key in `changeRules`. */
-export const fullPath = (section: string, { path }: Row): string =>
+export const fullPath = (section: string, { path }: KeyRow): string =>
   path.startsWith("[]") ? `${section}${path}` : `${section}.${path}`;

@@ -1,10 +1,10 @@
 import { type JsonObject, isList, type Json, templateText, textAt } from "../../config/json";
-import { fullPath, type Row, variantsOf } from "./keyRows";
+import { fullPath, type KeyRow, variantsOf } from "./keyRows";
 import { compactTable, withLinks } from "./markdownTable";
 
 /** A key as the reference prints it. */
 export interface Key {
-  readonly row: Row;
+  readonly row: KeyRow;
   /** Its path in `changeRules`. */
   readonly path: string;
   readonly meaning: string;
@@ -32,7 +32,7 @@ function valuesOf(schema: JsonObject): string {
 const defaultSentence = /(?:^| )Default: (.+?)\.(?= [A-Z`]|$)/;
 
 /** The schema's default, and the one that the description states. */
-function defaultOf({ schema, isRequired }: Row): string {
+function defaultOf({ schema, isRequired }: KeyRow): string {
   if (isRequired) return "required";
   const value = schema["default"] === undefined ? "" : JSON.stringify(schema["default"]);
   const [, stated = "none"] = defaultSentence.exec(textAt(schema, "description")) ?? [];
@@ -43,7 +43,7 @@ function defaultOf({ schema, isRequired }: Row): string {
 }
 
 /** The cells of a row of a section. */
-export const keyOf = (section: string, row: Row): Key => ({
+export const keyOf = (section: string, row: KeyRow): Key => ({
   row,
   path: fullPath(section, row),
   meaning: withLinks(textAt(row.schema, "description").replace(defaultSentence, "").trim()),

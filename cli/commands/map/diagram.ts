@@ -7,7 +7,7 @@ import { type Content, euros, gibibytes, type Markup, markup, plural } from "./h
 import { icon, type IconName } from "./icons";
 import {
   type ClusterMap,
-  labelOf,
+  workloadLabel,
   type MapNode,
   type MapWorkload,
   podsOn,
@@ -29,8 +29,8 @@ const failButton = (id: string, content: Content): Markup =>
 /** One chip for each label. It has the indices of its workloads. */
 function chips({ workloads }: ClusterMap, node: string, kind: MapWorkload["kind"]): Markup[] {
   const own = workloads.filter((one) => one.kind === kind && podsOn(one, node).length > 0);
-  return [...new Set(own.map(labelOf))].map((label) => {
-    const group = own.filter((one) => labelOf(one) === label);
+  return [...new Set(own.map(workloadLabel))].map((label) => {
+    const group = own.filter((one) => workloadLabel(one) === label);
     const { length } = group.flatMap((one) => podsOn(one, node));
     const count = length > 1 && markup` <small>×${length}</small>`;
     const indices = group.map((one) => workloads.indexOf(one)).join(" ");
@@ -44,7 +44,7 @@ const arrivals = ({ workloads, scenarios }: Drawing, node: string): Markup[] =>
     const moved = workloads.filter(
       ({ kind }, index) => kind !== "system" && outcomes[index]?.target === node,
     );
-    return [...new Set(moved.map(labelOf))].map(
+    return [...new Set(moved.map(workloadLabel))].map(
       (label) => markup`<li class="chip" data-state="moves" data-in="${id}" hidden>${label}</li>`,
     );
   });

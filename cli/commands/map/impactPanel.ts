@@ -1,28 +1,30 @@
 import { type Markup, markup, plural } from "./html";
-import { type ClusterMap, labelOf, type MapWorkload, nameServers } from "./model";
-import type { State } from "./outcomes";
+import { type ClusterMap, workloadLabel, type MapWorkload, dnsServerName } from "./model";
+import type { WorkloadState } from "./outcomes";
 import type { Scenario } from "./scenarios";
 
-const stateWords: Readonly<Record<State, string>> = {
+const stateWords: Readonly<Record<WorkloadState, string>> = {
   up: "up",
   degraded: "degraded",
   moves: "restarts",
   down: "down",
 };
 
-export const stateLabel = (state: State, text = stateWords[state]): Markup =>
+export const stateLabel = (state: WorkloadState, text = stateWords[state]): Markup =>
   markup`<span class="state" data-state="${state}">${text}</span>`;
 
 /** Whether a service of a scenario stands for a workload. */
 export const hasTile = ({ services }: Scenario, { name, kind }: MapWorkload): boolean =>
-  kind === "service" && (name === nameServers || services.some((one) => one.name === name));
+  kind === "service" && (name === dnsServerName || services.some((one) => one.name === name));
 
 /** The affected workloads, grouped by what happens to them. A system workload counts only if it is down. */
 function affected({ workloads }: ClusterMap, scenario: Scenario): Markup[] {
   const all = workloads
     .flatMap((workload, index) => {
       const outcome = scenario.workloads[index];
-      return outcome === undefined ? [] : [{ ...workload, ...outcome, name: labelOf(workload) }];
+      return outcome === undefined
+        ? []
+        : [{ ...workload, ...outcome, name: workloadLabel(workload) }];
     })
     .filter((workload) => !hasTile(scenario, workload))
     .filter(({ kind, state }) => kind !== "system" || state !== "degraded");

@@ -24,7 +24,7 @@ import {
   type MapNode,
   type MapPod,
   type MapWorkload,
-  nameServers,
+  dnsServerName,
   type Placement,
   plannedNode,
   quorumServices,
@@ -63,7 +63,7 @@ const ownerKind = (pod: Json): string => textAt(controllerOf(pod), "kind");
 /** A ReplicaSet has the name of its Deployment and a hash. A static pod ends with the name of its node. */
 function workloadName(pod: Json): string {
   // Each name server has a Deployment of its own.
-  if (selects({ matchLabels: pdnsLabels("server") }, pod)) return nameServers;
+  if (selects({ matchLabels: pdnsLabels("server") }, pod)) return dnsServerName;
   // Each revision of a Knative Service has a Deployment of its own.
   const service = textAt(pod, "metadata", "labels", "serving.knative.dev/service");
   if (service === knativeServiceName(namespaceOf(pod))) return namespaceOf(pod);

@@ -59,7 +59,7 @@ export interface ClusterMap extends Placement {
 export const quorumServices = { dns: "Galera", vault: "Vault" } as const;
 
 /** The workload of the name servers. */
-export const nameServers = "PowerDNS";
+export const dnsServerName = "PowerDNS";
 
 export const isNameServer = ({ dns }: Settings, name: string): boolean =>
   dns.nameServers.some(({ node }) => node === name);
@@ -115,7 +115,7 @@ const products: Readonly<Record<string, string>> = {
 };
 
 /** The name that the page shows. The workloads of one program share it. */
-export function labelOf({ name, kind, section = "" }: MapWorkload): string {
+export function workloadLabel({ name, kind, section = "" }: MapWorkload): string {
   if (kind !== "service" || name.startsWith("proxy-")) return name;
   // The instances of single applications.
   if (section === "postgres" && name.endsWith("-db")) return "PostgreSQL at home";

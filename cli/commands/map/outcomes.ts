@@ -15,10 +15,10 @@ import {
 import { runningApps } from "./plannedPlacement";
 
 /** `moves`: it is down until Kubernetes has started it on another node. */
-export type State = "up" | "degraded" | "moves" | "down";
+export type WorkloadState = "up" | "degraded" | "moves" | "down";
 
-export interface Outcome {
-  readonly state: State;
+export interface WorkloadOutcome {
+  readonly state: WorkloadState;
   readonly reason: string;
   /** With `moves`: a node that has room for it. */
   readonly target?: string;
@@ -26,8 +26,8 @@ export interface Outcome {
   readonly lacksDependency?: true;
 }
 
-const up: Outcome = { state: "up", reason: "" };
-const down = (reason: string): Outcome => ({ state: "down", reason });
+const up: WorkloadOutcome = { state: "up", reason: "" };
+const down = (reason: string): WorkloadOutcome => ({ state: "down", reason });
 
 /** Whether an application cannot work fully without a workload. */
 const dependsOn = (app: App, other: MapWorkload): boolean =>
@@ -40,7 +40,7 @@ export function outcomesOf(
   { settings, nodes, workloads }: ClusterMap,
   { nodes: failed = [], siteLink = false }: Failure,
   impact: FailureImpact,
-): readonly Outcome[] {
+): readonly WorkloadOutcome[] {
   const sites = new Map(settings.nodes.map(({ name, site }) => [name, site]));
   const reaches = (from: readonly string[], to: string): boolean =>
     !failed.includes(to) && from.some((one) => !siteLink || sites.get(one) === sites.get(to));
@@ -60,7 +60,7 @@ export function outcomesOf(
     return isHomeOnly(app) ? impact.homeIngressOn : impact.ingressOn;
   }
 
-  function replace({ movesTo, hasVolume, requestMiB }: MapPod): Outcome {
+  function replace({ movesTo, hasVolume, requestMiB }: MapPod): WorkloadOutcome {
     if (hasVolume) return down("volume attached to a failed node");
     if (!movesTo.some((name) => !failed.includes(name))) return down("no other node fits");
     if (!impact.etcdHasQuorum) return down("no restart without the Kubernetes API");
@@ -70,7 +70,7 @@ export function outcomesOf(
     return { state: "moves", reason: "on another node, after 5 minutes", target };
   }
 
-  function ownOutcome(workload: MapWorkload): Outcome {
+  function ownOutcome(workload: MapWorkload): WorkloadOutcome {
     const { name, section, pods, isPerNode } = workload;
     const running = pods.flatMap(({ node, isReady }) =>
       node === undefined || !isReady || failed.includes(node) ? [] : [node],
@@ -94,7 +94,7 @@ export function outcomesOf(
   }
 
   const own = workloads.map(ownOutcome);
-  return workloads.map((workload, index): Outcome => {
+  return workloads.map((workload, index): WorkloadOutcome => {
     const app = appOf(workload);
     const outcome = own[index] ?? up;
     if (app === undefined || outcome.state === "down" || outcome.state === "moves") return outcome;

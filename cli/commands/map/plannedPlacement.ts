@@ -12,7 +12,7 @@ import {
   kindOf,
   type MapPod,
   type MapWorkload,
-  nameServers,
+  dnsServerName,
   type Placement,
   plannedNode,
 } from "./model";
@@ -48,7 +48,7 @@ function installedDemand(settings: Settings, pods: InstalledPods): Demand {
   };
   const isBound = placement === "members" || placement === "gpu";
   const servers = settings.nodes.filter((node) => isNameServer(settings, node.name));
-  const own = isBound ? fixed[placement] : name === nameServers ? servers : undefined;
+  const own = isBound ? fixed[placement] : name === dnsServerName ? servers : undefined;
   // A CSI controller tolerates the taints of a site without workers.
   const nodes = own ?? (isPerNode || workers.length === 0 ? atSite : workers);
   const plan = settings.features?.find(({ key }) => key === section)?.plan;

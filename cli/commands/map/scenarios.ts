@@ -7,9 +7,9 @@ import { topologyOf } from "../../../config/planning/topology";
 import type { NodeSettings, Site } from "../../../config/schema";
 import { plural } from "./html";
 import { type ClusterMap, isNameServer, quorumServices } from "./model";
-import { type Outcome, outcomesOf } from "./outcomes";
+import { type WorkloadOutcome, outcomesOf } from "./outcomes";
 
-export interface ServiceOutcome extends Outcome {
+export interface ServiceOutcome extends WorkloadOutcome {
   readonly name: string;
 }
 
@@ -22,7 +22,7 @@ export interface Scenario {
   readonly failure: Failure;
   readonly services: readonly ServiceOutcome[];
   /** In the order of the map's workloads. */
-  readonly workloads: readonly Outcome[];
+  readonly workloads: readonly WorkloadOutcome[];
   readonly note: string | undefined;
 }
 
@@ -43,10 +43,10 @@ const counted = (
 });
 
 /** It counts the worst state, and is down if most applications are. */
-function applications(outcomes: readonly Outcome[]): ServiceOutcome {
+function applications(outcomes: readonly WorkloadOutcome[]): ServiceOutcome {
   const name = "Applications";
   const all = outcomes.length;
-  const count = (test: (one: Outcome) => boolean): number => outcomes.filter(test).length;
+  const count = (test: (one: WorkloadOutcome) => boolean): number => outcomes.filter(test).length;
   const down = count(({ state }) => state === "down");
   const [worst, ...others] = Object.entries({
     down,
@@ -65,7 +65,7 @@ function applications(outcomes: readonly Outcome[]): ServiceOutcome {
 function servicesOf(
   { settings, workloads }: ClusterMap,
   impact: FailureImpact,
-  outcomes: readonly Outcome[],
+  outcomes: readonly WorkloadOutcome[],
 ): readonly ServiceOutcome[] {
   const { entry, homeEntry } = topologyOf(settings);
   const count = (test: (node: NodeSettings) => boolean): number =>

@@ -7,7 +7,7 @@ import { hetznerPrices } from "../../../config/prices/hetzner";
 import type { Settings } from "../../../config/schema";
 import { type Content, euros, type Markup, markup } from "./html";
 import { hasTile, stateLabel } from "./impactPanel";
-import { type ClusterMap, labelOf } from "./model";
+import { type ClusterMap, workloadLabel } from "./model";
 import { openPorts } from "./ports";
 import { type Scenario, siteTitles } from "./scenarios";
 
@@ -46,7 +46,7 @@ function failureTable({ workloads }: ClusterMap, [now, ...failures]: readonly Sc
     const down = workloads
       .filter(({ kind }, index) => kind !== "system" && scenario.workloads[index]?.state === "down")
       .filter((workload) => !hasTile(scenario, workload));
-    return down.length === 0 ? "" : `Down: ${[...new Set(down.map(labelOf))].join(", ")}`;
+    return down.length === 0 ? "" : `Down: ${[...new Set(down.map(workloadLabel))].join(", ")}`;
   };
   return table(
     "Every failure",

@@ -46,7 +46,7 @@ function nameAt(message: Buffer, start: number): readonly [string, number] {
 }
 
 /** @param message at least its first four bytes */
-export function flagsOf(message: Buffer): Omit<DnsResponse, "records"> {
+export function dnsFlagsOf(message: Buffer): Omit<DnsResponse, "records"> {
   const code = message.readUInt8(3) & 0x0f;
   const statuses = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
   return {
@@ -67,7 +67,7 @@ export function parseResponse(message: Buffer): DnsResponse {
     if (type === types.A)
       records.push({ name, type: "A", value: message.subarray(data, offset).join(".") });
   }
-  return { ...flagsOf(message), records };
+  return { ...dnsFlagsOf(message), records };
 }
 
 /** Queries a name server from this machine, by TCP, which truncates no glue. @returns undefined without a valid response */

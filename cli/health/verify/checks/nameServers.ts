@@ -1,7 +1,7 @@
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
-import { flagsOf, tcpQuery } from "../dnsMessage";
+import { dnsFlagsOf, tcpQuery } from "../dnsMessage";
 import { onEachNode, type Probe, withoutPods } from "../probes";
 import type { Sandbox } from "../sandbox";
 import { lackingZones, type NameServer, notServed, zonesOf } from "../zones";
@@ -32,7 +32,7 @@ const protocols = [
     statusOf: (output: string): string | undefined => {
       const header = Buffer.from(output.replaceAll(" ", ""), "hex");
       if (header.length < 4) return undefined;
-      const { status, isAuthoritative } = flagsOf(header);
+      const { status, isAuthoritative } = dnsFlagsOf(header);
       return status === "NOERROR" && !isAuthoritative ? "no authority" : status;
     },
   },
