@@ -1,9 +1,10 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { kubeconfigOf } from "../../components/kubeconfig";
 import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
 import type { StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
 import { clusterMarkPath } from "../../config/clusterMark";
+import { fieldManager } from "../../config/fieldManager";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";
 import { type FakeMachine, fakeMachine } from "../support/runHybrid";
@@ -58,6 +59,26 @@ describe("the way to the cluster", () => {
     await context.cluster.kubectl(["exec", "wiki", "--", "ls"]);
     expect(machine.calls).toEqual([`kubectl exec wiki --server=${urlOf(0)} -- ls`]);
     expect(machine.clock.milliseconds()).toBe(0);
+  });
+
+  it("repeats the tls-server-name, which kubectl drops for --server", async () => {
+    const text = fake.kubeconfig.replace(
+      /^( +)server: /m,
+      "$1tls-server-name: kubernetes\n$1insecure-skip-tls-verify: true\n$&",
+    );
+    writeFileSync(`${context.directory}/kubeconfig`, text);
+    rmSync(`${context.directory}/keys`, { recursive: true });
+    await context.cluster.kubectl(["get", "pods"]);
+    expect(machine.calls).toEqual([
+      `kubectl get pods --server=${urlOf(0)} --tls-server-name=kubernetes`,
+    ]);
+  });
+
+  it("creates with the field manager by which the admission policies know the commands", async () => {
+    const managers: unknown[] = [];
+    fake.afterChange = ({ query }) => managers.push(query["fieldManager"]);
+    await context.cluster.create(jobs, { metadata: { name: "restore" } });
+    expect(managers).toEqual([fieldManager]);
   });
 
   it("leaves an API server that has lost its etcd", async () => {

@@ -2,7 +2,6 @@ import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
 import { isNotFound } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
-import { fieldManager } from "../../../config/fieldManager";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import type { StackContext } from "../../stack/context";
@@ -90,7 +89,7 @@ export class Sandbox {
 
   public async create(path: string, body: NewObject): Promise<Json> {
     this.context.interruption.throwIfAborted();
-    return this.context.cluster.create(path, body, { fieldManager });
+    return this.context.cluster.create(path, body);
   }
 
   /** Creates an object in the namespace. @param resource the plural of its kind */

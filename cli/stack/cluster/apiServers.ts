@@ -60,6 +60,10 @@ export class ApiServers {
     return { KUBECONFIG: this.#route().files };
   }
 
+  public get tlsName(): string | undefined {
+    return this.#route().credentials.servername;
+  }
+
   /** All connections, after the first contact. */
   public async all(): Promise<readonly Connection[]> {
     await this.#identified();

@@ -6,6 +6,7 @@ import {
   type Connection,
   isNotFound,
 } from "../../../components/kubernetes/connection";
+import { fieldManager } from "../../../config/fieldManager";
 import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
 import type { RunOptions, RunResult } from "../../../config/processes";
 import type { Needs } from "../../base/command/definition";
@@ -102,7 +103,8 @@ export class Cluster {
    * @param path of the collection
    * @throws ApiError with status 409 if another object has the name
    */
-  public async create(path: string, object: Json, query: Call["query"] = {}): Promise<JsonObject> {
+  public async create(path: string, object: Json): Promise<JsonObject> {
+    const query = { fieldManager };
     const id = randomBytes(8).toString("hex");
     const name =
       textAt(object, "metadata", "name") ||
@@ -152,10 +154,12 @@ export class Cluster {
   public async kubectlCall(args: readonly string[], { readsOnly }: KubectlOptions = {}) {
     await this.context.prepare({ tools: ["kubectl"] });
     if (!readsOnly) await this.announce();
-    const server = `--server=${await this.server()}`;
+    const options = [`--server=${await this.server()}`];
+    // `--server` clears the `tls-server-name` of the kubeconfig.
+    if (this.servers.tlsName) options.push(`--tls-server-name=${this.servers.tlsName}`);
     // The words after `--` are those of a command in a pod.
     const end = args.includes("--") ? args.indexOf("--") : args.length;
-    return { args: args.toSpliced(end, 0, server), variables: this.servers.variables };
+    return { args: args.toSpliced(end, 0, ...options), variables: this.servers.variables };
   }
 
   /** Runs `kubectl` once, whatever its exit code. */
