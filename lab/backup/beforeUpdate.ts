@@ -3,15 +3,20 @@ import { command } from "../../cli/base/command/runMain";
 import { backUpUpdated } from "../../cli/deploy/up/updateBackups";
 import { deploymentSpec } from "../../components/apps/pod";
 import { appsIn } from "../../config/apps/resolved";
-import { thisMachine } from "../../cli/base/machine";
 import { extended } from "../../cli/stack/context";
-import { openContext } from "../../cli/stack/openContext";
+import type { Administrator } from "../../cli/stack/cluster/openAdministrator";
+import { contextOfKubeconfig } from "../drills/commandContext";
 
-/* The step of `hybrid up` before a plan that gives each application another image. The drill runs no engine. */
+/*
+ * The step of `hybrid up` before a plan that gives each application another image. The drill runs no engine, and its
+ * state has no authorities, so the argument is the administrator's kubeconfig.
+ */
 
 command(async (interruption) => {
   const [directory, stack] = [process.cwd(), "drill"];
-  const context = extended(openContext({ directory, stack, interruption }, thisMachine), {
+  const given = contextOfKubeconfig(process.argv[2] ?? "", { directory, stack, interruption });
+  const context = extended(given, {
+    administrator: () => Promise.resolve({ cluster: given.cluster } as Administrator),
     logFile: "",
     consent: { yes: true, otherwise: "" },
   });

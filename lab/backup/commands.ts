@@ -1,9 +1,7 @@
-import { readFileSync } from "node:fs";
 import { scratchClaim } from "../../cli/backups/data/scratchVolume";
-import { type Json, mergeJson, numberAt, objectsAt, textAt } from "../../config/json";
-import { outputOf, run } from "../../config/processes";
+import { type Json, numberAt, objectsAt, textAt } from "../../config/json";
+import { run } from "../../config/processes";
 import { program } from "../../config/root";
-import { programOf } from "../daemons/prerequisites";
 import type { Drill } from "../drills/drill";
 import { type Context, shellOf } from "../pods/podDrill";
 import type { RealNodeStage } from "../realNode/stage";
@@ -138,29 +136,6 @@ const scratch: Drill<RealNodeStage> = {
   },
 };
 
-/** `hybrid up` reaches the cluster as the provider in its state does. */
-async function addProvider({ stage }: Context, env: NodeJS.ProcessEnv): Promise<void> {
-  const type = "pulumi:providers:kubernetes";
-  const provider = {
-    urn: `urn:pulumi:drill::hybrid::hybrid:cluster:Platform$${type}::${stackSettings().cluster.name}`,
-    type,
-    custom: true,
-    id: "drill",
-    inputs: { kubeconfig: readFileSync(stage.kubeconfigFile, "utf8") },
-  };
-  const pulumi = (args: readonly string[], input = "") =>
-    outputOf(programOf("pulumi"), ["stack", ...args, "--stack=drill"], {
-      cwd: directory,
-      env,
-      input,
-    });
-  const state = JSON.parse(await pulumi(["export"])) as Json;
-  await pulumi(
-    ["import"],
-    JSON.stringify(mergeJson(state, { deployment: { resources: [provider] } })),
-  );
-}
-
 async function deployWiki({ stage }: Context, stopped: boolean): Promise<void> {
   const settings = stackSettings({ stopped });
   const ofWiki = (await rendered(settings)).filter(
@@ -183,12 +158,10 @@ const update: Drill<RealNodeStage> = {
         stage.kubectl("get", "pods", "-n", "wiki", "-o=name", "-l", "app.kubernetes.io/name=wiki"),
       );
     const old = await edit(context, "old");
-    await Promise.all([addProvider(context, env), scale(0)]);
+    await scale(0);
     await hasNoPod();
-    const { code, output } = await run(process.execPath, program("lab/backup/beforeUpdate.ts"), {
-      cwd: directory,
-      env,
-    });
+    const args = [...program("lab/backup/beforeUpdate.ts"), stage.kubeconfigFile];
+    const { code, output } = await run(process.execPath, args, { cwd: directory, env });
     console.log(output.replaceAll(/^/gm, "    | "));
     context.check("exit code of the backup", code, 0);
     await scale(1);

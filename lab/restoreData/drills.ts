@@ -11,6 +11,8 @@ import { formerStorage, liveStorage } from "../../cli/commands/restore/data/stor
 import { recountQuotas } from "../../cli/commands/restore/data/tenantObjects";
 import { recoveryText } from "../../cli/commands/restore/data/text";
 import { Progress } from "../../cli/base/terminal/progress";
+import { Wait } from "../../cli/base/wait";
+import { extended } from "../../cli/stack/context";
 import { bucketFolder, bucketVariables } from "../../components/platform/bucketUpload";
 import { backupMark } from "../../config/backups/claims";
 import { objectsJob } from "../../config/backups/objects";
@@ -94,8 +96,9 @@ async function restore(data: DataContext, interruptsAt?: string): Promise<readon
     if (interruptsAt !== undefined && text.includes(interruptsAt)) interruption.abort();
   };
   const progress = new Progress({ screen: { write }, isVerbose: true });
+  const wait = new Wait(data.wait.clock, interruption.signal, console.log);
   const { failures, notes } = await restoreData(
-    { ...data, interruption: interruption.signal },
+    extended(data, { interruption: interruption.signal, wait }),
     deployer,
     { progress, skipped: [] },
   );
