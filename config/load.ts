@@ -19,6 +19,7 @@ import { secretFix } from "./fix";
 import { messageOf } from "./messageOf";
 import { placeholdersOfRun } from "./placeholdersOfRun";
 import type { Problem } from "./problem";
+import { RunError } from "./runError";
 import type { Settings } from "./schema";
 import { unknownOwnKey } from "./schemaProblems";
 import {
@@ -40,6 +41,9 @@ import { namespace, type ParsedStackFile, parseSection } from "./stackText";
 import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./upgradeRun";
 import { coreSections, validate } from "./validate";
 import { validParts } from "./validParts";
+
+// An owner's program can test a `ConfigError` with `instanceof pulumi.RunError`.
+Object.setPrototypeOf(RunError.prototype, pulumi.RunError.prototype);
 
 /** The secrets of the stack file. The type rejects plain strings. Reading a token that is not set throws. */
 export type Secrets = Readonly<Record<SecretKey, pulumi.Output<string>>> & {

@@ -191,6 +191,7 @@ describe("loadConfig", () => {
   test("throws an error that Pulumi prints without a stack trace", () => {
     setConfig({}, {});
     expect(pulumi.RunError.isInstance(loadError())).toBe(true);
+    expect(loadError()).toBeInstanceOf(pulumi.RunError);
   });
 });
 
