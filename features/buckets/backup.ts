@@ -1,7 +1,7 @@
 import { bucketHolder } from "../../cli/backups/data/bucketHolder";
 import type { BackupContext, Holder, HolderSearch } from "../../cli/backups/data/holder";
+import { nameOf } from "../../cli/stack/cluster/objects";
 import { bucketJobName } from "../../config/backups/buckets";
-import { objectsAt, textAt } from "../../config/json";
 import { type User, usersIn } from "./access";
 import { declaredBuckets } from "./declared";
 import { namespace, serverName } from "./requests";
@@ -20,9 +20,7 @@ async function findBuckets(context: BackupContext, owner?: string): Promise<read
   const wanted = usersIn(settings).filter((user) => (owner ?? user.namespace) === user.namespace);
   if (settings.backup === undefined || wanted.length === 0) return [];
   const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
-  const deployed = objectsAt(await cluster.ask({ method: "GET", path }), "items").map((one) =>
-    textAt(one, "metadata", "name"),
-  );
+  const deployed = (await cluster.list(path)).map(nameOf);
   const users = wanted.filter((user) => deployed.includes(bucketJobName(user.namespace)));
   const hasPattern = (user: User): boolean => user.buckets.endsWith("*");
   const listed = users.some(hasPattern) ? await listedBuckets(context) : [];

@@ -7,7 +7,7 @@ import { controllerOf, nameOf } from "../../cli/stack/cluster/objects";
 import { lastUntil } from "../../cli/backups/loss/files";
 import type { DataContext } from "../../cli/backups/loss/loss";
 import type { FeatureLoss } from "../../cli/backups/loss/store";
-import { list, readObject, remove, waitUntil } from "../../cli/stack/cluster/apiObjects";
+import { waitUntil } from "../../cli/stack/cluster/waits";
 import { bucketJobName } from "../../config/backups/buckets";
 import { numberAt, textAt } from "../../config/json";
 import { usersIn } from "./access";
@@ -43,9 +43,9 @@ async function savedBuckets(
 /** Crossplane creates the Jobs again that make buckets public. */
 async function repeatSetup(context: DataContext, owner: string): Promise<void> {
   const path = `/apis/batch/v1/namespaces/${owner}/jobs`;
-  for (const job of await list(context, path)) {
+  for (const job of await context.cluster.findAll(path)) {
     if (textAt(controllerOf(job), "kind") === "Bucket" && numberAt(job, "status", "succeeded") > 0)
-      await remove(context, `${path}/${nameOf(job)}`, { propagationPolicy: "Background" });
+      await context.cluster.remove(`${path}/${nameOf(job)}`, { propagationPolicy: "Background" });
   }
 }
 
@@ -60,10 +60,7 @@ async function holders(
     throw new Error(`${owner}: has no bucket in the stack file. Fix: give it one again`);
   const runs = async (): Promise<boolean> =>
     numberAt(
-      await readObject(
-        context.cluster,
-        `/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`,
-      ),
+      await context.cluster.find(`/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`),
       "status",
       "readyReplicas",
     ) > 0;

@@ -1,5 +1,5 @@
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
-import { readObject, remove, waitUntil, waitUntilGone } from "../../cli/stack/cluster/apiObjects";
+import { waitUntil, waitUntilGone } from "../../cli/stack/cluster/waits";
 import { type Json, textAt } from "../../config/json";
 import { bucketOf } from "./access";
 import { namespace, serverName } from "./requests";
@@ -27,35 +27,31 @@ const inTemporaryPod: Shell = async (context, command) => {
   const path = `${inNamespace}/pods/${pod.metadata.name}`;
   const reason = "SeaweedFS needs the node of its volume";
   // A killed run leaves it.
-  await remove(context, path);
+  await context.cluster.remove(path);
   await waitUntilGone(context, path, reason);
   try {
     const body = pod as unknown as Json;
     await context.cluster.ask({ method: "POST", path: `${inNamespace}/pods`, body });
     const phase = async (): Promise<string> =>
-      textAt(await readObject(context.cluster, path), "status", "phase");
+      textAt(await context.cluster.find(path), "status", "phase");
     await waitUntil(context, async () => ["Succeeded", "Failed"].includes(await phase()), reason);
     const log = await context.cluster.askText({ method: "GET", path: `${path}/log` });
     if ((await phase()) === "Failed" || log.includes("error:"))
       throw new Error(`SeaweedFS: ${log.trim()}`);
     return log;
   } finally {
-    await remove(context, path);
+    await context.cluster.remove(path);
   }
 };
 
 /** SeaweedFS is uninstalled with the last application that has a bucket, and its volume stays. */
 async function findBucket(context: PurgeContext): Promise<readonly Leftover[]> {
-  const claim = await readObject(
-    context.cluster,
-    `${inNamespace}/persistentvolumeclaims/${serverName}`,
-  );
-  if (claim === null) return [];
-  const server = await readObject(
-    context.cluster,
+  const claim = await context.cluster.find(`${inNamespace}/persistentvolumeclaims/${serverName}`);
+  if (claim === undefined) return [];
+  const server = await context.cluster.find(
     `/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`,
   );
-  const shell = server === null ? inTemporaryPod : inServer;
+  const shell = server === undefined ? inTemporaryPod : inServer;
   const bucket = bucketOf(context.name);
   const isListed = (output: string): boolean => new RegExp(`\\s${bucket}\\s+size:`).test(output);
   if (!isListed(await shell(context, "s3.bucket.list"))) return [];

@@ -4,7 +4,7 @@ import { namespaceOf } from "../../cli/stack/cluster/objects";
 import { type BucketContext, clusterOf, type DataContext } from "../../cli/backups/loss/loss";
 import { apply, patch } from "../../cli/backups/loss/manifest";
 import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
-import { readObject, remove, waitUntilGone } from "../../cli/stack/cluster/apiObjects";
+import { waitUntilGone } from "../../cli/stack/cluster/waits";
 import { fieldManager } from "../../config/fieldManager";
 import { type JsonObject, mergeJson, objectAt, valueAt } from "../../config/json";
 import { archiverOf, folderOf } from "./backups";
@@ -35,7 +35,7 @@ const applyCluster = (
 /** No application has used it. Its volumes are retained. */
 async function removeCluster(context: DataContext, { name }: Cluster): Promise<void> {
   const path = pathOf(cnpgApi, "clusters", name);
-  await remove(context, path, { propagationPolicy: "Foreground" });
+  await context.cluster.remove(path, { propagationPolicy: "Foreground" });
   await waitUntilGone(context, path, `the empty cluster ${name} is not deleted`);
 }
 
@@ -55,7 +55,7 @@ async function restore(
 ): Promise<void> {
   const session = new Session(context, log);
   const { name, parameters } = archiverOf(cluster);
-  const found = await readObject(context.cluster, pathOf(cnpgApi, "clusters", cluster.name));
+  const found = await context.cluster.find(pathOf(cnpgApi, "clusters", cluster.name));
   if (valueAt(found, "spec", "bootstrap", "recovery") === undefined) {
     await removeCluster(context, cluster);
     await applyCluster(context, cluster, own, {

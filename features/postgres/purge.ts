@@ -1,7 +1,6 @@
 import { BackupFolders } from "../../cli/backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { volumesOf } from "../../cli/backups/leftovers/volumes";
-import { list, readObject, remove } from "../../cli/stack/cluster/apiObjects";
 import { textAt } from "../../config/json";
 import { cnpgApi, databaseNameOf, namespace, ownClusterOf, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";
@@ -11,7 +10,7 @@ const clusterPath = (name: string): string => pathOf(cnpgApi, "clusters", name);
 
 /** Its user, with the database and the former ones that restores have left. */
 async function inSharedCluster(context: PurgeContext): Promise<readonly Leftover[]> {
-  if ((await readObject(context.cluster, clusterPath(sharedCluster))) === null) return [];
+  if ((await context.cluster.find(clusterPath(sharedCluster))) === undefined) return [];
   const session = new Session(context);
   const sql = (statement: string) => session.sql(sharedCluster, [statement]);
   const dropping = (what: string, statement: string): Leftover => ({
@@ -41,12 +40,14 @@ async function ownCluster(context: PurgeContext): Promise<readonly Leftover[]> {
   const instance: Leftover = {
     what: `PostgreSQL instance ${name}`,
     delete: async () => {
-      await remove(context, clusterPath(name));
-      await remove(context, pathOf("networking.k8s.io/v1", "networkpolicies", name));
+      await context.cluster.remove(clusterPath(name));
+      await context.cluster.remove(pathOf("networking.k8s.io/v1", "networkpolicies", name));
     },
   };
-  const exists = (await readObject(context.cluster, clusterPath(name))) !== null;
-  const labelled = (await list(context, `/api/v1/namespaces/${namespace}/persistentvolumeclaims`))
+  const exists = (await context.cluster.find(clusterPath(name))) !== undefined;
+  const labelled = (
+    await context.cluster.findAll(`/api/v1/namespaces/${namespace}/persistentvolumeclaims`)
+  )
     .filter((claim) => textAt(claim, "metadata", "labels", "cnpg.io/cluster") === name)
     .map((claim) => textAt(claim, "metadata", "name"));
   // The volume of a deleted claim has only its name.

@@ -1,5 +1,4 @@
 import { mayPass } from "../../cli/base/wait";
-import { remove } from "../../cli/stack/cluster/apiObjects";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { PlannedObject } from "../../config/features/plan";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
@@ -160,7 +159,7 @@ export async function removeRecovery(session: Session, cluster: Cluster): Promis
     pathOf(barmanApi, "objectstores", name),
     pathOf("networking.k8s.io/v1", "networkpolicies", name),
   ]) {
-    await remove(context, path, { propagationPolicy: "Foreground" });
+    await context.cluster.remove(path, { propagationPolicy: "Foreground" });
     await session.waitFor(
       `the deletion of ${name}`,
       async () => !(await context.cluster.find(path)),

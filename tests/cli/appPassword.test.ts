@@ -1,5 +1,5 @@
 import { firstLoginOf } from "../../cli/commands/app/password";
-import type { Json } from "../../config/json";
+import type { Json, JsonObject } from "../../config/json";
 import { features } from "../../features";
 import { settingsWith } from "../support/plannedFeatures";
 
@@ -14,7 +14,7 @@ function loginWith(own: object, env: readonly Json[], name = "git", sections: ob
     { name: "other", env: [{ name: "ADMIN_PASSWORD", value: "other" }] },
     { name: "git", env },
   ];
-  const objects: Readonly<Record<string, Json>> = {
+  const objects: Readonly<Record<string, JsonObject>> = {
     "/apis/apps/v1/namespaces/git/deployments/git": {
       spec: { template: { spec: { containers } } },
     },
@@ -28,7 +28,7 @@ function loginWith(own: object, env: readonly Json[], name = "git", sections: ob
     ...sections,
     apps: [{ name: "git", use: "gitea", ...own }],
   });
-  return firstLoginOf(settings, name, { ask: ({ path }) => Promise.resolve(objects[path] ?? {}) });
+  return firstLoginOf(settings, name, { find: (path) => Promise.resolve(objects[path] ?? {}) });
 }
 
 it("reads the password from the Secret that the pod uses", async () => {

@@ -1,8 +1,6 @@
-import { objectsAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { once } from "../../base/once";
 import { extended, type StackContext } from "../../stack/context";
-import { readObject } from "../../stack/cluster/apiObjects";
 import type { Wanted } from "../../stack/wantedSettings";
 import type { BackupContext } from "./holder";
 
@@ -12,8 +10,8 @@ export async function deployedSettings(
   cluster: BackupContext["cluster"],
 ): Promise<Settings> {
   if (withoutPostgres === undefined) return settings;
-  const clusters = await readObject(cluster, "/apis/postgresql.cnpg.io/v1/clusters");
-  return objectsAt(clusters, "items").length > 0 ? settings : withoutPostgres;
+  const clusters = await cluster.findAll("/apis/postgresql.cnpg.io/v1/clusters");
+  return clusters.length > 0 ? settings : withoutPostgres;
 }
 
 /** A context that gets Pulumi, the passphrase and rclone when a holder needs them, so that a role in the cluster can be enough. */

@@ -9,7 +9,6 @@ import type { Settings } from "../../../config/schema";
 import { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";
 import { namespaceOf } from "../../stack/cluster/objects";
-import { readObject } from "../../stack/cluster/apiObjects";
 import { bucketFiles } from "./bucketFiles";
 import type { BackupContext, Holder, HolderSearch, Log } from "./holder";
 
@@ -62,7 +61,7 @@ const parts: readonly Part[] = [
 
 async function holderOf(context: BackupContext, part: Part): Promise<readonly Holder[]> {
   const bucket = part.bucketOf(context.settings);
-  const schedule = bucket && (await readObject(context.cluster, part.path));
+  const schedule = bucket && (await context.cluster.find(part.path));
   if (!bucket || !schedule) return [];
   return [
     {

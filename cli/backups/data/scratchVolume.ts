@@ -3,7 +3,7 @@ import { messageOf } from "../../../config/messageOf";
 import { parseQuantity } from "../../../config/quantity";
 import { nameOf } from "../../stack/cluster/objects";
 import { volumesOf } from "../leftovers/volumes";
-import { list, readObject, remove, waitUntilGone } from "../../stack/cluster/apiObjects";
+import { waitUntilGone } from "../../stack/cluster/waits";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
@@ -25,8 +25,8 @@ async function removeJobs(context: Application): Promise<void> {
     objectsAt(job, "spec", "template", "spec", "volumes").some(
       (volume) => textAt(volume, "persistentVolumeClaim", "claimName") === scratchClaim,
     );
-  for (const job of (await list(context, jobs)).filter(mountsIt))
-    await remove(context, `${jobs}/${nameOf(job)}`, { propagationPolicy: "Background" });
+  for (const job of (await context.cluster.findAll(jobs)).filter(mountsIt))
+    await context.cluster.remove(`${jobs}/${nameOf(job)}`, { propagationPolicy: "Background" });
 }
 
 /** Deletes the claim and its disk, which the storage class would retain. */
@@ -37,7 +37,7 @@ async function removeScratchVolume(context: Application): Promise<void> {
   // A disk that is created after the deletion of its claim would stay.
   const isBeingCreated = async (): Promise<boolean> =>
     (await disks()).length === 0 &&
-    textAt(await readObject(context.cluster, path), "metadata", "annotations", node) !== "";
+    textAt(await context.cluster.find(path), "metadata", "annotations", node) !== "";
   await context.wait
     .until(async () => (await isBeingCreated()) && new NotYet(), {
       what: "the disk of the scratch volume",
@@ -47,7 +47,7 @@ async function removeScratchVolume(context: Application): Promise<void> {
       if (!(error instanceof WaitTimeoutError)) throw error;
     });
   await removeJobs(context);
-  await remove(context, path);
+  await context.cluster.remove(path);
   await waitUntilGone(context, path, "a pod still uses it, perhaps on a node that is down");
   for (const disk of await disks()) await disk.delete();
 }

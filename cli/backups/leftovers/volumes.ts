@@ -1,5 +1,5 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { list, readObject, remove, waitUntilGone } from "../../stack/cluster/apiObjects";
+import { waitUntilGone } from "../../stack/cluster/waits";
 import type { ClusterWork } from "../../stack/cluster/application";
 import type { Leftover, LeftoverSearch } from "./leftover";
 
@@ -18,7 +18,7 @@ function leftoverOf(context: ClusterWork, volume: JsonObject): Leftover {
   return {
     what: `volume ${textAt(claim, "name")} (${size}, ${textAt(volume, "spec", "storageClassName")})`,
     delete: async () => {
-      await remove(context, claimPath);
+      await context.cluster.remove(claimPath);
       await waitUntilGone(
         context,
         claimPath,
@@ -38,7 +38,7 @@ export async function volumesOf(
   namespace: string,
   isOwn: (claim: string) => boolean = () => true,
 ): Promise<readonly Leftover[]> {
-  return (await list(context, volumesPath))
+  return (await context.cluster.findAll(volumesPath))
     .filter(isProvisioned)
     .filter((volume) => textAt(volume, "spec", "claimRef", "namespace") === namespace)
     .filter((volume) => isOwn(textAt(volume, "spec", "claimRef", "name")))
@@ -52,7 +52,7 @@ export const leftoverVolumes: LeftoverSearch = {
     const namespace: Leftover = {
       what: `namespace ${context.name}, with all objects in it`,
       delete: async () => {
-        await remove(context, path);
+        await context.cluster.remove(path);
         await waitUntilGone(
           context,
           path,
@@ -60,7 +60,7 @@ export const leftoverVolumes: LeftoverSearch = {
         );
       },
     };
-    const exists = (await readObject(context.cluster, path)) !== null;
+    const exists = (await context.cluster.find(path)) !== undefined;
     return [...(exists ? [namespace] : []), ...(await volumesOf(context, context.name))];
   },
 };

@@ -1,7 +1,7 @@
-import { isNotFound } from "../../../components/kubernetes/connection";
 import { type JsonObject, mergeJson, objectAt, objectsAt, textAt } from "../../../config/json";
+import { ignoreMissing } from "../../stack/cluster/cluster";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
-import { type Api, readObject } from "../../stack/cluster/apiObjects";
+import type { StackContext } from "../../stack/context";
 
 /** What creates an object again. */
 export interface Manifest {
@@ -61,8 +61,10 @@ export function manifestOf(former: JsonObject, resource: string): Manifest {
   };
 }
 
+type InCluster = Pick<StackContext, "cluster">;
+
 export async function apply(
-  { cluster }: Api,
+  { cluster }: InCluster,
   { path, manager, object }: Omit<Manifest, "uid">,
 ): Promise<void> {
   const query = { fieldManager: manager, force: "true" };
@@ -75,14 +77,12 @@ export async function apply(
   });
 }
 
-export async function createIfMissing(context: Api, manifest: Manifest): Promise<void> {
-  if ((await readObject(context.cluster, manifest.path)) === null) await apply(context, manifest);
+export async function createIfMissing(context: InCluster, manifest: Manifest): Promise<void> {
+  if ((await context.cluster.find(manifest.path)) === undefined) await apply(context, manifest);
 }
 
 /** Changes fields of an object, if it exists. */
-export async function patch({ cluster }: Api, path: string, body: JsonObject): Promise<void> {
+export async function patch({ cluster }: InCluster, path: string, body: JsonObject): Promise<void> {
   const [query, contentType] = [{ fieldManager: restoreManager }, "application/merge-patch+json"];
-  await cluster.ask({ method: "PATCH", path, query, body, contentType }).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
-  });
+  await cluster.ask({ method: "PATCH", path, query, body, contentType }).catch(ignoreMissing);
 }

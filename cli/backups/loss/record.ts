@@ -1,6 +1,6 @@
 import { objectAt, templateText } from "../../../config/json";
+import type { Cluster } from "../../stack/cluster/cluster";
 import type { Backup } from "../data/holder";
-import { type Api, readObject, remove } from "../../stack/cluster/apiObjects";
 import type { Loss } from "./loss";
 import { apply, type Manifest, patch, restoreManager } from "./manifest";
 import type { Store } from "./store";
@@ -73,21 +73,21 @@ export const dataStep = (namespace: string): string => `data.${namespace}`;
 /** A recovery and its finished steps. It stays in the cluster, so that no later run writes a backup over newer data. */
 export class RestoreRecord {
   private constructor(
-    private readonly cluster: Api["cluster"],
+    private readonly cluster: Cluster,
     public readonly recovery: Recovery,
     /** By step, what the owner is told at the end. */
     private readonly done: Map<string, string>,
   ) {}
 
-  public static async read(cluster: Api["cluster"]): Promise<RestoreRecord | undefined> {
-    const { recovery, ...done } = objectAt(await readObject(cluster, path), "data");
+  public static async read(cluster: Cluster): Promise<RestoreRecord | undefined> {
+    const { recovery, ...done } = objectAt(await cluster.find(path), "data");
     if (typeof recovery !== "string") return undefined;
     const notes = Object.entries(done).map(([step, text]) => [step, templateText(text)] as const);
     return new RestoreRecord(cluster, JSON.parse(recovery) as Recovery, new Map(notes));
   }
 
   /** Replaces the record of an earlier restore. */
-  public static async create(cluster: Api["cluster"], recovery: Recovery): Promise<RestoreRecord> {
+  public static async create(cluster: Cluster, recovery: Recovery): Promise<RestoreRecord> {
     const metadata = { name: recordName, namespace: recordNamespace };
     const object = {
       apiVersion: "v1",
@@ -95,7 +95,7 @@ export class RestoreRecord {
       metadata,
       data: { recovery: JSON.stringify(recovery) },
     };
-    await remove({ cluster }, path);
+    await cluster.remove(path);
     await apply({ cluster }, { path, manager: restoreManager, object });
     return new RestoreRecord(cluster, recovery, new Map());
   }
@@ -126,7 +126,7 @@ export class RestoreRecord {
   }
 }
 
-export async function unfinishedRecovery(cluster: Api["cluster"]): Promise<Recovery | undefined> {
+export async function unfinishedRecovery(cluster: Cluster): Promise<Recovery | undefined> {
   const record = await RestoreRecord.read(cluster);
   return record?.has(steps.end) === false ? record.recovery : undefined;
 }

@@ -17,7 +17,7 @@ export function refuseWithJournal(place: Place): void {
 /** The project of another machine lacks the journal. The command itself reports a cluster that does not respond. */
 export async function refuseWithRecord(
   stack: string,
-  cluster: Pick<StackContext["cluster"], "ask">,
+  cluster: StackContext["cluster"],
 ): Promise<void> {
   if ((await unfinishedRecovery(cluster).catch(() => undefined)) !== undefined)
     throw unfinished(stack);

@@ -1,7 +1,7 @@
 import type { Connection } from "../../../components/kubernetes/connection";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { readObject } from "../../stack/cluster/apiObjects";
+import { ignoreMissing } from "../../stack/cluster/cluster";
 
 type Requests = Pick<Connection, "ask">;
 
@@ -34,8 +34,10 @@ export const endOf = (job: Json, cronJob: string) =>
     : [];
 
 /** Undefined without a backup server. */
-export const maintenanceCronJob = async (connection: Requests): Promise<Json | undefined> =>
-  (await readObject(connection, `${batch}/cronjobs/${maintenanceName}`)) ?? undefined;
+export const maintenanceCronJob = (connection: Requests): Promise<Json | undefined> =>
+  connection
+    .ask({ method: "GET", path: `${batch}/cronjobs/${maintenanceName}` })
+    .catch(ignoreMissing);
 
 async function endOfScript(connection: Requests, job: string): Promise<JsonObject> {
   const pods = await connection.ask({

@@ -10,7 +10,6 @@ import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { runStep, type JobStep } from "../../stack/cluster/job";
 import type { Terminal } from "../../base/terminal/terminal";
-import { readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
 import { runBesideServer, serverTemplate } from "./jobs";
 import { recordRepair } from "./maintenance";
@@ -125,7 +124,7 @@ export async function repairRepository(
   // Reading all backups can outlast the deadline of the maintenance.
   const spec = { jobTemplate: { spec: { activeDeadlineSeconds: null } } };
   const template = mergeJson(await serverTemplate(app), { spec });
-  const cronJob = await readObject(app.cluster, app.path("batch", "cronjobs/backup"));
+  const cronJob = await app.cluster.find(app.path("batch", "cronjobs/backup"));
   const backup = isVolumeBackup(cronJob) ? cronJob : undefined;
   const run: Run = async (step, word) => {
     const results = word === undefined ? {} : { results: new RegExp(`^${word} `) };

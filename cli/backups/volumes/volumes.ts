@@ -6,6 +6,7 @@ import {
 } from "../../../components/apps/backupScripts";
 import { volumeName } from "../../../components/apps/names";
 import { type Json, mergeJson, objectAt, objectsAt } from "../../../config/json";
+import type { StackContext } from "../../stack/context";
 import type {
   Backup,
   Holder,
@@ -17,7 +18,6 @@ import type {
 import { withScratchVolume } from "../data/scratchVolume";
 import { fetchOldSnapshot } from "../server/oldRepository";
 import { namespaceOf } from "../../stack/cluster/objects";
-import { type Api, readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
@@ -173,16 +173,16 @@ export function volumeHolder(context: ClusterWork, name: string): Holder {
 
 /** The applications whose volumes have a backup, also those in TypeScript. */
 export async function appsWithBackups(
-  { cluster }: Api,
+  { cluster }: Pick<StackContext, "cluster">,
   owner?: string,
 ): Promise<readonly string[]> {
   if (owner === undefined) {
     const query = { fieldSelector: "metadata.name=backup" };
-    const list = await cluster.ask({ method: "GET", path: "/apis/batch/v1/cronjobs", query });
-    return objectsAt(list, "items").filter(isVolumeBackup).map(namespaceOf);
+    const cronJobs = await cluster.list("/apis/batch/v1/cronjobs", query);
+    return cronJobs.filter(isVolumeBackup).map(namespaceOf);
   }
   const path = `/apis/batch/v1/namespaces/${encodeURIComponent(owner)}/cronjobs/backup`;
-  return isVolumeBackup(await readObject(cluster, path)) ? [owner] : [];
+  return isVolumeBackup(await cluster.find(path)) ? [owner] : [];
 }
 
 export const appVolumes: HolderSearch = {

@@ -1,3 +1,4 @@
+import { ApiError } from "../../../components/kubernetes/connection";
 import { variablesSecret } from "../../../config/apps/external";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import { type Json, type JsonObject, textAt, valueAt } from "../../../config/json";
@@ -6,7 +7,6 @@ import { knativeServiceName, servingApi } from "../../../config/planning/scaleTo
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { namesIn } from "../../stack/stackEntries";
-import { readObject } from "../../stack/cluster/apiObjects";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Invocation } from "../../stack/command";
 
@@ -41,16 +41,20 @@ export async function findApp(invocation: Invocation): Promise<DeployedApp> {
   } = invocation;
   if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw unknownApp(invocation);
   // A role for reading logs may lack Secrets and Knative.
+  const ifPermitted = (path: string) =>
+    cluster.find(path).catch((error: unknown) => {
+      if (!(error instanceof ApiError && error.status === 403)) throw error;
+    });
   const [secret, server, job, knative] = await Promise.all([
-    readObject(cluster, pathOf("v1", name, `secrets/${variablesSecret}`), [403]),
-    readObject(cluster, pathOf("apps/v1", name, `deployments/${name}`)),
-    readObject(cluster, pathOf("batch/v1", name, `cronjobs/${name}`)),
-    readObject(cluster, pathOf(servingApi, name, `services/${knativeServiceName(name)}`), [403]),
+    ifPermitted(pathOf("v1", name, `secrets/${variablesSecret}`)),
+    cluster.find(pathOf("apps/v1", name, `deployments/${name}`)),
+    cluster.find(pathOf("batch/v1", name, `cronjobs/${name}`)),
+    ifPermitted(pathOf(servingApi, name, `services/${knativeServiceName(name)}`)),
   ]);
-  if (secret !== null) return { cluster, name, kind: "external", workload: null };
-  if (server !== null) return { cluster, name, kind: "server", workload: server };
-  if (knative !== null) return { cluster, name, kind: "knative", workload: knative };
-  if (job !== null) return { cluster, name, kind: "job", workload: job };
+  if (secret) return { cluster, name, kind: "external", workload: null };
+  if (server) return { cluster, name, kind: "server", workload: server };
+  if (knative) return { cluster, name, kind: "knative", workload: knative };
+  if (job) return { cluster, name, kind: "job", workload: job };
   throw unknownApp(invocation);
 }
 

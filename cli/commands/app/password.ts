@@ -7,7 +7,7 @@ import { entryOf, factsOf } from "../../../config/planning/readyMadeSettings";
 import { formatValue } from "../../../config/problem";
 import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
 import type { Settings } from "../../../config/schema";
-import { type Api, readObject } from "../../stack/cluster/apiObjects";
+import type { Cluster } from "../../stack/cluster/cluster";
 import type { Invocation } from "../../stack/command";
 import { table } from "../../base/terminal/table";
 
@@ -20,18 +20,18 @@ export interface FirstLogin {
 }
 
 async function deployed(
-  cluster: Api["cluster"],
+  cluster: Pick<Cluster, "find">,
   api: string,
   namespace: string,
   object: string,
 ): Promise<Json> {
-  const found = await readObject(cluster, `/${api}/v1/namespaces/${namespace}/${object}`);
-  if (found !== null) return found;
+  const found = await cluster.find(`/${api}/v1/namespaces/${namespace}/${object}`);
+  if (found !== undefined) return found;
   throw new Error(`${namespace}: expected ${object} in the cluster, got none. Fix: hybrid up`);
 }
 
 async function secretValue(
-  cluster: Api["cluster"],
+  cluster: Pick<Cluster, "find">,
   { namespace, name, key }: PlannedAccount["secret"],
 ): Promise<string> {
   const secret = await deployed(cluster, "api", namespace, `secrets/${name}`);
@@ -40,7 +40,7 @@ async function secretValue(
 
 /** The value of a variable in the main container; undefined if it has none. */
 async function deployedValue(
-  cluster: Api["cluster"],
+  cluster: Pick<Cluster, "find">,
   entry: Settings["apps"][number],
   variable: string,
 ): Promise<string | undefined> {
@@ -75,7 +75,7 @@ function targetNamed(settings: Settings, name: string): ResolvedApp | PlannedAcc
 async function firstLoginOfApp(
   settings: Settings,
   { entry, app }: ResolvedApp,
-  cluster: Api["cluster"],
+  cluster: Pick<Cluster, "find">,
 ): Promise<FirstLogin> {
   const {
     name,
@@ -113,7 +113,7 @@ async function firstLoginOfApp(
 export async function firstLoginOf(
   settings: Settings,
   name: string,
-  cluster: Api["cluster"],
+  cluster: Pick<Cluster, "find">,
 ): Promise<FirstLogin> {
   const target = targetNamed(settings, name);
   if (!("secret" in target)) return firstLoginOfApp(settings, target, cluster);

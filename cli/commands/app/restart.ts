@@ -11,7 +11,6 @@ import {
 import type { Invocation } from "../../stack/command";
 import { entryName, stackEntries } from "../../stack/stackEntries";
 import { isActive, nameOf } from "../../stack/cluster/objects";
-import { readObject } from "../../stack/cluster/apiObjects";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { failureOf, runsOf } from "./containerLog";
@@ -70,7 +69,7 @@ async function workloadsOf({ cluster, name, kind, workload }: DeployedApp) {
 async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement> {
   const { cluster, name } = app;
   const starts = isScaledDown(app);
-  const backup = starts && (await readObject(cluster, pathOf("batch/v1", name, "cronjobs/backup")));
+  const backup = starts && (await cluster.find(pathOf("batch/v1", name, "cronjobs/backup")));
   const isMarked = starts && textAt(app.workload, "metadata", "annotations", restoringAnnotation);
   if (valueAt(backup, "spec", "suspend") === true || isMarked) {
     throw new Error(

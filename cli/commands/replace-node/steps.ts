@@ -10,6 +10,7 @@ import {
   podProblems,
   waitForNodes,
 } from "../../deploy/nodes/health";
+import { ignoreMissing } from "../../stack/cluster/cluster";
 import { nodeNameOf } from "../../stack/cluster/objects";
 import { kubectl, talosctl } from "../../deploy/nodes/programs";
 import type { DeployedNode } from "../../stack/cluster/fromState";
@@ -17,7 +18,6 @@ import type { NodeContext } from "../../deploy/nodes/context";
 import { prepareServerDeletion } from "./hetzner";
 import { heartbeatOf, runsTalos } from "../../deploy/nodes/liveness";
 import { type ReplacementPlan, volumesOn } from "./plan";
-import { ignoreMissing } from "../../deploy/nodes/replacementRecord";
 import { describeVolume, isReplica } from "../../deploy/nodes/volumes";
 
 async function removePods(
@@ -56,17 +56,16 @@ async function deleteVolumes(
   context: NodeContext,
   { node, volumes }: ReplacementPlan,
 ): Promise<void> {
-  const ask = (method: "GET" | "DELETE", path: string) =>
-    context.cluster.ask({ method, path: `/api/v1/${path}` }).catch(ignoreMissing);
+  const { cluster } = context;
   for (const volume of volumes) {
     context.progress.say(`  deleting the volume ${describeVolume(volume)} …`);
     const { namespace, name, uid } = volume.claim;
-    const claim = `namespaces/${namespace}/persistentvolumeclaims/${name}`;
+    const claim = `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`;
     // A newer claim with the same name has another volume.
-    if (uid !== "" && textAt(await ask("GET", claim), "metadata", "uid") === uid) {
-      await ask("DELETE", claim);
+    if (uid !== "" && textAt(await cluster.find(claim), "metadata", "uid") === uid) {
+      await cluster.remove(claim);
     }
-    await ask("DELETE", `persistentvolumes/${volume.name}`);
+    await cluster.remove(`/api/v1/persistentvolumes/${volume.name}`);
   }
   await waitForNodes(context, "the deletion of the volumes", async () =>
     (await volumesOn(context, node.name)).map(describeVolume),

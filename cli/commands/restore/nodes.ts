@@ -1,11 +1,11 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
 import { waitForNodes } from "../../deploy/nodes/health";
+import { ignoreMissing } from "../../stack/cluster/cluster";
 import { nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
 import { talosctl } from "../../deploy/nodes/programs";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { runsTalos } from "../../deploy/nodes/liveness";
 import { machineOf } from "../../deploy/nodes/machine";
-import { ignoreMissing } from "../../deploy/nodes/replacementRecord";
 
 async function removeMember(context: NodeContext, name: string): Promise<void> {
   await waitForNodes(context, "etcd", async () => {
@@ -26,18 +26,19 @@ async function removeMember(context: NodeContext, name: string): Promise<void> {
 
 /** No kubelet confirms the end of these pods, and no driver can detach a disk from a machine that is gone. */
 async function removeObjects({ cluster }: NodeContext, name: string): Promise<void> {
-  const remove = (path: string) => cluster.ask({ method: "DELETE", path }).catch(ignoreMissing);
-  await remove(`/api/v1/nodes/${name}`);
+  await cluster.remove(`/api/v1/nodes/${name}`);
   for (const pod of await cluster.list("/api/v1/pods", {
     fieldSelector: `spec.nodeName=${name}`,
   })) {
-    await remove(`/api/v1/namespaces/${namespaceOf(pod)}/pods/${nameOf(pod)}?gracePeriodSeconds=0`);
+    await cluster.remove(
+      `/api/v1/namespaces/${namespaceOf(pod)}/pods/${nameOf(pod)}?gracePeriodSeconds=0`,
+    );
   }
   const attachments = "/apis/storage.k8s.io/v1/volumeattachments";
   for (const attachment of await cluster.list(attachments)) {
     if (nodeNameOf(attachment) !== name) continue;
     const path = `${attachments}/${nameOf(attachment)}`;
-    await remove(path);
+    await cluster.remove(path);
     const body = { metadata: { finalizers: null } };
     await cluster
       .ask({ method: "PATCH", path, body, contentType: "application/merge-patch+json" })

@@ -3,9 +3,9 @@ import { nodeInstaller } from "../../../components/talos/installer";
 import { versionKeys } from "../../../config/deployedVersions";
 import type { Settings } from "../../../config/schema";
 import { schematicIdOf } from "../../../config/schematicId";
-import { isNotFound } from "../../../components/kubernetes/connection";
 import { uncordon } from "../../deploy/nodes/drain";
 import type { NodeContext } from "../../deploy/nodes/context";
+import { ignoreMissing } from "../../stack/cluster/cluster";
 import { isDeadLocalProcess } from "../../stack/state/lock";
 import type { Journal, UnfinishedUpgrade } from "../../deploy/nodes/upgradeJournal";
 import { refuseUpgrade } from "./refusals";
@@ -76,9 +76,7 @@ export async function abandon(context: NodeContext, journal: Journal): Promise<v
   if (holder?.host === hostname())
     refuseUpgrade(earlierRunRefusals(progress, target, context.command));
   if (step?.part === "talos") {
-    await uncordon(context, step.node).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await uncordon(context, step.node).catch(ignoreMissing);
   }
   await journal.remove();
   context.progress.say(

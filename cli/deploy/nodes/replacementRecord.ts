@@ -1,5 +1,4 @@
 import { textAt } from "../../../config/json";
-import { isNotFound } from "../../../components/kubernetes/connection";
 import type { NodeContext } from "./context";
 
 /*
@@ -10,11 +9,6 @@ import type { NodeContext } from "./context";
 const configMaps = "/api/v1/namespaces/kube-system/configmaps";
 const recordName = (nodeName: string): string => `replace-${nodeName}`;
 const pathOf = (nodeName: string): string => `${configMaps}/${recordName(nodeName)}`;
-
-/** For `catch`: a missing object is no error. */
-export function ignoreMissing(error: unknown): undefined {
-  if (!isNotFound(error)) throw error;
-}
 
 export async function recordedIdentity(
   { cluster }: NodeContext,
@@ -34,5 +28,5 @@ export async function createRecord(
 }
 
 export async function deleteRecord({ cluster }: NodeContext, nodeName: string): Promise<void> {
-  await cluster.ask({ method: "DELETE", path: pathOf(nodeName) }).catch(ignoreMissing);
+  await cluster.remove(pathOf(nodeName));
 }

@@ -1,10 +1,10 @@
-import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { ownerLabel } from "../../../config/backups/buckets";
 import { claimsJobName } from "../../../config/backups/claims";
 import { type Report, reportsOf, reportsPath } from "../../../config/backups/reports";
 import { backupNamespace } from "../../../config/backups/server";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, textAt } from "../../../config/json";
 import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
+import type { Cluster } from "../../stack/cluster/cluster";
 import { nameOf } from "../../stack/cluster/objects";
 import { printable } from "../../base/terminal/printable";
 import { maximumAgeHours } from "../../backups/age";
@@ -37,21 +37,13 @@ function checkReport(report: Report, limit: number, now: Date): readonly Finding
 }
 
 /** Reports each claim, and the buckets of each owner, without a recent backup. */
-export async function checkOtherBackups(
-  connection: Pick<Connection, "ask">,
-  now: Date,
-): Promise<readonly Finding[]> {
-  const get = (path: string): Promise<Json> =>
-    connection.ask({ method: "GET", path }).catch((error: unknown) => {
-      if (isNotFound(error)) return null;
-      throw error;
-    });
-  const cronJobsIn = async (namespace: string): Promise<readonly Json[]> =>
-    objectsAt(await get(`/apis/batch/v1/namespaces/${namespace}/cronjobs`), "items");
+export async function checkOtherBackups(cluster: Cluster, now: Date): Promise<readonly Finding[]> {
+  const cronJobsIn = (namespace: string): Promise<readonly Json[]> =>
+    cluster.findAll(`/apis/batch/v1/namespaces/${namespace}/cronjobs`);
   const [ofServer, ofBuckets, reports] = await Promise.all([
     cronJobsIn(backupNamespace),
     cronJobsIn(bucketsNamespace),
-    get(reportsPath),
+    cluster.find(reportsPath),
   ]);
   const claimJobs = ofServer.filter((one) =>
     [claimsJobName("home"), claimsJobName("vps")].includes(nameOf(one)),

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
-import { isNotFound } from "../../../components/kubernetes/connection";
+import type { Call } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import type { StackContext } from "../../stack/context";
 import { nameOf } from "../../stack/cluster/objects";
@@ -76,10 +76,7 @@ export class Sandbox {
 
   /** Starts the deletion, which Kubernetes completes by itself. It also works after Ctrl-C. */
   public async remove(name = this.name): Promise<void> {
-    const call = { method: "DELETE", path: `${namespaces}/${name}` } as const;
-    await this.context.cluster.ask(call).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await this.context.cluster.remove(`${namespaces}/${name}`);
   }
 
   /** @param resource such as `pods` or `pods/client` */
@@ -98,21 +95,12 @@ export class Sandbox {
   }
 
   /** @returns undefined if the object or its kind does not exist */
-  public get(
-    path: string,
-    query: Readonly<Record<string, string>> = {},
-  ): Promise<Json | undefined> {
-    return this.context.cluster.ask({ method: "GET", path, query }).catch((error: unknown) => {
-      if (isNotFound(error)) return undefined;
-      throw error;
-    });
+  public get(path: string): Promise<Json | undefined> {
+    return this.context.cluster.find(path);
   }
 
-  public async list(
-    path: string,
-    query?: Readonly<Record<string, string>>,
-  ): Promise<readonly JsonObject[]> {
-    return objectsAt(await this.get(path, query), "items");
+  public list(path: string, query?: Call["query"]): Promise<readonly JsonObject[]> {
+    return this.context.cluster.findAll(path, query);
   }
 
   /** The message of the newest warning about an object; empty without one. */

@@ -40,6 +40,11 @@ interface Means {
 const isRepeatable = ({ method, contentType }: Call): boolean =>
   method !== "POST" && contentType !== "application/json-patch+json";
 
+/** For `catch`: a missing object is no error. */
+export function ignoreMissing(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+}
+
 /**
  * The Kubernetes API of a stack. The first request proves the cluster's identity, and fails at once if no API server
  * answers. Later ones change to another API server, and outlast a broken connection.
@@ -87,14 +92,19 @@ export class Cluster {
   }
 
   /** The object at a path; undefined if there is none. */
-  public find(path: string): Promise<JsonObject | undefined> {
-    return this.ask({ method: "GET", path }).then(
-      (object) => object as JsonObject,
-      (error: unknown) => {
-        if (!isNotFound(error)) throw error;
-        return undefined;
-      },
-    );
+  public async find(path: string, query: Call["query"] = {}): Promise<JsonObject | undefined> {
+    const object = await this.ask({ method: "GET", path, query }).catch(ignoreMissing);
+    return object as JsonObject | undefined;
+  }
+
+  /** As `list`, but empty if the cluster does not have the kind. */
+  public async findAll(path: string, query: Call["query"] = {}): Promise<readonly JsonObject[]> {
+    return objectsAt(await this.find(path, query), "items");
+  }
+
+  /** Starts the deletion of an object, if it exists. @param body its `DeleteOptions` */
+  public async remove(path: string, body?: JsonObject): Promise<void> {
+    await this.ask({ method: "DELETE", path, ...(body && { body }) }).catch(ignoreMissing);
   }
 
   /**

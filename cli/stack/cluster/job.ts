@@ -12,7 +12,6 @@ import {
 } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { isTransient, NotYet } from "../../base/wait";
-import { remove } from "./apiObjects";
 import { isActive, nameOf, nodeNameOf } from "./objects";
 import { printable } from "../../base/terminal/printable";
 import type { Application } from "./application";
@@ -142,7 +141,7 @@ async function watch(
     const job = await cluster.ask({ method: "GET", path: app.path("batch", `jobs/${name}`) });
     const [succeeded, failed] = ["succeeded", "failed"].map((key) => numberAt(job, "status", key));
     const [pod] = await app.pods(`batch.kubernetes.io/job-name=${name}`);
-    const path = app.path("core", `pods/${nameOf(pod ?? null)}/log`);
+    const path = app.path("core", `pods/${nameOf(pod)}/log`);
     const log = await cluster
       .askText({ method: "GET", path, query: { container: failedContainer(pod) } })
       .catch((error: unknown) => {
@@ -194,7 +193,8 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
   const name = `${nameOf(step.template)}-${randomBytes(4).toString("hex")}`;
   const job = jobOf(step, name, await affinityOf(app, step));
   const path = app.path("batch", `jobs/${name}`);
-  const deleteJob = (): Promise<void> => remove(app, path, { propagationPolicy: "Background" });
+  const deleteJob = (): Promise<void> =>
+    app.cluster.remove(path, { propagationPolicy: "Background" });
   let isCreated = false;
   const result = await app.cluster
     .create(app.path("batch", "jobs"), job)

@@ -1,7 +1,7 @@
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
 import { tenantBackupClass, tenantPriorityClass } from "../../../config/tenantLabel";
 
-export const nameOf = (object: Json): string => textAt(object, "metadata", "name");
+export const nameOf = (object: Json | undefined): string => textAt(object, "metadata", "name");
 export const namespaceOf = (object: Json): string => textAt(object, "metadata", "namespace");
 export const qualifiedName = (object: Json): string => `${namespaceOf(object)}/${nameOf(object)}`;
 export const nodeNameOf = (pod: Json): string => textAt(pod, "spec", "nodeName");

@@ -117,7 +117,7 @@ describe("an application with scaleToZero", () => {
         spec: { template: { spec: { containers } } },
       },
     };
-    const cluster = { ask: ({ path }: { path: string }) => Promise.resolve(objects[path] ?? null) };
+    const cluster = { find: (path: string) => Promise.resolve(objects[path]) };
     expect(await firstLoginOf(settings, "litellm", cluster)).toMatchObject({ password: "first" });
   });
 });

@@ -1,21 +1,46 @@
+import { recordName, recordNamespace } from "../../../cli/backups/loss/record";
 import { refuseWithRecord } from "../../../cli/backups/loss/unfinished";
-import { ApiError } from "../../../components/kubernetes/connection";
 import type { JsonObject } from "../../../config/json";
+import { closeFakes, deployedProject, FakeCluster } from "../../support/fakeCluster";
+import { fakeContext } from "../../support/runHybrid";
 
-const withRecord = (steps: JsonObject) => ({
-  ask: () => Promise.resolve({ data: { recovery: "{}", ...steps } }),
+let fake: FakeCluster;
+
+beforeEach(async () => {
+  delete process.env["KUBECONFIG"];
+  fake = await FakeCluster.start();
 });
+afterEach(closeFakes);
+
+function setRecord(steps: JsonObject): void {
+  const path = `/api/v1/namespaces/${recordNamespace}/configmaps/${recordName}`;
+  fake.set(path, { data: { recovery: "{}", ...steps } });
+}
+
+const check = (): Promise<void> =>
+  refuseWithRecord(
+    "main",
+    fakeContext({ directory: deployedProject(fake), stack: "main" }).cluster,
+  );
 
 it("refuses a change of nodes during a restore from another folder", async () => {
-  await expect(refuseWithRecord("main", withRecord({ claims: "" }))).rejects.toThrow(
+  setRecord({ claims: "" });
+  await expect(check()).rejects.toThrow(
     "main: its restore has not ended. Nothing was changed. Fix: hybrid restore --stack main",
   );
 });
 
-it.each([
-  ["whose restore has ended", withRecord({ end: "" })],
-  ["that was never restored", { ask: () => Promise.reject(new ApiError(404, "NotFound", "")) }],
-  ["that does not respond", { ask: () => Promise.reject(new Error("timeout")) }],
-])("accepts a cluster %s", async (_, cluster) => {
-  await expect(refuseWithRecord("main", cluster)).resolves.toBeUndefined();
+it("accepts a cluster whose restore has ended", async () => {
+  setRecord({ end: "" });
+  await expect(check()).resolves.toBeUndefined();
+});
+
+it("accepts a cluster that was never restored", async () => {
+  await expect(check()).resolves.toBeUndefined();
+});
+
+it("accepts a cluster that does not respond", async () => {
+  setRecord({ claims: "" });
+  fake.down.add(0);
+  await expect(check()).resolves.toBeUndefined();
 });

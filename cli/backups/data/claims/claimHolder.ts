@@ -13,7 +13,6 @@ import { type Json, type JsonObject, objectsAt, textAt } from "../../../../confi
 import { runStep } from "../../../stack/cluster/job";
 import { bucketFix } from "../../volumes/snapshots";
 import { differenceLine, differencesIn } from "../../volumes/volumes";
-import { readObject } from "../../../stack/cluster/apiObjects";
 import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
 import { withScratchVolume } from "../scratchVolume";
 import { regularOf } from "../selection";
@@ -102,8 +101,8 @@ export function claimHolder(jobs: ClaimJobs): Holder {
 
   async function existingClaim(log: Log): Promise<Json> {
     const path = jobs.app(log).path("core", `persistentvolumeclaims/${name}`);
-    const claim = await readObject(context.cluster, path);
-    if (claim !== null) return claim;
+    const claim = await context.cluster.find(path);
+    if (claim !== undefined) return claim;
     const size = /^[\w.]+$/.exec(valueIn(await newestTags(log), "size") ?? "")?.[0];
     throw new Error(
       `${namespace}: the claim ${name} does not exist. Fix: create it again${size ? `, with ${size}` : ""}`,

@@ -1,8 +1,6 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { reportsOf, reportsPath } from "../../../../config/backups/reports";
-import { objectsAt } from "../../../../config/json";
 import { nameOf } from "../../../stack/cluster/objects";
-import { readObject } from "../../../stack/cluster/apiObjects";
 import type { BackupContext, Holder, HolderSearch } from "../holder";
 import { claimHolder } from "./claimHolder";
 import { dumpHolder } from "./dumpHolder";
@@ -31,14 +29,12 @@ export function inTurns(holders: readonly Holder[]): readonly Holder[] {
 async function find(context: BackupContext): Promise<readonly Holder[]> {
   const { settings, cluster } = context;
   if (settings.backup === undefined) return [];
-  const reports = await readObject(cluster, reportsPath);
+  const reports = await cluster.find(reportsPath);
   // The setting is not deployed yet.
-  if (reports === null) return [];
-  const list = async (resource: string) =>
-    objectsAt(await cluster.ask({ method: "GET", path: `/api/v1/${resource}` }), "items");
+  if (reports === undefined) return [];
   const [namespaces, claims] = await Promise.all([
-    list("namespaces"),
-    list("persistentvolumeclaims"),
+    cluster.list("/api/v1/namespaces"),
+    cluster.list("/api/v1/persistentvolumeclaims"),
   ]);
   const listed = { namespaces, claims, reports: reportsOf(reports) };
   const holders = findClaims(listed, searchSettings(settings)).map((found) => {

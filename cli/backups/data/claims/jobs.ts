@@ -7,7 +7,6 @@ import { tenantBackupClass, tenantLabel } from "../../../../config/tenantLabel";
 import { Application } from "../../../stack/cluster/application";
 import { runStep } from "../../../stack/cluster/job";
 import { nameOf } from "../../../stack/cluster/objects";
-import { readObject } from "../../../stack/cluster/apiObjects";
 import type { BackupContext, Log } from "../holder";
 import { type FoundClaim, reportKeyOf } from "./search";
 
@@ -51,7 +50,7 @@ export class ClaimJobs {
   public async ensureLogin(log: Log): Promise<void> {
     const { namespace } = this.found;
     const path = `/api/v1/namespaces/${namespace}/secrets/${claimClientName}`;
-    if ((await readObject(this.context.cluster, path)) !== null) return;
+    if ((await this.context.cluster.find(path)) !== undefined) return;
     const title = `admitting ${namespace} to the backup server`;
     await this.#runNightly(log, title, "hybrid up", { ADMIT: namespace });
   }
@@ -68,8 +67,8 @@ export class ClaimJobs {
   ): Promise<void> {
     const app = this.app(log, backupNamespace);
     const path = app.path("batch", `cronjobs/${claimsJobName(this.found.site)}`);
-    const template = await readObject(app.cluster, path);
-    if (template === null) {
+    const template = await app.cluster.find(path);
+    if (template === undefined) {
       throw new Error(
         `${nameOf(this.namespace)}: its site has no job for backups yet. Fix: hybrid up`,
       );

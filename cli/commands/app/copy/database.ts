@@ -11,7 +11,6 @@ import { cnpgApi, namespace } from "../../../../features/postgres/databases";
 import { Session } from "../../../../features/postgres/session";
 import { type DeployedApp, pathOf } from "../deployedApp";
 import { UsageError } from "../../../base/command/exitCodes";
-import { readObject } from "../../../stack/cluster/apiObjects";
 import { printable } from "../../../base/terminal/printable";
 import type { StackContext } from "../../../stack/context";
 import { asTransaction } from "./dump";
@@ -96,7 +95,7 @@ export async function loadDump(
 ): Promise<void> {
   const { progress } = context;
   const read = (api: string, resource: string) =>
-    readObject(app.cluster, pathOf(api, namespace, resource));
+    app.cluster.find(pathOf(api, namespace, resource));
   const [database, role] = await Promise.all(
     ["databases", "databaseroles"].map((kind) => read(cnpgApi, `${kind}/${app.name}`)),
   );

@@ -17,7 +17,6 @@ import { formatValue } from "../../../../config/problem";
 import { containersIn, containerObstacle } from "../containers";
 import { type DeployedApp, pathOf } from "../deployedApp";
 import { UsageError } from "../../../base/command/exitCodes";
-import { remove } from "../../../stack/cluster/apiObjects";
 import { printable } from "../../../base/terminal/printable";
 import { Workloads } from "../../../backups/data/workloads";
 import { isTransient, NotYet } from "../../../base/wait";
@@ -235,7 +234,7 @@ export async function copyIntoVolume(
   let isChecked = options.replace;
 
   const deletePod = async (): Promise<void> => {
-    await remove(context, pod);
+    await context.cluster.remove(pod);
     const options = { what: "the end of the pod of the copy", seconds: 60, signal: null };
     await context.wait.until(async () => (await cluster.find(pod)) && new NotYet(), {
       ...options,

@@ -11,7 +11,6 @@ import { stackNames } from "../../../../config/stackNames";
 import { valueAt } from "../../../../config/values";
 import { UsageError } from "../../../base/command/exitCodes";
 import { labStack } from "../../../stack/selectStack";
-import { list, readObject } from "../../../stack/cluster/apiObjects";
 import { backupFoldersOf } from "../../../stack/bucket/folders";
 import { namesIn } from "../../../stack/stackEntries";
 import type { PurgeContext } from "../../../backups/leftovers/leftover";
@@ -89,14 +88,14 @@ const podOwners = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job"];
 
 export async function requireUnusedNamespace(context: PurgeContext): Promise<void> {
   const { name } = context;
-  const namespace = await readObject(context.cluster, `/api/v1/namespaces/${name}`);
-  if (namespace === null) return;
+  const namespace = await context.cluster.find(`/api/v1/namespaces/${name}`);
+  if (namespace === undefined) return;
   const isOfApp = Object.entries(readsSecretsLabel).every(
     ([key, value]) => textAt(namespace, "metadata", "labels", key) === value,
   );
   if (!isOfApp) throw refusal(name, "a namespace that no application has created", otherName);
   for (const [kind, api, resource] of workloads) {
-    const running = (await list(context, `/${api}/namespaces/${name}/${resource}`)).find(
+    const running = (await context.cluster.findAll(`/${api}/namespaces/${name}/${resource}`)).find(
       (one) =>
         textAt(one, "metadata", "deletionTimestamp") === "" &&
         !objectsAt(one, "metadata", "ownerReferences").some((owner) =>

@@ -1,18 +1,11 @@
 import { databaseSecretSuffix } from "../../../../components/backup/claims/pods";
 import { nodeAnnotation } from "../../../../components/backup/claims/search";
 import { backupLabel } from "../../../../components/backup/names";
-import {
-  type JsonObject,
-  mergeJson,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../../config/json";
+import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../../config/json";
 import type { Log } from "../../../backups/data/holder";
 import { mountedBy } from "../../../backups/data/workloads";
 import { controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
-import { list, readObject, remove, waitUntil } from "../../../stack/cluster/apiObjects";
+import { waitUntil } from "../../../stack/cluster/waits";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest, manifestOf, patch } from "../../../backups/loss/manifest";
 import { enforce, waitsAsWhole } from "./policy";
@@ -31,8 +24,8 @@ async function deletePods(
   options?: JsonObject,
 ): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/pods`;
-  for (const pod of (await list(context, path)).filter(isChosen))
-    await remove(context, `${path}/${nameOf(pod)}`, options);
+  for (const pod of (await context.cluster.findAll(path)).filter(isChosen))
+    await context.cluster.remove(`${path}/${nameOf(pod)}`, options);
 }
 
 /** Deletes the former object, and none that has taken its name. */
@@ -42,9 +35,9 @@ async function deleteFormer(
   release?: () => Promise<void>,
 ): Promise<void> {
   const isGone = async (): Promise<boolean> => {
-    const { metadata } = objectAt(await readObject(context.cluster, path));
+    const { metadata } = objectAt(await context.cluster.find(path));
     if (textAt(metadata, "uid") !== uid) return true;
-    if (textAt(metadata, "deletionTimestamp") === "") await remove(context, path);
+    if (textAt(metadata, "deletionTimestamp") === "") await context.cluster.remove(path);
     await release?.();
     return false;
   };
@@ -54,11 +47,11 @@ async function deleteFormer(
 /** No driver can detach a disk that is gone, so none would remove its finalizer. */
 async function forgetVolume(context: DataContext, name: string): Promise<void> {
   const attachments = "/apis/storage.k8s.io/v1/volumeattachments";
-  const paths = (await list(context, attachments))
+  const paths = (await context.cluster.findAll(attachments))
     .filter((one) => textAt(one, "spec", "source", "persistentVolumeName") === name)
     .map((one) => `${attachments}/${nameOf(one)}`);
   for (const path of [...paths, `/api/v1/persistentvolumes/${name}`]) {
-    await remove(context, path);
+    await context.cluster.remove(path);
     await patch(context, path, { metadata: { finalizers: null } });
   }
 }
@@ -75,8 +68,8 @@ export async function createClaim(
 ): Promise<void> {
   const className = textAt(claim.object, "spec", "storageClassName");
   const hasClass =
-    (await readObject(context.cluster, `/apis/storage.k8s.io/v1/storageclasses/${className}`)) !==
-    null;
+    (await context.cluster.find(`/apis/storage.k8s.io/v1/storageclasses/${className}`)) !==
+    undefined;
   const hasNode = context.settings.nodes.some(({ name }) => name === claim.node);
   const changes = hasClass
     ? {
@@ -174,7 +167,7 @@ export async function wakeControllers(context: DataContext, namespace: string): 
     ["batch", "jobs"],
   ] as const) {
     const path = `/apis/${group}/v1/namespaces/${namespace}/${resource}`;
-    for (const object of await list(context, path)) {
+    for (const object of await context.cluster.findAll(path)) {
       if (valueAt(object, "spec", "replicas") === 0) continue;
       for (const value of ["true", null])
         await patch(context, `${path}/${nameOf(object)}`, {
@@ -189,12 +182,11 @@ export async function endJobs(context: DataContext, namespace: string): Promise<
   const [labelSelector = ""] = Object.keys(backupLabel);
   const path = `/apis/batch/v1/namespaces/${namespace}/jobs`;
   const haveEnded = async (): Promise<boolean> => {
-    const jobs = objectsAt(
-      await context.cluster.ask({ method: "GET", path, query: { labelSelector } }),
-      "items",
-    ).filter((job) => controllerOf(job) === undefined);
+    const jobs = (await context.cluster.list(path, { labelSelector })).filter(
+      (job) => controllerOf(job) === undefined,
+    );
     for (const job of jobs)
-      await remove(context, `${path}/${nameOf(job)}`, { propagationPolicy: "Foreground" });
+      await context.cluster.remove(`${path}/${nameOf(job)}`, { propagationPolicy: "Foreground" });
     return jobs.length === 0;
   };
   await waitUntil(

@@ -13,7 +13,7 @@ import { findHolders, searchesOf } from "../../../backups/data/searches";
 import { nearestBackup } from "../../../backups/data/selection";
 import { shortId, timeText, titleOf } from "../../../backups/data/text";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
-import { readObject, waitUntil } from "../../../stack/cluster/apiObjects";
+import { waitUntil } from "../../../stack/cluster/waits";
 import { confirmedBackups, lastUntil } from "../../../backups/loss/files";
 import { createClaim, endJobs } from "./hold";
 import type { DataContext } from "../../../backups/loss/loss";
@@ -172,11 +172,10 @@ export class NamespaceRestore {
     const { context } = this;
     const { recovery } = this.record;
     const { name } = this.waiting;
-    const template = await readObject(
-      context.cluster,
+    const template = await context.cluster.find(
       `/apis/batch/v1/namespaces/${name}/cronjobs/restore`,
     );
-    if (template === null) {
+    if (template === undefined) {
       throw new Error(
         `${name}: the program has not created its job 'restore'. Fix: correct the other failures first`,
       );
@@ -192,10 +191,9 @@ export class NamespaceRestore {
   /** Waits for a cluster of CloudNativePG. Its primary has a claim of the same name. */
   async #primaryOf(name: string): Promise<string> {
     const namespace = this.waiting.name;
-    let cluster: Json = null;
+    let cluster: Json | undefined;
     const isUp = async (): Promise<boolean> => {
-      cluster = await readObject(
-        this.context.cluster,
+      cluster = await this.context.cluster.find(
         `/apis/postgresql.cnpg.io/v1/namespaces/${namespace}/clusters/${name}`,
       );
       return isReady(cluster);
@@ -214,13 +212,13 @@ export class NamespaceRestore {
     const namespace = this.waiting.name;
     const path = `/api/v1/namespaces/${namespace}`;
     const site = siteOfClaim(
-      await readObject(context.cluster, `${path}/persistentvolumeclaims/${claim}`),
+      await context.cluster.find(`${path}/persistentvolumeclaims/${claim}`),
       searchSettings(context.settings),
     );
     return new ClaimJobs(
       context,
       { kind, namespace, name, site, isBackedUp: true },
-      await readObject(context.cluster, path),
+      (await context.cluster.find(path)) ?? null,
     );
   }
 }

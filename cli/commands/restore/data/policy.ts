@@ -8,7 +8,7 @@ import type { JsonObject } from "../../../../config/json";
 import { admissionPolicy, cel, type Refusal } from "../../../../features/admission/policy";
 import { tenantAccount } from "../../../../features/gitops/requests";
 import { checksumOf } from "../../../base/files/checksum";
-import { remove, waitUntil } from "../../../stack/cluster/apiObjects";
+import { waitUntil } from "../../../stack/cluster/waits";
 import type { DataContext } from "../../../backups/loss/loss";
 import { apply, manifestOf } from "../../../backups/loss/manifest";
 import {
@@ -112,7 +112,7 @@ export async function enforce(context: DataContext, record: RestoreRecord): Prom
   for (const object of objects) {
     const resource = `${object.kind.toLowerCase().replace(/y$/, "ie")}s`;
     const manifest = manifestOf(object as JsonObject, resource);
-    await (isDataBack ? remove(context, manifest.path) : apply(context, manifest));
+    await (isDataBack ? context.cluster.remove(manifest.path) : apply(context, manifest));
   }
   const isInForce = async (): Promise<boolean> => {
     const answer = await answerToProbe(context);

@@ -1,11 +1,10 @@
-import type { Connection } from "../../../../components/kubernetes/connection";
 import { backupFolder } from "../../../../config/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import type { StateResource } from "../../../../config/pulumi/state";
+import type { Cluster } from "../../../stack/cluster/cluster";
 import { outputsOf } from "../../../stack/state/resources";
 import { qualifiedName } from "../../../stack/cluster/objects";
-import { readObject } from "../../../stack/cluster/apiObjects";
 import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
 
@@ -40,9 +39,9 @@ function storageIn(objects: SavedObjects): ClusterStorage {
   };
 }
 
-export async function liveStorage(cluster: Pick<Connection, "ask">): Promise<ClusterStorage> {
+export async function liveStorage(cluster: Cluster): Promise<ClusterStorage> {
   const lists = Object.values(storagePaths).map(
-    async (path) => [path, itemsOf(await readObject(cluster, path))] as const,
+    async (path) => [path, itemsOf(await cluster.find(path))] as const,
   );
   return storageIn(new Map(await Promise.all(lists)));
 }

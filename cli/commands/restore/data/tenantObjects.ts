@@ -3,7 +3,7 @@ import { tenantObjectsRole } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import { managedLabel, reservedPrefix } from "../../../../features/tenants/requests";
 import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
-import { list, waitUntil } from "../../../stack/cluster/apiObjects";
+import { waitUntil } from "../../../stack/cluster/waits";
 import { printable } from "../../../base/terminal/printable";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
 import {
@@ -42,7 +42,7 @@ const isUncounted = ({ message }: ApiError): boolean =>
 /** A quota counts a new kind only after five minutes, or after a change of its limits. */
 export async function recountQuotas(context: DataContext, namespace: string): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/resourcequotas`;
-  for (const quota of await list(context, path)) {
+  for (const quota of await context.cluster.findAll(path)) {
     if (!Object.keys(objectAt(quota, "spec", "hard")).some((key) => key.startsWith("count/")))
       continue;
     for (const limit of ["0", null])

@@ -14,7 +14,7 @@ import { Application } from "../../../stack/cluster/application";
 import { runStep } from "../../../stack/cluster/job";
 import type { Backup, Log } from "../../../backups/data/holder";
 import { isActive, nameOf, namespaceOf } from "../../../stack/cluster/objects";
-import { list, remove, waitUntil } from "../../../stack/cluster/apiObjects";
+import { waitUntil } from "../../../stack/cluster/waits";
 import { shellWord } from "../../../base/terminal/shell";
 import { timedFiles } from "../../../backups/loss/files";
 import { endJobs } from "./hold";
@@ -67,7 +67,7 @@ async function runPod(
 
 /** Runs the program's job again. It initializes an empty Vault, and gives any Vault today's configuration. */
 async function configure(context: DataContext, log: Log): Promise<void> {
-  const jobs = await list(context, `/apis/batch/v1/namespaces/${vaultNamespace}/jobs`);
+  const jobs = await context.cluster.findAll(`/apis/batch/v1/namespaces/${vaultNamespace}/jobs`);
   const job = jobs.find((one) => nameOf(one).startsWith("vault-initialization-"));
   if (job === undefined) throw new Error(`Vault has no initialization job. Fix: ${byHand}`);
   const script = `exec ${initializationCommand({ directories: jobDirectories }).join(" ")}`;
@@ -108,7 +108,7 @@ function restorePod(
 }
 
 const serversOf = async (context: DataContext): Promise<readonly JsonObject[]> =>
-  (await list(context, pods)).filter(
+  (await context.cluster.findAll(pods)).filter(
     (pod) => textAt(pod, "metadata", "labels", "component") === "server",
   );
 
@@ -139,7 +139,7 @@ async function restore(context: DataContext, { id }: Backup, log: Log): Promise<
   );
   // Each server holds keys of the empty Vault, and a restarted pod rejects one that keeps them.
   await Promise.all(
-    (await serversOf(context)).map((pod) => remove(context, `${pods}/${nameOf(pod)}`)),
+    (await serversOf(context)).map((pod) => context.cluster.remove(`${pods}/${nameOf(pod)}`)),
   );
   await awaitServers(context, log);
   // HashiCorp Vault accepts this login only while its provider answers, which can be an application that waits.

@@ -1,0 +1,25 @@
+import { NotYet } from "../../base/wait";
+import type { StackContext } from "../context";
+
+/** @param reason why the wait can last, for the error after five minutes */
+export const waitUntil = (
+  { wait }: Pick<StackContext, "wait">,
+  isDone: () => Promise<boolean>,
+  reason: string,
+): Promise<unknown> =>
+  wait.until(async () => (await isDone()) || new NotYet(reason), {
+    what: "the cluster",
+    seconds: 300,
+  });
+
+/** @param reason why the wait can last */
+export async function waitUntilGone(
+  { cluster, wait }: Pick<StackContext, "cluster" | "wait">,
+  path: string,
+  reason: string,
+): Promise<void> {
+  await wait.until(async () => (await cluster.find(path)) && new NotYet(reason), {
+    what: `the deletion of ${path.split("/").slice(-2).join("/")}`,
+    seconds: 300,
+  });
+}
