@@ -134,9 +134,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     },
     terminal,
     progress,
-    wait: new Wait(machine.clock, interruption, (line) => {
-      progress.say(line);
-    }),
+    wait: new Wait(machine.clock, interruption, progress.say),
     run,
     prepare: async ({ tools, passphrase }) => {
       // A clean-up after Ctrl-C still gets the tools that the command has used.

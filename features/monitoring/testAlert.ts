@@ -1,18 +1,16 @@
 import { mayPass, NotYet, WaitTimeoutError } from "../../cli/base/wait";
-import type { StackContext } from "../../cli/stack/context";
+import type { ClusterWork } from "../../cli/stack/cluster/application";
 import { messageOf } from "../../config/messageOf";
 import { testName } from "./alerts";
 import { statefulSetName } from "./operator";
 import { ports, prometheusName } from "./prometheus";
 import { namespace } from "./schema";
 
-type Context = Pick<StackContext, "cluster" | "wait" | "interruption">;
-
 const local = `http://127.0.0.1:${ports.alertmanager}`;
 const waitSeconds = 90;
 
 async function kubectl(
-  { cluster, interruption: signal }: Context,
+  { cluster, interruption: signal }: ClusterWork,
   verb: string,
   ...rest: readonly string[]
 ): Promise<string> {
@@ -33,7 +31,7 @@ const sumOf = (metrics: string, name: string): number =>
     .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 
 /** @throws Error with Alertmanager's own message, if a receiver fails */
-async function send(sender: string, context: Context): Promise<void> {
+async function send(sender: string, context: ClusterWork): Promise<void> {
   const pod = sender === prometheusName ? `statefulset/${statefulSetName}` : `deployment/${sender}`;
   const wget = (...args: readonly string[]): Promise<string> =>
     kubectl(context, "exec", pod, "--", "wget", "-qO-", ...args);
@@ -71,7 +69,7 @@ async function send(sender: string, context: Context): Promise<void> {
 /** Gives each Alertmanager an alert, and waits until its receivers have accepted it. */
 export function sendTestAlerts(
   senders: readonly string[],
-  context: Context,
+  context: ClusterWork,
 ): Promise<readonly { readonly sender: string; readonly failure?: string }[]> {
   const results = senders.map((sender) =>
     send(sender, context).then(

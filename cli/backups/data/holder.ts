@@ -1,3 +1,4 @@
+import type { ClusterWork } from "../../stack/cluster/application";
 import type { StackContext } from "../../stack/context";
 
 /* How the commands list, take and restore the backups of one kind of data. */
@@ -5,19 +6,8 @@ import type { StackContext } from "../../stack/context";
 /** Receives a line of progress. Several holders work at a time, so none prints by itself. */
 export type Log = (line: string) => void;
 
-export type BackupContext = Pick<
-  StackContext,
-  | "directory"
-  | "stack"
-  | "settings"
-  | "secrets"
-  | "run"
-  | "bucket"
-  | "pulumi"
-  | "cluster"
-  | "wait"
-  | "interruption"
->;
+export type BackupContext = ClusterWork &
+  Pick<StackContext, "directory" | "stack" | "settings" | "secrets" | "run" | "bucket" | "pulumi">;
 
 export interface Backup {
   /** `--at` takes its start. */

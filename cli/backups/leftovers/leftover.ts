@@ -1,3 +1,4 @@
+import type { ClusterWork } from "../../stack/cluster/application";
 import type { StackContext } from "../../stack/context";
 
 /** Something that a removed application has left. */
@@ -10,18 +11,10 @@ export interface Leftover {
   readonly delete: () => Promise<void>;
 }
 
-export interface PurgeContext extends Pick<
-  StackContext,
-  | "stack"
-  | "settings"
-  | "secrets"
-  | "run"
-  | "bucket"
-  | "cluster"
-  | "wait"
-  | "progress"
-  | "interruption"
-> {
+export interface PurgeContext
+  extends
+    ClusterWork,
+    Pick<StackContext, "stack" | "settings" | "secrets" | "run" | "bucket" | "progress"> {
   /** The name of the application, and of its namespace. */
   readonly name: string;
 }

@@ -81,11 +81,11 @@ export class Progress {
   }
 
   /** Prints a line that stays, also during a phase. */
-  public say(line: string): void {
+  public readonly say = (line: string): void => {
     const isDrawn = this.#hasStatusLine && this.#phases.length > 0;
     this.#screen.write(`${isDrawn ? eraseLine : ""}${printableLines(line)}\n`);
     if (isDrawn) this.#draw();
-  }
+  };
 
   /** Prints the output of a program, but only with `--verbose`. */
   public log(text: string): void {

@@ -9,9 +9,7 @@ export async function refreshIncomplete({ state, pulumi, progress }: UpContext):
   const incomplete = incompleteResources(await state.overview());
   if (incomplete.length === 0) return;
   const problem = await progress.phase("reading what a failed run has left", () =>
-    readIncomplete(pulumi.with({ interrupts: "program" }), incomplete, (line) => {
-      progress.say(line);
-    }),
+    readIncomplete(pulumi.with({ interrupts: "program" }), incomplete, progress.say),
   );
   if (problem !== undefined) progress.say(`warning: ${problem}`);
 }

@@ -1,5 +1,6 @@
 import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import type { ClusterWork } from "../../stack/cluster/application";
 import type { Finding } from "../checks/check";
 import type { CheckResult } from "../checks/runChecks";
 import { nameOf } from "../../stack/cluster/objects";
@@ -11,10 +12,7 @@ import { checkNames } from "./checkNames";
 import { type Probes, startProbes } from "./probes";
 import { Sandbox } from "./sandbox";
 
-type Verifier = Pick<
-  StackContext,
-  "settings" | "cluster" | "progress" | "wait" | "run" | "interruption"
->;
+type Verifier = ClusterWork & Pick<StackContext, "settings" | "progress" | "run">;
 
 export interface Verification {
   readonly talosconfig: string;

@@ -10,6 +10,7 @@ import { fieldManager } from "../../../config/fieldManager";
 import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
 import type { RunOptions, RunResult } from "../../../config/processes";
 import type { Needs } from "../../base/command/definition";
+import type { RunProgram } from "../../base/machine";
 import { NotYet, type Wait, WaitTimeoutError } from "../../base/wait";
 import { type ApiServers, isCut } from "./apiServers";
 
@@ -28,11 +29,7 @@ export interface KubectlOptions extends RunOptions {
 /** The parts of the StackContext that a cluster uses. */
 interface Means {
   readonly wait: Wait;
-  readonly run: (
-    program: string,
-    args: readonly string[],
-    options: KubectlOptions,
-  ) => Promise<RunResult>;
+  readonly run: RunProgram;
   readonly prepare: (needs: Needs) => Promise<void>;
 }
 

@@ -216,11 +216,7 @@ export async function copyIntoVolume(
     return confirmedOutput(context, { ...program, ignoresCtrlC }, input);
   };
   const pod = pathOf("v1", app.name, `pods/${podName}`);
-  const workloads = new Workloads(
-    new Application(context, app.name, (line) => {
-      progress.say(line);
-    }),
-  );
+  const workloads = new Workloads(new Application(context, app.name, progress.say));
   // A copy that was killed has left its pod, and the same mark as a restore.
   const leftover = await cluster.find(pod);
   const wasRunning = await workloads.isRunning();
