@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { engineTools, type ToolName } from "../cli/base/tools/ensureTools";
+import { engineTools } from "../cli/base/tools/ensureTools";
+import type { ToolName } from "../cli/base/tools/recipes";
 import { programNames } from "./controlPlane/programs";
 
 /** The lab renders only the owner's charts with Helm. */

@@ -12,8 +12,6 @@ import type { StackState } from "./state/stackState";
 import type { Hetzner } from "./vendors/hetzner";
 import type { Proxmox } from "./vendors/proxmox";
 
-export type { RunProgram };
-
 /**
  * The stack that a command is handed. Each part is read when it is first used, and then remembered.
  * A function narrows it with `Pick`, and builds no client of its own.

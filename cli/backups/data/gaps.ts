@@ -9,8 +9,6 @@ export interface Gap {
   readonly owner?: string | undefined;
   readonly name: string;
   readonly reason: string;
-  /** The owner has not chosen it. */
-  readonly isUnwanted: boolean;
 }
 
 export const notDeployed = "its backup is not deployed yet";
@@ -38,13 +36,11 @@ export function gapsOf(settings: Settings, holders: readonly Holder[] | undefine
     if (backup.by === "nothing") {
       // backup.yaml is no part of the stack file.
       if (kind === "state" && isFound) return [];
-      return [{ owner, name, reason: backup.reason, isUnwanted: backup.isWanted === true }];
+      return [{ owner, name, reason: backup.reason }];
     }
     // A tenant or a chart may have no data at all.
     const isCertain = parts.includes(kind) || apps.includes(owner ?? "");
-    return isCertain && isFound === false
-      ? [{ owner, name, reason: notDeployed, isUnwanted: true }]
-      : [];
+    return isCertain && isFound === false ? [{ owner, name, reason: notDeployed }] : [];
   });
 }
 

@@ -1,4 +1,4 @@
-import type { ToolName } from "../tools/ensureTools";
+import type { ToolName } from "../tools/recipes";
 
 export interface OptionDefinition {
   readonly description: string;

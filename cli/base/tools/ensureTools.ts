@@ -7,8 +7,6 @@ import { install } from "./install";
 import { type Installation, UnavailableToolError } from "./installation";
 import { newerTalosctl, type ToolName, toolOf } from "./recipes";
 
-export type { ToolName };
-
 /** What a run of the program needs. */
 export const engineTools: readonly ToolName[] = ["pulumi", "gateway-api"];
 

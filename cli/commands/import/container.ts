@@ -1,3 +1,4 @@
+import { imageNameOf } from "../../../config/apps/imageName";
 import { releaseOf } from "../../../config/apps/tags";
 import { marked } from "../../../config/checks/markedValues";
 import { isPostgres } from "../../../config/planning/knownImages";
@@ -6,7 +7,6 @@ import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
 import { argumentsOf, environmentOf } from "./environment";
 import { hiddenAddressesOf } from "./hiddenAddresses";
-import { imageNameOf } from "./registry";
 import { refusesRoot } from "./roles";
 import { asList, isTrue, type Service } from "./service";
 import { unsetIn, withoutUnset } from "./variables";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
-import { type ImageName, imageNameOf } from "../../../config/apps/imageName";
+import { imageNameOf } from "../../../config/apps/imageName";
 import { RegistryClient } from "../../base/http/registryClient";
 
 /* What a registry says about a public image, by the OCI distribution API. */
@@ -14,8 +14,6 @@ export interface ImageFacts {
   /** The names of the variables that it sets. */
   readonly variables: readonly string[];
 }
-
-export { type ImageName, imageNameOf };
 
 const manifestTypes = [
   "application/vnd.oci.image.index.v1+json",

@@ -1,19 +1,14 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
-import { imageNameOf } from "./registry";
+import { imageNameOf, repositoryOf } from "../../../config/apps/imageName";
 import type { Service } from "./service";
 
 /* What a service is, by its image. */
 
-export function repositoryOf({ image }: Pick<Service, "image">): string {
-  const { registry, repository } = imageNameOf(image);
-  return `${registry}/${repository}`;
-}
-
 const isOneOf =
   (names: RegExp) =>
   (service: Service): boolean =>
-    names.test(repositoryOf(service));
+    names.test(repositoryOf(service.image));
 
 export const isPgvector = isOneOf(/\/pgvector$/);
 
@@ -41,7 +36,7 @@ export const isWebServer = isOneOf(
 /** The value of `use` that has the image of a service. */
 export const readyMadeOf = (service: Service): string | undefined =>
   Object.entries<ReadyMade>(readyMadeEntries).find(([, { repositories }]) =>
-    repositories.includes(repositoryOf(service)),
+    repositories.includes(repositoryOf(service.image)),
   )?.[0];
 
 const usualPorts: Readonly<Record<string, number>> = {
@@ -60,7 +55,9 @@ const usualPorts: Readonly<Record<string, number>> = {
 
 /** The port of a database or a broker, which compose files leave out. */
 export const usualPortOf = (service: Service): number | undefined =>
-  Object.entries(usualPorts).find(([name]) => repositoryOf(service).endsWith(`/${name}`))?.[1];
+  Object.entries(usualPorts).find(([name]) =>
+    repositoryOf(service.image).endsWith(`/${name}`),
+  )?.[1];
 
 /** A database, a cache or a broker. */
 export const isBackend = (service: Service): boolean =>

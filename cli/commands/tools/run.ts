@@ -1,7 +1,8 @@
 import { messageOf } from "../../../config/messageOf";
+import type { ToolName } from "../../base/tools/recipes";
 import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
-import { engineTools, pathCommand, type ToolName } from "../../base/tools/ensureTools";
+import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";
 
 /** No command of hybrid runs these, so a pipeline goes on without them. */

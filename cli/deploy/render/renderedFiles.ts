@@ -62,8 +62,6 @@ export interface RenderedFile {
   readonly text: string;
 }
 
-export { nodeConfiguration };
-
 /** Placeholder for the digest of a secret, which is known only during a deployment. */
 const digestPlaceholder = "digest-of-the-secret";
 

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import type { RunProgram } from "../../../cli/base/machine";
 import { Application } from "../../../cli/stack/cluster/application";
 import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
 import { bucketFiles } from "../../../cli/backups/data/bucketFiles";
@@ -10,7 +11,7 @@ import { findDamageScript, findLossScript } from "../../../components/backup/scr
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
-import { extended, type RunProgram } from "../../../cli/stack/context";
+import { extended } from "../../../cli/stack/context";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeContext, ran } from "../../support/runHybrid";
 

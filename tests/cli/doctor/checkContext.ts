@@ -1,9 +1,9 @@
 import type { CheckContext, Finding } from "../../../cli/health/checks/check";
-import { extended, type RunProgram, type StackContext } from "../../../cli/stack/context";
+import { extended, type StackContext } from "../../../cli/stack/context";
 import { StackState } from "../../../cli/stack/state/stackState";
 import { coreChecks } from "../../../cli/health/doctor";
 import { type CheckResult, runChecks } from "../../../cli/health/checks/runChecks";
-import { thisMachine } from "../../../cli/base/machine";
+import { type RunProgram, thisMachine } from "../../../cli/base/machine";
 import { fakeContext, fakeMachine, hetznerAt } from "../../support/runHybrid";
 import { type Answer, fakePulumi } from "../../support/fakePulumi";
 import { type Overrides, settings, type SettingsInput } from "../../support/settings";

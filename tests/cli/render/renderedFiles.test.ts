@@ -1,10 +1,7 @@
 import { parse, parseAllDocuments } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
-import {
-  nodeConfiguration,
-  renderedFiles,
-  snapshotCommand,
-} from "../../../cli/deploy/render/renderedFiles";
+import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
+import { renderedFiles, snapshotCommand } from "../../../cli/deploy/render/renderedFiles";
 import type { Settings } from "../../../config/schema";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 
