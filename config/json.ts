@@ -12,6 +12,15 @@ export const isObject = (value: Json | undefined): value is JsonObject =>
 
 export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
+/** Returns undefined if the text is not JSON. */
+export function tryParseJson(text: string): Json | undefined {
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return undefined;
+  }
+}
+
 /** Returns the object at a path, or an empty one. */
 export function objectAt(parent: Json | undefined, ...path: readonly string[]): JsonObject {
   const found = valueAt(parent, ...path);

@@ -39,7 +39,8 @@ export function useStoredPassphrase(stack: string, directory = projectDirectory(
   return true;
 }
 
-function saltOf(directory: string, stack: string): string | undefined {
+/** `encryptionsalt` of a stack file; undefined with another secrets provider. */
+export function saltOfStackFile(directory: string, stack: string): string | undefined {
   const salt = parseYaml(readStackFile(directory, stack)).document.get("encryptionsalt");
   return typeof salt === "string" ? salt : undefined;
 }
@@ -51,7 +52,7 @@ function dropOtherPassphrase(directory: string, stack: string): void {
   const isSet = env[variable] !== undefined || Boolean(env[`${variable}_FILE`]);
   if (!isSet || !existsSync(file) || !stackNames(directory).includes(stack)) return;
   if (env[variable] === textOf(file)) return;
-  const salt = saltOf(directory, stack);
+  const salt = saltOfStackFile(directory, stack);
   if (salt === undefined || !isPassphraseOf(salt, textOf(file))) return;
   for (const name of [variable, `${variable}_FILE`]) Reflect.deleteProperty(env, name);
 }
@@ -72,7 +73,7 @@ export async function preparePassphrase(
   if (need !== "required" && !canAsk && !existsSync(file)) return;
   dropOtherPassphrase(directory, stack);
   if (useStoredPassphrase(stack, directory)) return;
-  const salt = saltOf(directory, stack);
+  const salt = saltOfStackFile(directory, stack);
   if (salt === undefined) return;
   if (!terminal.isInteractive) {
     throw new Error(

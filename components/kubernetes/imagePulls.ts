@@ -1,7 +1,7 @@
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
 
 /** The status of each container of a pod, in the order of their start. */
-export const containerStatuses = (pod: Json): readonly JsonObject[] =>
+export const containerStatuses = (pod: Json | undefined): readonly JsonObject[] =>
   ["initContainerStatuses", "containerStatuses"].flatMap((key) => objectsAt(pod, "status", key));
 
 export const containersOf = (podSpec: Json | undefined): readonly JsonObject[] =>

@@ -1,6 +1,5 @@
 import { restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import {
-  type Json,
   type JsonObject,
   numberAt,
   objectAt,
@@ -8,7 +7,7 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
-import { controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
+import { claimNamesOf, controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
@@ -45,15 +44,10 @@ const replicasOf = ({ object, isCronJob }: Workload): number =>
     ? Number(valueAt(object, "spec", "suspend") !== true)
     : numberAt(object, "spec", "replicas");
 
-export const mountedBy = (podSpec: Json): readonly string[] =>
-  objectsAt(podSpec, "volumes").map((volume) =>
-    textAt(volume, "persistentVolumeClaim", "claimName"),
-  );
-
 function mounts({ object, isCronJob }: Workload, claim: string): boolean {
   const owner = isCronJob ? objectAt(object, "spec", "jobTemplate") : object;
   return (
-    mountedBy(objectAt(owner, "spec", "template", "spec")).includes(claim) ||
+    claimNamesOf(objectAt(owner, "spec", "template")).includes(claim) ||
     objectsAt(object, "spec", "volumeClaimTemplates").some(
       (template) => claim.replace(/-\d+$/, "") === `${nameOf(template)}-${nameOf(object)}`,
     )
@@ -133,7 +127,7 @@ export class Workloads {
     const hasEnded = ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"));
     if (hasEnded || nodeNameOf(pod) === "") return false;
     const { claims, isApplication } = this.selection;
-    const mounted = mountedBy(objectAt(pod, "spec")).filter(Boolean);
+    const mounted = claimNamesOf(pod);
     if (claims || isApplication) return mounted.some((claim) => claims?.includes(claim) ?? true);
     // A ReplicaSet or a Job has the name of its owner, and a suffix.
     const controller = textAt(controllerOf(pod), "name");

@@ -1,13 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { readStackFile } from "../../../config/stackFile";
 import { checksumOf } from "../../base/files/checksum";
 import { stackSettings } from "../state/destinations";
-import { saltOfStackFile, stateBucketOf } from "../state/stackBucket";
+import { stateBucketOf } from "../state/stackBucket";
 import { createKeysFolder } from "../../stack/keysFolder";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
-import { identityFile, keysFolder, passphraseFile } from "../../stack/passphrase";
+import { identityFile, keysFolder, passphraseFile, saltOfStackFile } from "../../stack/passphrase";
 
 /* Nothing shows whether the owner keeps the sheet. `keys/` records which one was last given out. */
 
@@ -22,7 +21,7 @@ async function digestOf(context: SheetSource): Promise<string> {
   const { recipients, remote } = await stackSettings(directory, stack, "backup");
   const { settings, keys } = (await stateBucketOf(context)) ?? {};
   const place = settings && [settings.endpoint, settings.bucket, settings.prefix, settings.ca];
-  const salt = saltOfStackFile(readStackFile(directory, stack));
+  const salt = saltOfStackFile(directory, stack);
   return checksumOf(JSON.stringify([salt, recipients, place ?? remote, keys?.accessKeyId]));
 }
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { tryParseJson } from "../../../config/json";
 import { BackupError } from "../../stack/bucket/backupError";
 import { checksumOf } from "../../base/files/checksum";
 
@@ -73,17 +74,9 @@ export function writeArchive({ time, state, files, content, hmac, ...rest }: Arc
   return JSON.stringify(document, null, 1);
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 /** @throws BackupError if the text is not an archive, or if a checksum differs */
 export function readArchive(text: string): Archive {
-  const result = archiveSchema.safeParse(parseJson(text));
+  const result = archiveSchema.safeParse(tryParseJson(text));
   if (!result.success) {
     const [issue] = result.error.issues;
     const details =

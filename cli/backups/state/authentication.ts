@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { type Json, textAt } from "../../../config/json";
+import { textAt, tryParseJson } from "../../../config/json";
 import { deriveKey } from "../../../config/keys/derive";
 import { readSeed } from "../../../config/keys/seed";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
@@ -47,13 +47,8 @@ export function matchingPassphrase(salt: string, passphrases: readonly string[])
 }
 
 /** Empty if another secrets provider encrypts the state. */
-function saltOf(state: string): string {
-  try {
-    return textAt(JSON.parse(state) as Json, "deployment", "secrets_providers", "state", "salt");
-  } catch {
-    return "";
-  }
-}
+const saltOf = (state: string): string =>
+  textAt(tryParseJson(state), "deployment", "secrets_providers", "state", "salt");
 
 function keyOf(state: string, { passphrases, authenticationKey }: OwnerKeys): Buffer | undefined {
   const salt = saltOf(state);

@@ -9,7 +9,7 @@ import { fullKey } from "../../../config/stackKeys";
 import { stackNames } from "../../../config/stackNames";
 import { parseStackFile } from "../../../config/stackText";
 import { valueAt } from "../../../config/values";
-import { parseYaml } from "../../../config/yamlText";
+import { saltOfStackFile } from "../../stack/passphrase";
 import { passphrasesOf, matchingPassphrase } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { KeyedFolder } from "../../stack/bucket/bucket";
@@ -48,16 +48,10 @@ async function folderOf(directory: string, stack: string): Promise<BucketSetting
   );
 }
 
-/** `encryptionsalt` of a stack file; undefined with another secrets provider. */
-export function saltOfStackFile(text: string): string | undefined {
-  const salt = parseYaml(text).document.get("encryptionsalt");
-  return typeof salt === "string" ? salt : undefined;
-}
-
 /** Pulumi decrypts a stack file only while its stack exists, so a restore needs the cipher. */
 async function secretsOf({ directory, stack, secrets }: BucketSource) {
   const text = readStackFile(directory, stack);
-  const salt = saltOfStackFile(text);
+  const salt = saltOfStackFile(directory, stack);
   if (salt === undefined) {
     const values = await secrets();
     return (key: string) => values[key];

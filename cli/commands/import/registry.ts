@@ -1,6 +1,6 @@
-import { createHash } from "node:crypto";
 import { z } from "zod";
 import { imageNameOf } from "../../../config/apps/imageName";
+import { checksumOf } from "../../base/files/checksum";
 import { RegistryClient } from "../../base/http/registryClient";
 
 /* What a registry says about a public image, by the OCI distribution API. */
@@ -65,7 +65,7 @@ export async function inspectImage(
   if (blob === undefined) throw new Error("it has no image for linux/amd64");
   const { config } = configSchema.parse(JSON.parse(await get(`blobs/${blob.digest}`)));
   return {
-    digest: `sha256:${createHash("sha256").update(top).digest("hex")}`,
+    digest: `sha256:${checksumOf(top)}`,
     user: (config?.User ?? "").replace(/^(0|root)(:.*)?$/, ""),
     tcpPorts: Object.keys(config?.ExposedPorts ?? {})
       .filter((port) => /^\d+(\/tcp)?$/.test(port))

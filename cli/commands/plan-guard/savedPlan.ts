@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { tryParseJson } from "../../../config/json";
 import { actionOf, type Plan } from "../../deploy/guard/plan";
 import { PlanError } from "../../deploy/guard/planError";
 
@@ -9,14 +10,6 @@ const savedPlanSchema = z.object({
 
 const command = "pulumi preview … --json --show-sames --save-plan <file> > plan.json";
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 /**
  * Checks that the file for `pulumi up --plan` belongs to the same preview as the plan. Otherwise another plan
  * would be applied than was checked.
@@ -24,7 +17,7 @@ function parseJson(text: string): unknown {
  * @throws PlanError
  */
 export function requireSamePreview(text: string, { resources }: Plan): void {
-  const result = savedPlanSchema.safeParse(parseJson(text));
+  const result = savedPlanSchema.safeParse(tryParseJson(text));
   if (!result.success) {
     throw new PlanError(`is not a file that '--save-plan' wrote. Fix: ${command}`);
   }

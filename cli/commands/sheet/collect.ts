@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { canonicalRoots } from "../../../config/certificates/roots";
-import { readStackFile } from "../../../config/stackFile";
 import { decodeText } from "../../../config/yamlText";
 import {
   authenticationKeyOf,
@@ -12,8 +11,9 @@ import type { StateSource } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
 import { hybridSource } from "../../backups/state/hybridSource";
+import { saltOfStackFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
-import { saltOfStackFile, stateBucketOf } from "../../backups/state/stackBucket";
+import { stateBucketOf } from "../../backups/state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Sheet } from "../../backups/sheet/sheet";
 
@@ -28,7 +28,7 @@ async function identityIn(file: string, recipients: readonly string[]) {
 }
 
 async function stackKey({ directory, stack, pulumi }: StateSource): Promise<Partial<Sheet>> {
-  const salt = saltOfStackFile(readStackFile(directory, stack));
+  const salt = saltOfStackFile(directory, stack);
   if (salt === undefined) {
     const authenticationKey = await authenticationKeyOf(pulumi);
     if (authenticationKey !== undefined) return { authenticationKey };

@@ -1,6 +1,6 @@
-import { createHash } from "node:crypto";
 import { deployedVersions, versionKeys } from "../../../config/deployedVersions";
 import { messageOf } from "../../../config/messageOf";
+import { checksumOf } from "../../base/files/checksum";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";
 import { unlockStack } from "../../deploy/nodes/programs";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -103,7 +103,7 @@ export async function upgrade(
     ...(isNew ? drains.flatMap((drain) => drain.refusals) : []),
     ...(options.gpu ? [] : gpuRefusals(settings, steps, command)),
   ];
-  const settingsHash = createHash("sha256").update(JSON.stringify(settings)).digest("hex");
+  const settingsHash = checksumOf(JSON.stringify(settings));
   if (refusals.length === 0 && settingsHash !== earlier?.settingsHash) {
     refuseUpgrade(await otherChangeRefusals(context, steps));
     await showPreview(context, steps);

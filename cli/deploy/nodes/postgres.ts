@@ -5,6 +5,7 @@ import { afterRestart, waitForNodes } from "./health";
 import {
   isActive,
   isOfTenant,
+  labelOf,
   nameOf,
   namespaceOf,
   nodeNameOf,
@@ -22,8 +23,6 @@ const clusterLabel = "cnpg.io/cluster";
 const roleLabel = "cnpg.io/instanceRole";
 /** Has the usual number of synchronous standbys while it is raised, so that a later run can restore it. */
 const usualNumber = "hybrid.cluster/synchronous-number";
-
-const labelOf = (pod: Json, key: string): string => textAt(pod, "metadata", "labels", key);
 
 /** `<namespace>/<name>` of the CloudNativePG cluster of which a pod is an instance; otherwise undefined. */
 export const postgresClusterOf = (pod: Json): string | undefined =>

@@ -1,9 +1,9 @@
-import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../../config/filesBeside";
 import { readStackFileAt } from "../../../config/stackFile";
 import { features } from "../../../features";
+import { checksumOf } from "../../base/files/checksum";
 
 /*
  * A deployment runs the program again. It does what its preview showed if both have the same inputs.
@@ -12,9 +12,6 @@ import { features } from "../../../features";
 
 /** A digest of each input by its name. */
 export type Inputs = ReadonlyMap<string, string>;
-
-const digest = (content: Buffer | string): string =>
-  createHash("sha256").update(content).digest("hex");
 
 /** Output, and packages. The lock file stands for the packages. */
 const otherFolder = /^(\..*|node_modules|bin|dist|coverage)$/;
@@ -44,7 +41,7 @@ export function projectInputs(directory: string, stack: string): Inputs {
     ...filesBelow(directory),
     ...Object.keys(withFilesBeside(directory, sections).texts),
   ];
-  return new Map(names.map((name) => [name, digest(contentOf(path.join(directory, name)))]));
+  return new Map(names.map((name) => [name, checksumOf(contentOf(path.join(directory, name)))]));
 }
 
 /** The inputs that were changed, added or removed. */

@@ -8,7 +8,7 @@ import { messageOf } from "../../../config/messageOf";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
-import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { Plan } from "../guard/plan";
 import { isRepeated } from "../../stack/state/stateEdits";
 import { once } from "../../base/once";
@@ -78,8 +78,6 @@ function appliedAt(object: Json, resource: StateResource): string {
 const uidOf = (object: Json): string => textAt(object, "metadata", "uid");
 const lastApply = (object: Json, resource: StateResource): string =>
   `${uidOf(object)} ${appliedAt(object, resource)}`;
-
-const labelOf = (object: Json, key: string): string => textAt(object, "metadata", "labels", key);
 
 /** @param release the inputs or the outputs of its resource */
 const isRevisionOf = (secret: Json, release: Json): boolean =>

@@ -7,13 +7,13 @@ import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { type Json, textAt, valueAt } from "../../../config/json";
 import { isHomeOnly } from "../../../config/planning/homeAccess";
 import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
-import { controllerOf, nameOf } from "../../stack/cluster/objects";
+import { controllerOf, labelOf, nameOf } from "../../stack/cluster/objects";
 import { conditionOf, recreate, type StatusContext, up } from "./context";
 import { certificateProblems, hostnamesIn, routeProblems, urlsOf } from "./hostnames";
 import { imageCause, podCause } from "./podCause";
 import type { Problem, ServiceStatus, State } from "./report";
 import type { ListName } from "./snapshot";
-import { firstCause, healthOf, imageIn, imageOf, labelOf, type Workload } from "./workloads";
+import { firstCause, healthOf, imageIn, imageOf, type Workload } from "./workloads";
 
 /** What runs of an application, before its pods are judged. */
 interface Found {

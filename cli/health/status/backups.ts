@@ -8,7 +8,13 @@ import { databasesOf, namespace as databaseNamespace } from "../../../features/p
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { ageText } from "../../backups/data/text";
 import { maximumAgeHours } from "../../backups/age";
-import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import {
+  controllerOf,
+  labelOf,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
 import { conditionOf, type StatusContext } from "./context";
 import { platformParts } from "./platformParts";
 import {
@@ -19,7 +25,6 @@ import {
   worstOf,
 } from "./report";
 import { groupBy, type Snapshot } from "./snapshot";
-import { labelOf } from "./workloads";
 
 /* The last backups, as the objects of the snapshot record them. It reads no bucket. */
 

@@ -1,7 +1,7 @@
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
 import { tenantLabel } from "../../../config/tenantLabel";
-import { nameOf } from "../../stack/cluster/objects";
+import { labelOf, nameOf } from "../../stack/cluster/objects";
 import { judgeEntry, judgeNamespace } from "./applications";
 import type { StatusContext } from "./context";
 import { judgeFlux } from "./flux";
@@ -9,7 +9,7 @@ import { judgeNodes } from "./nodes";
 import { judgePlatform } from "./platform";
 import type { Report } from "./report";
 import { groupBy } from "./snapshot";
-import { labelOf, workloadsOf } from "./workloads";
+import { workloadsOf } from "./workloads";
 
 /** Compares the stack file with the objects of a cluster. The texts of the result are not yet safe to print. */
 export function judge(context: StatusContext): Report {

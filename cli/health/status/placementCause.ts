@@ -1,6 +1,13 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { isActive, isCordoned, nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
+import {
+  claimNamesOf,
+  isActive,
+  isCordoned,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+} from "../../stack/cluster/objects";
 import { mayRunOn, requestOf } from "../pods/podFit";
 import { conditionOf, lastWarning, recreate, type StatusContext, up } from "./context";
 import type { Problem } from "./report";
@@ -21,11 +28,6 @@ export const isOnLostNode = ({ lists }: Snapshot, pod: Json): boolean =>
       nameOf(node) === nodeNameOf(pod) &&
       textAt(conditionOf(node, "Ready"), "status") !== "Unknown",
   );
-
-export const claimNamesOf = (pod: Json): readonly string[] =>
-  objectsAt(pod, "spec", "volumes")
-    .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
-    .filter(Boolean);
 
 const claimsOf = (cluster: Snapshot, pod: Json): readonly JsonObject[] =>
   cluster.in(namespaceOf(pod), "claims").filter((one) => claimNamesOf(pod).includes(nameOf(one)));

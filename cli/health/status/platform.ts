@@ -1,11 +1,12 @@
 import { imageNameOf } from "../../../config/apps/imageName";
 import { imageVersion } from "../../../config/apps/version";
 import { textAt } from "../../../config/json";
+import { labelOf } from "../../stack/cluster/objects";
 import { deployOr, recreate, type StatusContext } from "./context";
 import { certificateProblems, routeProblems, urlsOf } from "./hostnames";
 import { type Expected, type Part, platformParts } from "./platformParts";
 import type { Problem, ServiceStatus } from "./report";
-import { healthOf, imageOf, labelOf, type Workload } from "./workloads";
+import { healthOf, imageOf, type Workload } from "./workloads";
 
 const isOfRelease = ({ object }: Workload, release: string | undefined): boolean =>
   [

@@ -5,12 +5,17 @@ import { vaultNamespace } from "../../../components/vault/names";
 import { defaults } from "../../../config/apps/app";
 import { type Json, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { secretsOf } from "../../../config/planning/appSecrets";
-import { isActive, nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
+import {
+  claimNamesOf,
+  isActive,
+  nameOf,
+  namespaceOf,
+  nodeNameOf,
+} from "../../stack/cluster/objects";
 import { hasUnknownSecrets } from "../pods/podReport";
 import { conditionOf, lastWarning, recreate, type StatusContext, up } from "./context";
 import {
   type Cause,
-  claimNamesOf,
   describePod,
   isOnLostNode,
   lostNodeCause,

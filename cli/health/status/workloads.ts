@@ -177,6 +177,3 @@ export function healthOf(
     problems,
   };
 }
-
-export const labelOf = (object: Json, key: string): string =>
-  textAt(object, "metadata", "labels", key);

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { isNotFound } from "../../../components/kubernetes/connection";
+import { containerStatuses } from "../../../components/kubernetes/imagePulls";
 import {
   type Json,
   type JsonObject,
@@ -108,17 +109,16 @@ const obstacleOf = (pod: Json | undefined): string =>
     "message",
   );
 
-const statusesOf = (pod: Json | undefined): readonly JsonObject[] =>
-  ["initContainerStatuses", "containerStatuses"].flatMap((key) => objectsAt(pod, "status", key));
-
 const hasStarted = (pod: Json | undefined): boolean =>
   ["Running", "Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) ||
-  statusesOf(pod).some((status) => valueAt(status, "state", "running") !== undefined);
+  containerStatuses(pod).some((status) => valueAt(status, "state", "running") !== undefined);
 
 /** The container that has failed. Undefined selects the main one. */
 const failedContainer = (pod: Json | undefined): string | undefined =>
   textAt(
-    statusesOf(pod).find((status) => numberAt(status, "state", "terminated", "exitCode") !== 0),
+    containerStatuses(pod).find(
+      (status) => numberAt(status, "state", "terminated", "exitCode") !== 0,
+    ),
     "name",
   ) || undefined;
 

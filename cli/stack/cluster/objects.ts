@@ -5,7 +5,15 @@ export const nameOf = (object: Json | undefined): string => textAt(object, "meta
 export const namespaceOf = (object: Json): string => textAt(object, "metadata", "namespace");
 export const qualifiedName = (object: Json): string => `${namespaceOf(object)}/${nameOf(object)}`;
 export const nodeNameOf = (pod: Json): string => textAt(pod, "spec", "nodeName");
+export const labelOf = (object: Json, key: string): string =>
+  textAt(object, "metadata", "labels", key);
 export const isCordoned = (node: Json): boolean => valueAt(node, "spec", "unschedulable") === true;
+
+/** The claims that a pod, or the template of one, mounts. */
+export const claimNamesOf = (pod: Json): readonly string[] =>
+  objectsAt(pod, "spec", "volumes")
+    .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
+    .filter(Boolean);
 
 /** The owner reference of the controller that recreates a pod. */
 export const controllerOf = (pod: Json): Json | undefined =>

@@ -3,8 +3,7 @@ import { nodeAnnotation } from "../../../../components/backup/claims/search";
 import { backupLabel } from "../../../../components/backup/names";
 import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../../config/json";
 import type { Log } from "../../../backups/data/holder";
-import { mountedBy } from "../../../backups/data/workloads";
-import { controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest, manifestOf, patch } from "../../../backups/loss/manifest";
@@ -95,7 +94,7 @@ async function replaceClaims(context: DataContext, recovery: Recovery, log: Log)
     const [namespace, name] = [namespaceOf(claim.object), nameOf(claim.object)];
     log(`replacing the claim ${namespace}/${name} …`);
     await deleteFormer(context, claim, () =>
-      deletePods(context, namespace, (pod) => mountedBy(objectAt(pod, "spec")).includes(name), {
+      deletePods(context, namespace, (pod) => claimNamesOf(pod).includes(name), {
         gracePeriodSeconds: 0,
       }),
     );

@@ -4,10 +4,9 @@ import { fixedSettingsOf } from "../../../../config/planning/fixedSettings";
 import { isEmpty } from "../../../../config/pulumi/state";
 import { resourceType } from "../../../../config/resourceTypes";
 import type { Settings } from "../../../../config/schema";
-import { readStackFile } from "../../../../config/stackFile";
 import { fullKey } from "../../../../config/stackKeys";
 import { databasesOf } from "../../../../features/postgres/databases";
-import { saltOfStackFile } from "../../../backups/state/stackBucket";
+import { saltOfStackFile } from "../../../stack/passphrase";
 import { StackSecrets } from "../../../stack/project/stackSecrets";
 import {
   bucketContextOf,
@@ -183,7 +182,7 @@ export async function carryOver(run: RestoreRun, movedFrom: string): Promise<voi
   });
   const resources = carriedResources(state, namesOf(old), namesOf(run));
   // The import encrypts the secrets with the provider that the state names.
-  const salt = saltOfStackFile(readStackFile(run.directory, run.stack));
+  const salt = saltOfStackFile(run.directory, run.stack);
   const provider = salt !== undefined && {
     secrets_providers: { type: "passphrase", state: { salt } },
   };

@@ -1,6 +1,6 @@
 import { rootCertificates } from "node:tls";
 import { receivedBy } from "../../../../config/features/requests";
-import { type Json, textAt } from "../../../../config/json";
+import { textAt, tryParseJson } from "../../../../config/json";
 import type { Settings } from "../../../../config/schema";
 import { clientsOf } from "../../../../features/login/clients";
 import { kubectlClient } from "../../../../features/login/kubernetes";
@@ -26,13 +26,7 @@ export function loginsOf(settings: Settings): readonly Login[] {
   return clientsOf(section.own as LoginSettings, settings, received).map(({ login }) => login);
 }
 
-function issuerIn(body: string): string {
-  try {
-    return textAt(JSON.parse(body) as Json, "issuer");
-  } catch {
-    return "";
-  }
-}
+const issuerIn = (body: string): string => textAt(tryParseJson(body), "issuer");
 
 const unreachable = ({ isOwn }: Login): Diagnosis =>
   isOwn
