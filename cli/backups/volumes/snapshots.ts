@@ -10,35 +10,53 @@ import {
 import type { Backup } from "../data/holder";
 import { withOldSnapshots } from "../server/oldRepository";
 import type { Application } from "../../stack/cluster/application";
-import { runStep } from "../../stack/cluster/job";
+import { type JobStep, runStep } from "../../stack/cluster/job";
 
 export const bucketFix =
   "check the bucket's setting, hybrid:backupAccessKeyId and hybrid:backupSecretKey. 'hybrid doctor' reports a failing bucket and damaged backups. The lock of an interrupted run expires after 30 minutes";
 
-async function ownSnapshots(app: Application): Promise<readonly JsonObject[]> {
+/** Runs a script that prints snapshots of restic as JSON. */
+export async function readSnapshots(
+  app: Application,
+  step: Pick<JobStep, "template" | "script" | "claims" | "variables">,
+): Promise<readonly JsonObject[]> {
   const [json = "[]"] = await runStep(app, {
+    ...step,
     title: "listing the backups",
     fix: bucketFix,
-    template: await app.cronJob("restore"),
-    script: listScript,
-    claims: [],
     results: /^\[[{\]]/,
     givesUp: true,
   });
   return objectsAt(JSON.parse(json) as Json);
 }
 
+/** Runs a script that takes a snapshot. @returns the id of the snapshot */
+export async function saveSnapshot(
+  app: Application,
+  step: Omit<JobStep, "results">,
+): Promise<string> {
+  const [saved = ""] = await runStep(app, { ...step, results: /^snapshot \w+ saved/ });
+  const id = saved.split(" ")[1];
+  if (id !== undefined) return id;
+  throw new Error(`${app.name}: restic has reported no snapshot. Fix: run the command again`);
+}
+
+/** @param undoHost the host name under which a restore saves the current data */
+export const backupOfSnapshot = (snapshot: JsonObject, undoHost: string): Backup => ({
+  id: textAt(snapshot, "id"),
+  originalId: textAt(snapshot, "original"),
+  time: new Date(textAt(snapshot, "time")).toISOString(),
+  sizeBytes: numberAt(snapshot, "summary", "total_bytes_processed"),
+  isBeforeRestore: textAt(snapshot, "hostname") === undoHost,
+  isIncomplete: [valueAt(snapshot, "tags")].flat().includes("repaired"),
+  ...(snapshot["isOld"] === true && { isOld: true }),
+});
+
 /** The snapshots of an application, oldest first. */
 export async function listSnapshots(app: Application): Promise<readonly Backup[]> {
-  return (await withOldSnapshots(app, () => ownSnapshots(app)))
-    .map((snapshot) => ({
-      id: textAt(snapshot, "id"),
-      originalId: textAt(snapshot, "original"),
-      time: new Date(textAt(snapshot, "time")).toISOString(),
-      sizeBytes: numberAt(snapshot, "summary", "total_bytes_processed"),
-      isBeforeRestore: textAt(snapshot, "hostname") === snapshotHosts.beforeRestore,
-      isIncomplete: [valueAt(snapshot, "tags")].flat().includes("repaired"),
-      ...(snapshot["isOld"] === true && { isOld: true }),
-    }))
+  const own = async () =>
+    readSnapshots(app, { template: await app.cronJob("restore"), script: listScript, claims: [] });
+  return (await withOldSnapshots(app, own))
+    .map((snapshot) => backupOfSnapshot(snapshot, snapshotHosts.beforeRestore))
     .toSorted((a, b) => a.time.localeCompare(b.time));
 }

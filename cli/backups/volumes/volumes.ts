@@ -23,7 +23,7 @@ import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { claimsOfCronJob, runStep, type JobStep } from "../../stack/cluster/job";
 import { Workloads } from "../data/workloads";
-import { bucketFix, listSnapshots } from "./snapshots";
+import { bucketFix, listSnapshots, saveSnapshot } from "./snapshots";
 
 /* The volumes of an application. Its CronJobs `backup` and `restore` are the templates of all Jobs. */
 
@@ -60,18 +60,13 @@ export const differencesIn = (lines: readonly string[]): readonly string[] =>
     );
 
 /** @returns the id of the snapshot */
-async function save(app: Application, target: Target): Promise<string> {
-  const [saved = ""] = await runStep(app, {
+const save = (app: Application, target: Target): Promise<string> =>
+  saveSnapshot(app, {
     ...target,
     title: "saving the current files",
     script: saveScript,
     fix: bucketFix,
-    results: /^snapshot \w+ saved/,
   });
-  const id = saved.split(" ")[1];
-  if (id !== undefined) return id;
-  throw new Error(`${app.name}: restic has reported no snapshot. Fix: run the command again`);
-}
 
 const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
   isOld ? fetchOldSnapshot(app, id) : id;
