@@ -49,23 +49,10 @@ export interface Check {
 
 export const ok = (subject: string, seen: string): Finding => ({ subject, outcome: "ok", seen });
 
-export const problem = (subject: string, seen: string, fix: string): Finding => ({
-  subject,
-  outcome: "problem",
-  seen,
-  fix,
-});
+const withFix =
+  (outcome: Outcome) =>
+  (subject: string, seen: string, fix: string): Finding => ({ subject, outcome, seen, fix });
 
-export const warning = (subject: string, seen: string, fix: string): Finding => ({
-  subject,
-  outcome: "warning",
-  seen,
-  fix,
-});
-
-export const unknown = (subject: string, seen: string, fix: string): Finding => ({
-  subject,
-  outcome: "unknown",
-  seen,
-  fix,
-});
+export const problem = withFix("problem");
+export const warning = withFix("warning");
+export const unknown = withFix("unknown");

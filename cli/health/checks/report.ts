@@ -9,25 +9,31 @@ const conclusions = {
   2: "no problems found, but some checks could not run: fix their causes before you deploy",
 } as const;
 
-/** The report for a terminal: one line for each result, and the fix below it. */
-export function formatText(
+/** One line for each result, and the fix below it, after `beforeFix`. */
+export function resultLines(
   results: readonly CheckResult[],
-  conclusion: string = conclusions[exitCode(results)],
-): string {
+  outcomes: Readonly<Record<CheckResult["outcome"], string>>,
+  beforeFix: string,
+): readonly string[] {
   const rows = results.map(({ check, subject, outcome, seen }) => [
-    labels[outcome],
+    outcomes[outcome],
     check,
     subject,
     seen,
   ]);
   const lines = table(rows).split("\n");
-  const body = results.flatMap(({ fix }, index) => {
+  return results.flatMap(({ fix }, index) => {
     // One cause can affect several results. Their common fix is printed once, below the last one.
     const isLast = fix !== results[index + 1]?.fix;
-    return [lines[index] ?? "", ...(fix !== undefined && isLast ? [`           fix: ${fix}`] : [])];
+    return [lines[index] ?? "", ...(fix !== undefined && isLast ? [beforeFix + fix] : [])];
   });
-  return [...body, "", conclusion, ""].join("\n");
 }
+
+/** The report for a terminal. */
+export const formatText = (
+  results: readonly CheckResult[],
+  conclusion: string = conclusions[exitCode(results)],
+): string => [...resultLines(results, labels, "           fix: "), "", conclusion, ""].join("\n");
 
 /** The report for `--json`. */
 export const formatJson = (stack: string, results: readonly CheckResult[]): string =>

@@ -1,6 +1,6 @@
 import { exitCodes } from "../../base/command/exitCodes";
+import { resultLines } from "../checks/report";
 import { type CheckResult, exitCode } from "../checks/runChecks";
-import { table } from "../../base/terminal/table";
 
 const labels = {
   ok: "ok",
@@ -38,17 +38,6 @@ function merged(results: readonly CheckResult[]): readonly CheckResult[] {
 
 /** A line for each result. A fix stands below the last one of the results that share it. */
 export function reportText(results: readonly CheckResult[]): string {
-  const shown = merged(results);
-  const rows = shown.map(({ outcome, check, subject, seen }) => [
-    labels[outcome],
-    check,
-    subject,
-    seen,
-  ]);
-  const lines = table(rows).split("\n");
-  const body = shown.flatMap(({ fix }, index) => [
-    lines[index] ?? "",
-    ...(fix === undefined || fix === shown[index + 1]?.fix ? [] : [`      ${fix}`]),
-  ]);
+  const body = resultLines(merged(results), labels, "      ");
   return [...body, "", conclusions[exitCode(results)]].join("\n");
 }
