@@ -94,12 +94,6 @@ export function bucketContextOf(
   return extended(run, { identity: key && ageKeyPair(key).identity });
 }
 
-export const sayer =
-  ({ progress }: RestoreRun) =>
-  (line: string): void => {
-    progress.say(line);
-  };
-
 /** The nodes and the cluster of the state as it is now. */
 export const nodesOf = (run: RestoreRun): Promise<NodeContext> =>
   openNodes(run, `hybrid restore --stack ${run.stack}`);

@@ -7,7 +7,7 @@ import { unlock } from "../../stack/state/lock";
 import { indented } from "../../deploy/up/context";
 import { finish } from "../../deploy/up/finish";
 import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
-import { bucketContextOf, nodesOf, type RestoreRun, sayer } from "./context";
+import { bucketContextOf, nodesOf, type RestoreRun } from "./context";
 import { engineDeployer } from "./data/deployer";
 import { holdBack } from "./data/hold";
 import type { DataContext } from "../../backups/loss/loss";
@@ -45,7 +45,7 @@ async function prepareState(
   const { done, unfinished } = await progress.phase("checking the lock", async () =>
     unlock(pulumi, await pulumi.backendUrl()),
   );
-  done.forEach(sayer(run));
+  done.forEach(run.progress.say);
   await forgetLost(pulumi, journal.lostResources);
   await saveProgress(run);
   if (needsSnapshot(settings)) await ensureSnapshot(run, true);
@@ -59,7 +59,7 @@ async function bringBack(run: RestoreRun, journal: RestoreJournal): Promise<Data
     const context = await dataContextOf(run);
     refuseOutdated(journal, (await RestoreRecord.read(context.cluster))?.recovery.id, run.stack);
     await progress.phase("holding back what lacks its data", () =>
-      holdBack(context, recovery, sayer(run)),
+      holdBack(context, recovery, run.progress.say),
     );
   };
   const first = await checkedPlan(run, movedFrom === undefined);
