@@ -147,11 +147,8 @@ export async function removeRecovery(session: Session, cluster: Cluster): Promis
   for (const claim of claims) {
     const volume = textAt(claim, "spec", "volumeName");
     if (volume === "") continue;
-    await context.cluster.ask({
-      method: "PATCH",
-      path: `/api/v1/persistentvolumes/${volume}`,
-      contentType: "application/merge-patch+json",
-      body: { spec: { persistentVolumeReclaimPolicy: "Delete" } },
+    await context.cluster.patch(`/api/v1/persistentvolumes/${volume}`, {
+      spec: { persistentVolumeReclaimPolicy: "Delete" },
     });
   }
   for (const path of [

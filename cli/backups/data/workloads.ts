@@ -163,15 +163,10 @@ export class Workloads {
     replicas: number,
     annotations: JsonObject,
   ): Promise<void> {
-    await this.app.cluster.ask({
-      method: "PATCH",
-      path,
-      query: { fieldManager },
-      contentType: "application/merge-patch+json",
-      body: {
-        metadata: { annotations },
-        spec: isCronJob ? { suspend: replicas === 0 } : { replicas },
-      },
-    });
+    const body = {
+      metadata: { annotations },
+      spec: isCronJob ? { suspend: replicas === 0 } : { replicas },
+    };
+    await this.app.cluster.patch(path, body, { fieldManager });
   }
 }

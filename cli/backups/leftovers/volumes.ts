@@ -25,8 +25,7 @@ function leftoverOf(context: ClusterWork, volume: JsonObject): Leftover {
         "a pod still uses it, perhaps on a node that is down",
       );
       const body = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
-      const contentType = "application/merge-patch+json";
-      await context.cluster.ask({ method: "PATCH", path, body, contentType });
+      await context.cluster.patch(path, body);
       await waitUntilGone(context, path, "its storage driver must reach Hetzner or Proxmox");
     },
   };

@@ -83,6 +83,5 @@ export async function createIfMissing(context: InCluster, manifest: Manifest): P
 
 /** Changes fields of an object, if it exists. */
 export async function patch({ cluster }: InCluster, path: string, body: JsonObject): Promise<void> {
-  const [query, contentType] = [{ fieldManager: restoreManager }, "application/merge-patch+json"];
-  await cluster.ask({ method: "PATCH", path, query, body, contentType }).catch(ignoreMissing);
+  await cluster.patch(path, body, { fieldManager: restoreManager }).catch(ignoreMissing);
 }

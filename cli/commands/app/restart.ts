@@ -84,8 +84,7 @@ async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement>
   const template = { metadata: { annotations: { [restartedAt]: stamp } } };
   for (const { path } of workloads) {
     const body = { spec: { template, ...(starts && { replicas }) } };
-    const contentType = "application/merge-patch+json";
-    await cluster.ask({ method: "PATCH", path, query: { fieldManager }, body, contentType });
+    await cluster.patch(path, body, { fieldManager });
   }
   return {
     isNew: (pod) => textAt(pod, "metadata", "annotations", restartedAt) === stamp,

@@ -33,13 +33,8 @@ async function removePods(
     return;
   }
   context.progress.say(`  deleting the pods of ${node.name} …`);
-  const cordon = {
-    body: { spec: { unschedulable: true } },
-    contentType: "application/merge-patch+json",
-  };
-  await context.cluster
-    .ask({ method: "PATCH", path: `/api/v1/nodes/${node.name}`, ...cordon })
-    .catch(ignoreMissing);
+  const cordon = { spec: { unschedulable: true } };
+  await context.cluster.patch(`/api/v1/nodes/${node.name}`, cordon).catch(ignoreMissing);
   const onNode = ["--all-namespaces", `--field-selector=spec.nodeName=${node.name}`];
   await kubectl(context, [
     "delete",

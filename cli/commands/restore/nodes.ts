@@ -40,9 +40,7 @@ async function removeObjects({ cluster }: NodeContext, name: string): Promise<vo
     const path = `${attachments}/${nameOf(attachment)}`;
     await cluster.remove(path);
     const body = { metadata: { finalizers: null } };
-    await cluster
-      .ask({ method: "PATCH", path, body, contentType: "application/merge-patch+json" })
-      .catch(ignoreMissing);
+    await cluster.patch(path, body).catch(ignoreMissing);
   }
 }
 

@@ -26,10 +26,5 @@ export async function drain(context: NodeContext, nodeName: string): Promise<voi
 }
 
 export async function uncordon({ cluster }: NodeContext, nodeName: string): Promise<void> {
-  await cluster.ask({
-    method: "PATCH",
-    path: `/api/v1/nodes/${nodeName}`,
-    body: { spec: { unschedulable: null } },
-    contentType: "application/merge-patch+json",
-  });
+  await cluster.patch(`/api/v1/nodes/${nodeName}`, { spec: { unschedulable: null } });
 }

@@ -56,13 +56,7 @@ class PostgresCluster {
   }
 
   public async patch(body: JsonObject, subresource = ""): Promise<void> {
-    const contentType = "application/merge-patch+json";
-    await this.context.cluster.ask({
-      method: "PATCH",
-      path: this.#path + subresource,
-      body,
-      contentType,
-    });
+    await this.context.cluster.patch(this.#path + subresource, body);
   }
 
   public setSynchronous(number: number, usual: string | null): Promise<void> {

@@ -99,6 +99,12 @@ export class Cluster {
     return objectsAt(await this.find(path, query), "items");
   }
 
+  /** Changes fields of an object by a merge patch. */
+  public async patch(path: string, body: Json, query: Call["query"] = {}): Promise<void> {
+    const contentType = "application/merge-patch+json";
+    await this.ask({ method: "PATCH", path, query, body, contentType });
+  }
+
   /** Starts the deletion of an object, if it exists. @param body its `DeleteOptions` */
   public async remove(path: string, body?: JsonObject): Promise<void> {
     await this.ask({ method: "DELETE", path, ...(body && { body }) }).catch(ignoreMissing);

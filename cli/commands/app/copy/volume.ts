@@ -260,12 +260,7 @@ export async function copyIntoVolume(
           await inPod(cleanScript, "", { ignoresCtrlC: true }).catch(() => "");
         throw error;
       });
-    await cluster.ask({
-      method: "PATCH",
-      path: pod,
-      contentType: "application/merge-patch+json",
-      body: mark,
-    });
+    await cluster.patch(pod, mark);
     isIntact = false;
     const count = await inPod(moveScript, "repeat it with --replace", { ignoresCtrlC: true });
     isIntact = true;

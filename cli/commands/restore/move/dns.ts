@@ -15,12 +15,7 @@ async function stopExternalDns(old: RestoreRun): Promise<void> {
   for (const name of (await cluster.list(deployments)).map(nameOf)) {
     if (!name.includes(charts.providerExternalDns.release)) continue;
     const body = { spec: { replicas: 0 } };
-    await cluster.ask({
-      method: "PATCH",
-      path: `${deployments}/${name}`,
-      body,
-      contentType: "application/merge-patch+json",
-    });
+    await cluster.patch(`${deployments}/${name}`, body);
   }
 }
 
