@@ -1,10 +1,10 @@
 import { projectDirectory } from "../config/root";
-import { commands } from "./commandLine/commands";
 import { exitCodeOf, exitCodes } from "./base/command/exitCodes";
-import { completeWord } from "./commands/completion/definition";
 import { command, runMain } from "./base/command/runMain";
 import { thisMachine } from "./base/machine";
+import { commands } from "./commandLine/commands";
 import { runCommandLine } from "./commandLine/runCommandLine";
+import { completeWord } from "./commands/completion/definition";
 
 /* The command `hybrid`: docs/commands.md. */
 

@@ -2,11 +2,11 @@ import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { decodeText } from "../../config/yamlText";
-import { recipientOf } from "./state/identity";
 import { UsageError } from "../base/command/exitCodes";
-import { identityFile, passphraseFile } from "../stack/passphrase";
-import { privateMode } from "../stack/keysFolder";
 import { createFile } from "../base/files/newFile";
+import { privateMode } from "../stack/keysFolder";
+import { identityFile, passphraseFile } from "../stack/passphrase";
+import { recipientOf } from "./state/identity";
 
 export interface Passphrase {
   readonly text: string;

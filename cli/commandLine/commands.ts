@@ -1,9 +1,4 @@
-import {
-  appLogsCommand,
-  appPasswordCommand,
-  appRestartCommand,
-  appShellCommand,
-} from "../commands/app/definition";
+import type { GroupDefinition } from "../base/command/definition";
 import {
   appBackupCommand,
   appBackupsCommand,
@@ -12,13 +7,12 @@ import {
 } from "../commands/app/backup/definition";
 import { appCopyCommand } from "../commands/app/copy/definition";
 import {
-  stateBackupCommand,
-  stateBackupsCommand,
-  stateFetchCommand,
-  stateForgetHomeCommand,
-  stateGroup,
-  stateRestoreCommand,
-} from "../commands/state/definition";
+  appLogsCommand,
+  appPasswordCommand,
+  appRestartCommand,
+  appShellCommand,
+} from "../commands/app/definition";
+import { appPurgeCommand } from "../commands/app/purge/definition";
 import { backupCommand, backupsCommand } from "../commands/backup/definition";
 import { completionCommand } from "../commands/completion/definition";
 import { credentialsCommand } from "../commands/credentials/definition";
@@ -33,7 +27,6 @@ import { mapCommand } from "../commands/map/definition";
 import { outdatedCommand } from "../commands/outdated/definition";
 import { planGuardCommand } from "../commands/plan-guard/definition";
 import { previewCommand } from "../commands/preview/definition";
-import { appPurgeCommand } from "../commands/app/purge/definition";
 import { recoverCommand } from "../commands/recover/definition";
 import { renderCommand } from "../commands/render/definition";
 import { replaceNodeCommand } from "../commands/replace-node/definition";
@@ -45,12 +38,19 @@ import {
   secretSetCommand,
 } from "../commands/secret/definition";
 import { sheetCommand } from "../commands/sheet/definition";
+import {
+  stateBackupCommand,
+  stateBackupsCommand,
+  stateFetchCommand,
+  stateForgetHomeCommand,
+  stateGroup,
+  stateRestoreCommand,
+} from "../commands/state/definition";
 import { statusCommand } from "../commands/status/definition";
 import { toolsCommand } from "../commands/tools/definition";
 import { upCommand } from "../commands/up/definition";
 import { upgradeCommand } from "../commands/upgrade/definition";
 import { verifyCommand } from "../commands/verify/definition";
-import type { GroupDefinition } from "../base/command/definition";
 import type { Command } from "../stack/command";
 
 /** Every command, in the order of the help. A group precedes its commands. */

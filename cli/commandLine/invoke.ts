@@ -3,11 +3,15 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { interruptSignals } from "../../config/processes";
 import { projectDirectory } from "../../config/root";
-import { startLabProgram } from "../base/lab/labProgram";
-import { requireLinux } from "../base/lab/linux";
-import type { Command, Invocation } from "../stack/command";
 import { UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
+import { startLabProgram } from "../base/lab/labProgram";
+import { requireLinux } from "../base/lab/linux";
+import type { Machine } from "../base/machine";
+import { withAddressNote } from "../deploy/adminAddress/note";
+import type { Command, Invocation } from "../stack/command";
+import { extended, type StackContext } from "../stack/context";
+import { openContext } from "../stack/openContext";
 import {
   defaultStack,
   insideLabVariable,
@@ -15,10 +19,6 @@ import {
   selectStack,
   stacksWithCluster,
 } from "../stack/selectStack";
-import type { Machine } from "../base/machine";
-import { withAddressNote } from "../deploy/adminAddress/note";
-import { extended, type StackContext } from "../stack/context";
-import { openContext } from "../stack/openContext";
 
 /** The process in which a command runs. */
 export interface Process {

@@ -1,7 +1,7 @@
-import { commands } from "../commandLine/commands";
 import type { CommandDefinition } from "../base/command/definition";
 import { exitCodeMeanings, exitCodes } from "../base/command/exitCodes";
 import { flagsOf, isCommand, optionsOf } from "../base/command/parser";
+import { commands } from "../commandLine/commands";
 import { compactTable } from "./markdownTable";
 
 export const commandPage = "docs/commands.md";

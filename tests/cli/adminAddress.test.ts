@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import * as http from "../../cli/base/http/request";
 import { addressTowards, explainFailures } from "../../cli/deploy/adminAddress/diagnosis";
 import {
   admits,
@@ -12,7 +13,6 @@ import { withAddressNote } from "../../cli/deploy/adminAddress/note";
 import { askForChoice } from "../../cli/deploy/adminAddress/question";
 import { withAdminCidr } from "../../cli/deploy/adminAddress/stackFileEdit";
 import { connectionError } from "../../cli/health/doctor/reachability";
-import * as http from "../../cli/base/http/request";
 import {
   clientCertificate,
   type ClientCredentials,
@@ -29,9 +29,9 @@ import { createFirewall } from "../../simulation/hetzner/firewalls";
 import type { FirewallRule } from "../../simulation/hetzner/objects";
 import { certificateAuthority } from "../support/controlPlanes";
 import { exampleText } from "../support/examples";
+import { fakeContext, fakeMachine, hetznerAt } from "../support/runHybrid";
 import { homeNode, vpsNode } from "../support/settings";
 import { publicAddress, tokens, useWorld } from "./init/vendors";
-import { fakeContext, fakeMachine, hetznerAt } from "../support/runHybrid";
 
 /* `make drill NAME=admin-address` runs the commands. */
 

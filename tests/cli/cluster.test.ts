@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { kubeconfigOf } from "../../components/kubeconfig";
-import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
 import type { StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
+import { kubeconfigOf } from "../../components/kubeconfig";
+import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
 import { clusterMarkPath } from "../../config/clusterMark";
 import { fieldManager } from "../../config/fieldManager";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";

@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { shellWord } from "../../cli/base/terminal/shell";
 import { commands } from "../../cli/commandLine/commands";
 import { completionsOf } from "../../cli/commands/completion/candidates";
 import { scripts } from "../../cli/commands/completion/scripts";
-import { shellWord } from "../../cli/base/terminal/shell";
 import { run } from "../../config/processes";
 import { program } from "../../config/root";
 

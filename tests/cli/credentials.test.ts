@@ -1,4 +1,3 @@
-import { program } from "../../config/root";
 import { spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
@@ -6,10 +5,11 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
 import { filesFromState } from "../../cli/stack/cluster/fromState";
+import { program } from "../../config/root";
 import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";
-import { runHybrid } from "../support/runHybrid";
 import { machineSecrets } from "../support/machineSecrets";
+import { runHybrid } from "../support/runHybrid";
 import { settings } from "../support/settings";
 
 /** A secret in the output of `pulumi stack export --show-secrets`. */

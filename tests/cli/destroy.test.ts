@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { type Accounts, accountsOf } from "../../cli/deploy/removal/accounts";
+import { NoResponseError } from "../../cli/base/http/request";
 import {
   claimOfDisk,
   claimOfHetznerVolume,
@@ -14,21 +14,22 @@ import {
 } from "../../cli/commands/destroy/execute";
 import { inventoryOf, requireTokens } from "../../cli/commands/destroy/inventory";
 import { type DestroyPlan, planOf, survivorsOf } from "../../cli/commands/destroy/plan";
+import { destructionText } from "../../cli/commands/destroy/text";
+import { type Accounts, accountsOf } from "../../cli/deploy/removal/accounts";
 import {
   type Claim,
   destructionIn,
   refuseDuringDestruction,
   withDestruction,
 } from "../../cli/deploy/removal/record";
+import { without } from "../../cli/deploy/removal/stateEdits";
+import { extended } from "../../cli/stack/context";
 import {
   fatesOf,
   referenceOf,
   resourceNameOf,
   type Resource,
 } from "../../cli/stack/state/resources";
-import { without } from "../../cli/deploy/removal/stateEdits";
-import { destructionText } from "../../cli/commands/destroy/text";
-import { extended } from "../../cli/stack/context";
 import { type ExportedState, parseState } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { root } from "../../config/root";
@@ -45,12 +46,11 @@ import { ownerPrivileges, ownerPrivilegesSetting } from "../../simulation/proxmo
 import { createVm } from "../../simulation/proxmox/vms";
 import { allocate } from "../../simulation/proxmox/volumes";
 import { changeSetting } from "../../simulation/settings";
-import { settingsInput } from "../support/settings";
-import { tokens, useWorld } from "./init/vendors";
-import { fakeContext, hetznerAt, runHybrid } from "../support/runHybrid";
-import { NoResponseError } from "../../cli/base/http/request";
 import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../support/fakeCluster";
 import { pulumiProgram, stateText } from "../support/fakePulumi";
+import { fakeContext, hetznerAt, runHybrid } from "../support/runHybrid";
+import { settingsInput } from "../support/settings";
+import { tokens, useWorld } from "./init/vendors";
 
 /* `make drill NAME=destroy` runs the command on the real engine. */
 

@@ -1,7 +1,7 @@
 import path from "node:path";
-import { coreChecks, checksFor } from "../../cli/health/doctor";
 import { readEvents } from "../../cli/deploy/preview/events";
 import { previewReport } from "../../cli/deploy/preview/report";
+import { coreChecks, checksFor } from "../../cli/health/doctor";
 import { features } from "../support/featureFiles/features";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
 

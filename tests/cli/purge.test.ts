@@ -15,8 +15,8 @@ import type { Json } from "../../config/json";
 import { parseState } from "../../config/pulumi/state";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
-import { recordedText } from "../support/recordedState";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
+import { recordedText } from "../support/recordedState";
 import { fakeContext, fakeMachine, runHybrid } from "../support/runHybrid";
 
 /* `make drill NAME=remove-app` runs the whole command. */

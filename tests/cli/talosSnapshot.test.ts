@@ -7,9 +7,9 @@ import path from "node:path";
 import { defaultVersions } from "../../catalog/images";
 import { ensureSnapshot } from "../../cli/deploy/up/snapshot";
 import { resourceType } from "../../config/resourceTypes";
-import { settings } from "../support/settings";
 import { stateText } from "../support/fakePulumi";
 import { fakeMachine, hetznerAt } from "../support/runHybrid";
+import { settings } from "../support/settings";
 import { upContext } from "../support/upContext";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-snapshot-"));

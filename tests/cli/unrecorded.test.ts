@@ -1,10 +1,10 @@
-import { withRepeatedUpdates } from "../../cli/stack/state/stateEdits";
 import type { PlannedResource } from "../../cli/deploy/guard/plan";
 import {
   compareWithCluster,
   deletePendingRevisions,
   revisionNotes,
 } from "../../cli/deploy/up/unrecorded";
+import { withRepeatedUpdates } from "../../cli/stack/state/stateEdits";
 import type { Call } from "../../components/kubernetes/connection";
 import type { Json, JsonObject } from "../../config/json";
 import type { StateResource } from "../../config/pulumi/state";

@@ -1,14 +1,14 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { CheckResult } from "../../cli/health/checks/runChecks";
 import { readPlan } from "../../cli/deploy/guard/readPlan";
-import { statusThrough } from "../../cli/health/status/clusterStatus";
-import { statusScreen } from "../../cli/health/status/screen";
 import { stopsDeployment } from "../../cli/deploy/up/checks";
 import { guardPlan } from "../../cli/deploy/up/guard";
 import { changedInputs, projectInputs } from "../../cli/deploy/up/inputs";
 import { type UpResult, resultScreen } from "../../cli/deploy/up/result";
+import type { CheckResult } from "../../cli/health/checks/runChecks";
+import { statusThrough } from "../../cli/health/status/clusterStatus";
+import { statusScreen } from "../../cli/health/status/screen";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
 import { conditions, StatusCluster } from "../support/statusCluster";

@@ -1,8 +1,8 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { skippable } from "../../cli/deploy/up/skippableChecks";
 import type { RunOptions } from "../../config/processes";
-import type { StateResource } from "../../config/pulumi/state";
 import { factsVariable, type RunFact } from "../../config/pulumi/runFacts";
+import type { StateResource } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import { exampleText } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";

@@ -1,6 +1,6 @@
-import { isRepeated } from "../../cli/stack/state/stateEdits";
 import { refreshObjects } from "../../cli/deploy/up/refresh";
 import type { Unrecorded } from "../../cli/deploy/up/unrecorded";
+import { isRepeated } from "../../cli/stack/state/stateEdits";
 import type { ExportedState, StateResource } from "../../config/pulumi/state";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";

@@ -1,9 +1,9 @@
+import { Progress } from "../../cli/base/terminal/progress";
 import type { Plan } from "../../cli/deploy/guard/plan";
 import { DeploymentWatch } from "../../cli/deploy/up/watch";
+import type { Administrator } from "../../cli/stack/cluster/openAdministrator";
 import type { Call } from "../../components/kubernetes/connection";
 import type { Json, JsonObject } from "../../config/json";
-import type { Administrator } from "../../cli/stack/cluster/openAdministrator";
-import { Progress } from "../../cli/base/terminal/progress";
 import { fakeContext } from "../support/runHybrid";
 
 const image = "ghcr.io/me/wiki:1.0.O";

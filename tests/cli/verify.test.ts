@@ -1,19 +1,20 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { ok } from "../../cli/health/checks/check";
+import { timeoutOf } from "../../cli/commands/verify/run";
 import { isFirstDeployment, offerVerification } from "../../cli/deploy/up/verification";
+import { ok } from "../../cli/health/checks/check";
 import { announcingNode } from "../../cli/health/verify/announcingNode";
-import { failed, notChecked } from "../../cli/health/verify/diagnosis";
 import { gateway } from "../../cli/health/verify/checks/gateway";
 import { smallMtu } from "../../cli/health/verify/checks/network";
 import { disposableCopy, volumes } from "../../cli/health/verify/checks/volumes";
+import { failed, notChecked } from "../../cli/health/verify/diagnosis";
 import { mtuOf } from "../../cli/health/verify/probes";
 import { exitCodeOfResults, reportText } from "../../cli/health/verify/report";
-import { timeoutOf } from "../../cli/commands/verify/run";
 import { Sandbox } from "../../cli/health/verify/sandbox";
 import type { Json } from "../../config/json";
 import { parseSettings } from "../../config/stackSettings";
+import { exampleText } from "../support/examples";
 import {
   closeFakes,
   deployedProject,
@@ -21,7 +22,6 @@ import {
   fakeProject,
   fakeStackFile,
 } from "../support/fakeCluster";
-import { exampleText } from "../support/examples";
 import { fakeContext, fakeMachine, runHybrid } from "../support/runHybrid";
 import { upContext } from "../support/upContext";
 

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:https";
 import { type AddressInfo, connect } from "node:net";
+import type { Finding } from "../../cli/health/checks/check";
 import { referralProblem } from "../../cli/health/verify/checks/delegation";
 import { pendingReason } from "../../cli/health/verify/checks/https";
 import { peerFindings } from "../../cli/health/verify/checks/kubeSpan";
@@ -9,7 +10,6 @@ import { parseResponse, tcpQuery } from "../../cli/health/verify/dnsMessage";
 import { hostnamesOf } from "../../cli/health/verify/hostnames";
 import { httpsVerdict, type Observation } from "../../cli/health/verify/httpsVerdict";
 import { type ServedCertificate, type Visit, visit } from "../../cli/health/verify/visit";
-import type { Finding } from "../../cli/health/checks/check";
 import { loginFor } from "../../features/login/requests";
 import { loginSchema } from "../../features/login/schema";
 import { settingsWith } from "../../features/monitoring/tests/stack";

@@ -8,10 +8,10 @@ import {
 } from "../../../components/backup/buckets/scripts";
 import { bucketJobName } from "../../../config/backups/buckets";
 import type { Json } from "../../../config/json";
+import { printable } from "../../base/terminal/printable";
 import { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";
 import { bucketFix } from "../volumes/snapshots";
-import { printable } from "../../base/terminal/printable";
 import type { BackupContext, Holder, Log, PreparedRestore, RestoreRequest } from "./holder";
 import { listSeries, saveForUndo } from "./series";
 

@@ -1,12 +1,12 @@
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { parseQuantity } from "../../../config/quantity";
-import { nameOf } from "../../stack/cluster/objects";
-import { volumesOf } from "../leftovers/volumes";
-import { waitUntilGone } from "../../stack/cluster/waits";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
+import { nameOf } from "../../stack/cluster/objects";
+import { waitUntilGone } from "../../stack/cluster/waits";
+import { volumesOf } from "../leftovers/volumes";
 
 /** The name is always the same, so that the next test finds what a killed one has left. */
 export const scratchClaim = "hybrid--backup-test";

@@ -1,5 +1,5 @@
-import { parseTime, readTime } from "../../base/time";
 import { UsageError } from "../../base/command/exitCodes";
+import { parseTime, readTime } from "../../base/time";
 import type { Backup } from "./holder";
 import { backupTable } from "./text";
 

@@ -1,6 +1,6 @@
-import { hasSettings } from "../state/settings";
 import { backUpStateNow } from "../state/backUp";
 import { listStateBackups } from "../state/destinations";
+import { hasSettings } from "../state/settings";
 import type { BackupContext, Holder, HolderSearch } from "./holder";
 
 const owner = "state";

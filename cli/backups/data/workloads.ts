@@ -7,10 +7,10 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
-import { claimNamesOf, controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
+import { claimNamesOf, controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
 
 export interface WorkloadSelection {
   /** Only the workloads that mount one of these claims. By default, all workloads of the namespace. */

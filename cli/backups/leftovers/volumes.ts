@@ -1,6 +1,6 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { waitUntilGone } from "../../stack/cluster/waits";
 import type { ClusterWork } from "../../stack/cluster/application";
+import { waitUntilGone } from "../../stack/cluster/waits";
 import type { Leftover, LeftoverSearch } from "./leftover";
 
 const volumesPath = "/api/v1/persistentvolumes";

@@ -3,11 +3,11 @@ import { noRepository } from "../../../components/backup/client";
 import { repositoriesFolder } from "../../../config/backups/server";
 import type { BucketSettings } from "../../../config/bucketSchema";
 import { messageOf } from "../../../config/messageOf";
-import { decryptBytes } from "../state/encryption";
-import { Remote } from "../state/remote";
 import { bucketFiles } from "../data/bucketFiles";
 import type { Backup, Holder, Log } from "../data/holder";
 import { regularOf } from "../data/selection";
+import { decryptBytes } from "../state/encryption";
+import { Remote } from "../state/remote";
 import type { BucketContext } from "./loss";
 
 /** The newest regular backup until a time. */

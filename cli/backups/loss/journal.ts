@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
-import type { Invocation } from "../../stack/command";
 import { replaceFile } from "../../base/files/newFile";
+import type { Invocation } from "../../stack/command";
 import type { Recovery } from "./record";
 
 /**

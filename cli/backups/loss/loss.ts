@@ -1,7 +1,7 @@
 import { databaseLabel } from "../../../config/backups/claims";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import type { Backup, BackupContext } from "../data/holder";
 import { namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import type { Backup, BackupContext } from "../data/holder";
 
 /** Reads the bucket from this machine. It needs no cluster. */
 export interface BucketContext extends Omit<BackupContext, "cluster"> {

@@ -1,8 +1,8 @@
-import { mayConnectTo } from "../../../config/simulatedRun";
 import { apiUrl } from "../../../components/kubeconfig";
+import { mayConnectTo } from "../../../config/simulatedRun";
 import type { StackContext } from "../../stack/context";
-import { unfinishedRecovery } from "./record";
 import { type Place, readJournal } from "./journal";
+import { unfinishedRecovery } from "./record";
 
 const unfinished = (stack: string): Error =>
   new Error(

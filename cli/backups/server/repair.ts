@@ -6,11 +6,11 @@ import {
   repairSnapshotsScript,
 } from "../../../components/backup/scripts";
 import { mergeJson } from "../../../config/json";
+import { printable } from "../../base/terminal/printable";
+import type { Terminal } from "../../base/terminal/terminal";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { runStep, type JobStep } from "../../stack/cluster/job";
-import type { Terminal } from "../../base/terminal/terminal";
-import { printable } from "../../base/terminal/printable";
 import { runBesideServer, serverTemplate } from "./jobs";
 import { recordRepair } from "./maintenance";
 

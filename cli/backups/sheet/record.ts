@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { checksumOf } from "../../base/files/checksum";
-import { stackSettings } from "../state/destinations";
-import { stateBucketOf } from "../state/stackBucket";
-import { createKeysFolder } from "../../stack/keysFolder";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
+import { createKeysFolder } from "../../stack/keysFolder";
 import { identityFile, keysFolder, passphraseFile, saltOfStackFile } from "../../stack/passphrase";
+import { stackSettings } from "../state/destinations";
+import { stateBucketOf } from "../state/stackBucket";
 
 /* Nothing shows whether the owner keeps the sheet. `keys/` records which one was last given out. */
 

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import type { BucketClient } from "../../stack/bucket/bucket";
-import { bucketDestination, type Destination, remoteDestinations } from "../state/destinations";
 import { UsageError } from "../../base/command/exitCodes";
-import { keysFolder } from "../../stack/passphrase";
 import { shellWord } from "../../base/terminal/shell";
+import type { BucketClient } from "../../stack/bucket/bucket";
+import { keysFolder } from "../../stack/passphrase";
+import { bucketDestination, type Destination, remoteDestinations } from "../state/destinations";
 
 /*
  * The format of the sheet: a line `<field>: <value>` for each field, and private roots in PEM. Every other line is

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { tryParseJson } from "../../../config/json";
-import { BackupError } from "../../stack/bucket/backupError";
 import { checksumOf } from "../../base/files/checksum";
+import { BackupError } from "../../stack/bucket/backupError";
 
 const contentSchema = z.strictObject({ sha256: z.string(), text: z.string() });
 

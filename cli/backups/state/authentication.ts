@@ -6,9 +6,9 @@ import { readSeed } from "../../../config/keys/seed";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import { decodeText } from "../../../config/yamlText";
+import { BackupError } from "../../stack/bucket/backupError";
 import { passphraseFile } from "../../stack/passphrase";
 import { type Archive, writeArchive } from "./archive";
-import { BackupError } from "../../stack/bucket/backupError";
 
 /*
  * age does not sign, and its recipients are public. So a backup has an HMAC. Its key follows from the passphrase, or for

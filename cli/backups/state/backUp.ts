@@ -6,16 +6,16 @@ import type { StackInfo } from "../../../config/pulumi/cli";
 import { isEmpty, parseState, pendingOperations } from "../../../config/pulumi/state";
 import { readStackFileAt } from "../../../config/stackFile";
 import { decodeText } from "../../../config/stackText";
+import { BackupError } from "../../stack/bucket/backupError";
+import type { StackContext } from "../../stack/context";
+import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";
 import { journalName } from "../loss/journal";
 import type { Archive } from "./archive";
 import { authenticated, passphrasesOf } from "./authentication";
-import { BackupError } from "../../stack/bucket/backupError";
 import { consistentState } from "./consistentState";
-import type { StackContext } from "../../stack/context";
 import { type Destination, destinationsOf, stackSettings } from "./destinations";
-import type { StateBackupSettings } from "./settings";
 import { projectContent, projectLimitBytes } from "./projectContent";
-import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";
+import type { StateBackupSettings } from "./settings";
 import { removeExpired, uploadVerified } from "./upload";
 
 export type StateSource = Pick<

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
+import { BackupError } from "../../stack/bucket/backupError";
 import type { BucketClient, KeyedFolder } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";
-import { BackupError } from "../../stack/bucket/backupError";
 import { projectName } from "../../stack/project/pulumiFiles";
 import { Remote, type StoredBackup } from "./remote";
 import { loadBackupSettings, type StateBackupSettings } from "./settings";

@@ -1,20 +1,20 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { staysInside } from "../../../config/projectFile";
-import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { createFile, replaceFile } from "../../base/files/newFile";
-import { identityFile, passphraseFile } from "../../stack/passphrase";
 import { shellWord } from "../../base/terminal/shell";
+import { BackupError } from "../../stack/bucket/backupError";
+import type { StackContext } from "../../stack/context";
+import { createKeysFolder, privateMode } from "../../stack/keysFolder";
+import { identityFile, passphraseFile } from "../../stack/passphrase";
+import { recordSheet } from "../sheet/record";
 import { formatSheet, type Sheet, sheetFile, sheetSources } from "../sheet/sheet";
 import type { Archive } from "./archive";
 import { isAuthentic } from "./authentication";
-import { BackupError } from "../../stack/bucket/backupError";
-import type { StackContext } from "../../stack/context";
-import { recordSheet } from "../sheet/record";
 import { stackSettings } from "./destinations";
-import { localRemote } from "./settings";
 import { readIdentities } from "./encryption";
 import { readBackup, selectStateBackup } from "./selectBackup";
+import { localRemote } from "./settings";
 
 export interface FetchRequest {
   readonly sheet: Sheet;

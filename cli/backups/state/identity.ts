@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
 import { decodeText } from "../../../config/yamlText";
-import { identityFile } from "../../stack/passphrase";
 import { BackupError } from "../../stack/bucket/backupError";
+import { identityFile } from "../../stack/passphrase";
 import { readIdentities } from "./encryption";
 
 /** The public key of the project's age identity. @throws BackupError if the file has no identity */

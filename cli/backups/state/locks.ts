@@ -1,12 +1,12 @@
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
-import { backendDirectory } from "../../stack/state/backendFiles";
-import { isDeadLocalProcess, removeCorruptAttributes } from "../../stack/state/lock";
 import { shellWord } from "../../base/terminal/shell";
-import type { Archive } from "./archive";
 import { BackupError } from "../../stack/bucket/backupError";
 import { type BucketClient, RcloneError } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";
+import { backendDirectory } from "../../stack/state/backendFiles";
+import { isDeadLocalProcess, removeCorruptAttributes } from "../../stack/state/lock";
+import type { Archive } from "./archive";
 
 /** A lock file of the engine. */
 interface Lock {

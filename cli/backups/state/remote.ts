@@ -1,13 +1,13 @@
-import { UnavailableError } from "../../base/unavailableError";
 import { shellWord } from "../../base/terminal/shell";
+import { UnavailableError } from "../../base/unavailableError";
 import { BackupError } from "../../stack/bucket/backupError";
-import { type BackupName, objectPath, readObjectPath } from "./objectName";
 import {
   type BucketClient,
   type Folder,
   type KeyedFolder,
   RcloneError,
 } from "../../stack/bucket/bucket";
+import { type BackupName, objectPath, readObjectPath } from "./objectName";
 
 export type StoredBackup = BackupName & {
   /** Below the remote. */

@@ -4,20 +4,20 @@ import { isDeepStrictEqual } from "node:util";
 import { isEmpty, parseState } from "../../../config/pulumi/state";
 import { refuseMisreadValues } from "../../../config/rewriteGuard";
 import { shellWord } from "../../base/terminal/shell";
-import { isAuthentic, passphrasesOf } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
-import { removeStaleLocks } from "./locks";
-import { projectName, stackFileOf } from "../../stack/project/pulumiFiles";
 import type { StackContext } from "../../stack/context";
+import { projectName, stackFileOf } from "../../stack/project/pulumiFiles";
 import { sheetSources, storedSheet } from "../sheet/sheet";
+import { isAuthentic, passphrasesOf } from "./authentication";
 import { type Destinations, destinationsOf } from "./destinations";
-import type { StateBackupSettings } from "./settings";
+import { removeStaleLocks } from "./locks";
 import {
   type BackupChoice,
   readBackup,
   requireRestorable,
   selectStateBackup,
 } from "./selectBackup";
+import type { StateBackupSettings } from "./settings";
 import { restoreFilesBeside, restoreStackFile, secretsProviderOf } from "./stackFile";
 import { comparableState } from "./state";
 

@@ -1,10 +1,10 @@
 import { parseState, pendingOperations } from "../../../config/pulumi/state";
 import { isOlder } from "../../../config/versions";
+import { checksumOf } from "../../base/files/checksum";
 import { shellWord } from "../../base/terminal/shell";
+import { BackupError } from "../../stack/bucket/backupError";
 import { type Archive, readArchive } from "./archive";
 import { isAuthentic, type OwnerKeys } from "./authentication";
-import { BackupError } from "../../stack/bucket/backupError";
-import { checksumOf } from "../../base/files/checksum";
 import { type Destinations, listBackups, type ListedBackup } from "./destinations";
 import { decrypt, WrongIdentityError } from "./encryption";
 import type { StoredBackup } from "./remote";

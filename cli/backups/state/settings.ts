@@ -3,9 +3,9 @@ import path from "node:path";
 import { z } from "zod";
 import { expectedValue } from "../../../config/expectedValue";
 import { isRecord } from "../../../config/values";
-import { identityFile } from "../../stack/passphrase";
 import { readYaml, schemaProblems, type YamlFile } from "../../base/files/yamlFile";
 import { BackupSettingsError } from "../../stack/bucket/backupError";
+import { identityFile } from "../../stack/passphrase";
 import { isRecipient } from "./encryption";
 import { recipientOf } from "./identity";
 

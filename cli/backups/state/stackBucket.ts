@@ -9,12 +9,12 @@ import { fullKey } from "../../../config/stackKeys";
 import { stackNames } from "../../../config/stackNames";
 import { parseStackFile } from "../../../config/stackText";
 import { valueAt } from "../../../config/values";
-import { saltOfStackFile } from "../../stack/passphrase";
-import { passphrasesOf, matchingPassphrase } from "./authentication";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { KeyedFolder } from "../../stack/bucket/bucket";
 import type { StackContext } from "../../stack/context";
+import { saltOfStackFile } from "../../stack/passphrase";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
+import { passphrasesOf, matchingPassphrase } from "./authentication";
 
 type BucketSource = Pick<StackContext, "directory" | "stack" | "secrets">;
 

@@ -3,10 +3,10 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { staysInside } from "../../../config/projectFile";
 import { decodeText, parseYaml } from "../../../config/yamlText";
-import type { Archive } from "./archive";
 import { BackupError } from "../../stack/bucket/backupError";
-import { stackFileOf } from "../../stack/project/pulumiFiles";
 import type { StackContext } from "../../stack/context";
+import { stackFileOf } from "../../stack/project/pulumiFiles";
+import type { Archive } from "./archive";
 
 /** Keys of a stack file that determine how its secrets are encrypted. */
 const encryptionKeys = ["encryptionsalt", "secretsprovider", "encryptedkey"];

@@ -1,6 +1,6 @@
-import { type Archive, readArchive, writeArchive } from "./archive";
-import { BackupError } from "../../stack/bucket/backupError";
 import { checksumOf } from "../../base/files/checksum";
+import { BackupError } from "../../stack/bucket/backupError";
+import { type Archive, readArchive, writeArchive } from "./archive";
 import type { Destination } from "./destinations";
 import { decrypt, encrypt } from "./encryption";
 import { objectPath, unverifiedPath } from "./objectName";

@@ -7,10 +7,10 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
-import type { Backup } from "../data/holder";
-import { withOldSnapshots } from "../server/oldRepository";
 import type { Application } from "../../stack/cluster/application";
 import { type JobStep, runStep } from "../../stack/cluster/job";
+import type { Backup } from "../data/holder";
+import { withOldSnapshots } from "../server/oldRepository";
 
 export const bucketFix =
   "check the bucket's setting, hybrid:backupAccessKeyId and hybrid:backupSecretKey. 'hybrid doctor' reports a failing bucket and damaged backups. The lock of an interrupted run expires after 30 minutes";

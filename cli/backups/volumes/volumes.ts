@@ -6,6 +6,11 @@ import {
 } from "../../../components/apps/backupScripts";
 import { volumeName } from "../../../components/apps/names";
 import { type Json, mergeJson, objectAt, objectsAt } from "../../../config/json";
+import { printable } from "../../base/terminal/printable";
+import { Application, type ClusterWork } from "../../stack/cluster/application";
+import { isVolumeBackup } from "../../stack/cluster/cronJob";
+import { claimsOfCronJob, runStep, type JobStep } from "../../stack/cluster/job";
+import { namespaceOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import type {
   Backup,
@@ -16,13 +21,8 @@ import type {
   RestoreRequest,
 } from "../data/holder";
 import { withScratchVolume } from "../data/scratchVolume";
-import { fetchOldSnapshot } from "../server/oldRepository";
-import { namespaceOf } from "../../stack/cluster/objects";
-import { printable } from "../../base/terminal/printable";
-import { Application, type ClusterWork } from "../../stack/cluster/application";
-import { isVolumeBackup } from "../../stack/cluster/cronJob";
-import { claimsOfCronJob, runStep, type JobStep } from "../../stack/cluster/job";
 import { Workloads } from "../data/workloads";
+import { fetchOldSnapshot } from "../server/oldRepository";
 import { bucketFix, listSnapshots, saveSnapshot } from "./snapshots";
 
 /* The volumes of an application. Its CronJobs `backup` and `restore` are the templates of all Jobs. */

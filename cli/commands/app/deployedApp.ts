@@ -6,9 +6,9 @@ import { nearest } from "../../../config/nearest";
 import { knativeServiceName, servingApi } from "../../../config/planning/scaleToZero";
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
-import { namesIn } from "../../stack/stackEntries";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Invocation } from "../../stack/command";
+import { namesIn } from "../../stack/stackEntries";
 
 /* An application as the cluster has it. So the commands also serve one in TypeScript, and need no valid stack file. */
 

@@ -3,8 +3,8 @@ import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { queueProxy } from "../../../config/planning/scaleToZero";
 import { NotYet } from "../../base/wait";
-import type { StackContext } from "../../stack/context";
 import { nodeNameOf } from "../../stack/cluster/objects";
+import type { StackContext } from "../../stack/context";
 import {
   type ContainerRun,
   failureOf,

@@ -1,8 +1,8 @@
-import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { nameOf } from "../../stack/cluster/objects";
-import type { Terminal } from "../../base/terminal/terminal";
 import { printable } from "../../base/terminal/printable";
+import type { Terminal } from "../../base/terminal/terminal";
+import { nameOf } from "../../stack/cluster/objects";
+import type { Invocation } from "../../stack/command";
 import { containersNamed, type PodContainer } from "./containers";
 import { findApp, withoutPod } from "./deployedApp";
 import { sinceOf, tailOf } from "./logOptions";

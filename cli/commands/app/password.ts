@@ -4,12 +4,12 @@ import { resolvedAppsOf } from "../../../config/apps/resolved";
 import type { PlannedAccount } from "../../../config/features/plan";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { entryOf, factsOf } from "../../../config/planning/readyMadeSettings";
-import { formatValue } from "../../../config/problem";
 import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
+import { formatValue } from "../../../config/problem";
 import type { Settings } from "../../../config/schema";
+import { table } from "../../base/terminal/table";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Invocation } from "../../stack/command";
-import { table } from "../../base/terminal/table";
 
 /** How the owner gets into an application. */
 export interface FirstLogin {

@@ -8,11 +8,11 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
-import type { Invocation } from "../../stack/command";
-import { entryName, stackEntries } from "../../stack/stackEntries";
-import { isActive, nameOf } from "../../stack/cluster/objects";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
+import { isActive, nameOf } from "../../stack/cluster/objects";
+import type { Invocation } from "../../stack/command";
+import { entryName, stackEntries } from "../../stack/stackEntries";
 import { failureOf, runsOf } from "./containerLog";
 import { containersIn, containerObstacle, type PodContainer } from "./containers";
 import {

@@ -1,10 +1,10 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { externalProxy } from "../../../config/apps/external";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
-import type { Invocation } from "../../stack/command";
-import { isActive, nameOf } from "../../stack/cluster/objects";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
+import { isActive, nameOf } from "../../stack/cluster/objects";
+import type { Invocation } from "../../stack/command";
 import { isBrokenExec } from "./brokenExec";
 import { containersIn, containersNamed, containerObstacle, type PodContainer } from "./containers";
 import { type DeployedApp, findApp, podsOfApp, withoutPod } from "./deployedApp";

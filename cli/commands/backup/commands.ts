@@ -1,11 +1,11 @@
-import { exitCodes } from "../../base/command/exitCodes";
-import type { Invocation } from "../../stack/command";
 import { failedOf, forEachHolder, type HolderOutcome, ownersOf } from "../../backups/data/each";
 import { gapLines, notDeployed } from "../../backups/data/gaps";
-import { listDocument, listScreen } from "./list";
-import type { Scope } from "./scope";
 import { takeBackups, testBackups } from "../../backups/data/take";
 import { titleOf } from "../../backups/data/text";
+import { exitCodes } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
+import { listDocument, listScreen } from "./list";
+import type { Scope } from "./scope";
 
 /* What `hybrid backup` and `hybrid backups` print, and their exit codes. */
 

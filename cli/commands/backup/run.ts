@@ -1,13 +1,13 @@
 import { messageOf } from "../../../config/messageOf";
-import type { Invocation } from "../../stack/command";
-import { UsageError } from "../../base/command/exitCodes";
-import { extended } from "../../stack/context";
-import { wantedOf } from "../../stack/wantedSettings";
 import { backupContext, deployedSettings } from "../../backups/data/context";
 import type { HolderSearch } from "../../backups/data/holder";
+import { state } from "../../backups/data/state";
+import { UsageError } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
+import { extended } from "../../stack/context";
+import { wantedOf } from "../../stack/wantedSettings";
 import { backUpScope, listScope, testScope } from "./commands";
 import { type Scope, scopeOf } from "./scope";
-import { state } from "../../backups/data/state";
 
 /** The data that the arguments name. If the cluster does not answer, that is only the state. */
 async function namedScope(invocation: Invocation): Promise<Scope> {

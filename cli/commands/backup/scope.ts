@@ -1,11 +1,11 @@
+import { appsIn } from "../../../config/apps/resolved";
 import { nearest } from "../../../config/nearest";
 import { formatValue } from "../../../config/problem";
-import { appsIn } from "../../../config/apps/resolved";
-import { UsageError } from "../../base/command/exitCodes";
 import { ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf } from "../../backups/data/gaps";
 import type { BackupContext } from "../../backups/data/holder";
 import { type FoundHolders, findHolders } from "../../backups/data/searches";
+import { UsageError } from "../../base/command/exitCodes";
 
 /** What a command works on. */
 export interface Scope extends FoundHolders {

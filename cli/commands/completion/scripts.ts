@@ -1,5 +1,5 @@
-import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
 import { completeWord } from "./definition";
 
 /*

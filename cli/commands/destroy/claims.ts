@@ -1,6 +1,6 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import type { StackContext } from "../../stack/context";
 import type { Claim } from "../../deploy/removal/record";
+import type { StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
 
 /** The claims that the program has created. The UID of a claim names its disk, and no other cluster has it. */

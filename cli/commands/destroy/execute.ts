@@ -1,9 +1,11 @@
 import { messageOf } from "../../../config/messageOf";
 import { resourceType } from "../../../config/resourceTypes";
 import { isTransient, NotYet } from "../../base/wait";
-import type { StackContext } from "../../stack/context";
-import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import type { Accounts } from "../../deploy/removal/accounts";
+import { without } from "../../deploy/removal/stateEdits";
+import type { StackContext } from "../../stack/context";
+import { isOfProgram, isReal, referenceOf, type Resource } from "../../stack/state/resources";
+import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import {
   deleteVolume,
   type HetznerObjects,
@@ -14,8 +16,6 @@ import {
 } from "./hetzner";
 import { inventoryOf } from "./inventory";
 import type { DestroyPlan } from "./plan";
-import { isOfProgram, isReal, referenceOf, type Resource } from "../../stack/state/resources";
-import { without } from "../../deploy/removal/stateEdits";
 
 /* The steps after the confirmation. Each of them can be repeated. */
 

@@ -1,13 +1,13 @@
 import { messageOf } from "../../../config/messageOf";
 import type { Site } from "../../../config/schema";
-import { tokenRunbook } from "../../stack/vendors/rejectedToken";
 import type { Account, Accounts } from "../../deploy/removal/accounts";
-import { type HetznerObjects, hetznerObjects, hetznerTokenFault } from "./hetzner";
 import {
   type ProxmoxObjects,
   proxmoxObjects,
   proxmoxTokenFault,
 } from "../../deploy/removal/proxmox";
+import { tokenRunbook } from "../../stack/vendors/rejectedToken";
+import { type HetznerObjects, hetznerObjects, hetznerTokenFault } from "./hetzner";
 
 /** What the vendors have. A site is absent if it was not asked. */
 export interface Inventory {

@@ -1,9 +1,6 @@
 import { numberAt, objectsAt, textAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Accounts } from "../../deploy/removal/accounts";
-import { claimOfDisk, claimOfHetznerVolume } from "./claims";
-import type { HetznerAddress, Server, Volume } from "./hetzner";
-import type { Inventory } from "./inventory";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../deploy/removal/record";
 import {
@@ -14,6 +11,9 @@ import {
   resourceNameOf,
   type Resource,
 } from "../../stack/state/resources";
+import { claimOfDisk, claimOfHetznerVolume } from "./claims";
+import type { HetznerAddress, Server, Volume } from "./hetzner";
+import type { Inventory } from "./inventory";
 
 export type Claimed<T> = T & { readonly claim: string };
 

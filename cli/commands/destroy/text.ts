@@ -9,8 +9,6 @@ import type { Settings } from "../../../config/schema";
 import { backupJobs } from "../../backups/jobs";
 import { printable } from "../../base/terminal/printable";
 import { table } from "../../base/terminal/table";
-import type { Inventory } from "./inventory";
-import type { DestroyPlan } from "./plan";
 import {
   inputsOf,
   isOfProgram,
@@ -20,6 +18,8 @@ import {
   outputsOf,
   type Resource,
 } from "../../stack/state/resources";
+import type { Inventory } from "./inventory";
+import type { DestroyPlan } from "./plan";
 
 type Row = readonly string[];
 

@@ -1,11 +1,11 @@
 import { nearest } from "../../../config/nearest";
-import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import type { Check } from "../../health/checks/check";
-import { checksFor, coreChecks } from "../../health/doctor";
-import { formatJson, formatText } from "../../health/checks/report";
 import { maskSecrets } from "../../base/terminal/printable";
+import type { Check } from "../../health/checks/check";
+import { formatJson, formatText } from "../../health/checks/report";
 import { exitCode, runChecks } from "../../health/checks/runChecks";
+import { checksFor, coreChecks } from "../../health/doctor";
+import type { Invocation } from "../../stack/command";
 
 interface Options {
   readonly json: boolean;

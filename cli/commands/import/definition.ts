@@ -1,5 +1,5 @@
-import { defineCommand } from "../../stack/command";
 import { stackOption, yesOption } from "../../base/command/options";
+import { defineCommand } from "../../stack/command";
 
 export const importCommand = defineCommand({
   name: "import",

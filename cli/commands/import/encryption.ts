@@ -4,8 +4,8 @@ import path from "node:path";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import type { ParsedStackFile } from "../../../config/stackText";
 import { parseYaml } from "../../../config/yamlText";
-import type { StackContext } from "../../stack/context";
 import { UsageError } from "../../base/command/exitCodes";
+import type { StackContext } from "../../stack/context";
 
 type Context = Pick<StackContext, "stack" | "interruption" | "prepare" | "pulumi">;
 type Values = ReadonlyMap<string, string>;

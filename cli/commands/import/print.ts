@@ -3,11 +3,11 @@ import { marksIn } from "../../../config/checks/markedValues";
 import { programSecret } from "../../../config/planning/appNames";
 import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { isRecord } from "../../../config/values";
+import { indentedLines } from "../../stack/project/stackEdit";
 import { defaultLimitMiB } from "./container";
 import { membersOf } from "./pods";
 import type { ImportedApp, Translation } from "./translate";
 import { withUnsetNames } from "./variables";
-import { indentedLines } from "../../stack/project/stackEdit";
 
 /** A name from the compose file cannot end the comment, or control the terminal. */
 const comment = (text: string): string =>

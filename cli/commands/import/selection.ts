@@ -1,6 +1,6 @@
+import { formatValue } from "../../../config/problem";
 import { textOrEmpty } from "../../../config/values";
 import { UsageError } from "../../base/command/exitCodes";
-import { formatValue } from "../../../config/problem";
 import type { ComposeFile, Entries } from "./composeFile";
 import { sharesVolume } from "./pods";
 import { endsTls, isBackend, isGluetun, isProxy, isWebServer, omissionOf } from "./roles";

@@ -7,13 +7,13 @@ import { type ParsedStackFile, parseStackFile } from "../../../config/stackText"
 import { textOrEmpty, valueAt } from "../../../config/values";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
-import type { StackContext } from "../../stack/context";
-import { selectStack } from "../../stack/selectStack";
 import { writeAtomically } from "../../base/files/atomicFile";
+import type { StackContext } from "../../stack/context";
+import { withAdditions } from "../../stack/project/stackEdit";
+import { selectStack } from "../../stack/selectStack";
 import { encrypted } from "./encryption";
 import { compact, entryListLines, remarkLines } from "./print";
 import { asList } from "./service";
-import { withAdditions } from "../../stack/project/stackEdit";
 import type { Translation } from "./translate";
 
 /** The values of each key `config` below a value. */

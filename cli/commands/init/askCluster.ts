@@ -1,7 +1,7 @@
+import type { Interview } from "../../deploy/interview/interview";
 import type { StackContext } from "../../stack/context";
 import { askDns } from "./dns";
 import { askHomeSite } from "./homeSite";
-import type { Interview } from "../../deploy/interview/interview";
 import { askNames, nameCluster } from "./names";
 import type { StackDocument } from "./stackDocument";
 import { askTrialVps, askVpsSite } from "./vpsSite";

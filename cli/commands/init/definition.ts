@@ -1,5 +1,5 @@
-import { defineCommand } from "../../stack/command";
 import { questions } from "../../deploy/interview/questions";
+import { defineCommand } from "../../stack/command";
 
 export const initCommand = defineCommand({
   name: "init",

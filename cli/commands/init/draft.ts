@@ -2,13 +2,13 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
-import { UsageError } from "../../base/command/exitCodes";
-import { keysFolder } from "../../stack/passphrase";
-import type { Memory } from "../../deploy/interview/interview";
 import { findPassphrase, generatePassphrase, type Passphrase } from "../../backups/keys";
-import { createKeysFolder, privateMode } from "../../stack/keysFolder";
+import { UsageError } from "../../base/command/exitCodes";
 import { replaceFile } from "../../base/files/newFile";
+import type { Memory } from "../../deploy/interview/interview";
 import { type QuestionKey, questions } from "../../deploy/interview/questions";
+import { createKeysFolder, privateMode } from "../../stack/keysFolder";
+import { keysFolder } from "../../stack/passphrase";
 
 const suffix = ".unfinished.json";
 

@@ -6,10 +6,10 @@ import { ipv4, ipv4Cidr } from "../../../config/formats";
 import { formatValue } from "../../../config/problem";
 import { settingsSchema } from "../../../config/schema";
 import { UnavailableError } from "../../base/unavailableError";
-import type { ClusterResource, HostInterface, Proxmox } from "../../stack/vendors/proxmox";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
-import { answers, consecutive, freeAddresses, ownAddresses } from "./freeAddresses";
 import type { Interview } from "../../deploy/interview/interview";
+import type { ClusterResource, HostInterface, Proxmox } from "../../stack/vendors/proxmox";
+import { answers, consecutive, freeAddresses, ownAddresses } from "./freeAddresses";
 
 export interface HomeNetwork {
   readonly bridge: string;

@@ -1,11 +1,11 @@
-import { UnavailableError } from "../../base/unavailableError";
-import { haPrivilege } from "../../health/doctor/proxmoxToken";
-import type { ClusterResource, Datastore, Proxmox } from "../../stack/vendors/proxmox";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Choice } from "../../base/terminal/dialog";
-import { askAddresses, askHomeNetwork, clusterNetworksBeside } from "./homeNetwork";
+import { UnavailableError } from "../../base/unavailableError";
 import type { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, requirePrivileges } from "../../deploy/interview/proxmoxAccount";
+import { haPrivilege } from "../../health/doctor/proxmoxToken";
+import type { ClusterResource, Datastore, Proxmox } from "../../stack/vendors/proxmox";
+import { askAddresses, askHomeNetwork, clusterNetworksBeside } from "./homeNetwork";
 import type { StackDocument } from "./stackDocument";
 import { fittedSizes, lackingMiB } from "./vmSizes";
 

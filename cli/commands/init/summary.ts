@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { linuxProblem } from "../../base/lab/linux";
-import { identityFile, keysFolder } from "../../stack/passphrase";
 import { type Backend, describeBackend } from "../../deploy/interview/backend";
+import { identityFile, keysFolder } from "../../stack/passphrase";
 
 type Row = readonly [name: string, meaning: string];
 

@@ -7,11 +7,11 @@ import { hetznerPrices } from "../../../config/prices/hetzner";
 import { serverPrice } from "../../../config/prices/lookup";
 import { type ServerType, serverTypes } from "../../../config/serverTypes";
 import { costThresholds } from "../../../policies/engine/costSettings";
-import { publicAddress } from "../../deploy/adminAddress/publicAddress";
 import { UnavailableError } from "../../base/unavailableError";
-import type { Hetzner, ServerOffer } from "../../stack/vendors/hetzner";
+import { publicAddress } from "../../deploy/adminAddress/publicAddress";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
+import type { Hetzner, ServerOffer } from "../../stack/vendors/hetzner";
 import type { StackDocument } from "./stackDocument";
 
 const locations: Readonly<Record<string, string>> = {

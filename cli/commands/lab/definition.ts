@@ -1,5 +1,5 @@
-import { defineCommand } from "../../stack/command";
 import { stackOption, verboseOption } from "../../base/command/options";
+import { defineCommand } from "../../stack/command";
 
 export const labCommand = defineCommand({
   name: "lab",

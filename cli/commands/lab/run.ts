@@ -1,9 +1,9 @@
 import { readStackFile } from "../../../config/stackFile";
-import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
-import { labStack, selectStack } from "../../stack/selectStack";
 import { startLabProgram } from "../../base/lab/labProgram";
 import { requireLinux } from "../../base/lab/linux";
+import type { Invocation } from "../../stack/command";
+import { labStack, selectStack } from "../../stack/selectStack";
 
 interface Options {
   readonly stack: string | undefined;

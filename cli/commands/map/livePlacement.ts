@@ -5,10 +5,11 @@ import { vaultNamespace } from "../../../components/vault/names";
 import { isExternal } from "../../../config/apps/external";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
-import { parseQuantity } from "../../../config/quantity";
 import { knativeServiceName } from "../../../config/planning/scaleToZero";
+import { parseQuantity } from "../../../config/quantity";
 import type { Settings } from "../../../config/schema";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { mayRunOn, requestOf, selects } from "../../health/pods/podFit";
 import {
   controllerOf,
   isActive,
@@ -17,7 +18,6 @@ import {
   namespaceOf,
   nodeNameOf,
 } from "../../stack/cluster/objects";
-import { mayRunOn, requestOf, selects } from "../../health/pods/podFit";
 import {
   databaseTitle,
   kindOf,

@@ -1,8 +1,8 @@
 import { registryLogin } from "../../../catalog/registry";
 import { imageNameOf } from "../../../config/apps/imageName";
-import type { StackContext } from "../../stack/context";
-import { once } from "../../base/once";
 import type { RegistryLogin } from "../../base/http/registryClient";
+import { once } from "../../base/once";
+import type { StackContext } from "../../stack/context";
 import type { Pin } from "./pins";
 
 export type Logins = (pullSecret: NonNullable<Pin["pullSecret"]>) => Promise<RegistryLogin>;

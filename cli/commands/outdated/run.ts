@@ -1,8 +1,8 @@
 import { withKeptVersions } from "../../../config/apps/keptVersions";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { formatValue } from "../../../config/problem";
-import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
 import { registryLogins } from "./logins";
 import { lookUp, OfflineError, realRegistries } from "./lookUp";
 import { pinsOf } from "./pins";

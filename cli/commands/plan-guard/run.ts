@@ -1,15 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { decodeText } from "../../../config/stackText";
-import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import { applyOverrides, isRefused, readOverrides } from "../../deploy/guard/overrides";
 import { PlanError } from "../../deploy/guard/planError";
 import { planCost } from "../../deploy/guard/prices";
 import { readPlan } from "../../deploy/guard/readPlan";
-import { requireSamePreview } from "./savedPlan";
 import { summary } from "../../deploy/guard/summary";
 import { clusterOutages, violations } from "../../deploy/guard/violations";
+import type { Invocation } from "../../stack/command";
+import { requireSamePreview } from "./savedPlan";
 
 interface Options {
   readonly overrides: string | undefined;

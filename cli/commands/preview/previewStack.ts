@@ -23,11 +23,11 @@ import {
   offlineEnvironment,
 } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
-import { checkBeforePreview } from "./checks";
+import { shellWord } from "../../base/terminal/shell";
 import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
-import { shellWord } from "../../base/terminal/shell";
 import type { StackContext } from "../../stack/context";
+import { checkBeforePreview } from "./checks";
 
 type Context = Pick<
   StackContext,

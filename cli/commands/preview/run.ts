@@ -1,7 +1,7 @@
 import path from "node:path";
 import { packageDirectory } from "../../../config/root";
-import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
 import { previewRunningStack, offlinePreview } from "./previewStack";
 

@@ -1,7 +1,7 @@
 import type { PulumiCli } from "../../../config/pulumi/cli";
-import type { Unlocked } from "../../stack/state/lock";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
 import type { FindNumber } from "../../deploy/recovery/vendors";
+import type { Unlocked } from "../../stack/state/lock";
 
 /** The stack to recover, in production or in the lab. */
 interface RecoverableStack {

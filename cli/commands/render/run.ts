@@ -1,11 +1,11 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { checkWithEngine } from "../../../config/engineParser";
-import { readStackFile } from "../../../config/stackFile";
 import { hasSite } from "../../../config/planning/topology";
-import type { Invocation } from "../../stack/command";
+import { readStackFile } from "../../../config/stackFile";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
 import { renderedFiles, snapshotCommand } from "../../deploy/render/renderedFiles";
+import type { Invocation } from "../../stack/command";
 
 export async function run(invocation: Invocation): Promise<number> {
   const { directory, stack, terminal } = invocation;

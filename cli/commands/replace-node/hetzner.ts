@@ -2,11 +2,11 @@ import { type Json, textAt, valueAt } from "../../../config/json";
 import { unwrapSecrets } from "../../../config/pulumi/state";
 import type { VpsNodeSettings } from "../../../config/schema";
 import { jsonBody } from "../../base/http/request";
-import { setSecretCommand } from "../../stack/secrets";
-import { waitForNodes } from "../../deploy/nodes/health";
 import type { NodeContext } from "../../deploy/nodes/context";
-import type { DeployedNode } from "../../stack/cluster/fromState";
+import { waitForNodes } from "../../deploy/nodes/health";
 import { machineOf } from "../../deploy/nodes/machine";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import { setSecretCommand } from "../../stack/secrets";
 import { tokenRunbook } from "../../stack/vendors/rejectedToken";
 
 /** An address that Hetzner has created with a server is deleted with it, unless its auto delete is off. */

@@ -1,8 +1,7 @@
 import { type ClusterStatus, clusterStatus } from "../../../components/gate/clusterStatus";
 import { topologyOf } from "../../../config/planning/topology";
-import { healthProblems } from "../../deploy/nodes/health";
-import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
+import { healthProblems } from "../../deploy/nodes/health";
 import { isResponding } from "../../deploy/nodes/liveness";
 import {
   describeVolume,
@@ -10,6 +9,7 @@ import {
   type LocalVolume,
   localVolumes,
 } from "../../deploy/nodes/volumes";
+import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { ReplaceOptions } from "./switches";
 
 /** A node before its replacement, and the rest of its cluster. */

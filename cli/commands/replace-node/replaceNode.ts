@@ -1,6 +1,8 @@
 import { messageOf } from "../../../config/messageOf";
 import { nearest } from "../../../config/nearest";
 import { replaceVariable } from "../../../config/replaceRun";
+import type { NodeContext } from "../../deploy/nodes/context";
+import { machineIdentity, pulumiOptions } from "../../deploy/nodes/machine";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import {
   deployNodes,
@@ -8,13 +10,14 @@ import {
   pulumiOf,
   unlockStack,
 } from "../../deploy/nodes/programs";
-import type { DeployedNode } from "../../stack/cluster/fromState";
-import type { NodeContext } from "../../deploy/nodes/context";
+import { createRecord, deleteRecord, recordedIdentity } from "../../deploy/nodes/replacementRecord";
 import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import { extended } from "../../stack/context";
 import { namedVersions } from "../../stack/state/clusterVersions";
+import { rejectedTokens } from "../../stack/vendors/rejectedToken";
 import { hetznerRefusals } from "./hetzner";
-import { machineIdentity, pulumiOptions } from "../../deploy/nodes/machine";
 import {
   addressAfter,
   describePlan,
@@ -23,12 +26,9 @@ import {
   refusals,
   shapeRefusals,
 } from "./plan";
-import { createRecord, deleteRecord, recordedIdentity } from "../../deploy/nodes/replacementRecord";
-import { rejectedTokens } from "../../stack/vendors/rejectedToken";
 import { awaitNewNode, retire } from "./steps";
-import { schematicRefusals, versionRefusals } from "./versions";
-import { extended } from "../../stack/context";
 import type { ReplaceOptions } from "./switches";
+import { schematicRefusals, versionRefusals } from "./versions";
 
 /** The program accepts changes of this node that a running node cannot take. */
 const replacing = ({ name }: DeployedNode): ProgramOptions => ({

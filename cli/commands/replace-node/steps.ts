@@ -1,6 +1,7 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
 import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { drain, uncordon } from "../../deploy/nodes/drain";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";
 import {
@@ -10,15 +11,14 @@ import {
   podProblems,
   waitForNodes,
 } from "../../deploy/nodes/health";
-import { ignoreMissing } from "../../stack/cluster/cluster";
-import { nodeNameOf } from "../../stack/cluster/objects";
-import { kubectl, talosctl } from "../../deploy/nodes/programs";
-import type { DeployedNode } from "../../stack/cluster/fromState";
-import type { NodeContext } from "../../deploy/nodes/context";
-import { prepareServerDeletion } from "./hetzner";
 import { heartbeatOf, runsTalos } from "../../deploy/nodes/liveness";
-import { type ReplacementPlan, volumesOn } from "./plan";
+import { kubectl, talosctl } from "../../deploy/nodes/programs";
 import { describeVolume, isReplica } from "../../deploy/nodes/volumes";
+import { ignoreMissing } from "../../stack/cluster/cluster";
+import type { DeployedNode } from "../../stack/cluster/fromState";
+import { nodeNameOf } from "../../stack/cluster/objects";
+import { prepareServerDeletion } from "./hetzner";
+import { type ReplacementPlan, volumesOn } from "./plan";
 
 async function removePods(
   context: NodeContext,

@@ -2,11 +2,11 @@ import { imageKind } from "../../../components/schematic";
 import { configuredInstaller, nodeInstaller } from "../../../components/talos/installer";
 import { deployedVersions, versionKeys } from "../../../config/deployedVersions";
 import { schematicIdOf, shortSchematic } from "../../../config/schematicId";
-import { configurationUrn } from "../../deploy/nodes/health";
-import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
+import { configurationUrn } from "../../deploy/nodes/health";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
 import type { UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
+import type { DeployedNode } from "../../stack/cluster/fromState";
 
 /**
  * A new node gets the versions of the stack file, so it would be upgraded without the checks of an upgrade.

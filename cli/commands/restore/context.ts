@@ -4,15 +4,15 @@ import { ageKey, ageKeyPair } from "../../../config/backups/ageIdentity";
 import { deriveKey } from "../../../config/keys/derive";
 import { keyNumberOf } from "../../../config/keys/keyNumbers";
 import { seedIn } from "../../../config/keys/seed";
-import { maximumTime, parseTime } from "../../base/time";
-import type { Invocation } from "../../stack/command";
+import type { BucketContext } from "../../backups/loss/loss";
 import { UsageError } from "../../base/command/exitCodes";
-import type { Resource } from "../../stack/state/resources";
-import { logFileOf } from "../../stack/state/runEngine";
-import { extended, type StackContext } from "../../stack/context";
+import { maximumTime, parseTime } from "../../base/time";
 import { type NodeContext, openNodes } from "../../deploy/nodes/context";
 import { indented, type UpContext } from "../../deploy/up/context";
-import type { BucketContext } from "../../backups/loss/loss";
+import type { Invocation } from "../../stack/command";
+import { extended, type StackContext } from "../../stack/context";
+import type { Resource } from "../../stack/state/resources";
+import { logFileOf } from "../../stack/state/runEngine";
 
 export type RestoreInvocation = Invocation<{
   readonly stack: string | undefined;

@@ -1,6 +1,6 @@
-import { defineCommand } from "../../stack/command";
 import { stackOption, verboseOption, yesOption } from "../../base/command/options";
 import { questions } from "../../deploy/interview/questions";
+import { defineCommand } from "../../stack/command";
 
 export const restoreCommand = defineCommand({
   name: "restore",

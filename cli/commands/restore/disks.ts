@@ -3,9 +3,9 @@ import { proxmoxStorageClass } from "../../../components/platform/proxmoxCsiValu
 import { type Json, type JsonObject, textAt, valueAt } from "../../../config/json";
 import { homeRegion } from "../../../config/nodeLabels";
 import type { Site } from "../../../config/schema";
-import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
-import { localVolumes } from "../../deploy/nodes/volumes";
 import type { Loss } from "../../backups/loss/loss";
+import { localVolumes } from "../../deploy/nodes/volumes";
+import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Views } from "./vendors";
 
 /* Which claims have lost their disks. The CSI drivers name a disk after its PersistentVolume. */

@@ -1,6 +1,7 @@
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import { resourceType } from "../../../config/resourceTypes";
 import { checksumOf } from "../../base/files/checksum";
+import { without } from "../../deploy/removal/stateEdits";
 import {
   fatesOf,
   isAt,
@@ -9,7 +10,6 @@ import {
   resourceNameOf,
   type Resource,
 } from "../../stack/state/resources";
-import { without } from "../../deploy/removal/stateEdits";
 import type { Views } from "./vendors";
 import { isListed, type Verdict } from "./verdict";
 

@@ -4,9 +4,9 @@ import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
 import type { Plan, PlannedResource } from "../../deploy/guard/plan";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
-import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import { guardPlan } from "../../deploy/up/guard";
 import { previewDeployment, refreshMovedVms } from "../../deploy/up/preview";
+import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import type { RestoreRun } from "./context";
 
 const containers: readonly string[] = [

@@ -1,11 +1,11 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
-import { waitForNodes } from "../../deploy/nodes/health";
-import { ignoreMissing } from "../../stack/cluster/cluster";
-import { nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
-import { talosctl } from "../../deploy/nodes/programs";
 import type { NodeContext } from "../../deploy/nodes/context";
+import { waitForNodes } from "../../deploy/nodes/health";
 import { runsTalos } from "../../deploy/nodes/liveness";
 import { machineOf } from "../../deploy/nodes/machine";
+import { talosctl } from "../../deploy/nodes/programs";
+import { ignoreMissing } from "../../stack/cluster/cluster";
+import { nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
 
 async function removeMember(context: NodeContext, name: string): Promise<void> {
   await waitForNodes(context, "etcd", async () => {

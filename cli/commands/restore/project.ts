@@ -2,19 +2,19 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { program } from "../../../config/root";
 import { stackNames } from "../../../config/stackNames";
+import { readSheet } from "../../backups/sheet/readSheet";
+import { sheetFile } from "../../backups/sheet/sheet";
 import {
   fetchArchive,
   finishFetch,
   writeFetchedProject,
   writeKeys,
 } from "../../backups/state/fetchProject";
-import { maximumTime } from "../../base/time";
 import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";
-import { selectStack } from "../../stack/selectStack";
 import { replaceFile } from "../../base/files/newFile";
-import { readSheet } from "../../backups/sheet/readSheet";
-import { sheetFile } from "../../backups/sheet/sheet";
+import { maximumTime } from "../../base/time";
+import { selectStack } from "../../stack/selectStack";
 import type { RestoreInvocation } from "./context";
 
 /** It exists from the first file of a backup until its packages are installed. */

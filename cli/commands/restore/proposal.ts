@@ -3,13 +3,13 @@ import type { Change } from "../../../config/fix";
 import { locationOf } from "../../../config/nodeLabels";
 import { hostOf } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
-import { billOf } from "../../deploy/cost/monthlyCost";
+import type { RestoreJournal } from "../../backups/loss/journal";
 import { table } from "../../base/terminal/table";
+import { billOf } from "../../deploy/cost/monthlyCost";
 import { indented } from "../../deploy/up/context";
 import { needsSnapshot } from "../../deploy/up/snapshot";
 import type { RestoreRun } from "./context";
 import { recoveryText } from "./data/text";
-import type { RestoreJournal } from "../../backups/loss/journal";
 import { editLines, type StackEdits } from "./stackEdits";
 
 /** What the owner confirms. */

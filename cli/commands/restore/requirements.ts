@@ -5,14 +5,14 @@ import { hasSite } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { serverTypes } from "../../../config/serverTypes";
-import { outputsOf, type Resource } from "../../stack/state/resources";
+import { maskSecrets } from "../../base/terminal/printable";
+import { runChecks } from "../../health/checks/runChecks";
 import { bucket } from "../../health/doctor/bucket";
 import { hetznerTokens } from "../../health/doctor/hetznerTokens";
 import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
 import { proxmoxToken } from "../../health/doctor/proxmoxToken";
 import { secretsSet } from "../../health/doctor/secretsSet";
-import { maskSecrets } from "../../base/terminal/printable";
-import { runChecks } from "../../health/checks/runChecks";
+import { outputsOf, type Resource } from "../../stack/state/resources";
 import type { RestoreRun } from "./context";
 import type { Views } from "./vendors";
 

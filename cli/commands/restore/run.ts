@@ -1,13 +1,14 @@
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
 import { stackNames } from "../../../config/stackNames";
+import { readJournal, writeJournal } from "../../backups/loss/journal";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { labStack } from "../../stack/selectStack";
-import { writeCredentials } from "../../stack/cluster/credentials";
 import { findProject } from "../../deploy/interview/project";
 import { printStatus } from "../../health/status/printStatus";
-import { wantedOf } from "../../stack/wantedSettings";
+import { writeCredentials } from "../../stack/cluster/credentials";
 import { extended } from "../../stack/context";
+import { labStack } from "../../stack/selectStack";
+import { wantedOf } from "../../stack/wantedSettings";
 import {
   invocationAt,
   openStack,
@@ -17,7 +18,6 @@ import {
 } from "./context";
 import { recoveryText } from "./data/text";
 import { carryOut } from "./execute";
-import { readJournal, writeJournal } from "../../backups/loss/journal";
 import { proposeMove } from "./move/move";
 import { continueInProject, ensureProject } from "./project";
 import { proposalText } from "./proposal";

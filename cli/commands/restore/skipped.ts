@@ -1,6 +1,6 @@
 import { formatValue } from "../../../config/problem";
-import { UsageError } from "../../base/command/exitCodes";
 import type { Recovery } from "../../backups/loss/record";
+import { UsageError } from "../../base/command/exitCodes";
 
 /** Checks `--skip` before anything changes. @returns a line of the plan for each name @throws UsageError */
 export function checkSkipped(

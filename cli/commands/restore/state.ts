@@ -4,24 +4,24 @@ import { messageOf } from "../../../config/messageOf";
 import { type PulumiError, withFix } from "../../../config/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../../config/pulumi/state";
 import { decodeText } from "../../../config/yamlText";
+import { readJournal } from "../../backups/loss/journal";
+import { storedSheet } from "../../backups/sheet/sheet";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
-import { projectName } from "../../stack/project/pulumiFiles";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
-import { maximumTime } from "../../base/time";
-import { storedSheet } from "../../backups/sheet/sheet";
 import { readBackup, selectStateBackup } from "../../backups/state/selectBackup";
 import { hasSettings } from "../../backups/state/settings";
 import { hasBucket } from "../../backups/state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
+import { maximumTime } from "../../base/time";
 import { askBackend, hasBackend } from "../../deploy/interview/backend";
 import { Interview } from "../../deploy/interview/interview";
-import { removeCorruptAttributes } from "../../stack/state/lock";
 import { kubernetesAuthority } from "../../deploy/recovery/machineSecrets";
 import { identityFile } from "../../stack/passphrase";
+import { projectName } from "../../stack/project/pulumiFiles";
+import { removeCorruptAttributes } from "../../stack/state/lock";
 import { type RestoreInvocation, type RestoreRun, usePassphrase } from "./context";
-import { readJournal } from "../../backups/loss/journal";
 
 async function logIn({
   directory,

@@ -8,12 +8,16 @@ import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
 import { parseStackFile } from "../../../config/stackText";
 import { features } from "../../../features";
+import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
+import type { Loss } from "../../backups/loss/loss";
+import { RestoreRecord, steps } from "../../backups/loss/record";
 import { addressTowards, isAdmitted, refusalText } from "../../deploy/adminAddress/diagnosis";
 import { recoverAccess, silentServers } from "../../deploy/adminAddress/recover";
-import { refuseDuringDestruction } from "../../deploy/removal/record";
-import { outputsOf, type Resource } from "../../stack/state/resources";
-import { without } from "../../deploy/removal/stateEdits";
 import { runsTalos } from "../../deploy/nodes/liveness";
+import { refuseDuringDestruction } from "../../deploy/removal/record";
+import { without } from "../../deploy/removal/stateEdits";
+import { canAsk } from "../../deploy/up/context";
+import { outputsOf, type Resource } from "../../stack/state/resources";
 import {
   bucketContextOf,
   nodesOf,
@@ -22,13 +26,10 @@ import {
   type RestoreRun,
   timeLimitOf,
 } from "./context";
-import type { Loss } from "../../backups/loss/loss";
 import { planRecovery } from "./data/plan";
-import { RestoreRecord, steps } from "../../backups/loss/record";
 import { disksAfter, withUnfinished } from "./data/secondLoss";
 import { formerStorage, liveStorage } from "./data/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
-import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
 import { endedPrices, type Proposal } from "./proposal";
@@ -44,7 +45,6 @@ import {
   type Verdict,
   verdictOf,
 } from "./verdict";
-import { canAsk } from "../../deploy/up/context";
 
 /** The cluster needs no restore, as far as anybody can tell. */
 export interface NoLoss {

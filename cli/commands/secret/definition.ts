@@ -1,6 +1,6 @@
 import type { GroupDefinition } from "../../base/command/definition";
-import { defineCommand } from "../../stack/command";
 import { jsonOption } from "../../base/command/options";
+import { defineCommand } from "../../stack/command";
 
 export const secretGroup: GroupDefinition = {
   name: "secret",

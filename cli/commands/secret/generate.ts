@@ -1,6 +1,6 @@
 import { fullKey } from "../../../config/stackKeys";
-import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 

@@ -8,9 +8,9 @@ import { fullKey, shortKey } from "../../../config/stackKeys";
 import { coreSections, validate } from "../../../config/validate";
 import { validParts } from "../../../config/validParts";
 import { features } from "../../../features";
-import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { table } from "../../base/terminal/table";
+import type { Invocation } from "../../stack/command";
 import { type SecretState, StackSecrets } from "../../stack/project/stackSecrets";
 
 interface Entry {

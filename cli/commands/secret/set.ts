@@ -5,8 +5,8 @@ import { coreSecrets, type SecretSpec } from "../../../config/secrets";
 import { fullKey, shortKey } from "../../../config/stackKeys";
 import { decodeText } from "../../../config/yamlText";
 import { features } from "../../../features";
-import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 
 type SetInvocation = Invocation<{ readonly fromFile: string | undefined }>;

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { canonicalRoots } from "../../../config/certificates/roots";
 import { decodeText } from "../../../config/yamlText";
+import type { Sheet } from "../../backups/sheet/sheet";
 import {
   authenticationKeyOf,
   passphrasesOf,
@@ -11,11 +12,10 @@ import type { StateSource } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
 import { hybridSource } from "../../backups/state/hybridSource";
-import { saltOfStackFile } from "../../stack/passphrase";
-import { projectName } from "../../stack/project/pulumiFiles";
 import { stateBucketOf } from "../../backups/state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
-import type { Sheet } from "../../backups/sheet/sheet";
+import { saltOfStackFile } from "../../stack/passphrase";
+import { projectName } from "../../stack/project/pulumiFiles";
 
 /** The identity in a file that decrypts the next backups. */
 async function identityIn(file: string, recipients: readonly string[]) {

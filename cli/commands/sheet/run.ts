@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import type { Invocation } from "../../stack/command";
-import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { createKeysFolder, privateMode } from "../../stack/keysFolder";
-import { replaceFile } from "../../base/files/newFile";
-import { identityFile } from "../../stack/passphrase";
-import { collectSheet } from "./collect";
 import { recordSheet } from "../../backups/sheet/record";
 import { formatSheet, sheetFile } from "../../backups/sheet/sheet";
+import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { replaceFile } from "../../base/files/newFile";
+import type { Invocation } from "../../stack/command";
+import { createKeysFolder, privateMode } from "../../stack/keysFolder";
+import { identityFile } from "../../stack/passphrase";
+import { collectSheet } from "./collect";
 
 export async function run(
   invocation: Invocation<{ readonly save: boolean; readonly identity: string | undefined }>,

@@ -1,6 +1,6 @@
 import { hasSite } from "../../../config/planning/topology";
-import type { Invocation } from "../../stack/command";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import type { Invocation } from "../../stack/command";
 import { isAt, isOfProgram } from "../../stack/state/resources";
 import { withChanges } from "../../stack/state/stateEdits";
 

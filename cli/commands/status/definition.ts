@@ -1,5 +1,5 @@
-import { defineCommand } from "../../stack/command";
 import { jsonOption } from "../../base/command/options";
+import { defineCommand } from "../../stack/command";
 
 export const statusCommand = defineCommand({
   name: "status",

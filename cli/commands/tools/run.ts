@@ -1,9 +1,9 @@
 import { messageOf } from "../../../config/messageOf";
-import type { ToolName } from "../../base/tools/recipes";
-import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
 import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";
+import type { ToolName } from "../../base/tools/recipes";
+import type { Invocation } from "../../stack/command";
 
 /** No command of hybrid runs these, so a pipeline goes on without them. */
 const forRunbooks: readonly ToolName[] = ["hcloud", "bao"];

@@ -1,6 +1,6 @@
-import { defineCommand } from "../../stack/command";
 import { verboseOption, yesOption } from "../../base/command/options";
 import { skippable } from "../../deploy/up/skippableChecks";
+import { defineCommand } from "../../stack/command";
 
 export const upCommand = defineCommand({
   name: "up",

@@ -1,15 +1,15 @@
-import type { Invocation } from "../../stack/command";
 import { exitCodes } from "../../base/command/exitCodes";
-import { extended } from "../../stack/context";
-import { labStack } from "../../stack/selectStack";
-import { logFileOf } from "../../stack/state/runEngine";
 import type { UpContext } from "../../deploy/up/context";
 import { deploy } from "../../deploy/up/deploy";
+import { finish } from "../../deploy/up/finish";
 import { waysBackText } from "../../deploy/up/goBack";
 import { prepare } from "../../deploy/up/prepare";
 import { LeftoverError } from "../../deploy/up/temporaryServers";
 import { offerVerification } from "../../deploy/up/verification";
-import { finish } from "../../deploy/up/finish";
+import type { Invocation } from "../../stack/command";
+import { extended } from "../../stack/context";
+import { labStack } from "../../stack/selectStack";
+import { logFileOf } from "../../stack/state/runEngine";
 
 type UpInvocation = Invocation<{
   readonly yes: boolean;

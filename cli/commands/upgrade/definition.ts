@@ -1,5 +1,5 @@
-import { defineCommand } from "../../stack/command";
 import { verboseOption, yesOption } from "../../base/command/options";
+import { defineCommand } from "../../stack/command";
 
 export const upgradeCommand = defineCommand({
   name: "upgrade",

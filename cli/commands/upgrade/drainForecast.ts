@@ -1,4 +1,7 @@
 import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
+import type { NodeContext } from "../../deploy/nodes/context";
+import { isMovablePrimary } from "../../deploy/nodes/postgres";
+import { mayRunOn, requestOf, selects, shortages } from "../../health/pods/podFit";
 import {
   controllerOf,
   isActive,
@@ -9,9 +12,6 @@ import {
   nodeNameOf,
   qualifiedName,
 } from "../../stack/cluster/objects";
-import { isMovablePrimary } from "../../deploy/nodes/postgres";
-import type { NodeContext } from "../../deploy/nodes/context";
-import { mayRunOn, requestOf, selects, shortages } from "../../health/pods/podFit";
 
 /** The objects that decide the result of a drain. */
 export type DrainObjects = Readonly<

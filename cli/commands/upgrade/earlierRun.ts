@@ -3,17 +3,17 @@ import { nodeInstaller } from "../../../components/talos/installer";
 import { versionKeys } from "../../../config/deployedVersions";
 import type { Settings } from "../../../config/schema";
 import { schematicIdOf } from "../../../config/schematicId";
-import { uncordon } from "../../deploy/nodes/drain";
 import type { NodeContext } from "../../deploy/nodes/context";
-import { ignoreMissing } from "../../stack/cluster/cluster";
-import { isDeadLocalProcess } from "../../stack/state/lock";
+import { uncordon } from "../../deploy/nodes/drain";
 import type { Journal, UnfinishedUpgrade } from "../../deploy/nodes/upgradeJournal";
-import { refuseUpgrade } from "./refusals";
 import {
   describeStep,
   type UpgradeStep,
   type UpgradeTarget,
 } from "../../deploy/nodes/upgradeSteps";
+import { ignoreMissing } from "../../stack/cluster/cluster";
+import { isDeadLocalProcess } from "../../stack/state/lock";
+import { refuseUpgrade } from "./refusals";
 
 export const describeTarget = (
   { talosVersion, kubernetesVersion }: UpgradeTarget,

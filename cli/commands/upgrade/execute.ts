@@ -1,5 +1,6 @@
 import { messageOf } from "../../../config/messageOf";
 import { upgradeVariable } from "../../../config/upgradeRun";
+import type { NodeContext } from "../../deploy/nodes/context";
 import {
   afterRestart,
   awaitHealthy,
@@ -7,12 +8,8 @@ import {
   waitForNodes,
 } from "../../deploy/nodes/health";
 import { deployNodes } from "../../deploy/nodes/programs";
-import type { NodeContext } from "../../deploy/nodes/context";
-import { policyPack } from "../../stack/state/runEngine";
-import { forecastDrain, readDrainObjects } from "./drainForecast";
-import type { Journal } from "../../deploy/nodes/upgradeJournal";
-import { kubernetesRollback, upgradeKubernetes } from "./kubernetesStep";
 import { runningVersions } from "../../deploy/nodes/runningVersions";
+import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import {
   describeStep,
   type UpgradeStep,
@@ -20,6 +17,9 @@ import {
   type UpgradeTarget,
   unknownVersions,
 } from "../../deploy/nodes/upgradeSteps";
+import { policyPack } from "../../stack/state/runEngine";
+import { forecastDrain, readDrainObjects } from "./drainForecast";
+import { kubernetesRollback, upgradeKubernetes } from "./kubernetesStep";
 import { talosRollback, upgradeTalos } from "./talosStep";
 
 /** Options of a Pulumi run in which every part has the version of the stack file. */

@@ -2,10 +2,10 @@ import { kubernetesImages } from "../../../catalog/images";
 import { nodeInstaller } from "../../../components/talos/installer";
 import { imageFields } from "../../../components/talos/versions";
 import { messageOf } from "../../../config/messageOf";
-import { talosctl } from "../../deploy/nodes/programs";
-import type { DeployedNode } from "../../stack/cluster/fromState";
 import type { NodeContext } from "../../deploy/nodes/context";
+import { talosctl } from "../../deploy/nodes/programs";
 import { versionKeyOf, type UpgradeStep } from "../../deploy/nodes/upgradeSteps";
+import type { DeployedNode } from "../../stack/cluster/fromState";
 
 async function pullOn(
   context: NodeContext,

@@ -1,4 +1,6 @@
 import { upgradeVariable } from "../../../config/upgradeRun";
+import { shellWord } from "../../base/terminal/shell";
+import type { NodeContext } from "../../deploy/nodes/context";
 import {
   afterRestart,
   awaitHealthy,
@@ -6,8 +8,6 @@ import {
   waitForNodes,
 } from "../../deploy/nodes/health";
 import { pulumiOf } from "../../deploy/nodes/programs";
-import type { NodeContext } from "../../deploy/nodes/context";
-import { shellWord } from "../../base/terminal/shell";
 import { runningVersions } from "../../deploy/nodes/runningVersions";
 import { partNames, type UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 

@@ -1,15 +1,15 @@
 import { messageOf } from "../../../config/messageOf";
 import { hasSite } from "../../../config/planning/topology";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import { pulumiOf } from "../../deploy/nodes/programs";
-import type { NodeContext } from "../../deploy/nodes/context";
+import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 import { snapshotCommand } from "../../deploy/render/renderedFiles";
 import { policyPack } from "../../stack/state/runEngine";
 import { deprecatedApis } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
 import { wholeStack } from "./execute";
-import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 
 export async function healthRefusals(context: NodeContext): Promise<readonly string[]> {
   const problems = await healthProblems(context);

@@ -1,13 +1,13 @@
 import { topologyOf } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import { table } from "../../base/terminal/table";
-import type { DrainForecast } from "./drainForecast";
 import {
   describeChange,
   partNames,
   raisesEtcd,
   type UpgradeStep,
 } from "../../deploy/nodes/upgradeSteps";
+import type { DrainForecast } from "./drainForecast";
 
 /** Estimates. Talos publishes no figures. */
 const minutes = { talos: 6, kubernetes: 1, update: 3 } as const;

@@ -4,14 +4,14 @@ import { nodeInstaller } from "../../../components/talos/installer";
 import { type Json, textAt } from "../../../config/json";
 import { shortSchematic } from "../../../config/schematicId";
 import { minorDistance } from "../../../config/versions";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { drain, uncordon } from "../../deploy/nodes/drain";
 import { afterRestart, awaitHealthy, passGate, waitForNodes } from "../../deploy/nodes/health";
 import { talosctl } from "../../deploy/nodes/programs";
-import type { DeployedNode } from "../../stack/cluster/fromState";
-import type { NodeContext } from "../../deploy/nodes/context";
-import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { reportedSchematic } from "../../deploy/nodes/runningVersions";
+import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import { raisesEtcd, type UpgradeStep } from "../../deploy/nodes/upgradeSteps";
+import type { DeployedNode } from "../../stack/cluster/fromState";
 
 interface Boot {
   readonly id: string;

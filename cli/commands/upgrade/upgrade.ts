@@ -1,15 +1,18 @@
 import { deployedVersions, versionKeys } from "../../../config/deployedVersions";
 import { messageOf } from "../../../config/messageOf";
 import { checksumOf } from "../../base/files/checksum";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";
 import { unlockStack } from "../../deploy/nodes/programs";
-import type { NodeContext } from "../../deploy/nodes/context";
+import { runningVersions } from "../../deploy/nodes/runningVersions";
 import { backUpState } from "../../deploy/nodes/stateBackup";
 import { requireTalosctl } from "../../deploy/nodes/talosctlVersion";
+import type { Journal } from "../../deploy/nodes/upgradeJournal";
+import { type UpgradeStep, stepsTo, type UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
+import { namedVersions } from "../../stack/state/clusterVersions";
 import { describeTarget, earlierRunRefusals, changedSchematicRefusals } from "./earlierRun";
 import { execute } from "./execute";
 import { pullImages } from "./images";
-import type { Journal } from "../../deploy/nodes/upgradeJournal";
 import {
   forecastDrains,
   healthRefusals,
@@ -17,7 +20,6 @@ import {
   showDeprecatedApis,
   showPreview,
 } from "./plan";
-import { namedVersions } from "../../stack/state/clusterVersions";
 import { planText } from "./planText";
 import {
   gpuRefusals,
@@ -27,9 +29,7 @@ import {
   pathRefusals,
   refuseUpgrade,
 } from "./refusals";
-import { runningVersions } from "../../deploy/nodes/runningVersions";
 import { guardStackFile } from "./stackFileGuard";
-import { type UpgradeStep, stepsTo, type UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 
 interface UpgradeOptions {
   /** Start without a question. */

@@ -1,6 +1,6 @@
-import { defineCommand } from "../../stack/command";
 import { jsonOption } from "../../base/command/options";
 import { checkNames, defaultTimeoutSeconds } from "../../health/verify/checkNames";
+import { defineCommand } from "../../stack/command";
 
 export const verifyCommand = defineCommand({
   name: "verify",

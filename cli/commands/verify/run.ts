@@ -1,10 +1,10 @@
-import type { Invocation } from "../../stack/command";
 import { UsageError } from "../../base/command/exitCodes";
-import { labStack } from "../../stack/selectStack";
-import { filesFor } from "../../stack/cluster/credentialFiles";
 import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import { exitCodeOfResults, reportText } from "../../health/verify/report";
 import { verifyCluster } from "../../health/verify/verifyCluster";
+import { filesFor } from "../../stack/cluster/credentialFiles";
+import type { Invocation } from "../../stack/command";
+import { labStack } from "../../stack/selectStack";
 
 interface Options {
   readonly only: readonly string[];

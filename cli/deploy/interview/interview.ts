@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { formatValue } from "../../../config/problem";
 import { decodeText } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
+import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
 import { UnavailableError } from "../../base/unavailableError";
 import { InvalidAnswer, listIn, withoutPadding } from "./answers";
-import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
 import { flagOf, type AnswerOptions, type QuestionKey, questions } from "./questions";
 
 /** Keeps answers for the next run. */

@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory, projectDirectory } from "../../../config/root";
 import { decodeText, parseYaml } from "../../../config/yamlText";
+import { ensureIdentity } from "../../backups/keys";
 import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";
-import { ensureIdentity } from "../../backups/keys";
 import { createFile, isTaken } from "../../base/files/newFile";
 import { projectFiles } from "../../stack/project/templates";
 

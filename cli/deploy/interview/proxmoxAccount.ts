@@ -1,10 +1,10 @@
 import { isIPv6 } from "node:net";
 import { formatValue } from "../../../config/problem";
+import { sendRequest, UntrustedCertificateError } from "../../base/http/request";
+import { shellWord } from "../../base/terminal/shell";
 import { UnavailableError } from "../../base/unavailableError";
 import { requiredPrivileges } from "../../health/doctor/proxmoxToken";
-import { sendRequest, UntrustedCertificateError } from "../../base/http/request";
 import type { Proxmox } from "../../stack/vendors/proxmox";
-import { shellWord } from "../../base/terminal/shell";
 import { InvalidAnswer } from "./answers";
 import type { Interview } from "./interview";
 

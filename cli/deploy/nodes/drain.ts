@@ -1,7 +1,7 @@
 import { controllerOf, isActive, isOfTenant, nodeNameOf } from "../../stack/cluster/objects";
+import type { NodeContext } from "./context";
 import { movePrimaries } from "./postgres";
 import { kubectl } from "./programs";
-import type { NodeContext } from "./context";
 
 /** kubectl refuses a pod without a controller. That protects the owner's pods, and must not hold for a tenant's. */
 async function mayForce({ cluster }: NodeContext, nodeName: string): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { talosctl } from "./programs";
 import type { NodeContext } from "./context";
+import { talosctl } from "./programs";
 
 const directory = "etcd-snapshots";
 

@@ -1,9 +1,9 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { textAt } from "../../../config/json";
-import { waitForNodes } from "./health";
-import { nameOf } from "../../stack/cluster/objects";
 import type { DeployedNode } from "../../stack/cluster/fromState";
+import { nameOf } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
+import { waitForNodes } from "./health";
 
 /** When the kubelet last renewed its lease; empty if it has none. */
 export async function heartbeatOf({ cluster }: NodeContext, nodeName: string): Promise<string> {

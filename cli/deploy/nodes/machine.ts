@@ -4,8 +4,8 @@ import { imageSuffix } from "../../../config/planning/proxmoxHosts";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import type { DeployedNode } from "../../stack/cluster/fromState";
-import type { NodeContext } from "./context";
 import { policyPack } from "../../stack/state/runEngine";
+import type { NodeContext } from "./context";
 
 const typeOf = ({ site }: DeployedNode): string =>
   site === "vps" ? resourceType.server : resourceType.homeVm;

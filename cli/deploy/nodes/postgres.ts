@@ -1,7 +1,6 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
 import { topologyOf } from "../../../config/planning/topology";
-import { afterRestart, waitForNodes } from "./health";
 import {
   isActive,
   isOfTenant,
@@ -11,8 +10,9 @@ import {
   nodeNameOf,
   qualifiedName,
 } from "../../stack/cluster/objects";
-import { kubectl } from "./programs";
 import type { NodeContext } from "./context";
+import { afterRestart, waitForNodes } from "./health";
+import { kubectl } from "./programs";
 
 /*
  * CloudNativePG selects the target of a switchover while the primary still accepts writes. A commit that only

@@ -3,8 +3,8 @@ import { type Json, objectsAt, textAt } from "../../../config/json";
 import { schematicAnnotation, schematicIdOf } from "../../../config/schematicId";
 import type { KubernetesPart } from "../../../config/upgradeRun";
 import { tagOf } from "../../../config/versions";
-import { nameOf, qualifiedName } from "../../stack/cluster/objects";
 import type { DeployedNode } from "../../stack/cluster/fromState";
+import { nameOf, qualifiedName } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
 
 export type NodePart = "talos" | KubernetesPart;

@@ -1,7 +1,7 @@
 import { messageOf } from "../../../config/messageOf";
+import { backUpStateNow } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { hasSettings } from "../../backups/state/settings";
-import { backUpStateNow } from "../../backups/state/backUp";
 import { installTools } from "../../base/tools/ensureTools";
 import type { StackContext } from "../../stack/context";
 

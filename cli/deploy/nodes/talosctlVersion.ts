@@ -1,7 +1,7 @@
 import { deployedVersions } from "../../../config/deployedVersions";
 import { isOlder, talosctlFor, versionIn } from "../../../config/versions";
-import { outputOf } from "./programs";
 import type { NodeContext } from "./context";
+import { outputOf } from "./programs";
 
 /**
  * An older talosctl lacks options such as `upgrade --no-reboot`, and would fail after a node is drained.

@@ -2,6 +2,8 @@ import type { PlannedFeature } from "../../../config/features/plan";
 import { type JsonObject, objectAt, templateText, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { splitOffer } from "../../../policies/engine/stackFileLine";
+import { table } from "../../base/terminal/table";
+import { costPolicy } from "../../stack/state/engineOutput";
 import { backupLines } from "./backups";
 import {
   isRejected,
@@ -10,11 +12,9 @@ import {
   type PreviewEvents,
   signs,
 } from "./events";
-import { downgradeWarnings, versionLines } from "./versionChanges";
 import { fixesIn, offeredSection } from "./fixes";
 import { entryNodeLines, homeLines, managedLines, recordLines } from "./records";
-import { table } from "../../base/terminal/table";
-import { costPolicy } from "../../stack/state/engineOutput";
+import { downgradeWarnings, versionLines } from "./versionChanges";
 
 const maxProperties = 3;
 

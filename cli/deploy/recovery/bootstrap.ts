@@ -1,7 +1,7 @@
 import type { ExportedState } from "../../../config/pulumi/state";
 import { type Candidate, isPlaceholder, type PreviewStep } from "../../stack/state/candidates";
-import { clientConfiguration, talosProvider } from "./machineSecrets";
 import { withResource } from "../../stack/state/stateEdits";
+import { clientConfiguration, talosProvider } from "./machineSecrets";
 
 export const isBootstrap = ({ lookup }: Candidate): boolean => lookup.by === "bootstrap";
 

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { ExportedState } from "../../../config/pulumi/state";
-import { isBootstrap, withBootstrap } from "./bootstrap";
 import {
   type Candidate,
   importCandidates,
@@ -13,12 +12,13 @@ import {
   type PreviewStep,
 } from "../../stack/state/candidates";
 import { jsonOf, RecoveryError } from "../../stack/state/engine";
+import { refresh } from "../../stack/state/stateEdits";
+import { isBootstrap, withBootstrap } from "./bootstrap";
 import { findId } from "./findId";
 import { incompleteResources, readIncomplete } from "./incomplete";
 import { kubernetesAuthority } from "./machineSecrets";
 import { withProgramInputs } from "./programInputs";
 import { completeServers } from "./servers";
-import { refresh } from "../../stack/state/stateEdits";
 import type { FindNumber } from "./vendors";
 import { incompleteVms, isVm, type ReadVms, readVms, withVms } from "./vms";
 

@@ -2,8 +2,6 @@ import { type Json, templateText, textAt, valueAt } from "../../../config/json";
 import { hasSite } from "../../../config/planning/topology";
 import type { Site } from "../../../config/schema";
 import type { StackContext } from "../../stack/context";
-import type { Proxmox } from "../../stack/vendors/proxmox";
-import type { Hetzner } from "../../stack/vendors/hetzner";
 import {
   inputsOf,
   isAt,
@@ -12,6 +10,8 @@ import {
   packages,
   type Resource,
 } from "../../stack/state/resources";
+import type { Hetzner } from "../../stack/vendors/hetzner";
+import type { Proxmox } from "../../stack/vendors/proxmox";
 
 export interface Account<Client> {
   readonly client: Client;

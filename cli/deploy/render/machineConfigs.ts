@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { dummySetting } from "../../../config/encryptedSettings";
 import { messageOf } from "../../../config/messageOf";
+import { generatorContract } from "../../../config/planning/talosLibrary";
 import { MissingProgramError, runSync } from "../../../config/processes";
 import type { NodeSettings, Settings } from "../../../config/schema";
 import { StackFileError } from "../../../config/stackFile";
-import { generatorContract } from "../../../config/planning/talosLibrary";
 import { minorDistance, versionIn } from "../../../config/versions";
 import { toolDirectory } from "../../../simulation/installation";
 import {

@@ -1,20 +1,6 @@
-import {
-  devicePluginValues,
-  gpuOperatorValues,
-} from "../../../components/inference/gpuChartValues";
-import { listenerHostnames } from "../../../config/planning/apps";
-import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
 import { stringify } from "yaml";
 import { type InstalledChart, charts } from "../../../catalog";
 import { type ChartValues, mergeValues, releaseValues } from "../../../catalog/values";
-import {
-  externalSecretsValues,
-  reloaderValues,
-  sealedSecretsValues,
-} from "../../../components/secrets/chartValues";
-import { csiDriverValues } from "../../../components/secrets/csi";
-import { flavors } from "../../../components/vault/flavors";
-import { vaultValues } from "../../../components/vault/values";
 import {
   externalDnsValues,
   mariaDbOperatorValues,
@@ -24,35 +10,49 @@ import {
 import { mariaDbSpec } from "../../../components/dns/mariaDb";
 import { configurationFiles } from "../../../components/dns/nameServerConfiguration";
 import { networkPolicies } from "../../../components/dns/networkPolicies";
-import { planZones } from "../../../config/planning/zones/plan";
+import { providerDnsValues } from "../../../components/dns/provider";
 import { vpsFirewallRules } from "../../../components/firewallRules";
+import { homeObjects } from "../../../components/homeAccess";
+import {
+  devicePluginValues,
+  gpuOperatorValues,
+} from "../../../components/inference/gpuChartValues";
 import { certManagerValues } from "../../../components/platform/certManagerValues";
 import { ciliumValues, featureCiliumValues } from "../../../components/platform/ciliumValues";
-import { providerDnsValues } from "../../../components/dns/provider";
 import { issuerSpecOf } from "../../../components/platform/clusterIssuer";
+import { defaultStorageClass } from "../../../components/platform/defaultStorageClass";
 import { gatewaySpec } from "../../../components/platform/gateway";
 import { gatewayAddressObjects } from "../../../components/platform/gatewayAddress";
-import { defaultStorageClass } from "../../../components/platform/defaultStorageClass";
 import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
 import { localPathNodes, localPathValues } from "../../../components/platform/localPathValues";
 import { metadataDeny } from "../../../components/platform/metadataPolicy";
+import { controllerTolerations } from "../../../components/platform/placement";
 import { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
-import { clusterMtu, type MtuChain } from "../../../config/planning/mtuChain";
+import { publishedPorts } from "../../../components/publishedPorts";
 import {
   diskImageUrl,
   imageKind,
   nodeSchematic,
   snapshotSelector,
 } from "../../../components/schematic";
-import { homeObjects } from "../../../components/homeAccess";
-import { publishedPorts } from "../../../components/publishedPorts";
-import { failureImpactSummary } from "../../../config/planning/failureImpact";
-import type { Settings } from "../../../config/schema";
+import {
+  externalSecretsValues,
+  reloaderValues,
+  sealedSecretsValues,
+} from "../../../components/secrets/chartValues";
+import { csiDriverValues } from "../../../components/secrets/csi";
+import { flavors } from "../../../components/vault/flavors";
+import { vaultValues } from "../../../components/vault/values";
 import { hasOtherLocations } from "../../../config/nodeLabels";
+import { listenerHostnames } from "../../../config/planning/apps";
+import { failureImpactSummary } from "../../../config/planning/failureImpact";
+import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
+import { clusterMtu, type MtuChain } from "../../../config/planning/mtuChain";
 import { placementOf } from "../../../config/planning/placement";
-import { hasSite } from "../../../config/planning/topology";
-import { controllerTolerations } from "../../../components/platform/placement";
 import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
+import { hasSite } from "../../../config/planning/topology";
+import { planZones } from "../../../config/planning/zones/plan";
+import type { Settings } from "../../../config/schema";
 import { featureFiles } from "./featureFiles";
 import { nodeConfiguration } from "./nodeConfiguration";
 

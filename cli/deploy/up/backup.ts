@@ -1,8 +1,8 @@
 import { messageOf } from "../../../config/messageOf";
-import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";
-import { backUpStateNow } from "../../backups/state/backUp";
-import { checkDestinations } from "../../health/doctor/stateBackup";
 import { sheetProblem } from "../../backups/sheet/record";
+import { backUpStateNow } from "../../backups/state/backUp";
+import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";
+import { checkDestinations } from "../../health/doctor/stateBackup";
 import { labStack } from "../../stack/selectStack";
 import { indented, type UpContext } from "./context";
 

@@ -4,9 +4,9 @@ import path from "node:path";
 import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
-import type { Plan } from "../guard/plan";
-import { maskedSecret, unknownValue } from "../../stack/state/engineValues";
 import { printable } from "../../base/terminal/printable";
+import { maskedSecret, unknownValue } from "../../stack/state/engineValues";
+import type { Plan } from "../guard/plan";
 import { indented, type UpContext } from "./context";
 
 /* The provider downloads no chart before the cluster exists. */

@@ -1,9 +1,9 @@
 import { once } from "node:events";
-import type { CheckContext } from "../../health/checks/check";
-import { checksFor } from "../../health/doctor";
-import { formatText } from "../../health/checks/report";
 import { maskSecrets } from "../../base/terminal/printable";
+import type { CheckContext } from "../../health/checks/check";
+import { formatText } from "../../health/checks/report";
 import { type CheckResult, runChecks } from "../../health/checks/runChecks";
+import { checksFor } from "../../health/doctor";
 import { skippable } from "./skippableChecks";
 
 /** The checks that can pass before a first deployment. */

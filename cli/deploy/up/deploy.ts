@@ -1,6 +1,6 @@
 import type { RunOptions } from "../../../config/processes";
-import { lock } from "../../health/doctor/lock";
 import { runChecks } from "../../health/checks/runChecks";
+import { lock } from "../../health/doctor/lock";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { removeCorruptAttributes } from "../../stack/state/lock";
 import { engineFailure, policyPack, runEngine } from "../../stack/state/runEngine";

@@ -1,9 +1,9 @@
 import { messageOf } from "../../../config/messageOf";
 import { valueAt } from "../../../config/values";
-import { mayPass, NotYet, type Wait } from "../../base/wait";
 import { failedOf, forEachHolder, type Task } from "../../backups/data/each";
 import type { Holder, Log } from "../../backups/data/holder";
 import { findHolders, searchesOf } from "../../backups/data/searches";
+import { mayPass, NotYet, type Wait } from "../../base/wait";
 import type { Plan, ResourceState } from "../guard/plan";
 import type { UpContext } from "./context";
 import { inOwnCluster } from "./updateBackups";

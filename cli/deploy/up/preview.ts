@@ -7,11 +7,11 @@ import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
 import { parseSection, parseStackFile } from "../../../config/stackText";
 import { policyKey } from "../../../policies/engine/stackFileLine";
+import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { Plan } from "../guard/plan";
 import { readPlan } from "../guard/readPlan";
 import { isRejected, type PreviewEvents, readEvents } from "../preview/events";
 import { previewReport } from "../preview/report";
-import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { UpContext } from "./context";
 import { refreshTargets } from "./refresh";
 

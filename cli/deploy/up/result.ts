@@ -4,12 +4,12 @@ import { type Json, objectAt, templateText, textAt } from "../../../config/json"
 import { gatewayNames } from "../../../config/planning/hostnames";
 import { hasSite } from "../../../config/planning/topology";
 import type { CheckResult } from "../../health/checks/runChecks";
-import { homeLines, recordLines } from "../preview/records";
-import { identityFile, passphraseFile } from "../../stack/passphrase";
-import { repeatOrders } from "../../health/verify/repeatOrders";
 import type { Status } from "../../health/status/clusterStatus";
 import { hasCertificates } from "../../health/status/hostnames";
 import { statusScreen } from "../../health/status/screen";
+import { repeatOrders } from "../../health/verify/repeatOrders";
+import { identityFile, passphraseFile } from "../../stack/passphrase";
+import { homeLines, recordLines } from "../preview/records";
 import type { BackupResult } from "./backup";
 import { indented, type UpContext } from "./context";
 

@@ -2,10 +2,10 @@ import { messageOf } from "../../../config/messageOf";
 import { aboutApp } from "../../../config/planning/appChanges";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
-import type { Plan } from "../guard/plan";
 import { leftoverBackups } from "../../backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../backups/leftovers/leftover";
 import { leftoverVolumes } from "../../backups/leftovers/volumes";
+import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
 
 /** The applications that a plan adds. */

@@ -13,11 +13,11 @@ import { hasSite } from "../../../config/planning/topology";
 import type { RunResult } from "../../../config/processes";
 import type { Settings } from "../../../config/schema";
 import { curlCommand, jsonBody, sendRequest } from "../../base/http/request";
-import { plannedSettings } from "../../stack/state/clusterVersions";
 import { extended } from "../../stack/context";
+import { plannedSettings } from "../../stack/state/clusterVersions";
+import type { Hetzner } from "../../stack/vendors/hetzner";
 import type { UpContext } from "./context";
 import { idsOf, removeTemporaryServers, uploadLabel } from "./temporaryServers";
-import type { Hetzner } from "../../stack/vendors/hetzner";
 
 const uploader = "hcloud-upload-image";
 

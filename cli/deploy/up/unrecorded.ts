@@ -8,10 +8,10 @@ import { messageOf } from "../../../config/messageOf";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
-import { labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
-import type { Plan } from "../guard/plan";
-import { isRepeated } from "../../stack/state/stateEdits";
 import { once } from "../../base/once";
+import { labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { isRepeated } from "../../stack/state/stateEdits";
+import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
 
 /*

@@ -1,14 +1,14 @@
 import { appsIn } from "../../../config/apps/resolved";
 import { inventoryOf } from "../../../config/backups/inventory";
-import { extended } from "../../stack/context";
 import { backupContext } from "../../backups/data/context";
 import { failedOf, ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf, notDeployed } from "../../backups/data/gaps";
 import type { BackupContext, Holder } from "../../backups/data/holder";
-import { regularOf } from "../../backups/data/selection";
 import { type FoundHolders, findHolders } from "../../backups/data/searches";
+import { regularOf } from "../../backups/data/selection";
 import { takeBackups } from "../../backups/data/take";
 import { shortId } from "../../backups/data/text";
+import { extended } from "../../stack/context";
 import type { Plan } from "../guard/plan";
 import { imagesOf, versionChanges } from "../preview/versionChanges";
 import { canAsk, type UpContext } from "./context";

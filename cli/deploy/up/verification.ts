@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { exitCodes } from "../../base/command/exitCodes";
+import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import { extended } from "../../stack/context";
 import { isRepeated } from "../../stack/state/stateEdits";
-import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import { canAsk, type UpContext } from "./context";
 
 /** A deployment creates the Gateway late. One that failed even later has left a resource that was never ready. */

@@ -10,8 +10,6 @@ import {
   valueAt,
 } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
-import { nameOf } from "../../stack/cluster/objects";
-import type { PlannedResource } from "../guard/plan";
 import { printable } from "../../base/terminal/printable";
 import {
   type ClusterReader,
@@ -21,6 +19,8 @@ import {
   secretsIn,
 } from "../../health/pods/podReport";
 import { safeMessage } from "../../health/pods/podText";
+import { nameOf } from "../../stack/cluster/objects";
+import type { PlannedResource } from "../guard/plan";
 
 /** What is normal during a start is reported only after this time. */
 const patienceSeconds = 60;

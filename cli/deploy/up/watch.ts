@@ -1,8 +1,8 @@
-import type { StackContext } from "../../stack/context";
-import type { Plan, PlannedResource } from "../guard/plan";
-import { EngineSteps } from "../../stack/state/engineOutput";
-import type { ClusterReader } from "../../health/pods/podReport";
 import { NotYet } from "../../base/wait";
+import type { ClusterReader } from "../../health/pods/podReport";
+import type { StackContext } from "../../stack/context";
+import { EngineSteps } from "../../stack/state/engineOutput";
+import type { Plan, PlannedResource } from "../guard/plan";
 import { WaitReport } from "./waitReport";
 
 const pollSeconds = 2;

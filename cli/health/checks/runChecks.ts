@@ -1,6 +1,6 @@
 import { messageOf } from "../../../config/messageOf";
-import { type Check, type CheckContext, type Finding, unknown } from "./check";
 import { UnavailableError } from "../../base/unavailableError";
+import { type Check, type CheckContext, type Finding, unknown } from "./check";
 
 /** A finding with the name of its check. */
 export interface CheckResult extends Finding {

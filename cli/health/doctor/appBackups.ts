@@ -1,11 +1,11 @@
+import { backedUpPaths } from "../../../components/apps/volumeBackup";
+import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { appsIn } from "../../../config/apps/resolved";
 import { backupNamespace, backupSites } from "../../../config/backups/server";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
-import { endOf } from "../../backups/server/maintenance";
 import { maximumAgeHours } from "../../backups/age";
+import { endOf } from "../../backups/server/maintenance";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import { checkMaintenance } from "./backupMaintenance";
 import { deployedCluster } from "./deployedCluster";

@@ -1,8 +1,8 @@
 import { allRepositories } from "../../../components/backup/scripts";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, objectsAt, textAt } from "../../../config/json";
-import { maintenanceCronJob, readMaintenance } from "../../backups/server/maintenance";
 import { maximumAgeHours } from "../../backups/age";
+import { maintenanceCronJob, readMaintenance } from "../../backups/server/maintenance";
 import { type Finding, ok, problem } from "../checks/check";
 
 const subject = "verification";

@@ -1,11 +1,11 @@
 import { inventoryOf } from "../../../config/backups/inventory";
-import { RcloneError } from "../../stack/bucket/bucket";
 import { maximumAgeHours } from "../../backups/age";
 import { type BackupJob, backupJobs } from "../../backups/jobs";
-import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { UnavailableError } from "../../base/unavailableError";
-import { isUndeployed } from "./undeployed";
+import { RcloneError } from "../../stack/bucket/bucket";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { sharedFolders } from "./bucket";
+import { isUndeployed } from "./undeployed";
 
 async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding> {
   const { name, settings, pattern, command, schedule } = job;

@@ -1,5 +1,4 @@
 import { stackNames } from "../../../config/stackNames";
-import { labStack } from "../../stack/selectStack";
 import { backupFoldersOf, type WrittenFolder } from "../../stack/bucket/folders";
 import {
   clusterFolder,
@@ -8,6 +7,7 @@ import {
   ownMarker,
   RefusedError,
 } from "../../stack/bucket/owner";
+import { labStack } from "../../stack/selectStack";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 const otherPrefix = (setting: string, stack: string): string =>

@@ -1,8 +1,8 @@
 import { messageOf } from "../../../config/messageOf";
 import { hasSite } from "../../../config/planning/topology";
 import { backupJobs } from "../../backups/jobs";
-import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { curlCommand, sendRequest } from "../../base/http/request";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 /** New certificates are valid from the second of their creation, and S3 rejects requests with an old time. */
 const maximumSkewSeconds = 30;

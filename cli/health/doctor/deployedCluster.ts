@@ -1,7 +1,7 @@
 import { messageOf } from "../../../config/messageOf";
 import { UnavailableError } from "../../base/unavailableError";
-import type { CheckContext } from "../checks/check";
 import type { Cluster } from "../../stack/cluster/cluster";
+import type { CheckContext } from "../checks/check";
 
 /** The cluster for a check, which waits for no API server; undefined before the first deployment. @throws UnavailableError */
 export async function deployedCluster({

@@ -1,5 +1,5 @@
-import { type Check, ok, problem } from "../checks/check";
 import { requireSecret, setSecretCommand } from "../../stack/secrets";
+import { type Check, ok, problem } from "../checks/check";
 
 const keys = ["hcloudToken", "hcloudCsiToken"] as const;
 

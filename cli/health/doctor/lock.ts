@@ -1,8 +1,8 @@
 import { pendingOperations } from "../../../config/pulumi/state";
-import { BackupError } from "../../stack/bucket/backupError";
 import { backendFilesRemote, formatLock, listLocks } from "../../backups/state/locks";
-import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
+import { BackupError } from "../../stack/bucket/backupError";
 import { projectName } from "../../stack/project/pulumiFiles";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 async function checkLocks(
   { directory, stack, bucket }: CheckContext,

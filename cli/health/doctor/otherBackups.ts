@@ -4,10 +4,10 @@ import { type Report, reportsOf, reportsPath } from "../../../config/backups/rep
 import { backupNamespace } from "../../../config/backups/server";
 import { type Json, textAt } from "../../../config/json";
 import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
+import { maximumAgeHours } from "../../backups/age";
+import { printable } from "../../base/terminal/printable";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { nameOf } from "../../stack/cluster/objects";
-import { printable } from "../../base/terminal/printable";
-import { maximumAgeHours } from "../../backups/age";
 import { type Finding, ok, problem } from "../checks/check";
 
 /* The backups that only `hybrid:backup` takes: buckets, and the claims that no application declares. */

@@ -2,8 +2,8 @@ import { lookup } from "node:dns/promises";
 import { proxmoxHosts as hostsOfStack } from "../../../config/planning/proxmoxHosts";
 import { hasSite } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
-import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 import type { Datastore, Host } from "../../stack/vendors/proxmox";
+import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
 

@@ -1,6 +1,6 @@
-import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 import { UntrustedCertificateError } from "../../base/http/request";
 import { setSecretCommand } from "../../stack/secrets";
+import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 /** The privileges of the role that docs/production.md creates. */
 export const requiredPrivileges = [

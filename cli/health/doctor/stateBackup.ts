@@ -1,14 +1,14 @@
 import { messageOf } from "../../../config/messageOf";
-import { BackupError } from "../../stack/bucket/backupError";
+import { sheetProblem } from "../../backups/sheet/record";
 import {
   type Destination,
   destinationsOf,
   isOnThisMachine,
   stackSettings,
 } from "../../backups/state/destinations";
-import { sheetProblem } from "../../backups/sheet/record";
-import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
+import { BackupError } from "../../stack/bucket/backupError";
 import { projectName } from "../../stack/project/pulumiFiles";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 /** Time of the last deployment; undefined before the first one. @throws UnavailableError */
 async function lastUpdate(context: CheckContext): Promise<Date | undefined> {

@@ -1,8 +1,8 @@
 import { defaultVersions } from "../../../catalog/images";
 import { changeCommand } from "../../../config/fix";
 import { isOlder, minorOf, newestTalos, talosReleaseOf } from "../../../config/versions";
-import { type Check, ok, warning } from "../checks/check";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
+import { type Check, ok, warning } from "../checks/check";
 
 /** Checks that the Talos of the cluster gets security updates, and has those that this release knows. */
 export const support: Check = {

@@ -1,7 +1,7 @@
 import type { ObjectName } from "../../../config/features/plan";
 import { type Json, textAt } from "../../../config/json";
-import type { CheckContext } from "../checks/check";
 import { UnavailableError } from "../../base/unavailableError";
+import type { CheckContext } from "../checks/check";
 
 /** Whether the state lacks an object, so that the next deployment creates it. An unreadable state lacks none. */
 export async function isUndeployed({ state }: CheckContext, wanted: ObjectName): Promise<boolean> {

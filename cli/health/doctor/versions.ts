@@ -11,8 +11,8 @@ import {
   versionIn,
 } from "../../../config/versions";
 import { pathCommand } from "../../base/tools/ensureTools";
-import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
+import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 type Comparison = (installed: string, required: string) => boolean;
 

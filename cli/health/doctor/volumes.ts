@@ -1,11 +1,11 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { topologyOf } from "../../../config/planning/topology";
-import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { UnavailableError } from "../../base/unavailableError";
+import { requireSecret } from "../../stack/secrets";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
 import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";
-import { requireSecret } from "../../stack/secrets";
 
 /** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
 export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {

@@ -3,9 +3,9 @@ import { externalProxy, isExternal, podLabelsOf } from "../../../config/apps/ext
 import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import { keptRelease } from "../../../config/apps/updatePath";
 import { imageVersion, versionOf } from "../../../config/apps/version";
-import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { type Json, textAt, valueAt } from "../../../config/json";
 import { isHomeOnly } from "../../../config/planning/homeAccess";
+import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
 import { controllerOf, labelOf, nameOf } from "../../stack/cluster/objects";
 import { conditionOf, recreate, type StatusContext, up } from "./context";

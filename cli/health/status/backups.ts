@@ -5,9 +5,9 @@ import { backupNamespace, maintenanceName } from "../../../config/backups/server
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
 import { tenantLabel } from "../../../config/tenantLabel";
 import { databasesOf, namespace as databaseNamespace } from "../../../features/postgres/databases";
-import { isVolumeBackup } from "../../stack/cluster/cronJob";
-import { ageText } from "../../backups/data/text";
 import { maximumAgeHours } from "../../backups/age";
+import { ageText } from "../../backups/data/text";
+import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import {
   controllerOf,
   labelOf,

@@ -1,6 +1,6 @@
+import type { Wanted } from "../../stack/wantedSettings";
 import type { ClusterReader } from "../pods/podReport";
 import { withBackups } from "./backups";
-import type { Wanted } from "../../stack/wantedSettings";
 import { judge } from "./judge";
 import { withQuotes } from "./quotes";
 import type { Report } from "./report";

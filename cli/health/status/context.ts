@@ -1,7 +1,7 @@
 import type { App } from "../../../config/apps/app";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
-import type { Wanted } from "../../stack/wantedSettings";
 import { namespaceOf } from "../../stack/cluster/objects";
+import type { Wanted } from "../../stack/wantedSettings";
 import type { Snapshot } from "./snapshot";
 
 export interface StatusContext extends Wanted {

@@ -1,12 +1,12 @@
 import { authorityOf } from "../../../config/clusterIssuer";
+import { hasSite } from "../../../config/planning/topology";
 import { managedZones } from "../../../config/planning/zones/managedZones";
 import { isWithin } from "../../../config/planning/zones/names";
-import { hasSite } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import { type Finding, ok } from "../checks/check";
-import { repeatOrders } from "./repeatOrders";
 import { type Diagnosis, failed, notChecked, useProduction } from "./diagnosis";
 import type { Hostname } from "./hostnames";
+import { repeatOrders } from "./repeatOrders";
 import type { ServedCertificate, Visit } from "./visit";
 
 /** What this machine saw of a host name at one of its addresses. */

@@ -1,5 +1,5 @@
-import { unprivileged } from "../../../components/platform/unprivileged";
 import { images } from "../../../catalog/images";
+import { unprivileged } from "../../../components/platform/unprivileged";
 import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
 import type { Diagnosis } from "./diagnosis";
 import { lifetimeSeconds, type NewObject, type Sandbox } from "./sandbox";

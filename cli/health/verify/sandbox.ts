@@ -4,8 +4,8 @@ import type { Call } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
 import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
-import type { StackContext } from "../../stack/context";
 import { nameOf } from "../../stack/cluster/objects";
+import type { StackContext } from "../../stack/context";
 
 /** Marks the namespaces of this command. */
 export const sandboxLabel = "hybrid.cluster/verify";

@@ -1,14 +1,14 @@
 import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { ClusterWork } from "../../stack/cluster/application";
-import type { Finding } from "../checks/check";
-import type { CheckResult } from "../checks/runChecks";
 import { nameOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
+import type { Finding } from "../checks/check";
+import type { CheckResult } from "../checks/runChecks";
 import type { VerifyContext } from "./check";
-import { failed, notChecked } from "./diagnosis";
-import { checks } from "./checks";
 import { checkNames } from "./checkNames";
+import { checks } from "./checks";
+import { failed, notChecked } from "./diagnosis";
 import { type Probes, startProbes } from "./probes";
 import { Sandbox } from "./sandbox";
 

@@ -5,8 +5,8 @@ import type { BucketSettings } from "../../../config/bucketSchema";
 import { canonicalRoots } from "../../../config/certificates/roots";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
 import type { RunResult } from "../../../config/processes";
-import { UnavailableError } from "../../base/unavailableError";
 import type { RunProgram } from "../../base/machine";
+import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret, type SecretSource } from "../secrets";
 import { type RcloneCall, runRclone } from "./rclone";
 

@@ -2,8 +2,8 @@ import { backupFolder, backupPrefix } from "../../../config/backups/destination"
 import type { BucketSettings } from "../../../config/bucketSchema";
 import { deriveKey } from "../../../config/keys/derive";
 import { seedIn } from "../../../config/keys/seed";
-import type { StackContext } from "../context";
 import { UnavailableError } from "../../base/unavailableError";
+import type { StackContext } from "../context";
 import { RcloneError } from "./bucket";
 
 /* An empty file in the folder of `hybrid:backup` names the cluster that writes there, because two can have one name. */

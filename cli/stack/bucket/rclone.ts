@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { RunResult } from "../../../config/processes";
-import { maskSecrets } from "../../base/terminal/printable";
 import type { RunProgram } from "../../base/machine";
+import { maskSecrets } from "../../base/terminal/printable";
 
 export interface RcloneCall {
   readonly args: readonly string[];

@@ -12,10 +12,10 @@ import {
   valueAt,
 } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { isTransient, NotYet } from "../../base/wait";
-import { isActive, nameOf, nodeNameOf } from "./objects";
 import { printable } from "../../base/terminal/printable";
+import { isTransient, NotYet } from "../../base/wait";
 import type { Application } from "./application";
+import { isActive, nameOf, nodeNameOf } from "./objects";
 
 /** One run of restic in the cluster. */
 export interface JobStep {

@@ -2,8 +2,8 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import type { RunOptions, RunResult } from "../../../config/processes";
 import { runPulumi } from "../../../config/pulumi/process";
-import { causeOf, EngineSteps } from "./engineOutput";
 import type { StackContext } from "../context";
+import { causeOf, EngineSteps } from "./engineOutput";
 
 /** Options of a Pulumi run with the policy pack. */
 export const policyPack = ["--policy-pack", "policies"] as const;

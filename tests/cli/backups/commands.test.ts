@@ -1,11 +1,8 @@
-import { backUpScope, listScope, testScope } from "../../../cli/commands/backup/commands";
 import type { Holder, HolderSearch } from "../../../cli/backups/data/holder";
-import { scopeOf } from "../../../cli/commands/backup/scope";
 import { findHolders } from "../../../cli/backups/data/searches";
+import { backUpScope, listScope, testScope } from "../../../cli/commands/backup/commands";
+import { scopeOf } from "../../../cli/commands/backup/scope";
 import type { Plan } from "../../../cli/deploy/guard/plan";
-import { statusThrough } from "../../../cli/health/status/clusterStatus";
-import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
-import { statusScreen } from "../../../cli/health/status/screen";
 import type { UpContext } from "../../../cli/deploy/up/context";
 import { waysBackText } from "../../../cli/deploy/up/goBack";
 import {
@@ -14,6 +11,9 @@ import {
   updateNotes,
   updatesOf,
 } from "../../../cli/deploy/up/updateBackups";
+import { statusThrough } from "../../../cli/health/status/clusterStatus";
+import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
+import { statusScreen } from "../../../cli/health/status/screen";
 import { deploymentSpec } from "../../../components/apps/pod";
 import { appsIn } from "../../../config/apps/resolved";
 import type { JsonObject } from "../../../config/json";
@@ -21,9 +21,11 @@ import type { Settings } from "../../../config/schema";
 import { tenantLabel } from "../../../config/tenantLabel";
 import { storeSpec } from "../../../features/postgres/backups";
 import type { Postgres } from "../../../features/postgres/schema";
-import { ago, conditions, StatusCluster } from "../../support/statusCluster";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeContext } from "../../support/runHybrid";
+import { fakeMachine } from "../../support/runHybrid";
+import { ago, conditions, StatusCluster } from "../../support/statusCluster";
+import { upContext } from "../../support/upContext";
 import {
   appObjects,
   backupAt,
@@ -34,8 +36,6 @@ import {
   stackWith,
   wiki,
 } from "./cluster";
-import { fakeMachine } from "../../support/runHybrid";
-import { upContext } from "../../support/upContext";
 
 const withDatabase = { ...wiki, database: "postgres" };
 const cache = { ...wiki, name: "cache", skipBackup: ["/data"] };

@@ -1,15 +1,15 @@
-import { Application } from "../../../cli/stack/cluster/application";
-import {
-  type AppRestoreOptions as Options,
-  run,
-} from "../../../cli/commands/app/backup/restoreApp";
-import { extended } from "../../../cli/stack/context";
-import { appVolumes } from "../../../cli/backups/volumes/volumes";
-import { choose } from "../../../cli/commands/app/backup/choice";
 import type { Backup, Holder } from "../../../cli/backups/data/holder";
 import { scratchClaim } from "../../../cli/backups/data/scratchVolume";
 import { selectBackup } from "../../../cli/backups/data/selection";
 import { Workloads } from "../../../cli/backups/data/workloads";
+import { appVolumes } from "../../../cli/backups/volumes/volumes";
+import { choose } from "../../../cli/commands/app/backup/choice";
+import {
+  type AppRestoreOptions as Options,
+  run,
+} from "../../../cli/commands/app/backup/restoreApp";
+import { Application } from "../../../cli/stack/cluster/application";
+import { extended } from "../../../cli/stack/context";
 import * as scripts from "../../../components/apps/backupScripts";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { closeFakes } from "../../support/fakeCluster";

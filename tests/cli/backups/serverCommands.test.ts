@@ -1,19 +1,19 @@
 import { readFileSync } from "node:fs";
-import type { RunProgram } from "../../../cli/base/machine";
-import { Application } from "../../../cli/stack/cluster/application";
-import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
 import { bucketFiles } from "../../../cli/backups/data/bucketFiles";
 import { leftoverBackups } from "../../../cli/backups/leftovers/backups";
 import { confirmedBackups } from "../../../cli/backups/loss/files";
+import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
+import type { RunProgram } from "../../../cli/base/machine";
+import { Application } from "../../../cli/stack/cluster/application";
+import { extended } from "../../../cli/stack/context";
 import { noRepository } from "../../../components/backup/client";
 import { maintenanceJob } from "../../../components/backup/pods";
 import { findDamageScript, findLossScript } from "../../../components/backup/scripts";
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
 import { certificateAuthority } from "../../support/controlPlanes";
-import { BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
-import { extended } from "../../../cli/stack/context";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeContext, ran } from "../../support/runHybrid";
+import { BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
 
 afterEach(closeFakes);
 

@@ -1,8 +1,8 @@
 import { globSync, readdirSync } from "node:fs";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { commands } from "../../../cli/commandLine/commands";
 import { isCommand, type ParsedCommand } from "../../../cli/base/command/parser";
+import { commands } from "../../../cli/commandLine/commands";
 import { commandPage, commandReference } from "../../../cli/schema/commandReference";
 import { root } from "../../../config/root";
 import { parseWords, wordsOf } from "../../support/commandLine";

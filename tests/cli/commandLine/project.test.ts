@@ -3,8 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } fr
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { selectStack } from "../../../cli/stack/selectStack";
 import { labFile } from "../../../cli/commands/lab/run";
+import { selectStack } from "../../../cli/stack/selectStack";
 import { program, root } from "../../../config/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 

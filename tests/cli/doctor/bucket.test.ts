@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { stopsDeployment } from "../../../cli/deploy/up/checks";
 import type { CheckContext } from "../../../cli/health/checks/check";
 import { sharedFolders } from "../../../cli/health/doctor/bucket";
 import { claimFolder } from "../../../cli/stack/bucket/owner";
-import { stopsDeployment } from "../../../cli/deploy/up/checks";
 import { trustScript, trustVariables } from "../../../components/platform/bucketUpload";
 import { withBackupSettings } from "../../../config/backups/destination";
 import { resourceType } from "../../../config/resourceTypes";

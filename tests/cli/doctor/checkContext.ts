@@ -1,13 +1,13 @@
+import { type RunProgram, thisMachine } from "../../../cli/base/machine";
 import type { CheckContext, Finding } from "../../../cli/health/checks/check";
+import { type CheckResult, runChecks } from "../../../cli/health/checks/runChecks";
+import { coreChecks } from "../../../cli/health/doctor";
 import { extended, type StackContext } from "../../../cli/stack/context";
 import { StackState } from "../../../cli/stack/state/stackState";
-import { coreChecks } from "../../../cli/health/doctor";
-import { type CheckResult, runChecks } from "../../../cli/health/checks/runChecks";
-import { type RunProgram, thisMachine } from "../../../cli/base/machine";
-import { fakeContext, fakeMachine, hetznerAt } from "../../support/runHybrid";
-import { type Answer, fakePulumi } from "../../support/fakePulumi";
-import { type Overrides, settings, type SettingsInput } from "../../support/settings";
 import { root } from "../../../config/root";
+import { type Answer, fakePulumi } from "../../support/fakePulumi";
+import { fakeContext, fakeMachine, hetznerAt } from "../../support/runHybrid";
+import { type Overrides, settings, type SettingsInput } from "../../support/settings";
 
 export const secrets = {
   hcloudToken: "w".repeat(64),

@@ -1,8 +1,8 @@
-import { program } from "../../../config/root";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { program } from "../../../config/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { finished, root } from "../../support/engine";
 import { VendorStub } from "./vendorStub";

@@ -1,5 +1,5 @@
-import { checksFor } from "../../../cli/health/doctor";
 import { runChecks } from "../../../cli/health/checks/runChecks";
+import { checksFor } from "../../../cli/health/doctor";
 import { withAbsentHome } from "../../../config/absentKeys";
 import type { Settings } from "../../../config/schema";
 import { homeNode, vpsNode } from "../../support/settings";

@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { objectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
 import { recordSheet } from "../../../cli/backups/sheet/record";
-import { checkContext, runCheck } from "./checkContext";
+import { objectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
 import { fakeContext } from "../../support/runHybrid";
+import { checkContext, runCheck } from "./checkContext";
 
 const checksum = "0".repeat(64);
 const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";

@@ -3,8 +3,8 @@ import { exitCode } from "../../../cli/health/checks/runChecks";
 import { resourceType } from "../../../config/resourceTypes";
 import { newestTalos, talosctlFor } from "../../../config/versions";
 import { stateText } from "../../support/fakePulumi";
-import { checkContext, type ContextInput, runCheck } from "./checkContext";
 import { ran } from "../../support/runHybrid";
+import { checkContext, type ContextInput, runCheck } from "./checkContext";
 
 /** A stack file without a version of Talos, and a state with this one. */
 function deployed(talosVersion: string): ContextInput {

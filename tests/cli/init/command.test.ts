@@ -6,8 +6,8 @@ import { parse } from "yaml";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { loadBackupSettings } from "../../../cli/backups/state/settings";
 import { optionWords } from "../../../cli/commandLine/alias";
-import { Stacks } from "../../../cli/deploy/interview/backend";
 import { Draft } from "../../../cli/commands/init/draft";
+import { Stacks } from "../../../cli/deploy/interview/backend";
 import { findProject, writeBackupSettings } from "../../../cli/deploy/interview/project";
 import type { AnswerOptions } from "../../../cli/deploy/interview/questions";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
@@ -16,11 +16,11 @@ import { runPulumi } from "../../../config/pulumi/process";
 import { program, root } from "../../../config/root";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
+import { runHybrid } from "../../support/runHybrid";
 import { fillToolCache } from "../../support/toolCache";
 import { VendorStub } from "../doctor/vendorStub";
 import { keys, Pty } from "./pty";
 import { tokens, useWorld } from "./vendors";
-import { runHybrid } from "../../support/runHybrid";
 
 const world = useWorld();
 

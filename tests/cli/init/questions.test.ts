@@ -1,10 +1,10 @@
-import { askCluster } from "../../../cli/commands/init/askCluster";
 import type { Prompts } from "../../../cli/base/terminal/dialog";
+import { askCluster } from "../../../cli/commands/init/askCluster";
 import { answers, freeAddresses } from "../../../cli/commands/init/freeAddresses";
+import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { Interview } from "../../../cli/deploy/interview/interview";
 import { endpointIn } from "../../../cli/deploy/interview/proxmoxAccount";
 import { type AnswerOptions, questions, shapes } from "../../../cli/deploy/interview/questions";
-import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { placeholderProblems } from "../../../config/checks/placeholders";
 import { parseSettings } from "../../../config/stackSettings";
 import { parseStackFile } from "../../../config/stackText";
@@ -24,8 +24,8 @@ import { changeSetting } from "../../../simulation/settings";
 import { packViolations } from "../../features/packViolations";
 import { exampleNames } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";
-import { publicAddress, tokens, useWorld } from "./vendors";
 import { fakeContext, hetznerAt } from "../../support/runHybrid";
+import { publicAddress, tokens, useWorld } from "./vendors";
 
 const world = useWorld();
 

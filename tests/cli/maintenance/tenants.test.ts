@@ -1,10 +1,10 @@
+import { forecastDrain } from "../../../cli/commands/upgrade/drainForecast";
 import { drain } from "../../../cli/deploy/nodes/drain";
 import { podProblems } from "../../../cli/deploy/nodes/health";
-import { forecastDrain } from "../../../cli/commands/upgrade/drainForecast";
+import { namespaceOf } from "../../../cli/stack/cluster/objects";
 import type { Json } from "../../../config/json";
 import { priorityClass } from "../../../features/tenants/defaults";
 import { closeFakeNodes, FakeNodes } from "./fakeNodes";
-import { namespaceOf } from "../../../cli/stack/cluster/objects";
 
 afterEach(closeFakeNodes);
 

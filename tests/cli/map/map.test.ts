@@ -1,3 +1,7 @@
+import type { ClusterMap } from "../../../cli/commands/map/model";
+import { clusterMap, mapPage } from "../../../cli/commands/map/page";
+import { openPorts } from "../../../cli/commands/map/ports";
+import { scenariosOf } from "../../../cli/commands/map/scenarios";
 import { totalEuros } from "../../../config/cost/bill";
 import type { Json } from "../../../config/json";
 import { failureImpact, failuresOf } from "../../../config/planning/failureImpact";
@@ -5,10 +9,6 @@ import { root } from "../../../config/root";
 import type { Settings } from "../../../config/schema";
 import { loadSettings, parseSettings } from "../../../config/stackSettings";
 import { validate } from "../../../config/validate";
-import type { ClusterMap } from "../../../cli/commands/map/model";
-import { clusterMap, mapPage } from "../../../cli/commands/map/page";
-import { openPorts } from "../../../cli/commands/map/ports";
-import { scenariosOf } from "../../../cli/commands/map/scenarios";
 import { features } from "../../../features";
 import { completeText, exampleInput, exampleNames } from "../../support/examples";
 import { exampleSections, type Sections } from "../../support/featureExamples";

@@ -1,6 +1,6 @@
-import fc from "../../support/properties";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { violations } from "../../../cli/deploy/guard/violations";
+import fc from "../../support/properties";
 import { applyUrn, clusterResources, machineUrn, type NodeInput, planText } from "./plans";
 
 /** The change of one control plane. */

@@ -1,7 +1,7 @@
-import { stackSchemaOf } from "../../../config/features/stackSchema";
-import { features } from "../../../features";
 import { PlanError } from "../../../cli/deploy/guard/planError";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
+import { stackSchemaOf } from "../../../config/features/stackSchema";
+import { features } from "../../../features";
 import { clusterResources, planText, serverType, vmType } from "./plans";
 
 const validPlan = planText(clusterResources([{ name: "cp-0" }]));

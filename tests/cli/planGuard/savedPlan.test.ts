@@ -1,5 +1,5 @@
-import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { requireSamePreview } from "../../../cli/commands/plan-guard/savedPlan";
+import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { type Action, planText, serverType, urnOf } from "./plans";
 
 const resource = { type: serverType, name: "vps" };

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { applyOverrides, readOverrides } from "../../../cli/deploy/guard/overrides";
-import { overrideEntries } from "../../../cli/deploy/guard/summary";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
+import { overrideEntries } from "../../../cli/deploy/guard/summary";
 import { type Violation, violations } from "../../../cli/deploy/guard/violations";
 import {
   clusterResources,

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import type { Candidate } from "../../../cli/stack/state/candidates";
 import { findId } from "../../../cli/deploy/recovery/findId";
+import type { Candidate } from "../../../cli/stack/state/candidates";
 import {
   type Authorities,
   certificateAuthority,

@@ -4,20 +4,20 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import path from "node:path";
-import { unknownValue } from "../../../cli/stack/state/engineValues";
+import { withBootstrap } from "../../../cli/deploy/recovery/bootstrap";
+import { kubernetesAuthority } from "../../../cli/deploy/recovery/machineSecrets";
 import {
   importCandidates,
   importFileFor,
   missingProviders,
   type PreviewStep,
 } from "../../../cli/stack/state/candidates";
+import { unknownValue } from "../../../cli/stack/state/engineValues";
 import { removeCorruptAttributes, unlock } from "../../../cli/stack/state/lock";
-import { kubernetesAuthority } from "../../../cli/deploy/recovery/machineSecrets";
-import { withBootstrap } from "../../../cli/deploy/recovery/bootstrap";
-import { hetznerAt } from "../../support/runHybrid";
 import { isRepeated } from "../../../cli/stack/state/stateEdits";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
+import { hetznerAt } from "../../support/runHybrid";
 
 const step = (type: string, inputs: Record<string, unknown>, op = "create"): PreviewStep => ({
   op,

@@ -1,12 +1,12 @@
-import type { DeployedNode } from "../../../cli/stack/cluster/fromState";
 import {
   describePlan,
   type ReplacementPlan,
   refusals,
   shapeRefusals,
 } from "../../../cli/commands/replace-node/plan";
-import { describeVolume, localVolumes } from "../../../cli/deploy/nodes/volumes";
 import type { ReplaceOptions } from "../../../cli/commands/replace-node/switches";
+import { describeVolume, localVolumes } from "../../../cli/deploy/nodes/volumes";
+import type { DeployedNode } from "../../../cli/stack/cluster/fromState";
 
 const volume = (namespace: string, name: string, node: string, key = "kubernetes.io/hostname") => ({
   spec: {

@@ -1,5 +1,5 @@
-import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { schematicRefusals, versionRefusals } from "../../../cli/commands/replace-node/versions";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
 import { resourceType } from "../../../config/resourceTypes";

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { journalName, writeJournal } from "../../../cli/backups/loss/journal";
 import { recordName, type Recovery } from "../../../cli/backups/loss/record";
-import { homeNode } from "../../support/settings";
-import { closeFakeNodes, FakeNodes, worker } from "../maintenance/fakeNodes";
 import { objectAt } from "../../../config/json";
 import type { FakeProgram } from "../../support/runHybrid";
+import { homeNode } from "../../support/settings";
+import { closeFakeNodes, FakeNodes, worker } from "../maintenance/fakeNodes";
 
 let fake: FakeNodes;
 

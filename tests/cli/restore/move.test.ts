@@ -1,12 +1,12 @@
 import { parseDocument } from "yaml";
+import { carriedResources, carriedSettings } from "../../../cli/commands/restore/move/keys";
+import { moveProblems } from "../../../cli/commands/restore/move/move";
 import {
   isReal,
   referenceOf,
   resourceNameOf,
   type Resource,
 } from "../../../cli/stack/state/resources";
-import { carriedResources, carriedSettings } from "../../../cli/commands/restore/move/keys";
-import { moveProblems } from "../../../cli/commands/restore/move/move";
 import { root } from "../../../config/root";
 import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";

@@ -5,9 +5,9 @@ import { root } from "../../../config/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { exampleText } from "../../support/examples";
-import { recordedText } from "../../support/recordedState";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
+import { recordedText } from "../../support/recordedState";
 import { fakeContext } from "../../support/runHybrid";
 
 afterEach(closeFakes);

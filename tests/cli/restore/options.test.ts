@@ -1,6 +1,6 @@
 import type { Recovery } from "../../../cli/backups/loss/record";
-import { checkSkipped } from "../../../cli/commands/restore/skipped";
 import { readSheet } from "../../../cli/backups/sheet/readSheet";
+import { checkSkipped } from "../../../cli/commands/restore/skipped";
 import { fakeContext } from "../../support/runHybrid";
 
 it("names what --skip gives up, and refuses another name", () => {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
 import type { HetznerView, ProxmoxView, Views } from "../../../cli/commands/restore/vendors";
 import { isMachine } from "../../../cli/commands/restore/verdict";
+import { resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
 import { parseState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { root } from "../../../config/root";

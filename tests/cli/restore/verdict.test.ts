@@ -1,4 +1,3 @@
-import { referenceOf, resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
 import { refuseOutdated, type RestoreJournal } from "../../../cli/backups/loss/journal";
 import { fingerprintOf, lostResourcesOf } from "../../../cli/commands/restore/lostResources";
 import { stateFault } from "../../../cli/commands/restore/state";
@@ -10,6 +9,7 @@ import {
   type Verdict,
   verdictOf,
 } from "../../../cli/commands/restore/verdict";
+import { referenceOf, resourceNameOf, type Resource } from "../../../cli/stack/state/resources";
 import { type ExportedState, parseState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { recordedState, viewsWithout } from "./recorded";

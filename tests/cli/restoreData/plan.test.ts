@@ -1,21 +1,21 @@
-import { nameOf, qualifiedName } from "../../../cli/stack/cluster/objects";
-import { programObject } from "../../../cli/commands/restore/data/deployer";
 import type { BucketContext, Loss } from "../../../cli/backups/loss/loss";
 import { manifestOf } from "../../../cli/backups/loss/manifest";
-import { planRecovery } from "../../../cli/commands/restore/data/plan";
 import type { Recovery } from "../../../cli/backups/loss/record";
+import { programObject } from "../../../cli/commands/restore/data/deployer";
+import { planRecovery } from "../../../cli/commands/restore/data/plan";
 import { disksAfter, withUnfinished } from "../../../cli/commands/restore/data/secondLoss";
 import { isDeferred } from "../../../cli/commands/restore/data/stages";
 import { isOfTenantsKind } from "../../../cli/commands/restore/data/tenantObjects";
 import { partTitle, recoveryText } from "../../../cli/commands/restore/data/text";
+import { nameOf, qualifiedName } from "../../../cli/stack/cluster/objects";
+import { extended } from "../../../cli/stack/context";
 import { backupMark, databaseLabel } from "../../../config/backups/claims";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
-import { features } from "../../../features";
 import { validate } from "../../../config/validate";
+import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 import { fakeContext, ran } from "../../support/runHybrid";
-import { extended } from "../../../cli/stack/context";
 
 const [night, morning] = ["2026-11-21T03:13:00.000Z", "2026-11-21T09:00:00.000Z"];
 

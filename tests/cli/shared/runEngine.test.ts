@@ -1,12 +1,12 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { pulumiOf } from "../../../cli/deploy/nodes/programs";
-import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { replaceNodeCommand } from "../../../cli/commands/replace-node/definition";
-import { engineFailure, runEngine } from "../../../cli/stack/state/runEngine";
 import { upCommand } from "../../../cli/commands/up/definition";
 import { upgradeCommand } from "../../../cli/commands/upgrade/definition";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
+import { pulumiOf } from "../../../cli/deploy/nodes/programs";
+import { engineFailure, runEngine } from "../../../cli/stack/state/runEngine";
 import { run } from "../../../config/processes";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 

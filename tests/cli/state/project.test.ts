@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { formatSheet, parseSheet, type Sheet } from "../../../cli/backups/sheet/sheet";
 import { type Archive, readArchive, writeArchive } from "../../../cli/backups/state/archive";
 import {
   authenticated,
@@ -10,7 +11,6 @@ import {
 import { writeFetchedProject } from "../../../cli/backups/state/fetchProject";
 import { projectContent } from "../../../cli/backups/state/projectContent";
 import { expiredBackups } from "../../../cli/backups/state/retention";
-import { formatSheet, parseSheet, type Sheet } from "../../../cli/backups/sheet/sheet";
 import { fakeBackend, stateText } from "../../support/fakePulumi";
 import { privateRoot } from "../../support/privateRoot";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";

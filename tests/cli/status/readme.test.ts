@@ -3,9 +3,9 @@ import { statusScreen } from "../../../cli/health/status/screen";
 import { root } from "../../../config/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
-import { appObjects } from "../backups/cluster";
 import { readmeBlock } from "../../support/readme";
 import { ago, StatusCluster } from "../../support/statusCluster";
+import { appObjects } from "../backups/cluster";
 
 /** Without the widths of columns, and the versions, which the catalogue raises. */
 const linesOf = (screen: string): readonly string[] =>

@@ -13,13 +13,13 @@ import {
   subjectsOf,
 } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
-import { wantedOf } from "../../../cli/stack/wantedSettings";
 import { listPaths } from "../../../cli/health/status/snapshot";
+import { wantedOf } from "../../../cli/stack/wantedSettings";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import type { JsonObject } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
 import { run } from "../../../config/processes";
 import { program } from "../../../config/root";
+import type { Settings } from "../../../config/schema";
 import { siteLabelKey } from "../../../config/siteLabel";
 import { tenantLabel } from "../../../config/tenantLabel";
 import { exampleText } from "../../support/examples";

@@ -8,8 +8,8 @@ import { connect, createServer as createTcpServer, type Server } from "node:net"
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { zipSync } from "fflate";
-import { Progress } from "../../../cli/base/terminal/progress";
 import { redirectTarget } from "../../../cli/base/http/redirect";
+import { Progress } from "../../../cli/base/terminal/progress";
 import { install } from "../../../cli/base/tools/install";
 import type { Platform } from "../../../cli/base/tools/platform";
 import { drillToolOf, programsOf, type ToolName, toolOf } from "../../../cli/base/tools/recipes";

@@ -1,7 +1,7 @@
-import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { changedSchematicRefusals } from "../../../cli/commands/upgrade/earlierRun";
 import { planText } from "../../../cli/commands/upgrade/planText";
 import { installerRefusals } from "../../../cli/commands/upgrade/refusals";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { runningVersions } from "../../../cli/deploy/nodes/runningVersions";
 import {
   type UpgradeStep,

@@ -8,8 +8,8 @@ import {
 import { databaseLabel } from "../../../../config/backups/claims";
 import { objectsAt, textAt } from "../../../../config/json";
 import { runStep, type JobStep } from "../../../stack/cluster/job";
-import { bucketFix } from "../../volumes/snapshots";
 import { isActive } from "../../../stack/cluster/objects";
+import { bucketFix } from "../../volumes/snapshots";
 import type { Backup, Holder, Log } from "../holder";
 import { listSeries, saveForUndo } from "../series";
 import type { ClaimJobs } from "./jobs";

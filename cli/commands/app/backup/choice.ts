@@ -1,8 +1,8 @@
-import { UsageError } from "../../../base/command/exitCodes";
-import { shellWord } from "../../../base/terminal/shell";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import { momentOf, nearestBackup, selectBackup } from "../../../backups/data/selection";
 import { backupTable, partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
+import { UsageError } from "../../../base/command/exitCodes";
+import { shellWord } from "../../../base/terminal/shell";
 
 /* Which parts of an application a restore takes, and from which backups. */
 

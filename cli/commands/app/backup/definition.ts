@@ -1,6 +1,6 @@
 import type { GroupDefinition } from "../../../base/command/definition";
-import { defineCommand } from "../../../stack/command";
 import { jsonOption, yesOption } from "../../../base/command/options";
+import { defineCommand } from "../../../stack/command";
 
 const app = [{ name: "<app>", description: "its name in hybrid:apps" }];
 

@@ -1,19 +1,19 @@
 import { messageOf } from "../../../../config/messageOf";
-import { choose, type RestoreChoice } from "./choice";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Holder } from "../../../backups/data/holder";
-import { restoreParts } from "./restoreParts";
 import { type FoundHolders, findHolders, searchesOf } from "../../../backups/data/searches";
 import { partOf, shortId } from "../../../backups/data/text";
 import { Workloads } from "../../../backups/data/workloads";
-import type { Invocation } from "../../../stack/command";
+import { appsWithBackups, appVolumes, volumeHolder } from "../../../backups/volumes/volumes";
 import { UsageError } from "../../../base/command/exitCodes";
-import { selectStack } from "../../../stack/selectStack";
 import { shellWord } from "../../../base/terminal/shell";
-import { wantedOf } from "../../../stack/wantedSettings";
 import type { Terminal } from "../../../base/terminal/terminal";
 import { Application } from "../../../stack/cluster/application";
-import { appsWithBackups, appVolumes, volumeHolder } from "../../../backups/volumes/volumes";
+import type { Invocation } from "../../../stack/command";
+import { selectStack } from "../../../stack/selectStack";
+import { wantedOf } from "../../../stack/wantedSettings";
+import { choose, type RestoreChoice } from "./choice";
+import { restoreParts } from "./restoreParts";
 
 export interface AppRestoreOptions {
   readonly at: string | undefined;

@@ -1,8 +1,8 @@
 import { messageOf } from "../../../../config/messageOf";
-import type { RestoreChoice } from "./choice";
 import type { Log, PreparedRestore } from "../../../backups/data/holder";
 import { shortId, titleOf } from "../../../backups/data/text";
 import type { Workloads } from "../../../backups/data/workloads";
+import type { RestoreChoice } from "./choice";
 
 interface Restore {
   /** As the owner types it. */

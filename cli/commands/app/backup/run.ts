@@ -1,11 +1,11 @@
 import { textAt } from "../../../../config/json";
 import { backupTable } from "../../../backups/data/text";
 import { repairRepository } from "../../../backups/server/repair";
+import { listSnapshots } from "../../../backups/volumes/snapshots";
+import { backUpVolumes } from "../../../backups/volumes/volumes";
 import { Application } from "../../../stack/cluster/application";
 import type { Invocation } from "../../../stack/command";
 import { extended } from "../../../stack/context";
-import { listSnapshots } from "../../../backups/volumes/snapshots";
-import { backUpVolumes } from "../../../backups/volumes/volumes";
 
 export async function runAppBackups(
   invocation: Invocation<{ readonly json: boolean }>,

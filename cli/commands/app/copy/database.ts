@@ -9,10 +9,10 @@ import { formatValue } from "../../../../config/problem";
 import { inPrimary } from "../../../../features/postgres/backups";
 import { cnpgApi, namespace } from "../../../../features/postgres/databases";
 import { Session } from "../../../../features/postgres/session";
-import { type DeployedApp, pathOf } from "../deployedApp";
 import { UsageError } from "../../../base/command/exitCodes";
 import { printable } from "../../../base/terminal/printable";
 import type { StackContext } from "../../../stack/context";
+import { type DeployedApp, pathOf } from "../deployedApp";
 import { asTransaction } from "./dump";
 import {
   BrokenStreamError,

@@ -1,7 +1,7 @@
 import { formatValue } from "../../../../config/problem";
-import { type DeployedApp, findApp, hasStoppedEntry } from "../deployedApp";
 import { UsageError } from "../../../base/command/exitCodes";
 import type { Invocation } from "../../../stack/command";
+import { type DeployedApp, findApp, hasStoppedEntry } from "../deployedApp";
 import { dumpOf, loadDump } from "./database";
 import { archiverOf } from "./source";
 import { copyIntoVolume } from "./volume";

@@ -14,14 +14,15 @@ import {
 import { containerSecurity } from "../../../../config/kubernetes/containerSecurity";
 import { ownersName, volumeName } from "../../../../config/planning/appNames";
 import { formatValue } from "../../../../config/problem";
-import { containersIn, containerObstacle } from "../containers";
-import { type DeployedApp, pathOf } from "../deployedApp";
+import { Workloads } from "../../../backups/data/workloads";
 import { UsageError } from "../../../base/command/exitCodes";
 import { printable } from "../../../base/terminal/printable";
-import { Workloads } from "../../../backups/data/workloads";
 import { isTransient, NotYet } from "../../../base/wait";
 import { Application } from "../../../stack/cluster/application";
 import type { StackContext } from "../../../stack/context";
+import { containersIn, containerObstacle } from "../containers";
+import { type DeployedApp, pathOf } from "../deployedApp";
+import { cleanScript, listScript, moveScript, unpackScript } from "./scripts";
 import {
   BrokenStreamError,
   type Chunks,
@@ -32,7 +33,6 @@ import {
   type PipedProgram,
   pipeThrough,
 } from "./streams";
-import { cleanScript, listScript, moveScript, unpackScript } from "./scripts";
 
 interface VolumeOptions {
   readonly volume: string | undefined;

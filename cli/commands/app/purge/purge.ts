@@ -1,10 +1,10 @@
 import { featureFile } from "../../../../config/features/featureFile";
 import { messageOf } from "../../../../config/messageOf";
 import { features } from "../../../../features";
-import { exitCodes } from "../../../base/command/exitCodes";
 import { leftoverBackups } from "../../../backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../../backups/leftovers/leftover";
 import { leftoverVolumes } from "../../../backups/leftovers/volumes";
+import { exitCodes } from "../../../base/command/exitCodes";
 
 /** The searches of the core and of all features, also of those that are off: a provider ends with its last user, and its data stays. */
 export const searches = (): readonly LeftoverSearch[] => [

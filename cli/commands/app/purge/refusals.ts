@@ -9,11 +9,11 @@ import { resourceType } from "../../../../config/resourceTypes";
 import type { Settings } from "../../../../config/schema";
 import { stackNames } from "../../../../config/stackNames";
 import { valueAt } from "../../../../config/values";
-import { UsageError } from "../../../base/command/exitCodes";
-import { labStack } from "../../../stack/selectStack";
-import { backupFoldersOf } from "../../../stack/bucket/folders";
-import { namesIn } from "../../../stack/stackEntries";
 import type { PurgeContext } from "../../../backups/leftovers/leftover";
+import { UsageError } from "../../../base/command/exitCodes";
+import { backupFoldersOf } from "../../../stack/bucket/folders";
+import { labStack } from "../../../stack/selectStack";
+import { namesIn } from "../../../stack/stackEntries";
 
 /* Only what a removed application has left may be deleted. Each function throws a UsageError otherwise. */
 

@@ -1,10 +1,10 @@
 import { type Json, textAt } from "../../../../config/json";
 import { resourceType } from "../../../../config/resourceTypes";
-import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
-import type { Plan, PlannedResource } from "../../../deploy/guard/plan";
-import { engineFailure, policyPack, runEngine } from "../../../stack/state/runEngine";
-import type { UpContext } from "../../../deploy/up/context";
 import type { ProgramObject } from "../../../backups/loss/store";
+import type { Plan, PlannedResource } from "../../../deploy/guard/plan";
+import type { UpContext } from "../../../deploy/up/context";
+import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { engineFailure, policyPack, runEngine } from "../../../stack/state/runEngine";
 
 /** Runs the program. */
 export interface Deployer {

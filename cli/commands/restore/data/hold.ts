@@ -3,11 +3,8 @@ import { nodeAnnotation } from "../../../../components/backup/claims/search";
 import { backupLabel } from "../../../../components/backup/names";
 import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../../config/json";
 import type { Log } from "../../../backups/data/holder";
-import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
-import { waitUntil } from "../../../stack/cluster/waits";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest, manifestOf, patch } from "../../../backups/loss/manifest";
-import { enforce, waitsAsWhole } from "./policy";
 import {
   type LostClaim,
   recordName,
@@ -15,6 +12,9 @@ import {
   RestoreRecord,
   steps,
 } from "../../../backups/loss/record";
+import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { waitUntil } from "../../../stack/cluster/waits";
+import { enforce, waitsAsWhole } from "./policy";
 
 async function deletePods(
   context: DataContext,

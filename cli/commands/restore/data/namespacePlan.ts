@@ -10,10 +10,10 @@ import { namespaceOwners } from "../../../../config/planning/installedParts";
 import type { Settings } from "../../../../config/schema";
 import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
 import { findClaims } from "../../../backups/data/claims/search";
-import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../../../backups/loss/loss";
 import type { LostStore, LostPart, Waiting } from "../../../backups/loss/record";
 import type { Store } from "../../../backups/loss/store";
+import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { bucketsOf } from "./stores";
 import { partTitle } from "./text";
 

@@ -8,7 +8,6 @@ import { repositoriesFolder } from "../../../../config/backups/server";
 import { type JsonObject, textAt } from "../../../../config/json";
 import type { Settings } from "../../../../config/schema";
 import { bucketFiles } from "../../../backups/data/bucketFiles";
-import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { lastUntil } from "../../../backups/loss/files";
 import {
   areLost,
@@ -20,8 +19,9 @@ import {
   type Loss,
 } from "../../../backups/loss/loss";
 import { type Manifest, manifestOf } from "../../../backups/loss/manifest";
-import { planNamespace } from "./namespacePlan";
 import type { Recovery } from "../../../backups/loss/record";
+import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { planNamespace } from "./namespacePlan";
 import { storesOf } from "./stores";
 
 /** The time of the last upload to each repository. */

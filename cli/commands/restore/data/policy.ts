@@ -7,8 +7,6 @@ import { backupNamespace } from "../../../../config/backups/server";
 import type { JsonObject } from "../../../../config/json";
 import { admissionPolicy, cel, type Refusal } from "../../../../features/admission/policy";
 import { tenantAccount } from "../../../../features/gitops/requests";
-import { checksumOf } from "../../../base/files/checksum";
-import { waitUntil } from "../../../stack/cluster/waits";
 import type { DataContext } from "../../../backups/loss/loss";
 import { apply, manifestOf } from "../../../backups/loss/manifest";
 import {
@@ -18,6 +16,8 @@ import {
   steps,
   type Waiting,
 } from "../../../backups/loss/record";
+import { checksumOf } from "../../../base/files/checksum";
+import { waitUntil } from "../../../stack/cluster/waits";
 
 /* The admission policy that keeps pods, backups and Flux from data that is not back. It outlasts a killed command. */
 

@@ -2,13 +2,8 @@ import { messageOf } from "../../../../config/messageOf";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";
-import type { Progress } from "../../../base/terminal/progress";
-import type { Deployer } from "./deployer";
 import { lastUntil } from "../../../backups/loss/files";
-import { wakeControllers } from "./hold";
 import type { DataContext } from "../../../backups/loss/loss";
-import { NamespaceRestore } from "./namespace";
-import { enforce } from "./policy";
 import {
   dataStep,
   type LostStore,
@@ -18,6 +13,11 @@ import {
   storeStep,
   type Waiting,
 } from "../../../backups/loss/record";
+import type { Progress } from "../../../base/terminal/progress";
+import type { Deployer } from "./deployer";
+import { wakeControllers } from "./hold";
+import { NamespaceRestore } from "./namespace";
+import { enforce } from "./policy";
 import { featureNamespaces, isDeferred, type Stage } from "./stages";
 import { storesOf } from "./stores";
 import { restoreObjects } from "./tenantObjects";

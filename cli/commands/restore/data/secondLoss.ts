@@ -1,8 +1,8 @@
 import { type JsonObject, mergeJson, objectAt } from "../../../../config/json";
-import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";
+import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { partTitle } from "./text";
 
 /* A loss during a restore. The disks that the first restore has created can be half filled. */

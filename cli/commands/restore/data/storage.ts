@@ -2,11 +2,11 @@ import { backupFolder } from "../../../../config/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import type { StateResource } from "../../../../config/pulumi/state";
-import type { Cluster } from "../../../stack/cluster/cluster";
-import { outputsOf } from "../../../stack/state/resources";
-import { qualifiedName } from "../../../stack/cluster/objects";
 import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
+import type { Cluster } from "../../../stack/cluster/cluster";
+import { qualifiedName } from "../../../stack/cluster/objects";
+import { outputsOf } from "../../../stack/state/resources";
 
 /** The objects of a backup by the path of their list. */
 export type SavedObjects = ReadonlyMap<string, readonly JsonObject[]>;

@@ -1,8 +1,8 @@
 import { hasRaftStorage } from "../../../../config/backups/destination";
 import { featureFile } from "../../../../config/features/featureFile";
 import type { Settings } from "../../../../config/schema";
-import { dnsStore } from "./dns";
 import type { FeatureLoss, Store } from "../../../backups/loss/store";
+import { dnsStore } from "./dns";
 import { vaultStore } from "./vault";
 
 const ofFeatures = ({ features = [] }: Settings): readonly FeatureLoss[] =>

@@ -2,9 +2,6 @@ import { ApiError } from "../../../../components/kubernetes/connection";
 import { tenantObjectsRole } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import { managedLabel, reservedPrefix } from "../../../../features/tenants/requests";
-import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
-import { waitUntil } from "../../../stack/cluster/waits";
-import { printable } from "../../../base/terminal/printable";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
 import {
   apply,
@@ -13,6 +10,9 @@ import {
   manifestOf,
   patch,
 } from "../../../backups/loss/manifest";
+import { printable } from "../../../base/terminal/printable";
+import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import { waitUntil } from "../../../stack/cluster/waits";
 import { type SavedObjects, savedObjects } from "./storage";
 
 /** The others return with their owner, or with the program. */

@@ -1,8 +1,8 @@
-import { nameOf } from "../../../stack/cluster/objects";
-import { table } from "../../../base/terminal/table";
 import { ageOf, timeText } from "../../../backups/data/text";
 import { claimOfVolume } from "../../../backups/loss/loss";
 import type { LostPart, Recovery } from "../../../backups/loss/record";
+import { table } from "../../../base/terminal/table";
+import { nameOf } from "../../../stack/cluster/objects";
 
 const nouns: Readonly<Record<LostPart["kind"], string>> = {
   objects: "Kubernetes objects",

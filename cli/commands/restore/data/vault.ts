@@ -1,25 +1,25 @@
 import { backupLabel } from "../../../../components/backup/names";
-import { snapshotSpec } from "../../../../components/vault/snapshots";
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { bucketFolder, trustScript } from "../../../../components/platform/bucketUpload";
 import { type Flavor, flavors } from "../../../../components/vault/flavors";
 import { accountTokenFile, jobDirectories } from "../../../../components/vault/initializationJob";
 import { initializationCommand } from "../../../../components/vault/initializationScript";
 import { accounts, vaultClientLabel, vaultNamespace } from "../../../../components/vault/names";
+import { snapshotSpec } from "../../../../components/vault/snapshots";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import { placementOf } from "../../../../config/planning/placement";
 import { topologyOf } from "../../../../config/planning/topology";
 import type { Settings } from "../../../../config/schema";
-import { Application } from "../../../stack/cluster/application";
-import { runStep } from "../../../stack/cluster/job";
 import type { Backup, Log } from "../../../backups/data/holder";
-import { isActive, nameOf, namespaceOf } from "../../../stack/cluster/objects";
-import { waitUntil } from "../../../stack/cluster/waits";
-import { shellWord } from "../../../base/terminal/shell";
 import { timedFiles } from "../../../backups/loss/files";
-import { endJobs } from "./hold";
 import type { DataContext } from "../../../backups/loss/loss";
 import type { Store } from "../../../backups/loss/store";
+import { shellWord } from "../../../base/terminal/shell";
+import { Application } from "../../../stack/cluster/application";
+import { runStep } from "../../../stack/cluster/job";
+import { isActive, nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { waitUntil } from "../../../stack/cluster/waits";
+import { endJobs } from "./hold";
 
 const pods = `/api/v1/namespaces/${vaultNamespace}/pods`;
 const byHand =

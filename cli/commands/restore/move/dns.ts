@@ -1,8 +1,8 @@
 import { charts } from "../../../../catalog";
 import { messageOf } from "../../../../config/messageOf";
 import { stackNames } from "../../../../config/stackNames";
-import { nameOf } from "../../../stack/cluster/objects";
 import { deploy } from "../../../deploy/up/deploy";
+import { nameOf } from "../../../stack/cluster/objects";
 import { nodesOf, openStack, type RestoreRun, usePassphrase } from "../context";
 import { checkedPlan } from "../machines";
 import { applyEdits } from "../stackEdits";

@@ -1,8 +1,8 @@
 import type { ExportedState } from "../../../../config/pulumi/state";
 import { resourceType } from "../../../../config/resourceTypes";
 import type { Settings } from "../../../../config/schema";
-import { referenceOf, type Resource } from "../../../stack/state/resources";
 import { without } from "../../../deploy/removal/stateEdits";
+import { referenceOf, type Resource } from "../../../stack/state/resources";
 import type { StackEdits } from "../stackEdits";
 
 export interface Names {

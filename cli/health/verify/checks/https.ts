@@ -13,8 +13,8 @@ import {
 } from "../../../../config/planning/gatewayListeners";
 import { homeAccessOf, homeNamespace } from "../../../../config/planning/homeAccess";
 import { topologyOf } from "../../../../config/planning/topology";
-import type { Finding } from "../../checks/check";
 import { printable } from "../../../base/terminal/printable";
+import type { Finding } from "../../checks/check";
 import type { ClusterCheck, VerifyContext } from "../check";
 import { codeOf, failed, notChecked } from "../diagnosis";
 import { type Hostname, hostnamesOf, textsAt } from "../hostnames";

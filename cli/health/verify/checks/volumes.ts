@@ -6,8 +6,8 @@ import { type Json, type JsonObject, objectAt, textAt } from "../../../../config
 import { hasSite } from "../../../../config/planning/topology";
 import type { Settings } from "../../../../config/schema";
 import { onSite } from "../../../../config/siteLabel";
-import { type Finding, ok } from "../../checks/check";
 import { nameOf } from "../../../stack/cluster/objects";
+import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
 import { lacksImage, noImage, obstacleOf, phaseOf, podOf, startPod } from "../pods";
