@@ -1,4 +1,4 @@
-import { RunError } from "./runError";
+import { RunError } from "./pulumi/runError";
 import { editFix } from "./fix";
 import type { Problem } from "./problem";
 import type { Settings } from "./schema";

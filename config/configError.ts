@@ -1,4 +1,4 @@
-import { RunError } from "./runError";
+import { RunError } from "./pulumi/runError";
 import { printedFix, printsCommand } from "./printedFix";
 import { type Problem, remedyOf } from "./problem";
 import { withRenamedKeys } from "./renamedKeys";

@@ -19,7 +19,7 @@ import { secretFix } from "./fix";
 import { messageOf } from "./messageOf";
 import { placeholdersOfRun } from "./placeholdersOfRun";
 import type { Problem } from "./problem";
-import { RunError } from "./runError";
+import { RunError } from "./pulumi/runError";
 import type { Settings } from "./schema";
 import { unknownOwnKey } from "./schemaProblems";
 import {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { authorityConfigMap, clusterMark, originOf } from "../../config/clusterMark";
+import { authorityConfigMap, clusterMark, originOf } from "../../config/kubernetes/clusterMark";
 import { decodeText } from "../../config/yamlText";
 
 const apiGroup = "rbac.authorization.k8s.io";

@@ -3,7 +3,7 @@ import type { StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
 import { kubeconfigOf } from "../../components/kubeconfig";
 import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
-import { clusterMarkPath } from "../../config/clusterMark";
+import { clusterMarkPath } from "../../config/kubernetes/clusterMark";
 import { fieldManager } from "../../config/fieldManager";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";

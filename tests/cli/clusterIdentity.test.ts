@@ -1,6 +1,6 @@
 import { stacksWithCluster } from "../../cli/stack/selectStack";
 import { ApiError } from "../../components/kubernetes/connection";
-import { authorityConfigMap, clusterMarkPath, originOf } from "../../config/clusterMark";
+import { authorityConfigMap, clusterMarkPath, originOf } from "../../config/kubernetes/clusterMark";
 import { packageDirectory } from "../../config/root";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { fakeContext, fakeMachine } from "../support/runHybrid";

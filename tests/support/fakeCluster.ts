@@ -10,7 +10,7 @@ import { stringify } from "yaml";
 import { administratorCredentials } from "../../components/certificates/credentials";
 import { kubeconfig } from "../../components/kubeconfig";
 import { ApiError, type Call } from "../../components/kubernetes/connection";
-import { clusterMarkPath } from "../../config/clusterMark";
+import { clusterMarkPath } from "../../config/kubernetes/clusterMark";
 import { type Json, type JsonObject, mergeJson, textAt, valueAt } from "../../config/json";
 import type { StateResource } from "../../config/pulumi/state";
 import { Authority } from "../../simulation/certificates";

@@ -8,7 +8,7 @@ import {
   clusterMark,
   clusterMarkPath,
   originOf,
-} from "../../../config/clusterMark";
+} from "../../../config/kubernetes/clusterMark";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { readStackFile } from "../../../config/stackFile";
 import { parseStackFile } from "../../../config/stackText";

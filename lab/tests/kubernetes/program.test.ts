@@ -2,7 +2,11 @@ import { Workloads } from "../../../cli/backups/data/workloads";
 import { contextOfKubeconfig } from "../../drills/commandContext";
 import { Application } from "../../../cli/stack/cluster/application";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
-import { authorityConfigMap, clusterMark, clusterMarkPath } from "../../../config/clusterMark";
+import {
+  authorityConfigMap,
+  clusterMark,
+  clusterMarkPath,
+} from "../../../config/kubernetes/clusterMark";
 import { objectAt, objectsAt, textAt } from "../../../config/json";
 import { features } from "../../../features";
 import type { Item } from "../../../simulation/plugins/inventory";
