@@ -30,6 +30,7 @@ export async function run(invocation: UpInvocation): Promise<number> {
     consent: { yes: options.yes, otherwise: "nothing was deployed" },
     refreshes: options.refresh,
     skipsBackupOf: options.skipBackup,
+    isSimulated: invocation.stack === labStack,
   });
   const prepared = await prepare(context, options.skipCheck).catch(beforeDeployment);
   let code: number;
@@ -37,7 +38,7 @@ export async function run(invocation: UpInvocation): Promise<number> {
   try {
     if (prepared.hasChanges) await deploy(context, prepared);
     // The lab has no backups, and prints its own result.
-    if (context.stack === labStack) return exitCodes.success;
+    if (context.isSimulated) return exitCodes.success;
     isDeployed = true;
     code = await finish(context, prepared);
   } finally {

@@ -3,7 +3,6 @@ import { sheetProblem } from "../../backups/sheet/record";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { destinationsOf, isOnThisMachine, stackSettings } from "../../backups/state/destinations";
 import { checkDestinations } from "../../health/doctor/stateBackup";
-import { labStack } from "../../stack/selectStack";
 import { indented, type UpContext } from "./context";
 
 export interface BackupResult {
@@ -43,7 +42,7 @@ export async function backUpAfterRun(
   hasChanged: boolean,
 ): Promise<BackupResult> {
   const { directory, stack, progress, interruption } = context;
-  if (stack === labStack) return {};
+  if (context.isSimulated) return {};
   const task = (cause: string): string =>
     `${risk}\n${indented(cause)}\nAfter the fix: hybrid state backup --stack ${stack}`;
   const settings = await stackSettings(directory, stack, "backup").catch(messageOf);

@@ -10,6 +10,8 @@ export interface UpContext extends StackContext {
   readonly refreshes?: boolean;
   /** The applications that get a new version without a backup. */
   readonly skipsBackupOf?: readonly string[];
+  /** Whether the vendors are simulated, as in `hybrid lab`: placeholders are accepted, and there is no data to protect. */
+  readonly isSimulated?: boolean;
 }
 
 /** Whether a person answers the questions: on a terminal, and without `--yes`. */

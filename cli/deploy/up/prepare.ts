@@ -9,7 +9,6 @@ import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckResult } from "../../health/checks/runChecks";
 import { extended } from "../../stack/context";
-import { labStack } from "../../stack/selectStack";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
 import { refuseDuringDestruction } from "../removal/record";
@@ -44,7 +43,7 @@ function firstOverview({ state }: UpContext): Promise<ExportedState> {
   });
 }
 
-/** The program refuses them too, but only after the snapshot was created. The lab accepts placeholders. */
+/** The program refuses them too, but only after the snapshot was created. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
   const isDeployed = (): boolean =>
     state.deployment.resources.some(({ type }) => type === resourceType.machineSecrets);
@@ -101,13 +100,13 @@ export async function prepare(
   skipped: readonly string[],
   isReopened = false,
 ): Promise<Prepared> {
-  const { directory, stack, progress, terminal, interruption } = context;
+  const { directory, stack, progress, terminal, interruption, isSimulated = false } = context;
   mkdirSync(path.dirname(context.logFile), { recursive: true });
   const inputs = projectInputs(directory, stack);
   const [findings, silent, unrecorded] = await progress.phase("checking", async () => {
     const state = await firstOverview(context);
     refuseDuringDestruction(state, stack);
-    if (stack !== labStack) refusePlaceholders(context, state);
+    if (!isSimulated) refusePlaceholders(context, state);
     await refuseDuringRestore(context);
     const note = await validateMachineConfigs(context.settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
@@ -148,8 +147,7 @@ export async function prepare(
     );
     return { hasChanges: false, isFirst: false, warnings, plan, findings };
   }
-  // The lab has no data, so its `--yes` also accepts a removal.
-  const mayRemove = canAsk(context) || stack === labStack;
+  const mayRemove = canAsk(context) || isSimulated;
   const guard = guardPlan(directory, plan, new Date().toISOString(), mayRemove);
   const outputs = changesResources
     ? []
@@ -174,7 +172,7 @@ export async function prepare(
     [...reused, `${guard.question} this to the stack ${stack}${cost}?`].join("\n"),
     context.consent,
   );
-  const waysBack = stack === labStack ? [] : await backUpUpdated(context, plan);
+  const waysBack = isSimulated ? [] : await backUpUpdated(context, plan);
   await requireSameInputs(context, inputs, previewed);
   interruption.throwIfAborted();
   if (pendingRevisions.length > 0)
