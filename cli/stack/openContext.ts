@@ -17,14 +17,15 @@ import { routeOfFiles } from "./cluster/identity";
 import { openAdministrator } from "./cluster/openAdministrator";
 import type { StackContext } from "./context";
 import { preparePassphrase } from "./passphrase";
-import { readSettings, settingsOf } from "./settings";
+import { readSettings, rewritableSettings } from "./settings";
 import { StackState } from "./state/stackState";
 import { Hetzner } from "./vendors/hetzner";
 import { Proxmox } from "./vendors/proxmox";
 
-export interface ContextRequest extends Pick<StackContext, "directory" | "stack" | "interruption"> {
-  /** Default: the clean-ups run when the process ends. */
-  readonly atEnd?: StackContext["atEnd"];
+export interface ContextRequest extends Pick<
+  StackContext,
+  "directory" | "stack" | "interruption" | "atEnd"
+> {
   readonly rewritesStackFile?: boolean | undefined;
   readonly isVerbose?: boolean;
   readonly printsJson?: boolean;
@@ -41,18 +42,9 @@ async function secretsOf({ pulumi, directory, stack }: StackContext) {
   );
 }
 
-const pendingAtExit: (() => void)[] = [];
-
-function atExit(cleanUp: () => void): void {
-  if (pendingAtExit.push(cleanUp) > 1) return;
-  process.once("exit", () => {
-    for (const pending of pendingAtExit) pending();
-  });
-}
-
 /** The context of a stack on a machine. It reads nothing yet. */
 export function openContext(request: ContextRequest, machine: Machine): StackContext {
-  const { directory, stack, interruption } = request;
+  const { directory, stack, interruption, atEnd } = request;
   const { streams } = machine;
   const terminal = new Terminal(streams, interruption);
   const progress = new Progress({
@@ -82,10 +74,9 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
   const state = new StackState(pulumi, request);
   const settings = once(() =>
     request.rewritesStackFile
-      ? settingsOf(directory, stack, state.resourcesNow)
+      ? rewritableSettings(directory, stack, state.resourcesNow)
       : readSettings(directory, stack, terminal.warn, state.resourcesNow),
   );
-  const { atEnd = atExit } = request;
   // Standard output can be a log or a dump. On a terminal, the line replaces the status line of a phase.
   const aside = (line: string): void => {
     if (streams.stderr.isTTY) streams.stderr.write(eraseLine);

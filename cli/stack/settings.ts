@@ -21,7 +21,11 @@ export function readSettings(
 }
 
 /** The settings for a run of the engine, which reports their warnings, and can rewrite the file. @throws ConfigError */
-export function settingsOf(directory: string, stack: string, readState?: ReadState): Settings {
+export function rewritableSettings(
+  directory: string,
+  stack: string,
+  readState?: ReadState,
+): Settings {
   // Names a missing or unreadable file.
   readStackFile(directory, stack);
   refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);

@@ -6,6 +6,16 @@ import { extended, type StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
 import { accessOfFiles } from "../../components/kubernetes/clusterAccess";
 
+const cleanUps: (() => void)[] = [];
+
+/** The `atEnd` of a drill's context: the clean-ups run when the process ends. */
+export function atExit(cleanUp: () => void): void {
+  if (cleanUps.push(cleanUp) > 1) return;
+  process.once("exit", () => {
+    for (const pending of cleanUps) pending();
+  });
+}
+
 /** A context in the cluster of a kubeconfig, for a drill that calls a part of a command. */
 export function contextOfKubeconfig(
   kubeconfigFile: string,
@@ -13,7 +23,7 @@ export function contextOfKubeconfig(
 ): StackContext {
   const { directory = ".", stack = "drill", interruption = new AbortController().signal } = place;
   const machine = { ...thisMachine, ensureTools: () => Promise.resolve() };
-  const context = openContext({ directory, stack, interruption }, machine);
+  const context = openContext({ directory, stack, interruption, atEnd: atExit }, machine);
   const route = () => ({
     ...accessOfFiles(kubeconfigFile),
     files: path.resolve(kubeconfigFile),

@@ -7,7 +7,7 @@ import { exitCodes } from "../../cli/base/command/exitCodes";
 import type { DataContext } from "../../cli/backups/loss/loss";
 import { identityFile } from "../../cli/stack/passphrase";
 import { sheetFile } from "../../cli/backups/sheet/sheet";
-import { settingsOf } from "../../cli/stack/settings";
+import { rewritableSettings } from "../../cli/stack/settings";
 import { ageKey, ageKeyPair } from "../../config/backups/ageIdentity";
 import { deriveKey } from "../../config/keys/derive";
 import { readSeed } from "../../config/keys/seed";
@@ -96,5 +96,8 @@ export async function openProject({ stage }: Context): Promise<Project> {
   });
   const { identity } = ageKeyPair(deriveKey(seed, ...ageKey).toString("hex"));
   process.chdir(directory);
-  return { seed, data: { ...backupContext(given, settingsOf(directory, stack)), identity } };
+  return {
+    seed,
+    data: { ...backupContext(given, rewritableSettings(directory, stack)), identity },
+  };
 }

@@ -116,8 +116,11 @@ export const fakeContext = (
   machine: Machine = fakeMachine(),
 ): StackContext => {
   const { directory = "/nowhere", stack = "test" } = parts;
-  const { interruption = new AbortController().signal } = parts;
-  return extended(openContext({ directory, stack, interruption }, machine), parts) as StackContext;
+  const { interruption = new AbortController().signal, atEnd = () => undefined } = parts;
+  return extended(
+    openContext({ directory, stack, interruption, atEnd }, machine),
+    parts,
+  ) as StackContext;
 };
 
 /** The client of a simulated Hetzner. */

@@ -7,6 +7,7 @@ import { thisMachine } from "../../../cli/base/machine";
 import { type Call, Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { seconds } from "../../../lab/daemons/command";
+import { atExit } from "../../../lab/drills/commandContext";
 import type { Drill } from "../../../lab/drills/drill";
 import { type Context, shellOf } from "../../../lab/pods/podDrill";
 import { nodesDirectory } from "../../../lab/realNode/node";
@@ -65,7 +66,7 @@ function stackOf({ stage }: Context): NodeContext {
     list: async (path: string) => objectsAt(await connection.ask({ method: "GET", path }), "items"),
   };
   const credentialFiles = { KUBECONFIG: stage.kubeconfigFile, HOME: nodesDirectory };
-  const place = { directory: ".", stack: "drill", interruption: stage.signal };
+  const place = { directory: ".", stack: "drill", interruption: stage.signal, atEnd: atExit };
   const parts = { settings: settingsWith(), cluster, credentialFiles };
   return extended(openContext(place, thisMachine), parts) as unknown as NodeContext;
 }
