@@ -64,7 +64,7 @@ async function holders(
       "status",
       "readyReplicas",
     ) > 0;
-  await waitUntil(context, runs, "SeaweedFS does not run. Fix: hybrid status");
+  await waitUntil(context, runs, "SeaweedFS to run", "hybrid status");
   if (!user.buckets.endsWith("*"))
     return [bucketHolder(context, { owner, namespace, bucket: user.buckets }, true)];
   await repeatSetup(context, owner);

@@ -34,7 +34,8 @@ const inTemporaryPod: Shell = async (context, command) => {
     await context.cluster.ask({ method: "POST", path: `${inNamespace}/pods`, body });
     const phase = async (): Promise<string> =>
       textAt(await context.cluster.find(path), "status", "phase");
-    await waitUntil(context, async () => ["Succeeded", "Failed"].includes(await phase()), reason);
+    const hasEnded = async () => ["Succeeded", "Failed"].includes(await phase());
+    await waitUntil(context, hasEnded, "the shell of SeaweedFS", `hybrid status; ${reason}`);
     const log = await context.cluster.askText({ method: "GET", path: `${path}/log` });
     if ((await phase()) === "Failed" || log.includes("error:"))
       throw new Error(`SeaweedFS: ${log.trim()}`);

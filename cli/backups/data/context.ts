@@ -1,5 +1,6 @@
 import type { Settings } from "../../../config/schema";
 import { once } from "../../base/once";
+import { databasesPath } from "../../stack/cluster/objects";
 import { extended, type StackContext } from "../../stack/context";
 import type { Wanted } from "../../stack/wantedSettings";
 import type { BackupContext } from "./holder";
@@ -10,7 +11,7 @@ export async function deployedSettings(
   cluster: BackupContext["cluster"],
 ): Promise<Settings> {
   if (withoutPostgres === undefined) return settings;
-  const clusters = await cluster.findAll("/apis/postgresql.cnpg.io/v1/clusters");
+  const clusters = await cluster.findAll(databasesPath);
   return clusters.length > 0 ? settings : withoutPostgres;
 }
 

@@ -1,7 +1,7 @@
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { backupNamespace } from "../../../config/backups/server";
 import { type JsonObject, objectsAt } from "../../../config/json";
-import { namespaceOf } from "../../stack/cluster/objects";
+import { databasesPath, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 
 /** Without one of these, there is no judgement. */
@@ -27,7 +27,7 @@ const optional = {
   routes: "/apis/gateway.networking.k8s.io/v1/httproutes",
   certificates: "/apis/cert-manager.io/v1/certificates",
   challenges: "/apis/acme.cert-manager.io/v1/challenges",
-  databases: "/apis/postgresql.cnpg.io/v1/clusters",
+  databases: databasesPath,
   knativeServices: "/apis/serving.knative.dev/v1/services",
   kustomizations: "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations",
   helmReleases: "/apis/helm.toolkit.fluxcd.io/v2/helmreleases",

@@ -31,3 +31,6 @@ export const isOfTenant = (pod: Json): boolean =>
 export const isActive = (pod: Json): boolean =>
   !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) &&
   textAt(pod, "metadata", "deletionTimestamp") === "";
+
+/** The PostgreSQL clusters of all namespaces. */
+export const databasesPath = "/apis/postgresql.cnpg.io/v1/clusters";

@@ -1,16 +1,14 @@
 import { NotYet } from "../../base/wait";
 import type { StackContext } from "../context";
 
-/** @param reason why the wait can last, for the error after five minutes */
+/** Waits five minutes for a change in the cluster. @param what follows "waiting for" */
 export const waitUntil = (
   { wait }: Pick<StackContext, "wait">,
   isDone: () => Promise<boolean>,
-  reason: string,
+  what: string,
+  fix: string,
 ): Promise<unknown> =>
-  wait.until(async () => (await isDone()) || new NotYet(reason), {
-    what: "the cluster",
-    seconds: 300,
-  });
+  wait.until(async () => (await isDone()) || new NotYet(), { what, fix, seconds: 300 });
 
 /** @param reason why the wait can last */
 export async function waitUntilGone(

@@ -40,7 +40,7 @@ async function deleteFormer(
     await release?.();
     return false;
   };
-  await waitUntil(context, isGone, `${path} is not deleted. Fix: remove its finalizers`);
+  await waitUntil(context, isGone, `the deletion of ${path}`, "remove its finalizers");
 }
 
 /** No driver can detach a disk that is gone, so none would remove its finalizer. */
@@ -191,6 +191,7 @@ export async function endJobs(context: DataContext, namespace: string): Promise<
   await waitUntil(
     context,
     haveEnded,
-    `a Job of an earlier run does not end. Fix: kubectl -n ${namespace} get pods`,
+    "the end of a Job of an earlier run",
+    `kubectl -n ${namespace} get pods`,
   );
 }

@@ -202,7 +202,8 @@ export class NamespaceRestore {
     await waitUntil(
       this.context,
       isUp,
-      `${name} is not ready. Fix: kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
+      `PostgreSQL ${namespace}/${name}`,
+      `kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
     );
     return textAt(cluster, "status", "currentPrimary");
   }

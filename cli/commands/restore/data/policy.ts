@@ -121,6 +121,7 @@ export async function enforce(context: DataContext, record: RestoreRecord): Prom
   await waitUntil(
     context,
     isInForce,
-    `the API server has not loaded the admission policy ${recordName}`,
+    `the API server to load the admission policy ${recordName}`,
+    "run the command again",
   );
 }

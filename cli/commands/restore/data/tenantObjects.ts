@@ -110,11 +110,7 @@ export async function restoreObjects(
       }
       return true;
     };
-    await waitUntil(
-      context,
-      isDecided,
-      `the cluster does not accept ${title} yet. Fix: hybrid status`,
-    );
+    await waitUntil(context, isDecided, `the cluster to accept ${title}`, "hybrid status");
   }
   return refusals;
 }

@@ -117,7 +117,7 @@ async function awaitServers(context: DataContext, log: Log): Promise<void> {
   const areReady = async (): Promise<boolean> =>
     (await serversOf(context)).filter((pod) => isActive(pod) && isReady(pod)).length === count;
   log("waiting for its pods …");
-  await waitUntil(context, areReady, "Vault is not ready. Fix: docs/runbooks/vault.md");
+  await waitUntil(context, areReady, "Vault to become ready", "docs/runbooks/vault.md");
 }
 
 async function restore(context: DataContext, { id }: Backup, log: Log): Promise<void> {
