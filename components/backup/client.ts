@@ -72,7 +72,10 @@ has_repository() {
 export const openRepository = `${hasRepository}
 end_at_failed_key() { read -r pid; while read -r line; do echo "$line"; case $line in "Save(<key"*) kill "$pid" ;; esac; done; }
 create_repository() { { timeout 60 restic init --quiet 2>&1 & echo $!; } | end_at_failed_key; }
-has_repository || { create_repository; has_repository; } || server_fails
+has_repository || { created=$(create_repository); echo "$created"; has_repository; } || case $created in
+  *"contains keys"*) echo "The repository has a key and no config, as after an interrupted first backup. Fix: hybrid app backup $RESTIC_REST_USERNAME --repair"; exit 1 ;;
+  *) server_fails ;;
+esac
 restic unlock
 `;
 

@@ -155,7 +155,9 @@ surplus_keys() {
   done
   [ -n "$reads" ] && [ -n "$surplus" ] && [ ! -e unreadable ] && printf 'damage key %s\\n' $surplus
 }
-open_repository || { is_damaged && surplus_keys && exit; gives_up; }
+# 'restic init' refuses a folder with the key of a run that ended before its config. Such a key opens nothing.
+lone_keys() { rclone lsf -R --files-only "$folder/" >files && ! grep -qv ^keys/ files && sed 's|^keys/|damage key |' files | grep .; }
+open_repository || { [ $? = 10 ] && lone_keys && exit; is_damaged && surplus_keys && exit; gives_up; }
 restic check --no-lock --read-data && exit
 is_damaged
 mv restic.log check.log
@@ -172,10 +174,14 @@ awk '
 
 /**
  * Drops the damaged files whose ids are in KEYS, SNAPSHOTS, PACKS and TRUNCATED, so that the next backup uploads their
- * data again. restic saves the intact parts of a pack. It rebuilds the index from the packs that remain.
+ * data again. restic saves the intact parts of a pack. It rebuilds the index from the packs that remain. The keys stay
+ * if the repository opens by now.
  */
 export const dropDamageScript = `${inRepair}
-for id in \${KEYS:-}; do rclone deletefile "$folder/keys/$id"; done
+[ -z "\${KEYS:-}" ] || open_repository 2>/dev/null || {
+  for id in $KEYS; do rclone deletefile "$folder/keys/$id"; done
+  open_repository 2>/dev/null || { [ $? = 10 ] && restic init --quiet; }
+}
 printf '%s\\n' \${TRUNCATED:-} >incomplete-packs
 set -- \${PACKS:-} \${TRUNCATED:-}
 [ $# = 0 ] || locked repair packs "$@"

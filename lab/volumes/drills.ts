@@ -12,7 +12,7 @@ import { resticProgram } from "./kubelet";
 import { commands, type Context, filesOf, pages, write } from "./owner";
 import { recorded } from "./recorded";
 import { kindsOfDamage, stepsOfRepair } from "./repairs";
-import { secondKey } from "./secondKey";
+import { loneKey, secondKey } from "./secondKey";
 import type { Typing, VolumeStage } from "./stage";
 import { noAnswer, sweeps, unreadableTime } from "./sweep";
 
@@ -118,6 +118,7 @@ export const drills = [
 /** Those of `--long`, which `make test-clusters` runs. */
 export const longDrills = [
   secondKey,
+  loneKey,
   noAnswer,
   unreadableTime,
   stepsOfRepair,

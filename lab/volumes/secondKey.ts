@@ -1,8 +1,10 @@
 import { createHash } from "node:crypto";
+import { runBesideServer, serverTemplate } from "../../cli/backups/server/jobs";
 import { clientCredentials } from "../../components/backup/credentials";
+import { dropDamageScript } from "../../components/backup/scripts";
 import { password } from "../daemons/renderedApp";
 import type { Drill } from "../drills/drill";
-import { folderOf, putObject, resticIn, storedObjects } from "./bucket";
+import { deleteObject, folderOf, putObject, resticIn, storedObjects } from "./bucket";
 import { app, lacking, repair, sampleOf, storedKeys, verdict } from "./sample";
 import type { VolumeStage } from "./stage";
 
@@ -58,6 +60,44 @@ export const secondKey: Drill<VolumeStage> = {
       const before = await storedKeys();
       context.check("exit code of the repair", (await repair(context)).code, 1);
       context.check("the bucket", await storedKeys(), before);
+    });
+  },
+};
+
+export const loneKey: Drill<VolumeStage> = {
+  name: "lone key",
+  description: "a first backup that ends between its key and its config has a way out",
+  run: async (context) => {
+    const { stage } = context;
+    const sample = await sampleOf(context);
+    const remove = async (keys: readonly string[]): Promise<void> => {
+      for (const key of keys) await deleteObject(key);
+    };
+    await context.step("the repository has only a key", async () => {
+      await sample.reset();
+      await remove((await storedKeys()).filter((key) => !key.startsWith(keyFolder)));
+      const { output } = await stage.run("cli/main.ts", ["app", "backup", app]);
+      const fix = `hybrid app backup ${app} --repair`;
+      context.check("the next backup names the repair", output.includes(fix) || output, true);
+      const repaired = await repair(context);
+      context.check("exit code of the repair", repaired.code === 0 ? 0 : repaired.output, 0);
+      context.check("the repository", await verdict(), "intact");
+    });
+    await context.step("the key of a repository without its config stays", async () => {
+      await sample.reset();
+      await remove([`${folderOf(app)}/config`]);
+      const before = await storedKeys();
+      context.check("exit code of the repair", (await repair(context)).code, 1);
+      context.check("the bucket", await storedKeys(), before);
+    });
+    await context.step("a key stays if its config has arrived since the question", async () => {
+      await sample.reset();
+      const before = await keyFiles();
+      const variables = { KEYS: before.map((key) => key.slice(-64)).join(" ") };
+      const application = stage.application(app);
+      const step = { title: "removing the key", fix: "", script: dropDamageScript, variables };
+      await runBesideServer(application, { ...step, template: await serverTemplate(application) });
+      context.check("the keys", await keyFiles(), before);
     });
   },
 };

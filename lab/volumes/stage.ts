@@ -142,16 +142,17 @@ export class VolumeStage implements DaemonStage {
       .filter((name) => !name.startsWith("backup-"));
   }
 
+  /** For the functions of the commands. It logs to `commands.log`. */
+  public application(name: string): Application {
+    const context = contextOfKubeconfig(this.kubeconfigFile, { interruption: this.signal });
+    return new Application(context, name, (line) => {
+      appendFileSync(`${podDirectory}/commands.log`, `${line}\n`);
+    });
+  }
+
   /** Runs the maintenance as its schedule would, or for one repository. @returns the doctor's findings afterwards */
   public async maintain(only = ""): Promise<readonly string[]> {
-    const log = (line: string): void => {
-      appendFileSync(`${podDirectory}/commands.log`, `${line}\n`);
-    };
-    const app = new Application(
-      contextOfKubeconfig(this.kubeconfigFile, { interruption: this.signal }),
-      backupNamespace,
-      log,
-    );
+    const app = this.application(backupNamespace);
     const { job: before } = (await readMaintenance(this.api)) ?? {};
     await runStep(app, {
       title: "maintenance",
@@ -159,7 +160,7 @@ export class VolumeStage implements DaemonStage {
       variables: { REPOSITORY: only },
       template: await serverTemplate(app),
     }).catch((error: unknown) => {
-      log(messageOf(error));
+      app.log(messageOf(error));
     });
     await waitFor(
       async () => (await readMaintenance(this.api))?.job !== before,

@@ -34,7 +34,7 @@ const damageKinds = [
   { kind: "truncated", variable: "TRUNCATED", text: "truncated data files, to be deleted" },
   { kind: "pack", variable: "PACKS", text: "data files with wrong content, to be deleted" },
   { kind: "snapshot", variable: "SNAPSHOTS", text: "backups with wrong content, to be deleted" },
-  { kind: "key", variable: "KEYS", text: "surplus keys that hide the right one, to be deleted" },
+  { kind: "key", variable: "KEYS", text: "surplus keys that block the repository, to be deleted" },
   { kind: "index", text: "index files with wrong content, to be rebuilt" },
   { kind: "missing", text: "missing data files" },
 ] as const;
