@@ -33,11 +33,17 @@ const recorded = (outputs: JsonObject): StateResource => ({
   outputs,
 });
 
-const revision = (name: string, version: number, status: string): JsonObject => ({
+const revision = (
+  name: string,
+  version: number,
+  status: string,
+  manager = "pulumi-kubernetes",
+): JsonObject => ({
   metadata: {
     name: `sh.helm.release.v1.${name}.v${version}`,
     namespace: "dns",
     labels: { owner: "helm", name, version: String(version), status },
+    managedFields: [{ manager, operation: "Update" }],
   },
 });
 
@@ -96,6 +102,14 @@ it("forgets that update once its workload or its release is gone", async () => {
   expect([changed, deleted]).toMatchObject([[], [workload]]);
 });
 
+it.each(["Helm", "helm-controller"])(
+  "keeps a revision that %s may still be writing",
+  async (by) => {
+    const cluster = clusterWith([], [revision("own", 10, "pending-rollback", by)]);
+    expect((await compareWithCluster(cluster, [])).pendingRevisions).toEqual([]);
+  },
+);
+
 it("finds a killed upgrade, and deletes only the pending revisions of planned releases", async () => {
   const cluster = clusterWith(
     [],
@@ -104,7 +118,7 @@ it("finds a killed upgrade, and deletes only the pending revisions of planned re
       revision("killed", 10, "pending-upgrade"),
       revision("same", 8, "superseded"),
       revision("same", 9, "deployed"),
-      revision("of-flux", 1, "pending-install"),
+      revision("of-another-project", 1, "pending-install"),
     ],
   );
   const releases = ["killed", "same"].map((name) => ({

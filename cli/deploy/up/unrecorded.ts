@@ -28,7 +28,7 @@ export interface Unrecorded {
   readonly changed: readonly StateResource[];
   /** Workloads that are gone, as after a deletion that was cancelled while their pods ended. */
   readonly deleted: readonly StateResource[];
-  /** Helm's Secrets of revisions that have not ended. */
+  /** Helm's Secrets of revisions that the Kubernetes plugin has not ended. */
   readonly pendingRevisions: readonly JsonObject[];
 }
 
@@ -84,6 +84,13 @@ const isRevisionOf = (secret: Json, release: Json): boolean =>
   namespaceOf(secret) === textAt(release, "namespace") &&
   labelOf(secret, "name") === textAt(release, "name");
 
+/** The stack's lock shows that no run of the plugin is active. `helm` and Flux's `helm-controller` may still be. */
+const isKilledRevision = (secret: Json): boolean =>
+  labelOf(secret, "status").startsWith("pending-") &&
+  !objectsAt(secret, "metadata", "managedFields").some((one) =>
+    /^helm/i.test(textAt(one, "manager")),
+  );
+
 /** Compares the resources of a state with their cluster. A change by another field manager does not count. */
 export async function compareWithCluster(
   cluster: Cluster,
@@ -122,7 +129,7 @@ export async function compareWithCluster(
   return {
     changed: resources.filter((_, index) => results[index] === "changed"),
     deleted: resources.filter((_, index) => results[index] === "deleted"),
-    pendingRevisions: revisions.filter((one) => labelOf(one, "status").startsWith("pending-")),
+    pendingRevisions: revisions.filter(isKilledRevision),
   };
 }
 
@@ -147,7 +154,7 @@ export async function findUnrecorded(
   }
 }
 
-/** Flux or a person can be upgrading a release that the plan does not change. */
+/** Another Pulumi project can be upgrading a release that the plan does not change. */
 function blockingRevisions(
   pendingRevisions: readonly JsonObject[],
   { resources }: Pick<Plan, "resources">,
@@ -158,12 +165,11 @@ function blockingRevisions(
   return pendingRevisions.filter((secret) => releases.some((one) => isRevisionOf(secret, one)));
 }
 
-/** For the question before a deployment. The record of a killed attempt looks like that of a running one. */
+/** For the question before a deployment. */
 export const revisionNotes = (...of: Parameters<typeof blockingRevisions>): readonly string[] =>
   blockingRevisions(...of).map(
     (secret) =>
-      `warning: Release ${namespaceOf(secret)}/${labelOf(secret, "name")}: revision ${labelOf(secret, "version")} is ${labelOf(secret, "status")}, ` +
-      "as after a killed run, and this deployment deletes its record. Fix: if Helm is still running, wait until it ends",
+      `note: Release ${namespaceOf(secret)}/${labelOf(secret, "name")}: revision ${labelOf(secret, "version")} is ${labelOf(secret, "status")} after a killed run, and this deployment deletes its record`,
   );
 
 /** Helm refuses to install or upgrade a release while it has the record of a killed attempt. */
