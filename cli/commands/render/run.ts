@@ -6,11 +6,16 @@ import { readStackFile } from "../../../config/stackFile";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
 import { renderedFiles, snapshotCommand } from "../../deploy/render/renderedFiles";
 import type { Invocation } from "../../stack/command";
+import { mayBeDeployed } from "../../stack/selectStack";
+import { plannedSettings } from "../../stack/state/clusterVersions";
 
 export async function run(invocation: Invocation): Promise<number> {
   const { directory, stack, terminal } = invocation;
-  checkWithEngine(stack, readStackFile(directory, stack));
-  const { settings } = invocation;
+  const stackFile = readStackFile(directory, stack);
+  checkWithEngine(stack, stackFile);
+  const settings = mayBeDeployed(stackFile)
+    ? await plannedSettings(invocation)
+    : invocation.settings;
   const note = await validateMachineConfigs(settings, stack);
   if (note !== undefined) terminal.print(note);
   const folder = path.join("dist/render", stack);

@@ -1,5 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { resourceType } from "../../../config/resourceTypes";
+import { exampleText } from "../../support/examples";
 import { closeFakes, fakeProject, fakeStackFile } from "../../support/fakeCluster";
 import { runHybrid } from "../../support/runHybrid";
 import { planText, serverType } from "../planGuard/plans";
@@ -16,6 +18,16 @@ it("hybrid render writes each file that it lists", async () => {
   const files = stdout.match(/^dist\/render\/main\/\S+(?= \(\d+ bytes\))/gm) ?? [];
   expect([code, files.length > 1]).toEqual([0, true]);
   expect(files.filter((file) => !existsSync(path.join(directory, file)))).toEqual([]);
+});
+
+it("hybrid render takes a version that the stack file lacks from the state", async () => {
+  const text = `encryptionsalt: v1:salt\n${exampleText("one-vps")}`;
+  const directory = fakeProject({ "Pulumi.main.yaml": text });
+  const cluster = { talosVersion: "v1.13.9", kubernetesVersion: "v1.36.3" };
+  const resources = [{ urn: "main", type: resourceType.hybridCluster, inputs: { cluster } }];
+  const pulumi = () => ({ stdout: JSON.stringify({ version: 3, deployment: { resources } }) });
+  const { output } = await runHybrid("render", { directory, programs: { pulumi } });
+  expect(output).toContain('--description "Talos v1.13.9"');
 });
 
 it("hybrid preview hands its options to the engine, and fails with it", async () => {
