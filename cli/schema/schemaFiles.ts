@@ -1,10 +1,9 @@
 import { editorSchemas } from "../../config/editorSchema";
 import type { Features } from "../../config/features/feature";
 import { stackSchemaOf } from "../../config/features/stackSchema";
-import { type JsonObject, objectAt } from "../../config/json";
+import type { JsonObject } from "../../config/json";
 import { features as allFeatures } from "../../features";
 import { configurationReference } from "./configurationReference";
-import { fullPath, rowsBelow, sectionSchemas } from "./keyRows";
 
 /** JSON schema of a stack file, for editors. */
 function stackFileSchema(features: Features): JsonObject {
@@ -33,24 +32,6 @@ function stackFileSchema(features: Features): JsonObject {
       },
     },
   };
-}
-
-/** Every key of the stack file, each with whether the schema has keys below it. */
-export function stackFileKeys(
-  features: Features = allFeatures,
-): ReadonlyMap<string, { readonly hasKeys: boolean }> {
-  const paths = Object.entries(sectionSchemas(features)).flatMap(([key, schema]) => [
-    key,
-    ...rowsBelow("", objectAt(schema)).map((row) => fullPath(key, row)),
-  ]);
-  const hasKeys = (path: string): boolean =>
-    paths.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[]`));
-  return new Map(
-    [...paths, ...stackSchemaOf(features).secretKeys].map((path) => [
-      path,
-      { hasKeys: hasKeys(path) },
-    ]),
-  );
 }
 
 /** Texts of the generated files by path. */

@@ -1,8 +1,8 @@
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { statOf } from "../../cli/stack/state/runningProcesses";
 import { Progress } from "../../cli/base/terminal/progress";
 import { root } from "../../config/root";
+import { statOf } from "../../tests/support/runningProcesses";
 import { bringUp } from "../bringUp";
 import { labProcesses } from "../supervisor/labProcesses";
 import { takeDown } from "../takeDown";

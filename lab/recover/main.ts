@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { command } from "../../cli/base/command/runMain";
 import { recover } from "../../cli/commands/recover/recoverStack";
-import { simulatedHetzner } from "../../cli/deploy/recovery/vendors";
 import { projectDirectory } from "../../config/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "../lab";
 import { readSource, readSourceRecord } from "../stackFile/source";
 import { exclusively } from "../supervisor/supervisorSocket";
 import { endEngines, unlockLab } from "./recoverLab";
+import { simulatedHetzner } from "./simulatedHetzner";
 
 /* `hybrid recover --stack lab` */
 

@@ -3,12 +3,12 @@ import { backendFiles } from "../../cli/stack/state/backendFiles";
 import { incompleteResources, readIncomplete } from "../../cli/deploy/recovery/incomplete";
 import { type Unlocked, unlock } from "../../cli/stack/state/lock";
 import { adoptOrphans, type Adoption } from "../../cli/deploy/recovery/orphans";
-import { endProcess, identityOf } from "../../cli/stack/state/processIdentity";
-import { simulatedHetzner } from "../../cli/deploy/recovery/vendors";
 import type { Lab } from "../lab";
 import { hybridProgram } from "../operatorShell";
 import { enginesOf, labProcesses } from "../supervisor/labProcesses";
+import { endProcess, identityOf } from "../supervisor/processIdentity";
 import { repeatCancelledUpdates } from "./cancelledUpdates";
+import { simulatedHetzner } from "./simulatedHetzner";
 
 /** An interrupted engine first finishes the operations that it has started. */
 const interruptionSeconds = 120;

@@ -1,13 +1,13 @@
 import type { ChildProcess } from "node:child_process";
 import { rmSync } from "node:fs";
 import { localRemote } from "../../cli/backups/state/settings";
-import { runningProcesses, withDescendants } from "../../cli/stack/state/runningProcesses";
 import { readStackFile } from "../../config/stackFile";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { disableProtections } from "../../simulation/hetzner/protection";
 import { deleteServer } from "../../simulation/hetzner/servers";
 import { soldOutSetting } from "../../simulation/http/hetzner";
 import { changeSetting } from "../../simulation/settings";
+import { runningProcesses, withDescendants } from "../../tests/support/runningProcesses";
 import type { Drill } from "../drills/drill";
 import { checkEnd } from "../firstCluster/drill";
 import { app, up } from "../firstCluster/home";

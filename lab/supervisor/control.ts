@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { endProcess, identityOf } from "../../cli/stack/state/processIdentity";
 import { program } from "../../config/root";
 import { programNames } from "../controlPlane/programs";
 import type { TimingProfile } from "../controlPlane/timing";
 import { labProcesses } from "./labProcesses";
+import { endProcess, identityOf } from "./processIdentity";
 import { readStatus } from "./status";
 
 /** The supervisor ends five programs in three steps, each within five seconds. */

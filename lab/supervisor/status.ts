@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { isAlive, type ProcessIdentity } from "../../cli/stack/state/processIdentity";
 import type { ForwarderStatus } from "../controlPlane/forwarders";
+import { isAlive, type ProcessIdentity } from "./processIdentity";
 
 /** What the supervisor of a lab writes to `status.json`. */
 export interface LabStatus {

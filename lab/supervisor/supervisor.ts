@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { writeAtomically } from "../../cli/base/files/atomicFile";
-import { identityOf } from "../../cli/stack/state/processIdentity";
 import { messageOf } from "../../config/messageOf";
 import { type DesiredLab, emptyLab, type ReadDesired } from "../../simulation/desiredLab";
 import { MachineApis } from "../../simulation/machineApi/machineApis";
@@ -15,6 +14,7 @@ import { WatchedClient } from "../kubernetes/watchedClient";
 import { Kubelets } from "../nodes/kubelets";
 import { simulatedPods } from "../nodes/simulatedPods";
 import type { Changes } from "./changes";
+import { identityOf } from "./processIdentity";
 import { type LabStatus, statusFile } from "./status";
 
 export interface SupervisorOptions {

@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
-import { generatedFiles, stackFileKeys } from "../../cli/schema/schemaFiles";
+import { fullPath, rowsBelow, sectionSchemas } from "../../cli/schema/keyRows";
+import { generatedFiles } from "../../cli/schema/schemaFiles";
 import { nodeDocuments } from "../../components/talos/machineDocuments";
 import { changeRules } from "../../config/changeRules";
+import type { Features } from "../../config/features/feature";
 import { stackSchemaOf } from "../../config/features/stackSchema";
-import { isList, isObject, type Json } from "../../config/json";
+import { isList, isObject, type Json, objectAt } from "../../config/json";
 import { clusterMtu } from "../../config/planning/mtuChain";
 import type { Settings } from "../../config/schema";
 import { parseSettings } from "../../config/stackSettings";
@@ -12,6 +14,22 @@ import { features } from "../../features";
 import { madeUpFeatures } from "../support/madeUpFeatures";
 import { recordedFile } from "../support/recordedState";
 import { settings as defaultSettings } from "../support/settings";
+
+/** Every key of the stack file, each with whether the schema has keys below it. */
+function stackFileKeys(features: Features): ReadonlyMap<string, { readonly hasKeys: boolean }> {
+  const paths = Object.entries(sectionSchemas(features)).flatMap(([key, schema]) => [
+    key,
+    ...rowsBelow("", objectAt(schema)).map((row) => fullPath(key, row)),
+  ]);
+  const hasKeys = (path: string): boolean =>
+    paths.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[]`));
+  return new Map(
+    [...paths, ...stackSchemaOf(features).secretKeys].map((path) => [
+      path,
+      { hasKeys: hasKeys(path) },
+    ]),
+  );
+}
 
 describe.each([
   ["the program's features", features],

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
+import { runningProcesses } from "./runningProcesses";
 import { formsOf } from "./secretForms";
-import { runningProcesses } from "../../cli/stack/state/runningProcesses";
 
 /** A secret that must not appear in clear, and its name for the report. */
 export interface Secret {

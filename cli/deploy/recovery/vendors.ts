@@ -1,5 +1,3 @@
-import { HetznerCloud, type Kind } from "../../../simulation/hetzner/cloud";
-import type { Store } from "../../../simulation/store";
 import type { HetznerCollection } from "../../stack/state/candidates";
 
 /** Finds the ID of a Hetzner resource by its name, or of a primary IP by its address. */
@@ -8,23 +6,3 @@ export type FindNumber = (
   value: string,
   field?: "ip" | "name",
 ) => Promise<number | undefined>;
-
-const kinds = {
-  firewalls: "firewall",
-  placement_groups: "placement_group",
-  primary_ips: "primary_ip",
-  servers: "server",
-} as const satisfies Readonly<Record<HetznerCollection, Kind>>;
-
-/** Uses the simulated Hetzner Cloud of the lab. */
-export function simulatedHetzner(world: Store): FindNumber {
-  const cloud = new HetznerCloud(world);
-  return (collection, value, field = "name") => {
-    const resources: readonly {
-      readonly id: number;
-      readonly name: string;
-      readonly ip?: string;
-    }[] = cloud.all(kinds[collection]);
-    return Promise.resolve(resources.find((resource) => resource[field] === value)?.id);
-  };
-}

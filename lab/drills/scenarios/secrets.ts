@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { runningProcesses } from "../../../cli/stack/state/runningProcesses";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { providers } from "../../../simulation/plugins/providers";
 import { secretTexts } from "../../../simulation/plugins/values";
+import { runningProcesses } from "../../../tests/support/runningProcesses";
 import { type Secret, Search } from "../../../tests/support/secretsSearch";
 import type { Lab } from "../../lab";
 import type { Drill } from "../drill";

@@ -1,7 +1,6 @@
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { violations } from "../../../cli/deploy/guard/violations";
 import { type Adoption, adoptOrphans } from "../../../cli/deploy/recovery/orphans";
-import { simulatedHetzner } from "../../../cli/deploy/recovery/vendors";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
@@ -11,6 +10,7 @@ import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
 import { setUpProxmox } from "../../../simulation/proxmox/hostsOfStack";
 import { EngineProject } from "../../../tests/support/engine";
 import { homeNode, settings, vpsNode } from "../../../tests/support/settings";
+import { simulatedHetzner } from "../../recover/simulatedHetzner";
 
 /* States that lack a server, or a part of it, on the real engine. The tests continue one stack. */
 

@@ -3,7 +3,6 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
-import { identityOf } from "../../../cli/stack/state/processIdentity";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { IncompleteError, Lifecycle } from "../../../simulation/plugins/lifecycle";
 import { talos } from "../../../simulation/plugins/providers/talos";
@@ -11,6 +10,7 @@ import { type Properties, secretTexts } from "../../../simulation/plugins/values
 import { recordsOf } from "../../../simulation/talos/records";
 import { type Authority, newAuthority, TalosWorld } from "../../../tests/simulation/talosWorld";
 import { awaitApi } from "../../plugins/awaitApi";
+import { identityOf } from "../../supervisor/processIdentity";
 import type { LabStatus } from "../../supervisor/status";
 
 const target = (type: string) => ({ type: `talos:${type}`, name: "res" });

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { identityOf, isAlive } from "../../../cli/stack/state/processIdentity";
+import { identityOf, isAlive } from "../../supervisor/processIdentity";
 
 it("distinguishes a process from a later one with the same pid", async () => {
   // The command line is empty for a moment after the start, but not once the program has answered.
