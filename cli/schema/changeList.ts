@@ -1,4 +1,5 @@
 import type { ChangeRule } from "../../config/changeRules";
+import { groupBy } from "../base/groupBy";
 import { withLinks } from "./markdownTable";
 
 const ruleNames: Readonly<Record<ChangeRule["kind"], string>> = {
@@ -38,14 +39,10 @@ function shortest(path: string, texts: ReadonlyMap<string, string>): string {
  * @param texts the text of each key that has a rule, by its path in the section
  */
 export function changeList(texts: ReadonlyMap<string, string>): readonly string[] {
-  const keysByText = new Map<string, ReadonlySet<string>>();
-  for (const [path, text] of texts) {
-    if (text === "") continue;
-    keysByText.set(
-      text,
-      new Set([...(keysByText.get(text) ?? []), `\`${shortest(path, texts)}\``]),
-    );
-  }
-  const items = [...keysByText].map(([text, keys]) => `- ${[...keys].join(", ")}: ${text}`);
+  const stated = [...texts].filter(([, text]) => text !== "");
+  const items = [...groupBy(stated, ([, text]) => text)].map(([text, group]) => {
+    const keys = new Set(group.map(([path]) => `\`${shortest(path, texts)}\``));
+    return `- ${[...keys].join(", ")}: ${text}`;
+  });
   return items.length === 0 ? [] : ["Changes:", items.join("\n")];
 }

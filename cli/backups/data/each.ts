@@ -1,4 +1,5 @@
 import { messageOf } from "../../../config/messageOf";
+import { groupBy } from "../../base/groupBy";
 import type { Progress } from "../../base/terminal/progress";
 import type { Holder, Log } from "./holder";
 import { titleOf } from "./text";
@@ -24,12 +25,9 @@ const quotedLines = 15;
 
 /** The holders that share their backups are one group. */
 function groupsOf(holders: readonly Holder[], isBackup: boolean): readonly (readonly Holder[])[] {
-  const groups = new Map<Holder | string, readonly Holder[]>();
-  for (const holder of holders) {
-    const key = isBackup || holder.name === undefined ? (holder.sharedAs ?? holder) : holder;
-    groups.set(key, [...(groups.get(key) ?? []), holder]);
-  }
-  return [...groups.values()];
+  const keyOf = (holder: Holder): Holder | string =>
+    isBackup || holder.name === undefined ? (holder.sharedAs ?? holder) : holder;
+  return [...groupBy(holders, keyOf).values()];
 }
 
 const titlesOf = (first: Holder, group: readonly Holder[]): string =>

@@ -1,6 +1,7 @@
 import { appsIn } from "../../../config/apps/resolved";
 import { type DataEntry, inventoryOf } from "../../../config/backups/inventory";
 import type { Settings } from "../../../config/schema";
+import { groupBy } from "../../base/groupBy";
 import type { Holder } from "./holder";
 
 /** Data without a backup. */
@@ -46,10 +47,8 @@ export function gapsOf(settings: Settings, holders: readonly Holder[] | undefine
 
 /** Gaps with the same reason share a line. */
 export function gapLines(gaps: readonly Gap[]): readonly string[] {
-  const reasons = [...new Set(gaps.map(({ reason }) => reason))];
-  const lines = reasons.map((reason) => {
-    const names = gaps.filter((gap) => gap.reason === reason).map(({ name }) => name);
-    return `  ${names.join(", ")}: ${reason}`;
-  });
+  const lines = [...groupBy(gaps, ({ reason }) => reason)].map(
+    ([reason, own]) => `  ${own.map(({ name }) => name).join(", ")}: ${reason}`,
+  );
   return lines.length === 0 ? [] : ["", "No backup", ...lines];
 }

@@ -3,6 +3,7 @@ import { clusterMtu } from "../../../config/planning/mtuChain";
 import { sum } from "../../../config/planning/sum";
 import { hostOf, topologyOf } from "../../../config/planning/topology";
 import type { Settings, Site } from "../../../config/schema";
+import { groupBy } from "../../base/groupBy";
 import { type Content, euros, gibibytes, type Markup, markup, plural } from "./html";
 import { icon, type IconName } from "./icons";
 import {
@@ -29,8 +30,7 @@ const failButton = (id: string, content: Content): Markup =>
 /** One chip for each label. It has the indices of its workloads. */
 function chips({ workloads }: ClusterMap, node: string, kind: MapWorkload["kind"]): Markup[] {
   const own = workloads.filter((one) => one.kind === kind && podsOn(one, node).length > 0);
-  return [...new Set(own.map(workloadLabel))].map((label) => {
-    const group = own.filter((one) => workloadLabel(one) === label);
+  return [...groupBy(own, workloadLabel)].map(([label, group]) => {
     const { length } = group.flatMap((one) => podsOn(one, node));
     const count = length > 1 && markup` <small>×${length}</small>`;
     const indices = group.map((one) => workloads.indexOf(one)).join(" ");

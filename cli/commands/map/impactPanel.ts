@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy";
 import { type Markup, markup, plural } from "./html";
 import { type ClusterMap, workloadLabel, type MapWorkload, dnsServerName } from "./model";
 import type { WorkloadState } from "./outcomes";
@@ -39,8 +40,7 @@ function affected({ workloads }: ClusterMap, scenario: Scenario): Markup[] {
     );
   return order.flatMap((state) => {
     const ofState = listed.filter((one) => one.state === state);
-    return [...new Set(ofState.map(({ reason }) => reason))].map((reason) => {
-      const own = ofState.filter((one) => one.reason === reason);
+    return [...groupBy(ofState, ({ reason }) => reason)].map(([reason, own]) => {
       const system = own.filter(({ kind }) => kind === "system");
       const folded = system.length > 2 ? system : [];
       const names = [

@@ -4,6 +4,7 @@ import { stackSchemaOf } from "../../../config/features/stackSchema";
 import { signatureKey } from "../../../config/pulumi/state";
 import { features } from "../../../features";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
+import { groupBy } from "../../base/groupBy";
 import { maskedSecret } from "../../stack/state/engineValues";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, planCommand } from "./planError";
@@ -205,12 +206,7 @@ export function readPlan(text: string): Plan {
   const { data } = result;
   rejectSecrets(text, data);
   rejectIncomplete(data);
-  const byUrn = new Map<string, [Step, ...Step[]]>();
-  for (const step of data.steps) {
-    const steps = byUrn.get(step.urn);
-    if (steps === undefined) byUrn.set(step.urn, [step]);
-    else steps.push(step);
-  }
+  const byUrn = groupBy(data.steps, ({ urn }) => urn);
   const [first] = data.steps;
   return {
     stack: first?.urn.split("::")[0]?.replace("urn:pulumi:", "") ?? "",

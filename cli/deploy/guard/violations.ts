@@ -1,5 +1,6 @@
 import { majorityOf } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
+import { groupBy } from "../../base/groupBy";
 import { isFailedCreation } from "../../stack/state/failedCreation";
 import { type ControlPlane, controlPlanes, outagesOf } from "./controlPlanes";
 import { consequencesOf, type EntryChange, entryChanges } from "./entries";
@@ -238,13 +239,7 @@ function membersByCluster(plan: Plan): ReadonlyMap<string, readonly Member[]> {
     controlPlane,
     outages: outagesOf(controlPlane),
   }));
-  const clusters = new Set(members.map(({ controlPlane }) => controlPlane.cluster));
-  return new Map(
-    [...clusters].map((cluster) => [
-      cluster,
-      members.filter(({ controlPlane }) => controlPlane.cluster === cluster),
-    ]),
-  );
+  return groupBy(members, ({ controlPlane }) => controlPlane.cluster);
 }
 
 export const clusterOutages = (plan: Plan): readonly ClusterOutages[] =>

@@ -3,6 +3,7 @@ import { type DataEntry, inventoryOf } from "../../../config/backups/inventory";
 import { verifyRunsOf } from "../../../config/backups/server";
 import { daysPerMonth } from "../../../config/cron";
 import type { Settings } from "../../../config/schema";
+import { groupBy } from "../../base/groupBy";
 
 const width = 110;
 
@@ -19,17 +20,12 @@ function wrapped(items: readonly string[]): readonly string[] {
   return lines;
 }
 
-const groupedBy = (entries: readonly DataEntry[], keyOf: (entry: DataEntry) => string) =>
-  [...new Set(entries.map(keyOf))].map(
-    (key) => [key, entries.filter((entry) => keyOf(entry) === key)] as const,
-  );
-
 const withSize = (text: string, { sizeGiB }: DataEntry): string =>
   sizeGiB === undefined ? text : `${text} (${sizeGiB} GiB)`;
 
 /** `volumes of a` and `volumes of b` become `volumes of a`, `b`. The first group has all that stand alone. */
 function groupsOf(entries: readonly DataEntry[]): readonly (readonly string[])[] {
-  const groups = groupedBy(entries, ({ name }) => /^\w+ of /.exec(name)?.[0] ?? name);
+  const groups = [...groupBy(entries, ({ name }) => /^\w+ of /.exec(name)?.[0] ?? name)];
   const alone = groups.flatMap(([, some]) => (some.length === 1 ? some : []));
   return [
     alone.map((entry) => withSize(entry.name, entry)),
@@ -68,8 +64,9 @@ function downloadLines(inventory: readonly DataEntry[], { appBackups }: Settings
 export function backupLines(settings: Settings): readonly string[] {
   const inventory = inventoryOf(settings);
   const isSaved = ({ backup }: DataEntry): boolean => backup.by !== "nothing";
-  const byHeading = (entries: readonly DataEntry[]) =>
-    groupedBy(entries, (entry) => headingOf(entry, settings));
+  const byHeading = (entries: readonly DataEntry[]) => [
+    ...groupBy(entries, (entry) => headingOf(entry, settings)),
+  ];
   const saved = byHeading(inventory.filter(isSaved)).flatMap(([heading, entries]) => {
     const totalGiB = entries.reduce((sum, { sizeGiB = 0 }) => sum + sizeGiB, 0);
     return [

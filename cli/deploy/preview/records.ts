@@ -8,6 +8,7 @@ import { providerZones } from "../../../config/planning/zones/managedZones";
 import { isWithin } from "../../../config/planning/zones/names";
 import { parseZones, zoneOf } from "../../../config/planning/zones/parseZones";
 import type { Settings } from "../../../config/schema";
+import { groupBy } from "../../base/groupBy";
 
 const deployedAddresses = (outputs: Json): ReadonlyMap<string, string> =>
   new Map(
@@ -72,12 +73,8 @@ export function managedLines(
     const place = zone ? "on its name servers" : `at ${provider}`;
     return `${type} ${values.join(", ")} (${place}${withRoute.includes(name) ? "" : ", once a route has the name"})`;
   };
-  const groups = new Map<string, readonly string[]>();
-  for (const name of gatewayNames(withRoutes(settings, routed)).toSorted()) {
-    const heading = headingOf(name);
-    if (heading !== undefined) groups.set(heading, [...(groups.get(heading) ?? []), name]);
-  }
-  return [...groups].flatMap(([heading, names]) => [heading, ...nameLines(names)]);
+  const groups = groupBy(gatewayNames(withRoutes(settings, routed)).toSorted(), headingOf);
+  return [...groups].flatMap(([heading, names]) => (heading ? [heading, ...nameLines(names)] : []));
 }
 
 /** What lies between the target of the records and the Gateway. Empty if clients connect to a VPS. */

@@ -2,6 +2,7 @@ import type { PlannedFeature } from "../../../config/features/plan";
 import { type JsonObject, objectAt, templateText, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { splitOffer } from "../../../policies/engine/stackFileLine";
+import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { costPolicy } from "../../stack/state/engineOutput";
 import { backupLines } from "./backups";
@@ -72,9 +73,8 @@ function hostnameSections(
 
 /** Findings below the name of their policy. The engine starts each message with the policy's description. */
 const findingLines = (findings: readonly PolicyFinding[]): readonly string[] =>
-  [...new Set(findings.map(({ policy }) => policy))].flatMap((name) =>
-    findings
-      .filter(({ policy }) => policy === name)
+  [...groupBy(findings, ({ policy }) => policy)].flatMap(([name, own]) =>
+    own
       .flatMap(({ message }, index) => {
         const [description = "", ...lines] = splitOffer(message).text.split("\n");
         return [...(index === 0 ? [`${name}: ${description}`] : []), ...lines.map(indented)];
@@ -109,7 +109,7 @@ export function previewReport(
 ): string {
   const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera } = preview;
   if (changes.length + unchangedCount + findings.length + errors.length === 0) return "";
-  const groups = [...new Set(changes.map(({ group }) => group))].sort();
+  const groups = groupBy(changes, ({ group }) => group);
   const counts = Object.keys(signs).flatMap((operation) => {
     const count = changes.filter((change) => change.operation === operation).length;
     return count === 0 ? [] : [`${count} to ${operation}`];
@@ -122,10 +122,8 @@ export function previewReport(
     textAt(outputs, "fixedSettings", "vault.storage.backend") !== "postgresql" &&
     !settings?.vault.external;
   const members = [...(hasGalera ? ["Galera"] : []), ...(hasRaft ? ["Vault"] : [])];
-  const impact = new Map<string, string[]>();
-  for (const [what, effect] of Object.entries(objectAt(outputs, "survival"))) {
-    impact.set(templateText(effect), [...(impact.get(templateText(effect)) ?? []), what]);
-  }
+  const survival = objectAt(outputs, "survival");
+  const impact = groupBy(Object.keys(survival), (what) => templateText(survival[what]));
   const others = findings.filter(({ policy }) => policy !== costPolicy);
   const mandatory = others.filter(({ isMandatory }) => isMandatory);
   const advisory = others.filter(({ isMandatory }) => !isMandatory);
@@ -141,12 +139,7 @@ export function previewReport(
   ];
   return [
     `${stack}: ${headline.join("; ")}`,
-    ...groups.flatMap((group) =>
-      groupLines(
-        group,
-        changes.filter((change) => change.group === group),
-      ),
-    ),
+    ...[...groups.keys()].sort().flatMap((group) => groupLines(group, groups.get(group) ?? [])),
     ...features.flatMap(({ title, plan }) => section(title, plan.summary?.map(indented) ?? [])),
     ...(settings ? hostnameSections(settings, preview) : []),
     ...section("Backups", settings ? backupLines(settings).map(indented) : []),

@@ -7,6 +7,7 @@ import { tenantLabel } from "../../../config/tenantLabel";
 import { databasesOf, namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { maximumAgeHours } from "../../backups/age";
 import { ageText } from "../../backups/data/text";
+import { groupBy } from "../../base/groupBy";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import {
   controllerOf,
@@ -24,7 +25,7 @@ import {
   type ServiceStatus,
   worstOf,
 } from "./report";
-import { groupBy, type Snapshot } from "./snapshot";
+import type { Snapshot } from "./snapshot";
 
 /* The last backups, as the objects of the snapshot record them. It reads no bucket. */
 

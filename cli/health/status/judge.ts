@@ -1,6 +1,7 @@
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
 import { tenantLabel } from "../../../config/tenantLabel";
+import { groupBy } from "../../base/groupBy";
 import { labelOf, nameOf } from "../../stack/cluster/objects";
 import { judgeEntry, judgeNamespace } from "./applications";
 import type { StatusContext } from "./context";
@@ -8,7 +9,6 @@ import { judgeFlux } from "./flux";
 import { judgeNodes } from "./nodes";
 import { judgePlatform } from "./platform";
 import type { Report } from "./report";
-import { groupBy } from "./snapshot";
 import { workloadsOf } from "./workloads";
 
 /** Compares the stack file with the objects of a cluster. The texts of the result are not yet safe to print. */

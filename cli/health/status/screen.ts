@@ -1,4 +1,5 @@
 import { ageText } from "../../backups/data/text";
+import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import {
   isOfOwner,
@@ -10,7 +11,6 @@ import {
   type State,
   subjectsOf,
 } from "./report";
-import { groupBy } from "./snapshot";
 
 const stateText = (state: State): string =>
   outcomeOf(state) === "failure" ? state.toUpperCase() : state;

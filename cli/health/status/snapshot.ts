@@ -1,6 +1,7 @@
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { backupNamespace } from "../../../config/backups/server";
 import { type JsonObject, objectsAt } from "../../../config/json";
+import { groupBy } from "../../base/groupBy";
 import { databasesPath, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 
@@ -66,17 +67,6 @@ export class Snapshot {
   public secondsSince(timestamp: string): number {
     return timestamp === "" ? Infinity : (this.time - Date.parse(timestamp)) / 1_000;
   }
-}
-
-export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key) ?? [];
-    group.push(item);
-    groups.set(key, group);
-  }
-  return groups;
 }
 
 /** Reads each kind with one request for all namespaces. None of them needs a node. */

@@ -1,4 +1,5 @@
 import { exitCodes } from "../../base/command/exitCodes";
+import { groupBy } from "../../base/groupBy";
 import { resultLines } from "../checks/report";
 import { type CheckResult, exitCode } from "../checks/runChecks";
 
@@ -21,18 +22,14 @@ export const exitCodeOfResults = (results: readonly CheckResult[]): number =>
 
 /** Joins the results that differ only in their subject, and passed. */
 function merged(results: readonly CheckResult[]): readonly CheckResult[] {
-  const groups = new Map<string | number, readonly CheckResult[]>();
-  for (const [index, result] of results.entries()) {
-    const key = result.outcome === "ok" ? `${result.check} ${result.seen}` : index;
-    groups.set(key, [...(groups.get(key) ?? []), result]);
-  }
-  return [...groups.values()].flatMap((group) => {
+  const groups = groupBy(results, (one) =>
+    one.outcome === "ok" ? `${one.check} ${one.seen}` : one,
+  );
+  return [...groups.values()].map((group) => {
+    const [first] = group;
     const names = group.map(({ subject }) => subject).join(", ");
     const isLong = group.length > 1 && names.length > maximumSubjectLength;
-    return group.slice(0, 1).map((first) => ({
-      ...first,
-      subject: isLong ? `${first.subject} and ${group.length - 1} more` : names,
-    }));
+    return { ...first, subject: isLong ? `${first.subject} and ${group.length - 1} more` : names };
   });
 }
 
