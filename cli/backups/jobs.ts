@@ -1,5 +1,8 @@
 import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/dns/names";
 import { etcdBackupNamespace, snapshotPattern } from "../../components/etcd/names";
+import { backupFolder } from "../../config/backups/destination";
+import { objectsJob, objectsSuffix } from "../../config/backups/objects";
+import { backupNamespace } from "../../config/backups/server";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { ObjectName } from "../../config/features/plan";
 import type { Settings } from "../../config/schema";
@@ -15,48 +18,60 @@ export interface BackupJob {
   readonly schedule?: ObjectName | undefined;
 }
 
-/** @param part its name for `hybrid backup` */
-const cronJob = (
-  part: string,
-  namespace: string,
-  name: string,
-): Pick<BackupJob, "command" | "schedule"> => ({
-  command: `hybrid backup ${part}`,
-  schedule: { kind: "CronJob", namespace, name },
-});
+/** A CronJob of the platform. Each of its backups is one file. */
+export interface PlatformJob extends Pick<BackupJob, "pattern"> {
+  readonly namespace: string;
+  readonly name: string;
+  readonly bucketOf: (settings: Settings) => BucketSettings | undefined;
+}
+
+/** The jobs by their names for `hybrid backup`. */
+export const platformJobs = {
+  etcd: {
+    namespace: etcdBackupNamespace,
+    name: "etcd-snapshot",
+    bucketOf: ({ cluster }) => cluster.etcd.snapshots,
+    pattern: snapshotPattern,
+  },
+  objects: {
+    namespace: backupNamespace,
+    name: objectsJob,
+    bucketOf: (settings) => backupFolder(settings, "objects"),
+    pattern: `*${objectsSuffix}`,
+  },
+  vault: {
+    namespace: "vault",
+    name: "vault-snapshot",
+    bucketOf: ({ vault }) => vault.snapshots,
+    pattern: "*.snap",
+  },
+  dns: {
+    namespace: dnsNamespace,
+    name: dnsBackupJob,
+    bucketOf: ({ dns }) => dns.backup,
+    pattern: dnsBackupPattern,
+  },
+} satisfies Readonly<Record<string, PlatformJob>>;
 
 /** The backup jobs that the stack file configures. */
-export function backupJobs({ cluster, dns, vault, features = [] }: Settings): readonly BackupJob[] {
-  const jobs = [
-    {
-      name: "etcd",
-      settings: cluster.etcd.snapshots,
-      pattern: snapshotPattern,
-      ...cronJob("etcd", etcdBackupNamespace, "etcd-snapshot"),
-    },
-    {
-      name: "database",
-      settings: dns.backup,
-      pattern: dnsBackupPattern,
-      ...cronJob("dns", dnsNamespace, dnsBackupJob),
-    },
-    {
-      name: "secrets",
-      settings: vault.snapshots,
-      pattern: "*.snap",
-      ...cronJob("vault", "vault", "vault-snapshot"),
-    },
-    ...features
-      .flatMap(({ plan }) => plan.backups ?? [])
-      .map(({ name, bucket, pattern, command, schedule }) => ({
-        name,
-        settings: bucket,
-        pattern,
-        command,
-        schedule,
-      })),
-  ];
-  return jobs.flatMap(({ settings, ...job }) =>
-    settings === undefined ? [] : [{ ...job, settings }],
+export function backupJobs(settings: Settings): readonly BackupJob[] {
+  const ofPlatform = (title: string, owner: keyof typeof platformJobs) => {
+    const { namespace, name, bucketOf, pattern } = platformJobs[owner];
+    const schedule = { kind: "CronJob", namespace, name };
+    return {
+      name: title,
+      bucket: bucketOf(settings),
+      pattern,
+      command: `hybrid backup ${owner}`,
+      schedule,
+    };
+  };
+  return [
+    ofPlatform("etcd", "etcd"),
+    ofPlatform("database", "dns"),
+    ofPlatform("secrets", "vault"),
+    ...(settings.features ?? []).flatMap(({ plan }) => plan.backups ?? []),
+  ].flatMap(({ name, bucket, pattern, command, schedule }) =>
+    bucket === undefined ? [] : [{ name, settings: bucket, pattern, command, schedule }],
   );
 }

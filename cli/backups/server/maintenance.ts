@@ -25,13 +25,19 @@ export interface MaintenanceRun {
   readonly repaired: readonly string[];
 }
 
-/** The end of a Job of a CronJob; none while it runs. */
-export const endOf = (job: Json, cronJob: string) =>
-  objectsAt(job, "metadata", "ownerReferences").some(({ name }) => name === cronJob)
-    ? objectsAt(job, "status", "conditions")
+/** The newest Job of a CronJob that has ended, among the items of a list. */
+export const lastEndOf = (jobs: Json, cronJob: string) =>
+  objectsAt(jobs, "items")
+    .filter((job) =>
+      objectsAt(job, "metadata", "ownerReferences").some(({ name }) => name === cronJob),
+    )
+    .flatMap((job) =>
+      objectsAt(job, "status", "conditions")
         .filter(({ type }) => type === "Complete" || type === "Failed")
-        .map((end) => ({ job, time: textAt(end, "lastTransitionTime"), type: end["type"] }))
-    : [];
+        .map((end) => ({ job, time: textAt(end, "lastTransitionTime"), type: end["type"] })),
+    )
+    .toSorted((a, b) => a.time.localeCompare(b.time))
+    .at(-1);
 
 /** Undefined without a backup server. */
 export const maintenanceCronJob = (connection: Requests): Promise<Json | undefined> =>
@@ -50,10 +56,8 @@ async function endOfScript(connection: Requests, job: string): Promise<JsonObjec
 }
 
 export async function readMaintenance(connection: Requests): Promise<MaintenanceRun | undefined> {
-  const last = objectsAt(await connection.ask({ method: "GET", path: `${batch}/jobs` }), "items")
-    .flatMap((job) => endOf(job, maintenanceName))
-    .toSorted((a, b) => a.time.localeCompare(b.time))
-    .at(-1);
+  const jobs = await connection.ask({ method: "GET", path: `${batch}/jobs` });
+  const last = lastEndOf(jobs, maintenanceName);
   if (last === undefined) return undefined;
   const job = textAt(last.job, "metadata", "name");
   const repaired: readonly string[] =

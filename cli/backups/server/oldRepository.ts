@@ -7,6 +7,7 @@ import { ApiError } from "../../../components/kubernetes/connection";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { Application } from "../../stack/cluster/application";
+import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { runBesideServer, serverTemplate } from "./jobs";
 import { maintenanceCronJob } from "./maintenance";
 
@@ -16,9 +17,7 @@ const fix =
   "check the bucket of hybrid:appBackups, hybrid:backupAccessKeyId and hybrid:backupSecretKey";
 
 const readsOldRepositories = (template: Json | undefined): boolean =>
-  objectsAt(template, "spec", "jobTemplate", "spec", "template", "spec", "containers")
-    .flatMap((container) => objectsAt(container, "env"))
-    .some(({ name }) => name === oldPasswordVariable);
+  variablesOfCronJob(template).some(({ name }) => name === oldPasswordVariable);
 
 /** A user who may only use the application's namespace gets none. */
 async function oldSnapshots(app: Application): Promise<readonly JsonObject[]> {

@@ -2,14 +2,13 @@ import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { appsIn } from "../../../config/apps/resolved";
 import { backupNamespace, backupSites } from "../../../config/backups/server";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import type { Json } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { maximumAgeHours } from "../../backups/age";
-import { endOf } from "../../backups/server/maintenance";
+import { lastEndOf } from "../../backups/server/maintenance";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import { checkMaintenance } from "./backupMaintenance";
 import { deployedCluster } from "./deployedCluster";
-import { checkOtherBackups } from "./otherBackups";
+import { checkCronJob, checkOtherBackups } from "./otherBackups";
 
 /** Reads the Jobs, not the bucket: a failed run can also have written a snapshot. */
 export async function checkAppBackup(
@@ -20,18 +19,10 @@ export async function checkAppBackup(
   const get = (resource: string): Promise<Json> =>
     connection.ask({ method: "GET", path: `/apis/batch/v1/namespaces/${app}/${resource}` });
   const cronJob = await get("cronjobs/backup");
-  const last = objectsAt(await get("jobs"), "items")
-    .flatMap((job) => endOf(job, "backup"))
-    .toSorted((a, b) => a.time.localeCompare(b.time))
-    .at(-1);
+  const last = lastEndOf(await get("jobs"), "backup");
   const fix = `hybrid app backup ${app}`;
   if (last?.type === "Failed") return problem(app, "the last backup failed", fix);
-  const since = last?.time ?? textAt(cronJob, "metadata", "creationTimestamp");
-  const ageHours = (now.getTime() - Date.parse(since)) / 3_600_000;
-  const seen =
-    last === undefined ? "no backup yet" : `the newest backup is ${ageHours.toFixed(1)} hours old`;
-  const limit = maximumAgeHours(textAt(cronJob, "spec", "schedule"), now) ?? 0;
-  return ageHours <= limit ? ok(app, seen) : problem(app, seen, fix);
+  return checkCronJob(cronJob, app, fix, now, last?.time ?? "");
 }
 
 /** Checks that the volumes of each application, the other claims and the buckets have a recent, intact backup. */

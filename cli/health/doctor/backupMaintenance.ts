@@ -1,8 +1,9 @@
 import { allRepositories } from "../../../components/backup/scripts";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, textAt } from "../../../config/json";
 import { maximumAgeHours } from "../../backups/age";
 import { maintenanceCronJob, readMaintenance } from "../../backups/server/maintenance";
+import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { type Finding, ok, problem } from "../checks/check";
 
 const subject = "verification";
@@ -10,17 +11,7 @@ const kubectl = `kubectl -n ${backupNamespace}`;
 
 /** The URL of the folder in which the maintenance works. */
 function bucketOf(cronJob: Json): string {
-  const variable = objectsAt(
-    cronJob,
-    "spec",
-    "jobTemplate",
-    "spec",
-    "template",
-    "spec",
-    "containers",
-  )
-    .flatMap((container) => objectsAt(container, "env"))
-    .find(({ name }) => name === "FOLDER_URL");
+  const variable = variablesOfCronJob(cronJob).find(({ name }) => name === "FOLDER_URL");
   return textAt(variable, "value").replace(/^s3:/, "");
 }
 

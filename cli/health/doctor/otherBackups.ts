@@ -20,8 +20,14 @@ const limitOf = (cronJob: Json, now: Date): number =>
 
 const ageText = (hours: number): string => `the newest backup is ${hours.toFixed(1)} hours old`;
 
-function checkCronJob(cronJob: Json, subject: string, fix: string, now: Date): Finding {
-  const time = textAt(cronJob, "status", "lastSuccessfulTime");
+/** Judges the age of a CronJob's newest backup. @param time of that backup; "" without one */
+export function checkCronJob(
+  cronJob: Json,
+  subject: string,
+  fix: string,
+  now: Date,
+  time = textAt(cronJob, "status", "lastSuccessfulTime"),
+): Finding {
   const hours = hoursSince(time || textAt(cronJob, "metadata", "creationTimestamp"), now);
   const seen = time === "" ? "no backup yet" : ageText(hours);
   return hours <= limitOf(cronJob, now) ? ok(subject, seen) : problem(subject, seen, fix);

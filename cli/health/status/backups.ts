@@ -1,5 +1,4 @@
 import { ownerLabel } from "../../../config/backups/buckets";
-import { objectsJob } from "../../../config/backups/objects";
 import { reportsConfigMap, reportsOf } from "../../../config/backups/reports";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
@@ -7,6 +6,7 @@ import { tenantLabel } from "../../../config/tenantLabel";
 import { databasesOf, namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { maximumAgeHours } from "../../backups/age";
 import { ageText } from "../../backups/data/text";
+import { platformJobs } from "../../backups/jobs";
 import { groupBy } from "../../base/groupBy";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import {
@@ -35,12 +35,12 @@ interface Found extends Omit<BackupStatus, "ageSeconds"> {
 }
 
 /** The owners of the platform's CronJobs, by `<namespace>/<name>`. */
-const platformJobs: ReadonlyMap<string, string> = new Map([
-  ["etcd-backup/etcd-snapshot", "etcd"],
-  ["vault/vault-snapshot", "vault"],
-  ["dns/galera-backup", "dns"],
-  [`${backupNamespace}/${objectsJob}`, "objects"],
-]);
+const platformOwners: ReadonlyMap<string, string> = new Map(
+  Object.entries(platformJobs).map(([owner, { namespace, name }]) => [
+    `${namespace}/${name}`,
+    owner,
+  ]),
+);
 
 const latest = (times: readonly string[]): string => times.toSorted().at(-1) ?? "";
 
@@ -63,7 +63,7 @@ function subjectOf(
   cronJob: Json,
 ): Pick<Found, "owner" | "kind"> | undefined {
   const namespace = namespaceOf(cronJob);
-  const part = platformJobs.get(qualifiedName(cronJob));
+  const part = platformOwners.get(qualifiedName(cronJob));
   if (part !== undefined) return { owner: part, kind: "snapshot" };
   if (isVolumeBackup(cronJob)) return { owner: namespace, kind: "volumes" };
   if (qualifiedName(cronJob) === `${backupNamespace}/${maintenanceName}`)
