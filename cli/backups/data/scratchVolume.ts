@@ -1,10 +1,10 @@
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { parseQuantity } from "../../../config/quantity";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
-import { nameOf } from "../../stack/cluster/objects";
+import { claimNamesOf, nameOf } from "../../stack/cluster/objects";
 import { waitUntilGone } from "../../stack/cluster/waits";
 import { volumesOf } from "../leftovers/volumes";
 
@@ -22,9 +22,7 @@ const claimsPath = (namespace: string): string =>
 async function removeJobs(context: Application): Promise<void> {
   const jobs = `/apis/batch/v1/namespaces/${context.name}/jobs`;
   const mountsIt = (job: Json): boolean =>
-    objectsAt(job, "spec", "template", "spec", "volumes").some(
-      (volume) => textAt(volume, "persistentVolumeClaim", "claimName") === scratchClaim,
-    );
+    claimNamesOf(objectAt(job, "spec", "template")).includes(scratchClaim);
   for (const job of (await context.cluster.findAll(jobs)).filter(mountsIt))
     await context.cluster.remove(`${jobs}/${nameOf(job)}`, { propagationPolicy: "Background" });
 }

@@ -1,3 +1,4 @@
+import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
@@ -12,11 +13,8 @@ export interface PodContainer {
 
 /** In the order of their start. */
 export function containersIn(pod: JsonObject): readonly PodContainer[] {
-  const statuses = ["initContainerStatuses", "containerStatuses"].flatMap((key) =>
-    objectsAt(pod, "status", key),
-  );
-  return ["initContainers", "containers"]
-    .flatMap((key) => objectsAt(pod, "spec", key))
+  const statuses = containerStatuses(pod);
+  return containersOf(pod["spec"])
     .map((container) => textAt(container, "name"))
     .map((name) => ({ pod, name, status: statuses.find((one) => one["name"] === name) }));
 }

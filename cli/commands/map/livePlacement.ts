@@ -11,6 +11,7 @@ import type { Settings } from "../../../config/schema";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { mayRunOn, requestOf, selects } from "../../health/pods/podFit";
 import {
+  claimNamesOf,
   controllerOf,
   isActive,
   isOfJob,
@@ -78,9 +79,7 @@ function workloadName(pod: Json): string {
 const isPerNode = (pod: Json): boolean => ["DaemonSet", "Node"].includes(ownerKind(pod));
 
 function livePod(pod: Json, { nodes, volumes }: ClusterObjects): MapPod {
-  const claims = objectsAt(pod, "spec", "volumes").map((one) =>
-    textAt(one, "persistentVolumeClaim", "claimName"),
-  );
+  const claims = claimNamesOf(pod);
   const hasVolume = volumes.some(
     (volume) =>
       textAt(volume, "spec", "claimRef", "namespace") === namespaceOf(pod) &&

@@ -1,5 +1,6 @@
 import { appsIn } from "../../../config/apps/resolved";
 import { isStopped } from "../../../config/apps/stopped";
+import { hasGpu } from "../../../config/nodeLabels";
 import { type App, sidecarsOf } from "../../../config/planning/apps";
 import { homeAccessPods } from "../../../config/planning/homeAccess";
 import { type InstalledPods, installedPods } from "../../../config/planning/memory";
@@ -33,8 +34,7 @@ export const runningApps = (settings: Settings): readonly App[] =>
 const workersAt = ({ nodes }: Settings, site: Site | undefined): readonly NodeSettings[] =>
   nodes.filter((node) => isUntainted(node) && (site === undefined || node.site === site));
 
-const gpuNodes = ({ nodes }: Settings): readonly NodeSettings[] =>
-  nodes.filter((node) => node.site === "home" && node.gpu !== undefined);
+const gpuNodes = ({ nodes }: Settings): readonly NodeSettings[] => nodes.filter(hasGpu);
 
 function installedDemand(settings: Settings, pods: InstalledPods): Demand {
   const { name, section, placement, site, isSpread, replicas = 1, size } = pods;

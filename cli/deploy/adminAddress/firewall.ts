@@ -1,5 +1,6 @@
 import { isList, type Json, type JsonObject, objectsAt } from "../../../config/json";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
+import { toStrings } from "../../../config/values";
 import { withChanges } from "../../stack/state/stateEdits";
 import type { Hetzner } from "../../stack/vendors/hetzner";
 import { isAdmitted, kubernetesPort, talosPort } from "./diagnosis";
@@ -7,11 +8,6 @@ import { isAdmitted, kubernetesPort, talosPort } from "./diagnosis";
 /** The cluster's firewall, as Hetzner has it now. */
 export interface Firewall {
   readonly rules: readonly JsonObject[];
-}
-
-function sourcesOf(rule: JsonObject, key: string): readonly string[] {
-  const sources = rule[key];
-  return isList(sources) ? sources.map(String) : [];
 }
 
 const isRuleOf = (port: number, rule: JsonObject): boolean =>
@@ -24,7 +20,7 @@ export const readFirewall = async (project: Hetzner, id: string): Promise<Firewa
 export const admits = ({ rules }: Firewall, address: string): boolean =>
   [talosPort, kubernetesPort].every((port) =>
     rules.some(
-      (rule) => isRuleOf(port, rule) && isAdmitted(sourcesOf(rule, "source_ips"), address),
+      (rule) => isRuleOf(port, rule) && isAdmitted(toStrings(rule["source_ips"]), address),
     ),
   );
 
@@ -49,7 +45,7 @@ function changed(
 ): readonly JsonObject[] {
   return rules.map((rule) => {
     if (!isRuleOf(talosPort, rule) && !isRuleOf(kubernetesPort, rule)) return rule;
-    return { ...rule, [key]: withChange(sourcesOf(rule, key), change) };
+    return { ...rule, [key]: withChange(toStrings(rule[key]), change) };
   });
 }
 
@@ -95,7 +91,7 @@ export function withAdminChange(
   // The component has the list as an input, for the policy pack.
   const cluster = resources.find((one) => one.urn === parent);
   if (cluster?.inputs?.["adminCidrs"] !== undefined) {
-    const adminCidrs = withChange(sourcesOf(cluster.inputs as JsonObject, "adminCidrs"), change);
+    const adminCidrs = withChange(toStrings(cluster.inputs["adminCidrs"]), change);
     changes.set(cluster.urn, { inputs: { ...cluster.inputs, adminCidrs } });
   }
   return withChanges(state, changes);

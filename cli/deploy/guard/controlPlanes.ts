@@ -1,11 +1,10 @@
 import { resourceType } from "../../../config/resourceTypes";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";
-import { configurationType, restartCause, serverType, staysOff } from "./restarts";
+import { restartCause, staysOff } from "./restarts";
 
-const nodeType = "hybrid:cluster:TalosNode";
 const bootstrapType = "talos:machine/bootstrap:Bootstrap";
-const machineTypes: readonly string[] = [serverType, resourceType.homeVm];
+const machineTypes: readonly string[] = [resourceType.server, resourceType.homeVm];
 
 /** A control plane with its server or VM and the resource that applies its machine config. */
 export interface ControlPlane {
@@ -33,9 +32,9 @@ export function controlPlanes({ resources }: Plan): readonly ControlPlane[] {
   const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
   const nodeOf = (resource: PlannedResource): PlannedResource | undefined => {
     const parent = byUrn.get(latestState(resource)?.parent ?? "");
-    return parent?.type === nodeType ? parent : undefined;
+    return parent?.type === resourceType.talosNode ? parent : undefined;
   };
-  const configurations = resources.filter(({ type }) => type === configurationType);
+  const configurations = resources.filter(({ type }) => type === resourceType.configurationApply);
   const isBootstrapped = (cluster: string): boolean =>
     resources.some(
       ({ type, before }) =>

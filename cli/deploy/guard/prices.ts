@@ -6,24 +6,14 @@ import {
 } from "../../../config/cost/hetznerBillables";
 import { hetznerPrices } from "../../../config/prices/hetzner";
 import { priceAgeDays, serverPrice, maximumPriceAgeDays } from "../../../config/prices/lookup";
+import { resourceType } from "../../../config/resourceTypes";
+import { valueAtPath } from "../../../config/values";
 import { unknownValue } from "../../stack/state/engineValues";
 import type { Plan, PlannedResource, ResourceState } from "./plan";
-import { serverType } from "./restarts";
 import { requestedVolumes } from "./volumeClaims";
 
-const primaryIpType = "hcloud:index/primaryIp:PrimaryIp";
-
-const valueAt = (value: unknown, path: readonly (string | number)[]): unknown =>
-  path.reduce<unknown>(
-    (current, key) =>
-      typeof current === "object" && current !== null && Object.hasOwn(current, key)
-        ? (current as Readonly<Record<string | number, unknown>>)[key]
-        : undefined,
-    value,
-  );
-
 const addressOf = (state: ResourceState | undefined): unknown =>
-  valueAt(state?.inputs, ["publicNets", 0, "ipv4"]);
+  valueAtPath(state?.inputs, ["publicNets", 0, "ipv4"]);
 
 function hetznerResource(
   { name, type, after }: PlannedResource,
@@ -36,16 +26,16 @@ function hetznerResource(
     type,
     name,
     read: (...path) => {
-      const value = valueAt(state.inputs, path);
+      const value = valueAtPath(state.inputs, path);
       return value === unknownValue ? undefined : { value };
     },
-    hasManagedIpv4: sources.some((urn) => urn.includes(`$${primaryIpType}::`)),
+    hasManagedIpv4: sources.some((urn) => urn.includes(`$${resourceType.primaryIp}::`)),
   };
 }
 
 /** The day of a server's order: its label, or the day on which it was added to the state. */
 function orderedOn({ inputs, created }: ResourceState): string | undefined {
-  const label = valueAt(inputs, ["labels", orderedOnLabel]);
+  const label = valueAtPath(inputs, ["labels", orderedOnLabel]);
   return typeof label === "string" && label !== unknownValue ? label : created;
 }
 
@@ -58,8 +48,8 @@ const isNewOrder = ({ action, isImported, changed }: PlannedResource): boolean =
 /** Servers that the plan orders although their `orderedOn` is set. */
 export const outdatedOrderDates = ({ resources }: Plan): readonly string[] =>
   resources
-    .filter((resource) => resource.type === serverType && isNewOrder(resource))
-    .filter(({ after }) => valueAt(after?.inputs, ["labels", orderedOnLabel]) !== undefined)
+    .filter((resource) => resource.type === resourceType.server && isNewOrder(resource))
+    .filter(({ after }) => valueAtPath(after?.inputs, ["labels", orderedOnLabel]) !== undefined)
     .map(({ name }) => name);
 
 function billOf(
@@ -137,7 +127,7 @@ export function priceLoss(
   today: string,
 ): PriceLoss | "unknown" | undefined {
   const { type, before, after, action } = resource;
-  if (type !== serverType || before === undefined || action === "create") return undefined;
+  if (type !== resourceType.server || before === undefined || action === "create") return undefined;
   if (!isNewOrder(resource) && action !== "delete") return undefined;
   const monthly = (
     state: ResourceState | undefined,

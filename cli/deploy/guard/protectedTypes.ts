@@ -2,7 +2,6 @@ import { resourceType } from "../../../config/resourceTypes";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { valueAt } from "../../../config/values";
 import { isReplacedOrDeleted, type PlannedResource } from "./plan";
-import { serverType } from "./restarts";
 
 const volumeTypes: readonly RegExp[] = [
   /^hcloud:index\/volume:Volume$/,
@@ -11,7 +10,7 @@ const volumeTypes: readonly RegExp[] = [
 
 /** Types that hold state or an identity. They need an override even without `protect`. */
 const protectedTypes: readonly (readonly [type: RegExp, description: string])[] = [
-  [new RegExp(`^${serverType}$`), "a server and its disk"],
+  [new RegExp(`^${resourceType.server}$`), "a server and its disk"],
   [new RegExp(`^${resourceType.homeVm}$`), "a VM and its disks"],
   [/^hcloud:index\/primaryIp:PrimaryIp$/, "a public address"],
   [/^hcloud:index\/snapshot:Snapshot$/, "a snapshot"],

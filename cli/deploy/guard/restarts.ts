@@ -75,18 +75,15 @@ export const proxmoxDevices = [
 /** New client credentials apply the same machine config again, which restarts nothing. */
 const talosNoRestart = ["timeouts", "onDestroy", "clientConfiguration"];
 
-export const serverType = "hcloud:index/server:Server";
-export const configurationType = "talos:machine/configurationApply:ConfigurationApply";
-
 function noRestartProperties({ type, after }: PlannedResource): readonly string[] {
   switch (type) {
-    case serverType:
+    case resourceType.server:
       return hetznerNoRestart;
     case resourceType.homeVm:
       return after?.inputs["rebootAfterUpdate"] === false
         ? [...proxmoxNoRestart, ...proxmoxNextBoot, ...proxmoxDevices]
         : proxmoxNoRestart;
-    case configurationType:
+    case resourceType.configurationApply:
       return talosNoRestart;
     default:
       return [];

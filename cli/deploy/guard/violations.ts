@@ -10,7 +10,7 @@ import { largestOverlap, type Outage } from "./outages";
 import { isReplacedOrDeleted, isRetained, type Plan } from "./plan";
 import { priceLoss } from "./prices";
 import { isVolume, protectedLoss, volumeLoss } from "./protectedTypes";
-import { proxmoxDevices, serverType } from "./restarts";
+import { proxmoxDevices } from "./restarts";
 import { StepOrder } from "./stepOrder";
 
 /** The rules that an override can name, the most severe first. */
@@ -95,7 +95,7 @@ function lossesByEntry(plan: Plan): readonly Violation[] {
 
 /** The input by which an update takes the address from a server, by type. */
 const addressInputs: Readonly<Record<string, string>> = {
-  [serverType]: "publicNets",
+  [resourceType.server]: "publicNets",
   [resourceType.primaryIp]: "assigneeId",
 };
 

@@ -43,13 +43,8 @@ function versionsOf(
   nodes: readonly Json[],
   pods: readonly Json[],
 ): RunningNode["versions"] {
-  const info = (key: string): string =>
-    textAt(
-      nodes.find((node) => nameOf(node) === name),
-      "status",
-      "nodeInfo",
-      key,
-    );
+  const node = nodes.find((one) => nameOf(one) === name);
+  const info = (key: string): string => textAt(node, "status", "nodeInfo", key);
   const staticPod = (program: string): string => {
     const pod = pods.find((one) => qualifiedName(one) === `kube-system/${program}-${name}`);
     return tagOf(textAt(objectsAt(pod, "spec", "containers")[0], "image"));

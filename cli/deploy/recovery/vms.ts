@@ -1,5 +1,6 @@
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
-import { type Candidate, type PreviewStep, vmType } from "../../stack/state/candidates";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Candidate, PreviewStep } from "../../stack/state/candidates";
 import { withoutPlaceholders, withResource } from "../../stack/state/stateEdits";
 
 /*
@@ -9,7 +10,7 @@ import { withoutPlaceholders, withResource } from "../../stack/state/stateEdits"
  * settings of the state. Therefore a VM is added to the state with the program's settings, and refreshed.
  */
 
-export const isVm = ({ type }: Candidate): boolean => type === vmType;
+export const isVm = ({ type }: Candidate): boolean => type === resourceType.homeVm;
 
 /** The ID in the state is the VM ID. An import would also need the name of the host. */
 const idOf = ({ inputs }: Candidate): string => String(inputs["vmId"]);
@@ -86,7 +87,9 @@ export const incompleteVms = (
   unfinished: readonly string[],
 ): readonly string[] =>
   resources
-    .filter(({ urn, type }) => type === vmType && adopted.some((one) => one.urn === urn))
+    .filter(
+      ({ urn, type }) => type === resourceType.homeVm && adopted.some((one) => one.urn === urn),
+    )
     .filter(({ outputs }) => outputs?.["started"] === false)
     .filter((vm) => unfinished.includes(vm.urn) || hasSmallDisk(vm))
     .map(({ urn }) => urn);

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse, parseDocument } from "yaml";
+import { textOrEmpty, valueAtPath } from "../../../config/values";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 
 const dayMilliseconds = 24 * 3_600_000;
@@ -10,13 +11,8 @@ const minimumClientDays = 90;
 /** Leaves one year to plan the rotation of an authority. */
 const minimumAuthorityDays = 365;
 
-const textAt = (file: unknown, ...keys: readonly (string | number)[]): string => {
-  const found = keys.reduce<unknown>(
-    (value, key) => (value as Readonly<Record<string, unknown>> | undefined)?.[key],
-    file,
-  );
-  return typeof found === "string" ? found : "";
-};
+const textAt = (file: unknown, ...keys: readonly (string | number)[]): string =>
+  textOrEmpty(valueAtPath(file, keys));
 
 /** Certificates of a kubeconfig or talosconfig, in base64. */
 interface Certificates {

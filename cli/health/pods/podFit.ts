@@ -7,7 +7,7 @@ import {
   type ProgramNode,
   toleratedNodes,
 } from "../../../policies/read/placement";
-import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { claimNamesOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 
 const labelsOf = (object: Json): Readonly<Record<string, string>> =>
   objectAt(object, "metadata", "labels") as Readonly<Record<string, string>>;
@@ -37,9 +37,7 @@ const required = "requiredDuringSchedulingIgnoredDuringExecution";
 
 /** The node affinities of a pod's volumes, each as the spec of a pod. */
 function volumeConstraints(pod: Json, volumes: readonly Json[]): readonly Json[] {
-  const claims = objectsAt(pod, "spec", "volumes").map((one) =>
-    textAt(one, "persistentVolumeClaim", "claimName"),
-  );
+  const claims = claimNamesOf(pod);
   return volumes.flatMap((volume) => {
     const claim = objectAt(volume, "spec", "claimRef");
     const affinity = valueAt(volume, "spec", "nodeAffinity", "required");

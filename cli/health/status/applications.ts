@@ -7,13 +7,14 @@ import { type Json, textAt, valueAt } from "../../../config/json";
 import { isHomeOnly } from "../../../config/planning/homeAccess";
 import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
-import { controllerOf, labelOf, nameOf } from "../../stack/cluster/objects";
-import { conditionOf, recreate, type StatusContext, up } from "./context";
+import { conditionOf, controllerOf, labelOf, nameOf } from "../../stack/cluster/objects";
+import { recreate, type StatusContext, up } from "./context";
 import { certificateProblems, hostnamesIn, routeProblems, urlsOf } from "./hostnames";
+import { firstCause } from "./placementCause";
 import { imageCause, podCause } from "./podCause";
 import type { Problem, ServiceStatus, State } from "./report";
 import type { ListName } from "./snapshot";
-import { firstCause, healthOf, imageIn, imageOf, type Workload } from "./workloads";
+import { healthOf, imageIn, imageOf, type Workload } from "./workloads";
 
 /** What runs of an application, before its pods are judged. */
 interface Found {

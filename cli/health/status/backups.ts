@@ -10,13 +10,14 @@ import { platformJobs } from "../../backups/jobs";
 import { groupBy } from "../../base/groupBy";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import {
+  conditionOf,
   controllerOf,
   labelOf,
   nameOf,
   namespaceOf,
   qualifiedName,
 } from "../../stack/cluster/objects";
-import { conditionOf, type StatusContext } from "./context";
+import type { StatusContext } from "./context";
 import { platformParts } from "./platformParts";
 import {
   type BackupStatus,

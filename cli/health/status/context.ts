@@ -1,5 +1,5 @@
 import type { App } from "../../../config/apps/app";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, textAt } from "../../../config/json";
 import { namespaceOf } from "../../stack/cluster/objects";
 import type { Wanted } from "../../stack/wantedSettings";
 import type { Snapshot } from "./snapshot";
@@ -20,9 +20,6 @@ export const deployOr = (wanted: Wanted, command: string): string =>
 
 /** The next step for an object of the program that the cluster lacks, or for a field that the program sets. */
 export const recreate = (wanted: Wanted): string => `${up(wanted)} --refresh`;
-
-export const conditionOf = (object: Json | undefined, type: string): JsonObject | undefined =>
-  objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
 
 const timeOf = (event: Json): string =>
   textAt(event, "series", "lastObservedTime") ||

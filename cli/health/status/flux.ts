@@ -1,6 +1,5 @@
 import { textAt, valueAt } from "../../../config/json";
-import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
-import { conditionOf } from "./context";
+import { conditionOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { FluxStatus, Problem } from "./report";
 import type { Snapshot } from "./snapshot";
 

@@ -1,9 +1,9 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, textAt } from "../../../config/json";
 import type { NodeSettings } from "../../../config/schema";
 import { siteLabelKey } from "../../../config/siteLabel";
-import { isCordoned, nameOf } from "../../stack/cluster/objects";
-import { conditionOf, type StatusContext, up } from "./context";
+import { conditionOf, isCordoned, nameOf, nodeAddressOf } from "../../stack/cluster/objects";
+import { type StatusContext, up } from "./context";
 import { type NodeStatus, type Problem, worstOf } from "./report";
 
 const pressures = {
@@ -59,11 +59,6 @@ function nodeStatus(
   { name, role, site }: Readonly<Record<"name" | "role" | "site", string>>,
   node: Json | undefined,
 ): NodeStatus {
-  const addressOf = (type: string): string =>
-    textAt(
-      objectsAt(node, "status", "addresses").find((one) => one["type"] === type),
-      "address",
-    );
   const info = (key: string): string => textAt(node, "status", "nodeInfo", key);
   const talos = /^Talos \((v\d.*)\)/.exec(info("osImage"))?.[1];
   const versions = [
@@ -75,7 +70,7 @@ function nodeStatus(
     name,
     role,
     site,
-    address: addressOf("ExternalIP") || addressOf("InternalIP"),
+    address: nodeAddressOf(node, "ExternalIP") || nodeAddressOf(node),
     version: versions.filter(Boolean).join(", "),
     state: worstOf(problems.map(({ state }) => state)),
     problems,

@@ -2,6 +2,7 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import {
   claimNamesOf,
+  conditionOf,
   isActive,
   isCordoned,
   nameOf,
@@ -9,7 +10,7 @@ import {
   nodeNameOf,
 } from "../../stack/cluster/objects";
 import { mayRunOn, requestOf } from "../pods/podFit";
-import { conditionOf, lastWarning, recreate, type StatusContext, up } from "./context";
+import { lastWarning, recreate, type StatusContext, up } from "./context";
 import type { Problem } from "./report";
 import type { Snapshot } from "./snapshot";
 
@@ -145,3 +146,7 @@ export function unscheduledCause(context: StatusContext, pod: Json): Cause | und
   };
   return (working.length > 0 ? roomCause(context, pod, detail) : undefined) ?? other;
 }
+
+/** The most telling of several causes. */
+export const firstCause = (causes: readonly Cause[]): Cause | undefined =>
+  causes.find(({ kind }) => kind !== "starting") ?? causes[0];

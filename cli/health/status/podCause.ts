@@ -7,16 +7,18 @@ import { type Json, numberAt, objectAt, objectsAt, textAt, valueAt } from "../..
 import { secretsOf } from "../../../config/planning/appSecrets";
 import {
   claimNamesOf,
+  conditionOf,
   isActive,
   nameOf,
   namespaceOf,
   nodeNameOf,
 } from "../../stack/cluster/objects";
 import { hasUnknownSecrets } from "../pods/podReport";
-import { conditionOf, lastWarning, recreate, type StatusContext, up } from "./context";
+import { lastWarning, recreate, type StatusContext, up } from "./context";
 import {
   type Cause,
   describePod,
+  firstCause,
   isOnLostNode,
   lostNodeCause,
   unscheduledCause,
@@ -285,7 +287,5 @@ export function podCause(context: StatusContext, pod: Json): Cause | undefined {
   if (isReady(pod) || !isActive(pod)) return undefined;
   if (nodeNameOf(pod) === "") return pendingCause(context, pod);
   const causes = containersIn(pod).flatMap((one) => containerCause(context, one) ?? []);
-  return (
-    causes.find(({ kind }) => kind !== "starting") ?? causes[0] ?? preparationCause(context, pod)
-  );
+  return firstCause(causes) ?? preparationCause(context, pod);
 }

@@ -1,10 +1,11 @@
 import { containersOf } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
-import { controllerOf, isActive, isOfJob, nameOf } from "../../stack/cluster/objects";
+import { sum } from "../../../config/planning/sum";
+import { conditionOf, controllerOf, isActive, isOfJob, nameOf } from "../../stack/cluster/objects";
 import { selects } from "../pods/podFit";
-import { conditionOf, lastWarning, type StatusContext } from "./context";
-import { type Cause, isOnLostNode } from "./placementCause";
+import { lastWarning, type StatusContext } from "./context";
+import { type Cause, firstCause, isOnLostNode } from "./placementCause";
 import { podCause, recentRestart, settlingSeconds, startingCause } from "./podCause";
 import { type Problem, type ServiceStatus, type State, worstOf } from "./report";
 import type { Snapshot } from "./snapshot";
@@ -118,10 +119,6 @@ function shortageCause({ cluster }: StatusContext, workload: Workload): Cause {
   return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };
 }
 
-/** The most telling of several causes. */
-export const firstCause = (causes: readonly Cause[]): Cause | undefined =>
-  causes.find(({ kind }) => kind !== "starting") ?? causes[0];
-
 function workloadProblem(context: StatusContext, workload: Workload): Problem | undefined {
   const { cluster } = context;
   const { pods, wanted, namespace } = workload;
@@ -167,11 +164,11 @@ export function healthOf(
 ): Health {
   const all = [...workloads.flatMap((one) => workloadProblem(context, one) ?? []), ...more];
   const problems = [...new Map(all.map((one) => [`${one.state} ${one.cause}`, one])).values()];
-  const sum = (count: (workload: Workload) => number): number =>
-    workloads.reduce((total, one) => total + count(one), 0);
-  const wantedPods = sum(({ wanted }) => wanted);
+  const wantedPods = sum(workloads.map(({ wanted }) => wanted));
   return {
-    readyPods: sum((one) => Math.min(one.wanted, servingPods(context.cluster, one).length)),
+    readyPods: sum(
+      workloads.map((one) => Math.min(one.wanted, servingPods(context.cluster, one).length)),
+    ),
     wantedPods,
     state: worstOf([...problems.map(({ state }) => state), wantedPods > 0 ? "ready" : atRest]),
     problems,

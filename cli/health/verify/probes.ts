@@ -2,11 +2,10 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { NodeSettings } from "../../../config/schema";
-import { nameOf } from "../../stack/cluster/objects";
+import { nameOf, nodeAddressOf } from "../../stack/cluster/objects";
 import type { Finding } from "../checks/check";
 import { failed, notChecked } from "./diagnosis";
 import { inBatches } from "./inBatches";
-import { addressOf } from "./nodeAddresses";
 import { idle, lacksImage, noImage, obstacleOf, onNode, podOf, startPod } from "./pods";
 import type { NewObject, Sandbox } from "./sandbox";
 
@@ -76,7 +75,7 @@ async function startProbe(
       fix: "hybrid up",
     });
   }
-  const nodeAddress = addressOf(object);
+  const nodeAddress = nodeAddressOf(object);
   if (!isReady(object)) {
     return failed(node.name, "is not ready", {
       cause: "it is off, or does not reach a control plane",

@@ -15,7 +15,7 @@ import { messageOf } from "../../../config/messageOf";
 import { printable } from "../../base/terminal/printable";
 import { isTransient, NotYet } from "../../base/wait";
 import type { Application } from "./application";
-import { isActive, nameOf, nodeNameOf } from "./objects";
+import { conditionOf, isActive, nameOf, nodeNameOf } from "./objects";
 
 /** One run of restic in the cluster. */
 export interface JobStep {
@@ -104,10 +104,7 @@ function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
 /** Why a pod has not started, as the scheduler or the kubelet reports it. */
 const obstacleOf = (pod: Json | undefined): string =>
   textAt(objectsAt(pod, "status", "containerStatuses")[0], "state", "waiting", "message") ||
-  textAt(
-    objectsAt(pod, "status", "conditions").find(({ type }) => type === "PodScheduled"),
-    "message",
-  );
+  textAt(conditionOf(pod, "PodScheduled"), "message");
 
 const hasStarted = (pod: Json | undefined): boolean =>
   ["Running", "Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) ||

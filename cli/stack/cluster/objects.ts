@@ -1,4 +1,4 @@
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { tenantBackupClass, tenantPriorityClass } from "../../../config/tenantLabel";
 
 export const nameOf = (object: Json | undefined): string => textAt(object, "metadata", "name");
@@ -34,3 +34,12 @@ export const isActive = (pod: Json): boolean =>
 
 /** The PostgreSQL clusters of all namespaces. */
 export const databasesPath = "/apis/postgresql.cnpg.io/v1/clusters";
+
+export const conditionOf = (object: Json | undefined, type: string): JsonObject | undefined =>
+  objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
+
+export const nodeAddressOf = (node: Json | undefined, type = "InternalIP"): string =>
+  textAt(
+    objectsAt(node, "status", "addresses").find((one) => one["type"] === type),
+    "address",
+  );

@@ -1,3 +1,4 @@
+import { resourceType } from "../../../config/resourceTypes";
 import { maskedSecret, unknownValue } from "./engineValues";
 
 /** The used part of a step of `pulumi preview --json`. Secrets are masked. */
@@ -74,15 +75,12 @@ const byId =
     return parts.includes(undefined) ? undefined : { by: "id", id: parts.join(separator) };
   };
 
-/** VMs are not imported, but read by a refresh: see `vms.ts`. */
-export const vmType = "proxmoxve:index/vmLegacy:VmLegacy";
-
 const lookups: Readonly<Record<string, (inputs: Inputs) => Lookup | undefined>> = {
   "hcloud:index/firewall:Firewall": byName("firewalls"),
   "hcloud:index/placementGroup:PlacementGroup": byName("placement_groups"),
   "hcloud:index/primaryIp:PrimaryIp": byName("primary_ips"),
   "hcloud:index/server:Server": byName("servers"),
-  [vmType]: byId("/", "nodeName", "vmId"),
+  [resourceType.homeVm]: byId("/", "nodeName", "vmId"),
   "proxmoxve:hardware/mapping/pci:Pci": byId("", "name"),
   "proxmoxve:index/haresource:Haresource": byId("", "resourceId"),
   "proxmoxve:index/harule:Harule": byId("", "rule"),

@@ -6,7 +6,6 @@ import type { Site } from "../../../config/schema";
 /** With the options and links that a deletion must respect. */
 export interface Resource extends StateResource {
   readonly external?: boolean;
-  readonly retainOnDelete?: boolean;
   readonly dependencies?: readonly string[];
   readonly propertyDependencies?: Readonly<Record<string, readonly string[] | null>>;
   readonly deletedWith?: string;

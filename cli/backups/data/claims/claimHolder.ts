@@ -11,6 +11,7 @@ import {
 } from "../../../../components/backup/claims/podScripts";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../../config/json";
 import { runStep } from "../../../stack/cluster/job";
+import { claimNamesOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import { differenceLine, differencesIn } from "../../volumes/volumes";
 import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
@@ -56,10 +57,7 @@ export function writerOf(
 
 /** The volume can be on a node with taints. */
 async function tolerationsOf(jobs: ClaimJobs, log: Log): Promise<readonly JsonObject[]> {
-  const mountsIt = (pod: Json): boolean =>
-    objectsAt(pod, "spec", "volumes").some(
-      (volume) => textAt(volume, "persistentVolumeClaim", "claimName") === jobs.found.name,
-    );
+  const mountsIt = (pod: Json): boolean => claimNamesOf(pod).includes(jobs.found.name);
   return objectsAt((await jobs.app(log).pods()).find(mountsIt), "spec", "tolerations");
 }
 

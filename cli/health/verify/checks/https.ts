@@ -5,7 +5,7 @@ import { rootCertificates } from "node:tls";
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { privateRoots } from "../../../../config/certificates/roots";
 import { contains } from "../../../../config/cidr";
-import { type Json, objectsAt, textAt } from "../../../../config/json";
+import { type Json, textAt } from "../../../../config/json";
 import {
   gatewayName,
   gatewayNamespace,
@@ -14,6 +14,7 @@ import {
 import { homeAccessOf, homeNamespace } from "../../../../config/planning/homeAccess";
 import { topologyOf } from "../../../../config/planning/topology";
 import { printable } from "../../../base/terminal/printable";
+import { conditionOf } from "../../../stack/cluster/objects";
 import type { Finding } from "../../checks/check";
 import type { ClusterCheck, VerifyContext } from "../check";
 import { codeOf, failed, notChecked } from "../diagnosis";
@@ -41,17 +42,11 @@ export function pendingReason(
   if (certificate === undefined || isReady(certificate)) return undefined;
   // A Challenge names a wildcard without its first label.
   const domains = new Set(namesOf(certificate).map((one) => one.replace("*.", "")));
-  const conditions = objectsAt(certificate, "status", "conditions");
   const reasons = [
     ...challenges
       .filter((one) => isOwn(one) && domains.has(textAt(one, "spec", "dnsName")))
       .map((one) => textAt(one, "status", "reason")),
-    ...["Issuing", "Ready"].map((type) =>
-      textAt(
-        conditions.find((one) => one["type"] === type),
-        "message",
-      ),
-    ),
+    ...["Issuing", "Ready"].map((type) => textAt(conditionOf(certificate, type), "message")),
   ];
   return printable(reasons.find(Boolean) ?? "cert-manager has not processed it");
 }
