@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs";
 import path from "node:path";
-import { type Json, textAt } from "../../../config/json";
+import { textAt } from "../../../config/json";
 import { runSync } from "../../../config/processes";
 import { packageDirectory } from "../../../config/root";
+import { tryReadJson } from "../../base/files/tryRead";
 
 /** How to install the same `hybrid` again. */
 export interface HybridSource {
@@ -11,14 +11,6 @@ export interface HybridSource {
   readonly source: string;
   /** Whether the project is a clone of `source`. */
   readonly isClone: boolean;
-}
-
-function readJson(directory: string, name: string): Json {
-  try {
-    return JSON.parse(readFileSync(path.join(directory, name), "utf8")) as Json;
-  } catch {
-    return null;
-  }
 }
 
 function ofClone(directory: string): string {
@@ -36,10 +28,10 @@ function ofClone(directory: string): string {
 
 /** The lock file has the commit, but npm writes an SSH URL into it that the owner may lack a key for. */
 function ofPackage(directory: string): string {
-  const manifest = readJson(directory, "package.json");
+  const manifest = tryReadJson(path.join(directory, "package.json"));
   const wanted =
     textAt(manifest, "dependencies", "hybrid") || textAt(manifest, "devDependencies", "hybrid");
-  const lock = readJson(directory, "package-lock.json");
+  const lock = tryReadJson(path.join(directory, "package-lock.json"));
   const [, commit] = textAt(lock, "packages", "node_modules/hybrid", "resolved").split("#");
   return commit === undefined || wanted === "" ? wanted : `${wanted.replace(/#.*/, "")}#${commit}`;
 }
@@ -47,7 +39,7 @@ function ofPackage(directory: string): string {
 export function hybridSource(directory: string): HybridSource {
   const isClone = directory === packageDirectory;
   return {
-    version: textAt(readJson(packageDirectory, "package.json"), "version"),
+    version: textAt(tryReadJson(path.join(packageDirectory, "package.json")), "version"),
     source: isClone ? ofClone(directory) : ofPackage(directory),
     isClone,
   };

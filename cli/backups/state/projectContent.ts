@@ -1,6 +1,7 @@
-import { existsSync, lstatSync, readdirSync, readFileSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory } from "../../../config/root";
+import { tryRead } from "../../base/files/tryRead";
 import { projectFiles } from "../../stack/project/templates";
 import type { ProjectContent } from "./archive";
 import { hybridSource } from "./hybridSource";
@@ -38,14 +39,6 @@ function namesIn(directory: string): readonly string[] {
   return [...new Set(names.flatMap((name) => filesAt(directory, name)))];
 }
 
-function contentOf(file: string): Buffer | undefined {
-  try {
-    return existsSync(file) ? readFileSync(file) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** The code and the settings of a project. Above the limit, it omits the largest files of its folders. */
 export function projectContent(directory: string, limitBytes = projectLimitBytes): ProjectContent {
   const found = namesIn(directory)
@@ -61,7 +54,7 @@ export function projectContent(directory: string, limitBytes = projectLimitBytes
   for (const { name, status } of found) {
     // A link can lead to `keys/`.
     const fits = status.isFile() && status.size <= free;
-    const content = fits ? contentOf(path.join(directory, name)) : undefined;
+    const content = fits ? tryRead(path.join(directory, name)) : undefined;
     if (content === undefined) {
       omitted.push(name);
       continue;

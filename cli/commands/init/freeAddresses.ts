@@ -1,6 +1,6 @@
-import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { contains, rangeOf } from "../../../config/cidr";
+import { tcpError } from "../../base/tcp";
 
 /** Routers lease from the start of a network more often than from its end. */
 const preferredOctet = 240;
@@ -16,23 +16,8 @@ export const consecutive = (first: string, length: number): readonly string[] =>
   Array.from({ length }, (_, index) => addressOf(numberOf(first) + index));
 
 /** Whether a device has the address: it accepts a connection, or refuses it. */
-export const answers = (host: string, port = 80): Promise<boolean> =>
-  new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: probeMilliseconds });
-    const end = (hasAnswered: boolean): void => {
-      socket.destroy();
-      resolve(hasAnswered);
-    };
-    socket.on("connect", () => {
-      end(true);
-    });
-    socket.on("timeout", () => {
-      end(false);
-    });
-    socket.on("error", ({ code }: NodeJS.ErrnoException) => {
-      end(code === "ECONNREFUSED");
-    });
-  });
+export const answers = async (host: string, port = 80): Promise<boolean> =>
+  [undefined, "ECONNREFUSED"].includes(await tcpError(host, port, probeMilliseconds));
 
 /** The addresses of this machine in a network. */
 export const ownAddresses = (cidr: string): readonly string[] =>

@@ -1,5 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { formatProblem } from "../../../config/configError";
 import { notesWithoutState } from "../../../config/deployedDatabases";
@@ -23,6 +22,7 @@ import {
   offlineEnvironment,
 } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { shellWord } from "../../base/terminal/shell";
 import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
@@ -59,9 +59,8 @@ async function runPreview(
   const { config, problems } = parseStackFile(readStackFile(root, path.basename(stack)));
   const policy = parseSection(config[policyKey]) as Json | undefined;
   terminal.note(`previewing ${stack} …`);
-  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-preview-"));
-  const log = path.join(directory, "events.json");
-  try {
+  return withTemporaryFolder("preview", async (folder) => {
+    const log = path.join(folder, "events.json");
     const { code, output } = await engine
       .with({ env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } })
       .run([...command, "--event-log", log]);
@@ -81,9 +80,7 @@ async function runPreview(
     if (size && output.includes("argument list too long"))
       terminal.warn(formatProblem(size, stack));
     return code;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  });
 }
 
 /**

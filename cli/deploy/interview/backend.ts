@@ -1,12 +1,13 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { z } from "zod";
+import { textAt } from "../../../config/json";
 import { formatValue } from "../../../config/problem";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { PulumiError } from "../../../config/pulumi/error";
 import { pulumiHome, userDirectory } from "../../../config/pulumiHome";
 import { parseYaml } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
+import { tryReadJson } from "../../base/files/tryRead";
 import { shellWord } from "../../base/terminal/shell";
 import type { StackContext } from "../../stack/context";
 import { InvalidAnswer } from "./answers";
@@ -31,14 +32,7 @@ const shown = (url: string): string => url.replace(/\/\/[^/]*@/, "//").replace(/
 function lastLogin(env: NodeJS.ProcessEnv): string | undefined {
   const { PULUMI_CREDENTIALS_PATH = "" } = env;
   const folder = PULUMI_CREDENTIALS_PATH || pulumiHome(env);
-  try {
-    const credentials: unknown = JSON.parse(
-      readFileSync(path.join(folder, "credentials.json"), "utf8"),
-    );
-    return z.object({ current: z.string().min(1) }).parse(credentials).current;
-  } catch {
-    return undefined;
-  }
+  return textAt(tryReadJson(path.join(folder, "credentials.json")), "current") || undefined;
 }
 
 /** The backend that no login can change. */

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
+import { tcpError } from "../../base/tcp";
 
 const apiPort = 6_443;
 const connectMilliseconds = 3_000;
@@ -10,12 +11,15 @@ const handshakeMilliseconds = 30_000;
 type KubernetesApi = "none" | "own" | "foreign" | "unresponsive";
 
 /** Whether a connection succeeds: `event` occurs before an error or the timeout. */
-const succeeds = (socket: Socket, event: "connect" | "secureConnect"): Promise<boolean> =>
+const shakesHands = (socket: Socket): Promise<boolean> =>
   new Promise((resolve) => {
     const finish = (result: boolean) => (): void => {
       resolve(result);
     };
-    socket.on(event, finish(true)).on("timeout", finish(false)).on("error", finish(false));
+    socket
+      .on("secureConnect", finish(true))
+      .on("timeout", finish(false))
+      .on("error", finish(false));
   });
 
 /**
@@ -24,18 +28,17 @@ const succeeds = (socket: Socket, event: "connect" | "secureConnect"): Promise<b
  * @param authorityPem Kubernetes authority in the state; undefined if the state has none
  */
 export async function kubernetesApi(node: string, authorityPem?: string): Promise<KubernetesApi> {
-  const options = { host: node, port: apiPort, timeout: connectMilliseconds };
-  const probe = connect(options);
-  if (!(await succeeds(probe, "connect").finally(() => probe.destroy()))) return "none";
+  if ((await tcpError(node, apiPort, connectMilliseconds)) !== undefined) return "none";
   if (authorityPem === undefined) return "foreign";
   const socket = connectTls({
-    ...options,
+    host: node,
+    port: apiPort,
     timeout: handshakeMilliseconds,
     // No data is sent. The authority's signature identifies the cluster, even if the certificate has expired.
     rejectUnauthorized: false,
   });
   try {
-    if (!(await succeeds(socket, "secureConnect"))) return "unresponsive";
+    if (!(await shakesHands(socket))) return "unresponsive";
     const { publicKey } = new X509Certificate(authorityPem);
     return socket.getPeerX509Certificate()?.verify(publicKey) === true ? "own" : "foreign";
   } finally {

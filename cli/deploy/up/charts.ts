@@ -1,9 +1,9 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { printable } from "../../base/terminal/printable";
 import { maskedSecret, unknownValue } from "../../stack/state/engineValues";
 import type { Plan } from "../guard/plan";
@@ -76,18 +76,15 @@ async function check(context: ChartContext, release: JsonObject): Promise<Findin
   const address = repository || chart;
   // The alias of a repository stands for any host.
   if (!mayConnectTo(URL.canParse(address) ? address : "https://alias")) return undefined;
-  const folder = mkdtempSync(path.join(tmpdir(), "hybrid-chart-"));
-  try {
+  return withTemporaryFolder("chart", async (folder) => {
     const options = [`--repo=${repository}`, `--version=${version}`, `--destination=${folder}`];
     const error = await helm(context, ["pull", ...options, "--", chart]);
     if (error === "") {
-      return await render(context, release, path.join(folder, readdirSync(folder)[0] ?? ""));
+      return render(context, release, path.join(folder, readdirSync(folder)[0] ?? ""));
     }
     const fix = `check its version and the connection to ${address}`;
     return { text: `cannot be downloaded: ${error}. Fix: ${fix}`, isCertain: true };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 /**

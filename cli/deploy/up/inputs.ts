@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import path from "node:path";
 import { withFilesBeside } from "../../../config/filesBeside";
 import { readStackFileAt } from "../../../config/stackFile";
 import { features } from "../../../features";
 import { checksumOf } from "../../base/files/checksum";
+import { tryRead } from "../../base/files/tryRead";
 
 /*
  * A deployment runs the program again. It does what its preview showed if both have the same inputs.
@@ -25,15 +26,6 @@ const filesBelow = (directory: string, folder = ""): readonly string[] =>
     return otherFolder.test(entry.name) ? [] : filesBelow(directory, name);
   });
 
-function contentOf(file: string): Buffer | string {
-  try {
-    return readFileSync(file);
-  } catch {
-    // A link to a folder, or to nothing.
-    return "";
-  }
-}
-
 /** The project's code, its stack files, and the files that the stack file names. */
 export function projectInputs(directory: string, stack: string): Inputs {
   const { sections } = readStackFileAt(path.join(directory, `Pulumi.${stack}.yaml`), features);
@@ -41,7 +33,9 @@ export function projectInputs(directory: string, stack: string): Inputs {
     ...filesBelow(directory),
     ...Object.keys(withFilesBeside(directory, sections).texts),
   ];
-  return new Map(names.map((name) => [name, checksumOf(contentOf(path.join(directory, name)))]));
+  return new Map(
+    names.map((name) => [name, checksumOf(tryRead(path.join(directory, name)) ?? "")]),
+  );
 }
 
 /** The inputs that were changed, added or removed. */

@@ -1,5 +1,4 @@
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { type Json, objectAt, textAt } from "../../../config/json";
 import { factsVariable, parseFacts } from "../../../config/pulumi/runFacts";
@@ -7,6 +6,7 @@ import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
 import { parseSection, parseStackFile } from "../../../config/stackText";
 import { policyKey } from "../../../policies/engine/stackFileLine";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { Plan } from "../guard/plan";
 import { readPlan } from "../guard/readPlan";
@@ -93,12 +93,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
 export function previewDeployment(context: UpContext): Promise<Preview> {
   return context.progress.phase("previewing", async () => {
     context.interruption.throwIfAborted();
-    const folder = mkdtempSync(path.join(tmpdir(), "hybrid-up-"));
-    try {
-      return await runPreview(context, folder);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    return withTemporaryFolder("up", (folder) => runPreview(context, folder));
   });
 }
 

@@ -1,10 +1,10 @@
-import { connect } from "node:net";
 import { parse } from "yaml";
 import { z } from "zod";
 import { noteFailedConnection } from "../../../components/gate/failedConnections";
 import { machineStage } from "../../../components/gate/machineState";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { tcpError } from "../../base/tcp";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 const timeoutMilliseconds = 10_000;
@@ -26,24 +26,11 @@ const apisOf = (role: string): readonly Api[] => [
 ];
 
 /** @returns the reason if the connection fails */
-export const connectionError = (host: string, port: number): Promise<string | undefined> =>
-  new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: timeoutMilliseconds });
-    const finish = (reason?: string): void => {
-      socket.destroy();
-      if (reason !== undefined) noteFailedConnection(host, port);
-      resolve(reason);
-    };
-    socket.on("connect", () => {
-      finish();
-    });
-    socket.on("timeout", () => {
-      finish("no response");
-    });
-    socket.on("error", (error: NodeJS.ErrnoException) => {
-      finish(error.code ?? error.message);
-    });
-  });
+export async function connectionError(host: string, port: number): Promise<string | undefined> {
+  const reason = await tcpError(host, port, timeoutMilliseconds);
+  if (reason !== undefined) noteFailedConnection(host, port);
+  return reason;
+}
 
 const fixOf = (site: string): string =>
   site === "vps"

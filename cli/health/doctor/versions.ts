@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
 import path from "node:path";
 import { changeCommand } from "../../../config/fix";
+import { textAt } from "../../../config/json";
 import { topologyOf } from "../../../config/planning/topology";
 import { packageDirectory, projectDirectory } from "../../../config/root";
 import {
@@ -10,6 +10,7 @@ import {
   talosctlFor,
   versionIn,
 } from "../../../config/versions";
+import { tryReadJson } from "../../base/files/tryRead";
 import { pathCommand } from "../../base/tools/ensureTools";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
@@ -33,11 +34,6 @@ interface Tool {
   readonly fix: string;
 }
 
-const manifest = () =>
-  JSON.parse(readFileSync(path.join(packageDirectory, "package.json"), "utf8")) as Readonly<
-    Record<"devDependencies", Readonly<Record<string, string>>>
-  >;
-
 /** Only the restore of an etcd snapshot needs the program. State backups use a library. */
 const age: Tool = {
   name: "age",
@@ -51,7 +47,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
   const { kubernetesVersion, etcd } = settings.cluster;
   const onPath = pathCommand(projectDirectory());
   const installTools = `hybrid tools && ${onPath}`;
-  const { devDependencies } = manifest();
+  const manifest = tryReadJson(path.join(packageDirectory, "package.json"));
   return [
     {
       name: "node",
@@ -63,7 +59,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
     {
       name: "pulumi",
       args: ["version"],
-      required: `${devDependencies["@pulumi/pulumi"] ?? ""} or newer`,
+      required: `${textAt(manifest, "devDependencies", "@pulumi/pulumi")} or newer`,
       isSupported: atLeast,
       fix: installTools,
     },

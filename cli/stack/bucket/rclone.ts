@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import type { RunResult } from "../../../config/processes";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import type { RunProgram } from "../../base/machine";
 import { maskSecrets } from "../../base/terminal/printable";
 
@@ -27,19 +27,11 @@ async function withRoots<Result>(
   use: (variables: NodeJS.ProcessEnv) => Promise<Result>,
 ): Promise<Result> {
   if (!roots) return use({});
-  const folder = mkdtempSync(path.join(tmpdir(), "hybrid-bucket-"));
-  const remove = (): void => {
-    rmSync(folder, { recursive: true, force: true });
-  };
-  process.once("exit", remove);
-  try {
+  return withTemporaryFolder("bucket", (folder) => {
     const file = path.join(folder, "ca.pem");
     writeFileSync(file, roots);
-    return await use({ RCLONE_CA_CERT: file });
-  } finally {
-    process.off("exit", remove);
-    remove();
-  }
+    return use({ RCLONE_CA_CERT: file });
+  });
 }
 
 /** Runs rclone, whatever its exit code. */

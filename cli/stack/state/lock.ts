@@ -1,19 +1,11 @@
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { hostname } from "node:os";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { ExportedState } from "../../../config/pulumi/state";
+import { tryReadJson } from "../../base/files/tryRead";
 import { backendFiles } from "./backendFiles";
 import { RecoveryError } from "./engine";
 import { withRepeatedUpdates } from "./stateEdits";
-
-const isJson = (file: string): boolean => {
-  try {
-    JSON.parse(readFileSync(file, "utf8"));
-    return true;
-  } catch {
-    return false;
-  }
-};
 
 /**
  * Removes attribute files that a killed engine wrote incompletely. With such a file the engine cannot read the
@@ -24,7 +16,7 @@ const isJson = (file: string): boolean => {
  */
 export function removeCorruptAttributes(backendUrl: string): readonly string[] {
   const corrupt = backendFiles(backendUrl, "stacks").filter(
-    (file) => file.endsWith(".attrs") && !isJson(file),
+    (file) => file.endsWith(".attrs") && tryReadJson(file) === undefined,
   );
   for (const file of corrupt) rmSync(file);
   return corrupt;

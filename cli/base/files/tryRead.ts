@@ -1,0 +1,15 @@
+import { readFileSync } from "node:fs";
+import { type Json, tryParseJson } from "../../../config/json";
+
+/** The content of a file; undefined if it is missing or unreadable. */
+export function tryRead(file: string): Buffer | undefined {
+  try {
+    return readFileSync(file);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The JSON in a file; undefined if it is missing, unreadable or invalid. */
+export const tryReadJson = (file: string): Json | undefined =>
+  tryParseJson(tryRead(file)?.toString() ?? "");
