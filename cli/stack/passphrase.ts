@@ -18,6 +18,12 @@ export const passphraseFile = (directory: string, stack: string): string =>
 export const identityFile = (directory: string): string =>
   path.join(directory, keysFolder, "age-identity.txt");
 
+/** The files with keys that this machine has, relative to the project. */
+export const keyFilesOf = (directory: string, stack: string): readonly string[] =>
+  [passphraseFile(directory, stack), identityFile(directory)]
+    .filter((file) => existsSync(file))
+    .map((file) => path.relative(directory, file));
+
 const variable = "PULUMI_CONFIG_PASSPHRASE";
 
 const textOf = (file: string): string => decodeText(readFileSync(file)).trim();

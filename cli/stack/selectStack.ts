@@ -44,7 +44,7 @@ function selectedStack(directory: string, env: NodeJS.ProcessEnv): string | unde
   return names.size === 1 ? [...names][0] : undefined;
 }
 
-const ownStacks = (directory: string): readonly string[] =>
+export const ownStacks = (directory: string): readonly string[] =>
   stackNames(directory).filter((name) => name !== labStack);
 
 /** Pulumi writes these keys into the file of a stack that has a state. */

@@ -2,8 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
-import { stackNames } from "../../config/stackNames";
-import { labStack, selectStack } from "./selectStack";
+import { ownStacks, selectStack } from "./selectStack";
 
 /* Reads lists of a stack file without its schema: quickly, and also from a file with problems. */
 
@@ -23,7 +22,7 @@ export function stackEntries(
   key: "apps" | "nodes",
   given?: string,
 ): readonly JsonObject[] {
-  let stacks = stackNames(directory).filter((name) => name !== labStack);
+  let stacks = ownStacks(directory);
   try {
     stacks = [selectStack(directory, given)];
   } catch {

@@ -4,7 +4,7 @@ import { checksumOf } from "../../base/files/checksum";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder } from "../../stack/keysFolder";
-import { identityFile, keysFolder, passphraseFile, saltOfStackFile } from "../../stack/passphrase";
+import { keyFilesOf, keysFolder, saltOfStackFile } from "../../stack/passphrase";
 import { stackSettings } from "../state/destinations";
 import { stateBucketOf } from "../state/stackBucket";
 
@@ -34,9 +34,7 @@ export async function recordSheet(context: SheetSource): Promise<void> {
 /** Why the keys in `keys/` may exist nowhere else; undefined if it has none, or the sheet has them. */
 export async function sheetProblem(context: SheetSource): Promise<string | undefined> {
   const { directory, stack } = context;
-  const names = [passphraseFile(directory, stack), identityFile(directory)]
-    .filter((file) => existsSync(file))
-    .map((file) => path.relative(directory, file));
+  const names = keyFilesOf(directory, stack);
   if (names.length === 0) return undefined;
   const file = recordFile(directory, stack);
   if (!existsSync(file)) {

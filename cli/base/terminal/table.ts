@@ -13,3 +13,9 @@ export function table(rows: readonly (readonly string[])[]): string {
       .trimEnd();
   return rows.map((row) => `  ${line(row)}`).join("\n");
 }
+
+/** A table below its title; nothing without rows. */
+export const titledTable = (
+  title: string,
+  rows: readonly (readonly string[])[],
+): readonly string[] => (rows.length === 0 ? [] : [`${title}\n${table(rows)}`]);

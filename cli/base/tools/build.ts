@@ -1,8 +1,8 @@
-import { createHash } from "node:crypto";
-import { appendFileSync, copyFileSync, mkdirSync, writeFileSync } from "node:fs";
-import { readdirSync, readFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import path from "node:path";
 import { run } from "../../../config/processes";
+import { checksumOf } from "../files/checksum";
 import { makeChart } from "./chart";
 import type { Installation } from "./installation";
 import { isChart, type Tool, toolSource, type Wheel } from "./recipes";
@@ -97,7 +97,7 @@ export async function installWheel(
   const step = stepsOf(tool, scratch, installation);
   await step("python3", ["-m", "pip", "download", ...options, requirement], scratch);
   const file = path.join(scratch, readdirSync(scratch).find((name) => name.endsWith(".whl")) ?? "");
-  const found = createHash("sha256").update(readFileSync(file)).digest("hex");
+  const found = checksumOf(readFileSync(file));
   if (found !== sha256) {
     throw new Error(
       `${requirement}: its SHA-256 is not the pinned one, got ${found}, expected ${sha256}. ` +

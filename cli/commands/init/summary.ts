@@ -1,15 +1,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { linuxProblem } from "../../base/lab/linux";
+import { table } from "../../base/terminal/table";
 import { type Backend, describeBackend } from "../../deploy/interview/backend";
 import { identityFile, keysFolder } from "../../stack/passphrase";
 
 type Row = readonly [name: string, meaning: string];
-
-function table(rows: readonly Row[]): readonly string[] {
-  const width = Math.max(...rows.map(([name]) => name.length));
-  return rows.map(([name, meaning]) => `  ${name.padEnd(width)}  ${meaning}`);
-}
 
 const todoLines = (todos: readonly string[]): readonly string[] =>
   todos.length === 0 ? [] : ["", "To do:", ...todos.map((todo) => `  ${todo}`)];
@@ -19,7 +15,7 @@ export const trialSummaryOf = (stack: string, todos: readonly string[]): readonl
   ...todoLines(todos),
   "",
   "Next:",
-  ...table([
+  table([
     [`hybrid preview --stack ${stack}`, "resources, cost and failure impact"],
     linuxProblem() === undefined
       ? [`hybrid lab --stack ${stack}`, "the cluster, simulated on this machine"]
@@ -55,10 +51,7 @@ export function summaryOf({
   ];
   return [
     `The stack ${stack} is ready. Nothing is deployed yet.`,
-    ...table([
-      [`Pulumi.${stack}.yaml`, "your cluster, with encrypted secrets: commit it"],
-      ...keys,
-    ]),
+    table([[`Pulumi.${stack}.yaml`, "your cluster, with encrypted secrets: commit it"], ...keys]),
     "",
     ...(keys.length > 0
       ? [`Git ignores ${keysFolder}/. Copy it to a safe place, such as a password manager.`]
@@ -72,7 +65,7 @@ export function summaryOf({
     ...todoLines(todos),
     "",
     "Next:",
-    ...table([
+    table([
       ["hybrid preview", "resources, cost and failure impact"],
       ["hybrid up", "deploys the cluster, after a question"],
     ]),

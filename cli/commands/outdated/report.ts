@@ -1,13 +1,10 @@
-import { table } from "../../base/terminal/table";
+import { titledTable } from "../../base/terminal/table";
 import type { PinResult } from "./lookUp";
 
 const nameOf = ({ app, container }: PinResult): string =>
   container === undefined ? app : `${app} (${container})`;
 
 const keyOf = ({ path }: PinResult): string => `hybrid:${path}`;
-
-const section = (title: string, rows: readonly (readonly string[])[]): readonly string[] =>
-  rows.length === 0 ? [] : [`${title}\n${table(rows)}`];
 
 /** The next major version, and the later ones. */
 function majorCells({ version, majors: [next, ...later] = [] }: PinResult): readonly string[] {
@@ -23,23 +20,23 @@ export function outdatedReport(results: readonly PinResult[]): string {
   const [current, outdated] = [inState("current"), inState("outdated")];
   const hasDigest = outdated.some(({ image }) => image.includes("@"));
   return [
-    ...section(
+    ...titledTable(
       "Newer versions",
       outdated
         .filter(({ newer }) => newer !== undefined)
         .map((one) => [nameOf(one), `${one.version} → ${one.newer}`, keyOf(one)]),
     ),
-    ...section(
+    ...titledTable(
       "New major versions: read their release notes first",
       outdated
         .filter(({ majors = [] }) => majors.length > 0)
         .map((one) => [nameOf(one), ...majorCells(one), keyOf(one)]),
     ),
-    ...section(
+    ...titledTable(
       "Not compared, because the tag is no version",
       inState("unordered").map((one) => [nameOf(one), one.version]),
     ),
-    ...section(
+    ...titledTable(
       "Not checked",
       inState("unknown").map((one) => [nameOf(one), one.reason ?? ""]),
     ),

@@ -31,12 +31,7 @@ import {
 } from "./refusals";
 import { guardStackFile } from "./stackFileGuard";
 
-interface UpgradeOptions {
-  /** Start without a question. */
-  readonly yes: boolean;
-  /** Reboot GPU nodes. */
-  readonly gpu: boolean;
-}
+export type UpgradeOptions = Readonly<Record<"yes" | "gpu" | "abandon", boolean>>;
 
 function isInState({ resources }: NodeContext, target: UpgradeTarget): boolean {
   const deployed = deployedVersions(resources);

@@ -1,5 +1,3 @@
-import { existsSync } from "node:fs";
-import path from "node:path";
 import { type Json, objectAt, templateText, textAt } from "../../../config/json";
 import { gatewayNames } from "../../../config/planning/hostnames";
 import { hasSite } from "../../../config/planning/topology";
@@ -8,7 +6,7 @@ import type { Status } from "../../health/status/clusterStatus";
 import { hasCertificates } from "../../health/status/hostnames";
 import { statusScreen } from "../../health/status/screen";
 import { repeatOrders } from "../../health/verify/repeatOrders";
-import { identityFile, passphraseFile } from "../../stack/passphrase";
+import { keyFilesOf } from "../../stack/passphrase";
 import { homeLines, recordLines } from "../preview/records";
 import type { BackupResult } from "./backup";
 import { indented, type UpContext } from "./context";
@@ -87,9 +85,7 @@ function vaultTasks({ settings, stack, outputs }: UpResult): readonly string[] {
 }
 
 function keyTasks({ directory, stack }: UpResult): readonly string[] {
-  const files = [passphraseFile(directory, stack), identityFile(directory)]
-    .filter((file) => existsSync(file))
-    .map((file) => path.relative(directory, file));
+  const files = keyFilesOf(directory, stack);
   if (files.length === 0) return [];
   return [
     `Copy ${files.join(" and ")} to a password manager. A restore needs ${files.length > 1 ? "both" : "it"}.`,

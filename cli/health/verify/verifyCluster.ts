@@ -89,8 +89,8 @@ export async function verifyCluster(
   verification: Verification,
 ): Promise<readonly CheckResult[]> {
   // An invalid stack file ends the command before it creates anything.
-  const { settings, cluster, progress, wait, run, interruption } = context;
-  const sandbox = new Sandbox({ cluster, wait, interruption }, verification.timeoutSeconds);
+  const { cluster, progress, interruption } = context;
+  const sandbox = new Sandbox(context, verification.timeoutSeconds);
   const remove = (): Promise<void> =>
     sandbox.remove().catch((error: unknown) => {
       progress.say(
@@ -103,9 +103,7 @@ export async function verifyCluster(
     progress.say(`verifying ${await cluster.server()} in the namespace ${sandbox.name}`);
     const results = await sandbox
       .open()
-      .then(() =>
-        runChecks(sandbox, { settings, cluster, progress, wait, run, interruption }, verification),
-      )
+      .then(() => runChecks(sandbox, context, verification))
       .finally(remove);
     const left = await progress.phase("removing the namespace", () => leftovers(sandbox));
     return [...results, ...left.map((finding) => ({ check: "cleanup", ...finding }))];

@@ -1,7 +1,7 @@
 import { ageOf, timeText } from "../../../backups/data/text";
 import { claimOfVolume } from "../../../backups/loss/loss";
 import type { LostPart, Recovery } from "../../../backups/loss/record";
-import { table } from "../../../base/terminal/table";
+import { titledTable } from "../../../base/terminal/table";
 import { nameOf } from "../../../stack/cluster/objects";
 
 const nouns: Readonly<Record<LostPart["kind"], string>> = {
@@ -18,12 +18,9 @@ export const partTitle = ({ kind, name }: Pick<LostPart, "kind" | "name">): stri
 
 const when = (time: string): readonly string[] => [timeText(time), ageOf({ id: "", time })];
 
-const section = (title: string, rows: readonly (readonly string[])[]): readonly string[] =>
-  rows.length === 0 ? [] : [`${title}\n${table(rows)}`];
-
 /** Empty if all that was lost has a backup. */
 export const withoutBackupText = ({ withoutBackup }: Recovery): string =>
-  section(
+  titledTable(
     "Lost, and without a backup",
     withoutBackup.map((line) => [line]),
   ).join("");
@@ -41,12 +38,12 @@ export function recoveryText(recovery: Recovery): string {
     backup ? [[name, title, ...when(backup.time)]] : [],
   );
   return [
-    ...section("Returns from its backup", [...ofStores, ...rows(false)]),
-    ...section(
+    ...titledTable("Returns from its backup", [...ofStores, ...rows(false)]),
+    ...titledTable(
       "Has survived, and is set back to match its application; its present data is saved",
       rows(true),
     ),
-    ...section(
+    ...titledTable(
       "Has survived, and is bound again as it is",
       volumes.map((one) => [claimOfVolume(one), nameOf(one)]),
     ),
