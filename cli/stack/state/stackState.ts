@@ -20,7 +20,6 @@ interface Remembered {
  */
 export class StackState {
   #remembered: Remembered = {};
-  #pulumiVersion: Promise<string> | undefined;
 
   public constructor(
     private readonly pulumi: () => PulumiCli,
@@ -64,10 +63,6 @@ export class StackState {
   /** The stacks of the project in the backend. */
   public stacks(): Promise<readonly StackInfo[]> {
     return (this.#remembered.stacks ??= this.pulumi().stacks());
-  }
-
-  public pulumiVersion(): Promise<string> {
-    return (this.#pulumiVersion ??= this.pulumi().version());
   }
 
   public forget(): void {

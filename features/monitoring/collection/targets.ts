@@ -228,13 +228,3 @@ export const podTargets = (core: CoreSettings, scraper: string): readonly Target
   ...(hasGpu(core) ? inferenceTargets(scraper) : []),
   ...appTargets(core),
 ];
-
-/** The names that alerts and dashboards of a stack can use, besides those of other features. */
-export const collectedMetrics = (core: CoreSettings): readonly string[] => [
-  "up",
-  tunnelMetric,
-  ...probeMetrics,
-  ...[nodeExporterTarget(0), ...kubernetesTargets, ...podTargets(core, "")].flatMap(
-    ({ metrics }) => metrics,
-  ),
-];

@@ -10,11 +10,11 @@ import { validate } from "../../../config/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
 import { alertmanagerConfiguration } from "../alertmanager";
-import { collectedMetrics } from "../collection/targets";
 import { operatorTarget } from "../operator";
 import { ownTargets } from "../prometheus";
 import { alertNames, backupTooOld } from "../requests";
 import { monitoringSchema } from "../schema";
+import { collectedMetrics } from "./collectedMetrics";
 import {
   completeStack,
   fileIn,

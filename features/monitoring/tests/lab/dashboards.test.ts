@@ -5,9 +5,9 @@ import { stringify } from "yaml";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../../config/json";
 import { run } from "../../../../config/processes";
 import { exampleInput } from "../../../../tests/support/examples";
-import { collectedMetrics } from "../../collection/targets";
 import { dashboardFiles } from "../../dashboards";
 import { exportDashboards } from "../../dashboards/export";
+import { collectedMetrics } from "../collectedMetrics";
 import { completeStack, settingsWith } from "../stack";
 
 const settings = settingsWith(completeStack);
