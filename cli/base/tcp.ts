@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 
-/** Tries a TCP connection, and closes it. @returns why it has failed: the code of the error, or "no response" */
+/** Why a TCP connection fails: the code of its error, or "no response". One that succeeds is closed. */
 export const tcpError = (
   host: string,
   port: number,

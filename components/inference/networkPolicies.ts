@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { podsOf } from "../../config/networkRules";
 import { destinationRules, destinationsOf, isNetwork } from "../../config/planning/destinations";
 import type { CoreLogin } from "../../config/features/coreLogin";
 import { inferenceLabels, metricsPort, proxyPort } from "./names";
@@ -67,17 +68,13 @@ export const gatewayEgress = {
   ],
 } as const;
 
-const podsIn = (namespace: string, labels: Readonly<Record<string, string>>) => [
-  { matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels } },
-];
-
 /** The same for the login of a feature, whose provider can also be in a private network or have another port. */
 export function loginEgress({ hosts, destinations = hosts, pods }: CoreLogin) {
   const provider = destinationsOf(destinations);
   const byName = [
     // Cilium learns the addresses of host names only from queries that a DNS rule matches.
     {
-      toEndpoints: podsIn("kube-system", { "k8s-app": "kube-dns" }),
+      toEndpoints: [podsOf("kube-system", { "k8s-app": "kube-dns" })],
       toPorts: [
         { ports: [{ port: "53", protocol: "ANY" }], rules: { dns: [{ matchPattern: "*" }] } },
       ],
@@ -85,7 +82,7 @@ export function loginEgress({ hosts, destinations = hosts, pods }: CoreLogin) {
   ];
   // For a client on its own node, the Gateway applies the client's policy to the backend (cilium#47768).
   const backend = pods && {
-    toEndpoints: podsIn(pods.namespace, pods.labels),
+    toEndpoints: [podsOf(pods.namespace, pods.labels)],
     toPorts: [{ ports: [{ port: String(pods.port), protocol: "TCP" }] }],
   };
   return {

@@ -1,6 +1,7 @@
 import type { Feature } from "../../config/features/feature";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { podsOf, tcp } from "../../config/networkRules";
 import { placementOf } from "../../config/planning/placement";
 import { type LoginRequest, loginOf, proxyPodsOf } from "../login/requests";
 import { monitored } from "../monitoring/requests";
@@ -37,17 +38,7 @@ const onlyFrom = (name: string, port: number, clients: Pods | undefined): Planne
         // An empty rule allows nothing.
         clients === undefined
           ? {}
-          : {
-              fromEndpoints: [
-                {
-                  matchLabels: {
-                    "k8s:io.kubernetes.pod.namespace": clients.namespace,
-                    ...clients.labels,
-                  },
-                },
-              ],
-              toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
-            },
+          : { fromEndpoints: [podsOf(clients.namespace, clients.labels)], toPorts: [tcp(port)] },
       ],
     },
   });

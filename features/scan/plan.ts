@@ -2,13 +2,13 @@ import type { Feature } from "../../config/features/feature";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject } from "../../config/kubernetes/object";
+import { dns, tcp } from "../../config/networkRules";
 import type { CoreSettings } from "../../config/schema";
 import { type Alert, monitored } from "../monitoring/requests";
 import { cronJobSpec, gatewayListener, requestsPerSecond, templatesHost } from "./job";
 import { namespace, type Scan } from "./schema";
 
 const metadata = { name: namespace, namespace };
-const tcp = (port: number) => [{ ports: [{ port: String(port), protocol: "TCP" }] }];
 
 /** The job reaches the Gateway and the source of its templates. It can resolve no other name. */
 const policy = (core: CoreSettings): PlannedObject =>
@@ -20,14 +20,7 @@ const policy = (core: CoreSettings): PlannedObject =>
       ingress: [{}],
       egress: [
         {
-          toEndpoints: [
-            {
-              matchLabels: {
-                "k8s:io.kubernetes.pod.namespace": "kube-system",
-                "k8s:k8s-app": "kube-dns",
-              },
-            },
-          ],
+          toEndpoints: dns.toEndpoints,
           toPorts: [
             {
               ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })),
@@ -35,8 +28,8 @@ const policy = (core: CoreSettings): PlannedObject =>
             },
           ],
         },
-        { toFQDNs: [{ matchName: templatesHost }], toPorts: tcp(443) },
-        { toEntities: ["host", "remote-node"], toPorts: tcp(gatewayListener(core).port) },
+        { toFQDNs: [{ matchName: templatesHost }], toPorts: [tcp(443)] },
+        { toEntities: ["host", "remote-node"], toPorts: [tcp(gatewayListener(core).port)] },
       ],
     },
   });

@@ -2,6 +2,7 @@ import type { PolicyResource } from "@pulumi/policy";
 import type { Bill } from "../../config/cost/bill";
 import { hetznerBillables, type CostItems } from "../../config/cost/hetznerBillables";
 import { claimedVolumes } from "../../config/cost/volumeLedger";
+import { valueAtPath } from "../../config/values";
 import { programVolumes } from "./hetznerVolumes";
 import { missingPrices, type OwnCosts, ownersBill } from "../../config/cost/ownersBill";
 import { resourceType } from "../../config/resourceTypes";
@@ -20,21 +21,11 @@ interface ProgramCost {
   readonly unknown: readonly string[];
 }
 
-/** The value at a path through maps and lists. Reads no other property, because unknown ones throw. */
-const valueAlong = (value: unknown, path: readonly (string | number)[]): unknown =>
-  path.reduce<unknown>(
-    (current, key) =>
-      typeof current === "object" && current !== null
-        ? (current as Readonly<Record<string | number, unknown>>)[key]
-        : undefined,
-    value,
-  );
-
 const readingOf = ({ type, name, props, propertyDependencies }: PolicyResource): CostItems =>
   hetznerBillables({
     type,
     name,
-    read: (...path) => known(() => valueAlong(props, path)),
+    read: (...path) => known(() => valueAtPath(props, path)),
     hasManagedIpv4: (propertyDependencies["publicNets"] ?? []).some(
       (source) => source.type === resourceType.primaryIp,
     ),

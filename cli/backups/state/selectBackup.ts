@@ -3,6 +3,7 @@ import { isOlder } from "../../../config/versions";
 import { checksumOf } from "../../base/files/checksum";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
+import type { Log } from "../data/holder";
 import { type Archive, readArchive } from "./archive";
 import { isAuthentic, type OwnerKeys } from "./authentication";
 import { type Destinations, listBackups, type ListedBackup } from "./destinations";
@@ -23,8 +24,6 @@ interface Selection extends BackupChoice {
   /** The command line to which a fix adds `--at`. */
   readonly command: string;
 }
-
-type Log = (line: string) => void;
 
 const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOString()}  ${path}`;
 

@@ -1,9 +1,9 @@
 import { nearest } from "../../../config/nearest";
-import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { UsageError } from "../../base/command/exitCodes";
 import { maskSecrets } from "../../base/terminal/printable";
 import type { Check } from "../../health/checks/check";
 import { formatJson, formatText } from "../../health/checks/report";
-import { exitCode, runChecks } from "../../health/checks/runChecks";
+import { exitCodeOfResults, runChecks } from "../../health/checks/runChecks";
 import { checksFor, coreChecks } from "../../health/doctor";
 import type { Invocation } from "../../stack/command";
 
@@ -43,5 +43,5 @@ export async function run(context: Invocation<Options>): Promise<number> {
   const secrets = Object.values(await context.secrets().catch(() => ({})));
   const report = json ? formatJson(stack, results) : formatText(results);
   terminal.print(maskSecrets(report, secrets).trimEnd());
-  return ([exitCodes.success, exitCodes.failure, exitCodes.incomplete] as const)[exitCode(results)];
+  return exitCodeOfResults(results);
 }

@@ -4,9 +4,11 @@ import { openNodes } from "../../deploy/nodes/context";
 import { Journal } from "../../deploy/nodes/upgradeJournal";
 import type { Invocation } from "../../stack/command";
 import { abandon } from "./earlierRun";
-import { upgrade, type UpgradeOptions } from "./upgrade";
+import { upgrade } from "./upgrade";
 
-export async function run(invocation: Invocation<UpgradeOptions>): Promise<number> {
+type Options = Readonly<Record<"yes" | "gpu" | "abandon", boolean>>;
+
+export async function run(invocation: Invocation<Options>): Promise<number> {
   const { stack, options, interruption, progress } = invocation;
   refuseWithJournal(invocation);
   interruption.addEventListener("abort", () => {

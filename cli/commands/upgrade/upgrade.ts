@@ -31,7 +31,12 @@ import {
 } from "./refusals";
 import { guardStackFile } from "./stackFileGuard";
 
-export type UpgradeOptions = Readonly<Record<"yes" | "gpu" | "abandon", boolean>>;
+interface UpgradeOptions {
+  /** Start without a question. */
+  readonly yes: boolean;
+  /** Reboot GPU nodes. */
+  readonly gpu: boolean;
+}
 
 function isInState({ resources }: NodeContext, target: UpgradeTarget): boolean {
   const deployed = deployedVersions(resources);

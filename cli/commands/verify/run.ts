@@ -1,6 +1,7 @@
 import { UsageError } from "../../base/command/exitCodes";
+import { exitCodeOfResults } from "../../health/checks/runChecks";
 import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
-import { exitCodeOfResults, reportText } from "../../health/verify/report";
+import { reportText } from "../../health/verify/report";
 import { verifyCluster } from "../../health/verify/verifyCluster";
 import { filesFor } from "../../stack/cluster/credentialFiles";
 import type { Invocation } from "../../stack/command";

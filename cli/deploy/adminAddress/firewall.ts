@@ -5,19 +5,14 @@ import { withChanges } from "../../stack/state/stateEdits";
 import type { Hetzner } from "../../stack/vendors/hetzner";
 import { isAdmitted, kubernetesPort, talosPort } from "./diagnosis";
 
-/** The cluster's firewall, as Hetzner has it now. */
-export interface Firewall {
-  readonly rules: readonly JsonObject[];
-}
-
 const isRuleOf = (port: number, rule: JsonObject): boolean =>
   rule["direction"] === "in" && rule["protocol"] === "tcp" && rule["port"] === `${port}`;
 
-export const readFirewall = async (project: Hetzner, id: string): Promise<Firewall> => ({
-  rules: objectsAt(await project.request("GET", `firewalls/${id}`), "firewall", "rules"),
-});
+/** The rules of the cluster's firewall, as Hetzner has them now. */
+export const readFirewall = async (project: Hetzner, id: string): Promise<readonly JsonObject[]> =>
+  objectsAt(await project.request("GET", `firewalls/${id}`), "firewall", "rules");
 
-export const admits = ({ rules }: Firewall, address: string): boolean =>
+export const admits = (rules: readonly JsonObject[], address: string): boolean =>
   [talosPort, kubernetesPort].every((port) =>
     rules.some(
       (rule) => isRuleOf(port, rule) && isAdmitted(toStrings(rule["source_ips"]), address),
@@ -55,7 +50,7 @@ export async function changeAdminRules(
   id: string,
   change: AdminChange,
 ): Promise<void> {
-  const { rules } = await readFirewall(project, id);
+  const rules = await readFirewall(project, id);
   // A request omits the fields that a response has as null or empty.
   const sent = changed(rules, "source_ips", change).map((rule) =>
     Object.fromEntries(

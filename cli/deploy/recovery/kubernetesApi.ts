@@ -10,7 +10,7 @@ const handshakeMilliseconds = 30_000;
 /** The Kubernetes API of a control plane: not running, of this cluster, of another one, or unresponsive. */
 type KubernetesApi = "none" | "own" | "foreign" | "unresponsive";
 
-/** Whether a connection succeeds: `event` occurs before an error or the timeout. */
+/** Whether the TLS handshake ends before an error or the timeout. */
 const shakesHands = (socket: Socket): Promise<boolean> =>
   new Promise((resolve) => {
     const finish = (result: boolean) => (): void => {

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { ExportedState } from "../../../config/pulumi/state";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import {
   type Candidate,
   importCandidates,
@@ -62,13 +62,13 @@ const importOptions = ["--protect=false", "--generate-code=false"];
 
 /** Imports resources that the program would create although they exist. */
 class OrphanImport {
-  readonly #directory = mkdtempSync(path.join(tmpdir(), "hybrid-recover-"));
   public readonly adopted: Orphan[] = [];
   public readonly problems = new Set<string>();
   /** Of the last pass: an earlier one may not know the ID of an address. */
   public serverProblems: readonly string[] = [];
 
   public constructor(
+    private readonly folder: string,
     private readonly pulumi: PulumiCli,
     private readonly findNumber: FindNumber,
     private readonly unfinished: readonly string[],
@@ -121,10 +121,6 @@ class OrphanImport {
     return true;
   }
 
-  public removeFiles(): void {
-    rmSync(this.#directory, { recursive: true, force: true });
-  }
-
   /** Previews the program. Creates its providers first, because an import uses them. */
   async #previewWithProviders(): Promise<ProgramPreview> {
     const preview = await this.#preview();
@@ -139,7 +135,7 @@ class OrphanImport {
   }
 
   async #preview(): Promise<ProgramPreview> {
-    const importFile = path.join(this.#directory, "creations.json");
+    const importFile = path.join(this.folder, "creations.json");
     const output = await this.pulumi.runOrFail(["preview", "--json", "--import-file", importFile]);
     const { steps = [] } = jsonOf(output) as { readonly steps?: readonly PreviewStep[] };
     return { steps, file: JSON.parse(readFileSync(importFile, "utf8")) as ImportFile };
@@ -225,7 +221,7 @@ class OrphanImport {
   }
 
   #write(importFile: ImportFile): string {
-    const file = path.join(this.#directory, "import.json");
+    const file = path.join(this.folder, "import.json");
     writeFileSync(file, JSON.stringify(importFile), { mode: 0o600 });
     return file;
   }
@@ -240,18 +236,16 @@ const maximumPasses = 3;
  *
  * @throws RecoveryError if the preview of the program or an import fails
  */
-export async function adoptOrphans(
+export function adoptOrphans(
   pulumi: PulumiCli,
   findNumber: FindNumber,
   { unfinished = [], log = () => undefined }: AdoptionOptions = {},
 ): Promise<Adoption> {
-  const orphans = new OrphanImport(pulumi, findNumber, unfinished, log);
-  try {
+  return withTemporaryFolder("recover", async (folder) => {
+    const orphans = new OrphanImport(folder, pulumi, findNumber, unfinished, log);
     const problem = await readIncomplete(pulumi, incompleteResources(await pulumi.state()), log);
     if (problem !== undefined) orphans.problems.add(problem);
     for (let pass = 1; pass <= maximumPasses && (await orphans.pass()); pass += 1);
     return { adopted: orphans.adopted, problems: [...orphans.problems, ...orphans.serverProblems] };
-  } finally {
-    orphans.removeFiles();
-  }
+  });
 }

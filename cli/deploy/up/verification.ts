@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { exitCodes } from "../../base/command/exitCodes";
+import { exitCodeOfResults } from "../../health/checks/runChecks";
 import { defaultTimeoutSeconds } from "../../health/verify/checkNames";
 import { extended } from "../../stack/context";
 import { isRepeated } from "../../stack/state/stateEdits";
@@ -31,7 +32,7 @@ export async function offerVerification(context: UpContext): Promise<number> {
   }
   // They load Pulumi's SDK.
   const { verifyCluster } = await import("../../health/verify/verifyCluster");
-  const { exitCodeOfResults, reportText } = await import("../../health/verify/report");
+  const { reportText } = await import("../../health/verify/report");
   const { cluster, credentialFiles } = await context.administrator();
   const results = await verifyCluster(extended(context, { cluster }), {
     talosconfig: credentialFiles.TALOSCONFIG,

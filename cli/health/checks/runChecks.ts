@@ -1,4 +1,5 @@
 import { messageOf } from "../../../config/messageOf";
+import { exitCodes } from "../../base/command/exitCodes";
 import { UnavailableError } from "../../base/unavailableError";
 import { type Check, type CheckContext, type Finding, unknown } from "./check";
 
@@ -32,3 +33,6 @@ export function exitCode(results: readonly CheckResult[]): 0 | 1 | 2 {
   if (results.some(({ outcome }) => outcome === "problem")) return 1;
   return results.some(({ outcome }) => outcome === "unknown") ? 2 : 0;
 }
+
+export const exitCodeOfResults = (results: readonly CheckResult[]): number =>
+  ([exitCodes.success, exitCodes.failure, exitCodes.incomplete] as const)[exitCode(results)];

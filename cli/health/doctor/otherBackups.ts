@@ -20,7 +20,7 @@ const limitOf = (cronJob: Json, now: Date): number =>
 
 const ageText = (hours: number): string => `the newest backup is ${hours.toFixed(1)} hours old`;
 
-/** Judges the age of a CronJob's newest backup. @param time of that backup; "" without one */
+/** Judges the age of a CronJob's newest backup, whose time is "" if there is none. */
 export function checkCronJob(
   cronJob: Json,
   subject: string,

@@ -2,6 +2,7 @@ import { ApiError, isNotFound } from "../../../components/kubernetes/connection"
 import { backupNamespace } from "../../../config/backups/server";
 import { type JsonObject, objectsAt } from "../../../config/json";
 import { groupBy } from "../../base/groupBy";
+import { once } from "../../base/once";
 import { databasesPath, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 
@@ -47,7 +48,7 @@ type Lists = Readonly<Record<ListName, readonly JsonObject[]>>;
 
 /** The objects of a cluster at one moment. */
 export class Snapshot {
-  readonly #byNamespace = new Map<ListName, ReadonlyMap<string, readonly JsonObject[]>>();
+  readonly #byNamespace = once((list: ListName) => groupBy(this.lists[list], namespaceOf));
 
   public constructor(
     public readonly lists: Lists,
@@ -58,9 +59,7 @@ export class Snapshot {
   ) {}
 
   public in(namespace: string, list: ListName): readonly JsonObject[] {
-    const groups = this.#byNamespace.get(list) ?? groupBy(this.lists[list], namespaceOf);
-    this.#byNamespace.set(list, groups);
-    return groups.get(namespace) ?? [];
+    return this.#byNamespace(list).get(namespace) ?? [];
   }
 
   /** Infinite for an empty timestamp. */

@@ -150,11 +150,14 @@ export async function startProbes(
   };
 }
 
-/** Runs a check on each node with pods. */
-export const onEachNode = (
-  { running }: Probes,
+/** Runs a check on each node with pods, and reports the others as not checked. */
+export const onEachNode = async (
+  probes: Probes,
   check: (probe: Probe) => Promise<readonly Finding[]>,
-): Promise<readonly Finding[]> => inBatches(running, check);
+): Promise<readonly Finding[]> => [
+  ...(await inBatches(probes.running, check)),
+  ...withoutPods(probes),
+];
 
 export const namesOf = (probes: readonly Probe[]): string =>
   probes.map(({ node }) => node.name).join(", ");

@@ -1,4 +1,3 @@
-import { exitCodes } from "../../base/command/exitCodes";
 import { groupBy } from "../../base/groupBy";
 import { resultLines } from "../checks/report";
 import { type CheckResult, exitCode } from "../checks/runChecks";
@@ -16,9 +15,6 @@ const conclusions = [
 ];
 /** Longer lists would push the other columns off the screen. */
 const maximumSubjectLength = 40;
-
-export const exitCodeOfResults = (results: readonly CheckResult[]): number =>
-  ([exitCodes.success, exitCodes.failure, exitCodes.incomplete] as const)[exitCode(results)];
 
 /** Joins the results that differ only in their subject, and passed. */
 function merged(results: readonly CheckResult[]): readonly CheckResult[] {

@@ -1,5 +1,6 @@
 import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { once } from "../../base/once";
 import type { ClusterWork } from "../../stack/cluster/application";
 import { nameOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
@@ -9,7 +10,7 @@ import type { VerifyContext } from "./check";
 import { checkNames } from "./checkNames";
 import { checks } from "./checks";
 import { failed, notChecked } from "./diagnosis";
-import { type Probes, startProbes } from "./probes";
+import { startProbes } from "./probes";
 import { Sandbox } from "./sandbox";
 
 type Verifier = ClusterWork & Pick<StackContext, "settings" | "progress" | "run">;
@@ -26,14 +27,13 @@ async function runChecks(
   { settings, progress, interruption, run: runProgram }: Verifier,
   { talosconfig, only }: Verification,
 ): Promise<readonly CheckResult[]> {
-  let probes: Promise<Probes> | undefined;
   const context: VerifyContext = {
     settings,
     sandbox,
     talosconfig,
     interruption,
     run: runProgram,
-    probes: () => (probes ??= startProbes(sandbox, settings.nodes)),
+    probes: once(() => startProbes(sandbox, settings.nodes)),
   };
   const results: CheckResult[] = [];
   for (const check of checkNames.filter((name) => only.length === 0 || only.includes(name))) {
@@ -89,8 +89,8 @@ export async function verifyCluster(
   verification: Verification,
 ): Promise<readonly CheckResult[]> {
   // An invalid stack file ends the command before it creates anything.
-  const { cluster, progress, interruption } = context;
-  const sandbox = new Sandbox(context, verification.timeoutSeconds);
+  const { settings, cluster, progress, wait, run, interruption } = context;
+  const sandbox = new Sandbox({ cluster, wait, interruption }, verification.timeoutSeconds);
   const remove = (): Promise<void> =>
     sandbox.remove().catch((error: unknown) => {
       progress.say(
@@ -103,7 +103,9 @@ export async function verifyCluster(
     progress.say(`verifying ${await cluster.server()} in the namespace ${sandbox.name}`);
     const results = await sandbox
       .open()
-      .then(() => runChecks(sandbox, context, verification))
+      .then(() =>
+        runChecks(sandbox, { settings, cluster, progress, wait, run, interruption }, verification),
+      )
       .finally(remove);
     const left = await progress.phase("removing the namespace", () => leftovers(sandbox));
     return [...results, ...left.map((finding) => ({ check: "cleanup", ...finding }))];

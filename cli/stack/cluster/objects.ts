@@ -38,6 +38,7 @@ export const databasesPath = "/apis/postgresql.cnpg.io/v1/clusters";
 export const conditionOf = (object: Json | undefined, type: string): JsonObject | undefined =>
   objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
 
+/** The `InternalIP` of a VPS is its public address. */
 export const nodeAddressOf = (node: Json | undefined, type = "InternalIP"): string =>
   textAt(
     objectsAt(node, "status", "addresses").find((one) => one["type"] === type),

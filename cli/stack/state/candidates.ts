@@ -80,6 +80,7 @@ const lookups: Readonly<Record<string, (inputs: Inputs) => Lookup | undefined>> 
   "hcloud:index/placementGroup:PlacementGroup": byName("placement_groups"),
   "hcloud:index/primaryIp:PrimaryIp": byName("primary_ips"),
   "hcloud:index/server:Server": byName("servers"),
+  // VMs are not imported, but read by a refresh: see `vms.ts`.
   [resourceType.homeVm]: byId("/", "nodeName", "vmId"),
   "proxmoxve:hardware/mapping/pci:Pci": byId("", "name"),
   "proxmoxve:index/haresource:Haresource": byId("", "resourceId"),

@@ -14,6 +14,11 @@ import {
 const hasIssuer = (object: unknown): boolean =>
   issuerKeys.some((key) => valueAt(object, "metadata", "annotations", key) !== undefined);
 
+function requireIssuer({ object, subject }: KubernetesObject, report: Report): void {
+  if (hasIssuer(object)) return;
+  report({ subject, actual: "has no issuer", expected: "cert-manager.io/cluster-issuer" });
+}
+
 function checkIngress(one: KubernetesObject, report: Report): void {
   const { object } = one;
   const hosts = elementReaders(valueAt(object, "spec", "tls")).flatMap((read) =>
@@ -26,12 +31,7 @@ function checkIngress(one: KubernetesObject, report: Report): void {
     const actual = `has no TLS for ${open.length === 0 ? "any name" : open.map(formatJson).join(", ")}`;
     report({ subject: one.subject, actual, expected: "spec.tls with every host" });
   }
-  if (hasIssuer(object)) return;
-  report({
-    subject: one.subject,
-    actual: "has no issuer",
-    expected: "cert-manager.io/cluster-issuer",
-  });
+  requireIssuer(one, report);
 }
 
 interface Listener {
@@ -75,12 +75,7 @@ function checkGateway(one: KubernetesObject, report: Report): void {
       report({ subject: one.subject, actual, expected: "exactly one" });
     }),
   );
-  if (serving.length === 0 || hasIssuer(object)) return;
-  report({
-    subject: one.subject,
-    actual: "has no issuer",
-    expected: "cert-manager.io/cluster-issuer",
-  });
+  if (serving.length > 0) requireIssuer(one, report);
 }
 
 /** Whether a listener serves a host name. One without a host name serves all. */

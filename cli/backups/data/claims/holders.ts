@@ -1,5 +1,7 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { reportsOf, reportsPath } from "../../../../config/backups/reports";
+import { once } from "../../../base/once";
+import { queue } from "../../../base/queue";
 import { nameOf } from "../../../stack/cluster/objects";
 import type { BackupContext, Holder, HolderSearch } from "../holder";
 import { claimHolder } from "./claimHolder";
@@ -9,14 +11,10 @@ import { findClaims } from "./search";
 
 /** The holders of one namespace take turns: a tenant's quota has room for one pod of a command. */
 export function inTurns(holders: readonly Holder[]): readonly Holder[] {
-  const last = new Map<string, Promise<unknown>>();
+  const queueOf = once((_owner: string) => queue());
   return holders.map((holder) => {
     const { owner, list, backUp, test } = holder;
-    const inTurn = <Result>(work: () => Promise<Result>): Promise<Result> => {
-      const result = (last.get(owner) ?? Promise.resolve()).then(work, work);
-      last.set(owner, result);
-      return result;
-    };
+    const inTurn = queueOf(owner);
     return {
       ...holder,
       list: (log) => inTurn(() => list(log)),

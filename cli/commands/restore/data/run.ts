@@ -13,6 +13,7 @@ import {
   storeStep,
   type Waiting,
 } from "../../../backups/loss/record";
+import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
 import type { Deployer } from "./deployer";
 import { wakeControllers } from "./hold";
@@ -37,12 +38,6 @@ export interface DataResult {
 /** Namespaces at a time. Each can start a pod. */
 const width = 3;
 const quotedLines = 8;
-
-/** A function that runs its works one at a time. */
-function queue(): (work: () => Promise<void>) => Promise<void> {
-  let last = Promise.resolve();
-  return (work) => (last = last.then(work, work));
-}
 
 /** The order of a restore: the stores, the data of features, that of applications, their pods, their routes. */
 class DataRestore {

@@ -3,7 +3,7 @@ import { acmeDirectoryOf } from "../../../../components/platform/clusterIssuer";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed } from "../diagnosis";
-import { onEachNode, type Probe, withoutPods } from "../probes";
+import { onEachNode, type Probe } from "../probes";
 
 const noCoreDns = {
   cause: "CoreDNS does not run, or this node does not reach the nodes of its pods",
@@ -27,7 +27,7 @@ export const dns: ClusterCheck = {
   run: async ({ sandbox, settings, probes }) => {
     const { hostname } = new URL(acmeDirectoryOf(settings.certificates));
     const outside = isIP(hostname) === 0 && !hostname.startsWith("[") ? [hostname] : [];
-    const findings = await onEachNode(await probes(), async (probe) => {
+    return onEachNode(await probes(), async (probe) => {
       const { node, pod, serviceAddress } = probe;
       const names = [`${pod}.${sandbox.name}.svc.cluster.local`, ...outside];
       const [service, ...others] = await sandbox.exec(pod, names.map(lookUp));
@@ -39,6 +39,5 @@ export const dns: ClusterCheck = {
       }
       return [ok(node.name, `pods resolve ${["Services", ...outside].join(" and ")}`)];
     });
-    return [...findings, ...withoutPods(await probes())];
   },
 };

@@ -11,7 +11,7 @@ import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck, VerifyContext } from "../check";
 import { type Diagnosis, failed, notChecked, useProduction } from "../diagnosis";
 import { inBatches } from "../inBatches";
-import { onEachNode, withoutPods } from "../probes";
+import { withoutPods } from "../probes";
 import { type ServedCertificate, type Visit, visit } from "../visit";
 
 /** It includes the start of kubectl. */
@@ -143,7 +143,7 @@ export const login: ClusterCheck = {
     const ofApiServers = logins.find(({ clientId }) => clientId === kubectlClient);
     const probes = await context.probes();
     let workingPod: string | undefined;
-    const ofNodes = await onEachNode(probes, async ({ node, pod, hostPod }) => {
+    const ofNodes = await inBatches(probes.running, async ({ node, pod, hostPod }) => {
       const finding = await discover(context, node.name, pod, first);
       if (finding.outcome !== "ok") return [finding];
       workingPod = pod;

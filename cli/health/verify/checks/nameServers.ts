@@ -2,7 +2,8 @@ import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
 import { dnsFlagsOf, tcpQuery } from "../dnsMessage";
-import { onEachNode, type Probe, withoutPods } from "../probes";
+import { inBatches } from "../inBatches";
+import { type Probe, withoutPods } from "../probes";
 import type { Sandbox } from "../sandbox";
 import { lackingZones, type NameServer, notServed, zonesOf } from "../zones";
 
@@ -87,7 +88,7 @@ export const nameServers: ClusterCheck = {
     if (servers.length === 0) return absent;
     const hosts = servers.map(({ host }) => host).join(", ");
     const probes = await context.probes();
-    const findings = await onEachNode(probes, async (probe) => {
+    const findings = await inBatches(probes.running, async (probe) => {
       const results = await Promise.all(
         servers.map((server) => ask(context.sandbox, probe, server, zone)),
       );

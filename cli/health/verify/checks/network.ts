@@ -3,7 +3,7 @@ import type { Settings } from "../../../../config/schema";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck, VerifyContext } from "../check";
 import { type Diagnosis, failed, notChecked, restartCilium } from "../diagnosis";
-import { download, largeKiB, namesOf, onEachNode, ports, type Probe, withoutPods } from "../probes";
+import { download, largeKiB, namesOf, onEachNode, ports, type Probe } from "../probes";
 
 /** Of IPv4 and ICMP. */
 const headerBytes = 28;
@@ -87,10 +87,9 @@ export const network: ClusterCheck = {
       : notChecked("nodes", "the stack has one node", "omit --only network"),
   run: async (context) => {
     const probes = await context.probes();
-    const findings = await onEachNode(probes, async (from) => {
+    return onEachNode(probes, async (from) => {
       const others = probes.running.filter((one) => one !== from);
       return others.length > 0 ? fromNode(context, from, others) : [];
     });
-    return [...findings, ...withoutPods(probes)];
   },
 };

@@ -5,7 +5,7 @@ import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed, noSocketPrograms, notChecked } from "../diagnosis";
 import { image } from "../pods";
-import { download, onEachNode, withoutPods } from "../probes";
+import { download, onEachNode } from "../probes";
 
 const manifestPath = image.replace("docker.io/", "").replace(":", "/manifests/");
 const accept =
@@ -23,7 +23,7 @@ export const registry: ClusterCheck = {
   run: async ({ sandbox, settings, probes }) => {
     const { name = "registry" } = registryOf(settings.apps) ?? {};
     const logs = `hybrid app logs ${name}`;
-    const findings = await onEachNode(await probes(), async ({ node, nodeAddress, hostPod }) => {
+    return onEachNode(await probes(), async ({ node, nodeAddress, hostPod }) => {
       const callsAt = (host: string, caches = registryCaches) =>
         caches.map(({ port }) => download(`http://${host}:${port}/v2/`));
       const outcomes = await sandbox.exec(hostPod, callsAt("127.0.0.1"));
@@ -59,6 +59,5 @@ export const registry: ClusterCheck = {
         ),
       ];
     });
-    return [...findings, ...withoutPods(await probes())];
   },
 };
