@@ -101,9 +101,10 @@ describe("with only a kubeconfig", () => {
 
   // The contexts of the kubeconfig are named after the cluster `hybrid`, whose nodes are a and b.
   it.each([
-    ["all nodes are equal", stackFile("renamed", ["a", "b"]), "", "write"],
-    ["a node is not deployed yet", stackFile("hybrid", ["a", "b", "c"]), "", "write"],
-    ["a node is not removed yet", stackFile("hybrid", ["a"]), "", "write"],
+    ["all nodes are equal", stackFile("hybrid", ["a", "b"]), "", "write"],
+    ["the context names another cluster", stackFile("other", ["a", "b"]), "", "read"],
+    ["the file has a further node", stackFile("hybrid", ["a", "b", "c"]), "", "read"],
+    ["the cluster has a further node", stackFile("hybrid", ["a"]), "", "read"],
     ["each has a node that the other lacks", stackFile("hybrid", ["a", "c"]), "", "read"],
     ["no node is equal", stackFile("hybrid", ["c"]), "", "nothing"],
     ["only one node is equal", stackFile("small", ["a"]), "", "read"],
@@ -130,6 +131,12 @@ describe("with only a kubeconfig", () => {
     const { kubeconfig } = await FakeCluster.start({ stack: null, controlPlanes: ["a", "b"] });
     const files = { "Pulumi.main.yaml": main, ...(other && { "Pulumi.other.yaml": other }) };
     expect((await outcome({ ...files, kubeconfig })).may).toBe(may);
+  });
+
+  it("goes by the nodes alone if the owner has renamed the context", async () => {
+    const fake = await FakeCluster.start({ stack: null, controlPlanes: ["a"] });
+    const kubeconfig = fake.kubeconfig.replaceAll("hybrid-a", "home");
+    expect((await outcome({ "Pulumi.main.yaml": own, kubeconfig })).may).toBe("write");
   });
 
   it.each([

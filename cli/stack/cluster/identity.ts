@@ -73,30 +73,32 @@ async function proveAuthority(suspect: Suspect, own: string, expected?: string):
   );
 }
 
-/** How well a stack file describes a cluster without a mark; 0 if it does not. @param found the names of its nodes */
-function fitOf({ directory, context }: Suspect, stack: string, found: readonly string[]): number {
+/** How well a stack file describes a cluster without a mark; `rank` 0 if it does not. @param found the names of its nodes */
+function fitOf({ directory, context }: Suspect, stack: string, found: readonly string[]) {
   const sections = parseStackFile(readStackFile(directory, stack)).sections as Json;
   const planned = objectsAt(sections, "nodes").map((node) => textAt(node, "name"));
-  const cluster = textAt(sections, "cluster", "name");
+  const shared = found.filter((name) => planned.includes(name)).length;
   // A node that was added to the file or removed from it may not be deployed yet.
-  const hasAll = planned.every((name) => found.includes(name));
-  const hasNoOther = found.every((name) => planned.includes(name));
-  if (!hasAll && !hasNoOther) return Number(found.some((name) => planned.includes(name)));
-  const contexts = [...planned, ...found].flatMap((node) => [node, `login-${node}`]);
-  const isNamedAfter = contexts.some((end) => context === `${cluster}-${end}`);
-  return 1 + Number(hasAll && hasNoOther) + 2 * Number(isNamedAfter);
+  if (shared < Math.min(planned.length, found.length)) return { rank: Math.min(shared, 1) };
+  const isEqual = shared === Math.max(planned.length, found.length);
+  const ends = [...planned, ...found].flatMap((node) => [`-${node}`, `-login-${node}`]);
+  const isNamedAfter = ends.some((end) => context === textAt(sections, "cluster", "name") + end);
+  const isOfOther = !isNamedAfter && ends.some((end) => context.endsWith(end));
+  // A role that may not list the nodes has only the name of its context.
+  const isProof = found.length === 0 ? isNamedAfter : isEqual && !isOfOther;
+  return { rank: 1 + Number(isEqual) + 2 * Number(isNamedAfter), isProof };
 }
 
 /** For a cluster that an older release has deployed. @returns the doubt that remains */
 async function compareNodes(suspect: Suspect): Promise<Error | undefined> {
   const list = await ifReadable(suspect.connection, "/api/v1/nodes");
   const found = objectsAt(list, "items").map(nameOf);
-  const own = fitOf(suspect, suspect.stack, found);
+  const { rank, isProof } = fitOf(suspect, suspect.stack, found);
   const best = stacksWithCluster(suspect.directory)
     .filter((other) => other !== suspect.stack)
     .reduce((highest, other) => {
       try {
-        return Math.max(highest, fitOf(suspect, other, found));
+        return Math.max(highest, fitOf(suspect, other, found).rank);
       } catch {
         // The broken file of another stack stops no command of this one.
         return highest;
@@ -104,8 +106,8 @@ async function compareNodes(suspect: Suspect): Promise<Error | undefined> {
     }, 0);
   const got =
     found.length > 0 ? `one with the nodes ${found.join(", ")}` : `the context ${suspect.context}`;
-  if (own === 0 || best > own) throw refusal(suspect, got);
-  if (own > Math.max(best, 1)) return undefined;
+  if (rank === 0 || best > rank) throw refusal(suspect, got);
+  if (isProof && rank > best) return undefined;
   const fix = `hybrid credentials --stack ${suspect.stack}; or 'hybrid up', which marks the cluster`;
   return refusal(suspect, `${got}, which can be that of another stack`, fix);
 }
