@@ -1,4 +1,4 @@
-import { NotYet, WaitTimeoutError } from "../../cli/base/wait";
+import { mayPass, NotYet, WaitTimeoutError } from "../../cli/base/wait";
 import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
 import { fakeContext, fakeMachine } from "../support/runHybrid";
 
@@ -20,6 +20,26 @@ it("takes a failed connection and an error of the server as not yet", async () =
 it.each([401, 403])("ends at the status %d", async (status) => {
   const look = looks(new ApiError(status, "", "refused"), "done");
   await expect(fakeContext().wait.until(look, options)).rejects.toThrow("refused");
+});
+
+// The errors of kubectl 1.36.
+it.each([
+  ["error: You must be logged in to the server (Unauthorized)", false],
+  [
+    "error: You must be logged in to the server (the server has asked for the client to provide credentials)",
+    false,
+  ],
+  [
+    'error: unable to upgrade connection: pods "a" is forbidden: User "b" cannot create resource "pods/exec"',
+    false,
+  ],
+  [
+    'Error from server (Forbidden): pods "a" is forbidden: User "b" cannot get resource "pods"',
+    false,
+  ],
+  ["error: read tcp 127.0.0.1:51380->127.0.0.1:6443: read: connection reset by peer", true],
+])("'%s' may pass: %s", (text, expected) => {
+  expect(mayPass(new Error(text))).toBe(expected);
 });
 
 it("shows progress, and ends with the last reason and the fix", async () => {
