@@ -159,6 +159,20 @@ it.each(all.filter((line) => /^app (?!password)/.test(line)))(
   },
 );
 
+it("'app restore --stack' restores the volumes for a role that may not look for PostgreSQL", async () => {
+  const { hybrid, cluster, write } = await project();
+  const gitea = { use: "gitea", hostname: "git.example.org" };
+  write("Pulumi.main.yaml", fakeStackFile({ ...sections, apps: [wiki, gitea] }));
+  cluster.answer = ({ path: own }) => {
+    if (own.includes("cnpg.io")) throw new ApiError(403, "Forbidden", "it is forbidden");
+    return undefined;
+  };
+  expect(await hybrid("app restore wiki --replace --stack main")).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("may be left out: it is forbidden") as string,
+  });
+});
+
 it("'app copy' finds its source from the folder in which it is typed", async () => {
   const { hybrid, cluster, files, write } = await project();
   write(".tools/bin/ssh", "#!/bin/sh\necho no ssh here >&2; exit 1");
@@ -314,6 +328,18 @@ describe("a copy", () => {
     const { code, stdout } = await hybrid(copy);
     expect([code, files(), runs()]).toEqual([0, ["a", "b"], true]);
     expect(stdout).toContain("The copy starts again.");
+  });
+
+  it.each([
+    "read: connection reset by peer",
+    "i/o timeout",
+    "read: can't assign requested address",
+  ])("starts again after '%s', and shows the error of kubectl without its log", async (cause) => {
+    const { hybrid, write } = await project();
+    const log = `E1230 00:32:34.635896    1099 v2.go:151] "Copying stdout failed" err="${cause}"`;
+    const error = `error: error reading from error stream: next reader: ${cause}`;
+    write("break-1", `cat >&2 <<END\n${log}\n${error}\nEND\nexit 1`);
+    expect((await hybrid(copy)).stdout).toContain(`has broken: ${error}\nThe copy starts again.`);
   });
 
   it("does not take a volume for empty whose listing was lost", async () => {

@@ -1,3 +1,4 @@
+import { ApiError } from "../../../../components/kubernetes/connection";
 import { messageOf } from "../../../../config/messageOf";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Holder } from "../../../backups/data/holder";
@@ -45,7 +46,7 @@ async function otherHolders(invocation: Invocation<AppRestoreOptions>): Promise<
     return await findHolders(backupContext(invocation, settings), args, searches);
   } catch (error) {
     interruption.throwIfAborted();
-    if (options.stack !== undefined) throw error;
+    if (options.stack !== undefined && !(error instanceof ApiError)) throw error;
     return { holders: [], failures: [messageOf(error)] };
   }
 }
