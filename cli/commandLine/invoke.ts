@@ -46,7 +46,7 @@ function stackOf({ definition, options }: ParsedCommand, directory: string): str
   const given = options["stack"] as string | undefined;
   if (definition.stack === "optional" && given === undefined)
     return defaultStack(directory, stacksWithCluster(directory));
-  if (options["all"] !== true) return selectStack(directory, given);
+  if (definition.stack !== "orAll" || options["all"] !== true) return selectStack(directory, given);
   if (given === undefined) return "";
   throw new UsageError(`--all: excludes --stack, got "${given}". Fix: give one of them`);
 }

@@ -173,6 +173,14 @@ it("'app restore --stack' restores the volumes for a role that may not look for 
   });
 });
 
+it("'app restore --all' takes --stack, as the way back of 'hybrid up' writes it", async () => {
+  const { hybrid } = await project();
+  expect(await hybrid("app restore wiki --stack main --replace --all")).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("using the cluster of the stack main") as string,
+  });
+});
+
 it("'app copy' finds its source from the folder in which it is typed", async () => {
   const { hybrid, cluster, files, write } = await project();
   write(".tools/bin/ssh", "#!/bin/sh\necho no ssh here >&2; exit 1");

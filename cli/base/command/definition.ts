@@ -59,10 +59,10 @@ export interface CommandDefinition<
   /** By name in camel case: `deleteData` is `--delete-data`. */
   readonly options?: Own;
   /**
-   * Adds `--stack` and resolves it, unless the option `all` is set. A command that creates a stack declares its own.
+   * Adds `--stack` and resolves it. A command that creates a stack declares its own. With `orAll`, `--all` takes its place.
    * With `optional`, a kubeconfig is enough: without a project or a selected stack, the stack is empty.
    */
-  readonly stack?: true | "optional" | undefined;
+  readonly stack?: true | "optional" | "orAll" | undefined;
   /** With `false`, the command also runs outside a project, and keeps the working directory. */
   readonly project?: false;
   readonly needs?: (options: Values) => Needs;

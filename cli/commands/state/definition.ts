@@ -15,7 +15,7 @@ export const stateGroup: GroupDefinition = {
 export const stateBackupCommand = defineCommand({
   name: "state backup",
   summary: "back up the state and the project, encrypted",
-  stack: true,
+  stack: "orAll",
   options: { all: { description: "back up every stack of the backend" }, remote },
   needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
   stopsAtOnce: true,
