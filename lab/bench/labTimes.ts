@@ -2,7 +2,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Progress } from "../../cli/base/terminal/progress";
 import { root } from "../../config/root";
-import { statOf } from "../../tests/support/runningProcesses";
+import { statOf } from "../../simulation/runningProcesses";
 import { bringUp } from "../bringUp";
 import { labProcesses } from "../supervisor/labProcesses";
 import { takeDown } from "../takeDown";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { toolDirectory } from "../../simulation/installation";
-import { type RunningProcess, runningProcesses } from "../../tests/support/runningProcesses";
+import { type RunningProcess, runningProcesses } from "../../simulation/runningProcesses";
 
 /** Pulumi's home directory, which every process inherits from the engine that started it. */
 function engineHomeOf(pid: number): string {

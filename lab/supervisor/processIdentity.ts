@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { statOf } from "../../tests/support/runningProcesses";
+import { statOf } from "../../simulation/runningProcesses";
 
 /** Identifies a process even if its pid is reused. */
 export interface ProcessIdentity {

@@ -1,4 +1,4 @@
-import { runningProcesses, withDescendants } from "./runningProcesses";
+import { runningProcesses, withDescendants } from "../../simulation/runningProcesses";
 
 /** PIDs of the direct and indirect children of a process. */
 export function descendants(pid: number): number[] {

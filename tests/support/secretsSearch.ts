@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { runningProcesses } from "./runningProcesses";
+import { runningProcesses } from "../../simulation/runningProcesses";
 import { formsOf } from "./secretForms";
 
 /** A secret that must not appear in clear, and its name for the report. */

@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { providers } from "../../../simulation/plugins/providers";
 import { secretTexts } from "../../../simulation/plugins/values";
-import { runningProcesses } from "../../../tests/support/runningProcesses";
+import { runningProcesses } from "../../../simulation/runningProcesses";
 import { type Secret, Search } from "../../../tests/support/secretsSearch";
 import type { Lab } from "../../lab";
 import type { Drill } from "../drill";
